@@ -38,7 +38,7 @@ export const protocol: SimulatedProtocol = {
         observe({ type: 'joined', member });
       }
     };
-    const tell = (): void => {
+    const report = (): void => {
       const { count } = beats.get(name) as Beat;
       if (count < LEFT) beats.set(name, { endpoint, count: count + 1 });
       for (const [member, atMs] of heardAtMs) {
@@ -48,14 +48,14 @@ export const protocol: SimulatedProtocol = {
       const met = others.map((member) => (beats.get(member) as Beat).endpoint);
       const peer = pick(rng, [...met, ...seeds]);
       if (peer !== undefined) datagrams.send(peer, Buffer.from(JSON.stringify([...beats])));
-      clock.schedule(clock.nowMs() + TELL_EVERY_MS, tell);
+      clock.schedule(clock.nowMs() + TELL_EVERY_MS, report);
     };
     datagrams
       .listen((_from, bytes) => {
         const heard = JSON.parse(Buffer.from(bytes).toString()) as [string, Beat][];
         for (const [member, beat] of heard) hear(member, beat);
       })
-      .then(tell, fail);
+      .then(report, fail);
     return {
       members: () => [...live],
       leave: () => beats.set(name, { endpoint, count: LEFT }),

@@ -6,7 +6,7 @@
 // `serf` or without /proc, which shows the agent that a connection belongs to.
 import { existsSync } from 'node:fs';
 import { Cluster } from './mixed-cluster/cluster.mjs';
-import { tell } from './mixed-cluster/event-steps.mjs';
+import { sendEvents } from './mixed-cluster/event-steps.mjs';
 import { rotateKeys } from './mixed-cluster/key-steps.mjs';
 import { changeTags, crash, form, leave, remove } from './mixed-cluster/member-steps.mjs';
 import { Monitors } from './mixed-cluster/monitors.mjs';
@@ -29,7 +29,7 @@ async function compareAll(trial) {
   const monitors = new Monitors(cluster.pick('go-1', 'ts-1'));
   await monitors.ready();
   await changeTags(cluster);
-  await tell(cluster);
+  await sendEvents(cluster);
   await ask(cluster);
   await rotateKeys(cluster, KEYS);
   await leave(cluster);

@@ -164,9 +164,9 @@ async function telling(agents) {
   const { trial } = agents;
   const both = [agents.theirs, agents.ours];
   await compare(agents, ['event', '-coalesce=false', 'deploy', 'v1']);
-  for (const told of both) {
-    const payload = `told-${told.name}`;
-    await ask(PROGRAMS.go, told, 'event', '-coalesce=false', 'deploy', payload);
+  for (const receiver of both) {
+    const payload = `told-${receiver.name}`;
+    await ask(PROGRAMS.go, receiver, 'event', '-coalesce=false', 'deploy', payload);
     for (const hearer of both) {
       await until(`${hearer.name} hears ${payload}`, async () => {
         return (await hearer.events()).split(`deploy ${payload}\n`).length === 2;

@@ -41,7 +41,7 @@ function note(name, value) {
 }
 
 const secondsSince = (startedAtMs) => rounded((performance.now() - startedAtMs) / 1_000);
-const tell = (what) => process.stderr.write(`global: ${what}\n`);
+const report = (what) => process.stderr.write(`global: ${what}\n`);
 
 /** Runs `use` with a primary and its secondaries, which are not connected yet. */
 async function withDatacenters(count, use) {
@@ -75,14 +75,14 @@ const carried = (datacenters) => datacenters.reduce((sum, { link }) => sum + lin
 async function measureTwo() {
   const { keys, bytes, rate, secs, gap } = options;
   return await withDatacenters(1, async (primary, [secondary]) => {
-    tell(`${keys} keys are written`);
+    report(`${keys} keys are written`);
     let startedAtMs = performance.now();
     await writeKeys(primary.http, { keys, bytes });
     note(
       'keys written in transactions, a second',
       Math.round((keys * 1_000) / (performance.now() - startedAtMs)),
     );
-    tell('the other datacenter joins');
+    report('the other datacenter joins');
     startedAtMs = performance.now();
     await federate(primary, [secondary]);
     note('joining: s until level', secondsSince(startedAtMs));
@@ -91,7 +91,7 @@ async function measureTwo() {
       rounded(carried([primary, secondary]) / (keys * bytes)),
     );
 
-    tell(`${rate} writes a second`);
+    report(`${rate} writes a second`);
     const lag = new LagMeter();
     const stopWatching = watchMarks(secondary.http, lag.onMark);
     const achieved = await writeSteadily(primary.http, {
@@ -105,7 +105,7 @@ async function measureTwo() {
     note('lag p99, ms', lag.at(0.99));
     note('lag max, ms', lag.at(1));
 
-    tell(`the link is cut for ${GAP_MS / 1_000} s`);
+    report(`the link is cut for ${GAP_MS / 1_000} s`);
     const links = [primary.link, secondary.link];
     for (const link of links) link.cut();
     await deleteKey(primary.http, `global/${keys - 1}`);
@@ -114,7 +114,7 @@ async function measureTwo() {
     const mark = 1e6;
     await writeMark(primary.http, mark);
     const before = carried([primary, secondary]);
-    const isLevel = new Promise((resolve) => {
+    const isInSync = new Promise((resolve) => {
       const stop = watchMarks(secondary.http, (seen) => {
         if (seen !== mark) return;
         stop();
@@ -123,7 +123,7 @@ async function measureTwo() {
     });
     for (const link of links) link.heal();
     startedAtMs = performance.now();
-    await isLevel;
+    await isInSync;
     await secondary.whenIn('level');
     note(`after a gap with ${gap} keys that differ: s until level`, secondsSince(startedAtMs));
     note('after the gap: bytes on the wire', carried([primary, secondary]) - before);
@@ -152,11 +152,11 @@ async function measureMany() {
       const share = ((primary.cpuS - usedS) * 1_000) / (performance.now() - startedAtMs);
       return { achieved: Math.round(achieved), share };
     };
-    tell(`${rate} writes a second, for the primary alone`);
+    report(`${rate} writes a second, for the primary alone`);
     const alone = await shareOfCore(rate);
-    tell(`${count} datacenters join`);
+    report(`${count} datacenters join`);
     await federate(primary, secondaries);
-    tell(`${rate} writes a second, for all`);
+    report(`${rate} writes a second, for all`);
     const idle = await shareOfCore(0);
     const followed = await shareOfCore(rate);
     await Promise.all(secondaries.map((secondary) => secondary.whenIn('level')));

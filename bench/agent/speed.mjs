@@ -4,7 +4,7 @@ import { loadavg } from 'node:os';
 import { commitOf } from '../harness/commit.mjs';
 import { machineReport, machineTimes } from '../harness/machine.mjs';
 import { readOptions } from '../harness/options.mjs';
-import { tell } from '../harness/pairs.mjs';
+import { report } from '../harness/pairs.mjs';
 import { figuresTable, pageOf } from './speed/page.mjs';
 import { ROWS } from './speed/rows.mjs';
 
@@ -33,7 +33,7 @@ const date = new Date().toISOString().slice(0, 10);
 const run = { date, commit: commitOf('agent'), rounds, secs, loadBefore: loadavg()[0] };
 const measured = {};
 for (const name of options.rows) {
-  tell(`measuring ${name}`);
+  report(`measuring ${name}`);
   const before = machineTimes();
   try {
     const lines = await ROWS[name].measure(options);

@@ -90,15 +90,15 @@ class ProbedAgent {
 
   /** Starts a new measurement. */
   async watch() {
-    await this.#tell('watch');
+    await this.#send('watch');
   }
 
   /** The longest turn of the agent's event loop since `watch` was called. */
   longestTurnMs() {
-    return this.#tell('tell');
+    return this.#send('tell');
   }
 
-  async #tell(word) {
+  async #send(word) {
     const answer = once(this.#child, 'message');
     this.#child.send(word);
     const [longestMs] = await answer;

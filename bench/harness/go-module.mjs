@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { tell } from './pairs.mjs';
+import { report } from './pairs.mjs';
 
 const folder = (path) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -15,13 +15,13 @@ const folder = (path) => fileURLToPath(new URL(path, import.meta.url));
 export function goModulePeer(name) {
   const built = folder(`../node_modules/.cache/${name}`);
   mkdirSync(folder('../node_modules/.cache/'), { recursive: true });
-  tell(`building ${name}`);
+  report(`building ${name}`);
   const { status, error, stderr } = spawnSync('go', ['build', '-o', built, '.'], {
     cwd: folder(`../peers/${name}/`),
     encoding: 'utf8',
   });
   if (status === 0) return built;
-  tell(`without ${name}: ${error?.message ?? stderr.trim()}`);
+  report(`without ${name}: ${error?.message ?? stderr.trim()}`);
   return undefined;
 }
 

@@ -7,7 +7,7 @@
  *   undefined for a side that is missing.
  * @returns {Promise<any>} samples, by side (`ours`, `peer`) and metric.
  */
-export async function takePairs({ name, runCount, sides, isPaired = false, progress = tell }) {
+export async function takePairs({ name, runCount, sides, isPaired = false, progress = report }) {
   const present = Object.entries(sides).filter(([, measure]) => measure !== undefined);
   const samples = { ours: {}, peer: {} };
   for (let run = 0; run < runCount; run += 1) {
@@ -17,7 +17,7 @@ export async function takePairs({ name, runCount, sides, isPaired = false, progr
       try {
         taken.push([side, await measure(run)]);
       } catch (error) {
-        tell(`${name}: ${side} failed: ${String(error)}`);
+        report(`${name}: ${side} failed: ${String(error)}`);
       }
     }
     if (isPaired && taken.length < present.length) continue;
@@ -27,7 +27,7 @@ export async function takePairs({ name, runCount, sides, isPaired = false, progr
 }
 
 /** Reports the progress of a bench, with the seconds since its start. */
-export function tell(text) {
+export function report(text) {
   const seconds = Math.round(performance.now() / 1_000);
   process.stderr.write(`${String(seconds).padStart(5)} s  ${text}\n`);
 }

@@ -33,12 +33,12 @@ export function judge(row) {
   const ratio = row.isPaired
     ? median(ours.map((own, index) => ratioOf(own, peer[index])))
     : ratioOf(median(ours), median(peer));
-  const verdicts = [
+  const results = [
     ratioMax === undefined || Number.isNaN(ratio) ? undefined : ratio <= ratioMax,
     ratioMin === undefined || Number.isNaN(ratio) ? undefined : ratio >= ratioMin,
     worstMax === undefined || ours.length === 0 ? undefined : Math.max(...ours) <= worstMax,
-  ].filter((verdict) => verdict !== undefined);
-  const isMet = verdicts.length === 0 ? undefined : verdicts.every((verdict) => verdict);
+  ].filter((result) => result !== undefined);
+  const isMet = results.length === 0 ? undefined : results.every((result) => result);
   return { ...row, ratio, isMet };
 }
 
@@ -121,8 +121,8 @@ function sectionText(name, section) {
 
 function cellsOf(row) {
   const { measure, ours, peer = [], ratio, isMet } = row;
-  const verdict = isMet === undefined ? '' : isMet ? 'met' : '**missed**';
-  return [measure, spread(ours), spread(peer), String(rounded(ratio) ?? '-'), wanted(row), verdict];
+  const result = isMet === undefined ? '' : isMet ? 'met' : '**missed**';
+  return [measure, spread(ours), spread(peer), String(rounded(ratio) ?? '-'), wanted(row), result];
 }
 
 /** The median, followed by the lowest and highest value when there are several. */

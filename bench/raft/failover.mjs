@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { cdfPlot } from '@konsul/simulation/report';
 import { machineReport, machineTimes } from '../harness/machine.mjs';
 import { readOptions } from '../harness/options.mjs';
-import { tell } from '../harness/pairs.mjs';
+import { report } from '../harness/pairs.mjs';
 import { withDirectory } from '../harness/paths.mjs';
 import { writeSpeedTable } from '../harness/speed-table.mjs';
 import { quantile, rounded, sorted } from '../harness/statistics.mjs';
@@ -46,7 +46,7 @@ async function killAgainAndAgain(side, killCount, onPause) {
 
 function trickle(group, id) {
   const { callers: conc, pause: pauseMs, bytes: size } = options;
-  group.tell(id, { cmd: 'trickle', conc, pauseMs, size });
+  group.send(id, { cmd: 'trickle', conc, pauseMs, size });
 }
 
 /**
@@ -93,7 +93,7 @@ for (let done = 0; done < options.kills; done += options.block) {
     const known = pausesMs[side.name] ?? [];
     await killAgainAndAgain(side, count, (pauseMs) => {
       known.push(pauseMs);
-      tell(
+      report(
         `raft-failover: ${side.name}, kill ${known.length} of ${options.kills}: ` +
           `${rounded(pauseMs)} ms`,
       );

@@ -55,7 +55,7 @@ export class Group {
     await this.#servers[id].find(({ ev }) => ev === 'up', ELECTION_TIMEOUT_MS);
   }
 
-  tell(id, message) {
+  send(id, message) {
     this.#servers[id].send(message);
   }
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { linePlot } from '@konsul/simulation/report';
 import { machineReport, machineTimes } from '../harness/machine.mjs';
 import { readOptions } from '../harness/options.mjs';
-import { tell } from '../harness/pairs.mjs';
+import { report } from '../harness/pairs.mjs';
 import { withDirectory } from '../harness/paths.mjs';
 import { writeSpeedTable } from '../harness/speed-table.mjs';
 import { median, rounded } from '../harness/statistics.mjs';
@@ -41,7 +41,7 @@ async function measureSide(side) {
       await Promise.all(group.ids.map((id) => group.isUp(id)));
       const { callers: conc, pause: pauseMs, bytes: size } = options;
       const leader = await group.leader();
-      for (const id of group.ids) group.tell(id, { cmd: 'trickle', conc, pauseMs, size });
+      for (const id of group.ids) group.send(id, { cmd: 'trickle', conc, pauseMs, size });
       await sleep(options.sample * 1_000);
       const away = group.ids.find((id) => id !== leader) ?? 0;
       await group.kill(away);
@@ -62,7 +62,9 @@ async function watch(group, leader, name) {
     minutes = (performance.now() - startedAtMs) / 60_000;
     const { rss } = await group.ask(leader, { cmd: 'cpu' });
     samples.push([minutes, rss]);
-    tell(`raft-memory: ${name}, ${rounded(minutes)} of ${options.minutes} min: ${rounded(rss)} MB`);
+    report(
+      `raft-memory: ${name}, ${rounded(minutes)} of ${options.minutes} min: ${rounded(rss)} MB`,
+    );
   }
   return samples;
 }

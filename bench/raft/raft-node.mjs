@@ -65,7 +65,7 @@ if (id === 0) {
 await raft.start();
 emit({ ev: 'up', id });
 
-const SAID_INTERVAL_MS = 500;
+const LOG_INTERVAL_MS = 500;
 
 /**
  * Writes while this server is the leader, with a pause after each write. Reports the first
@@ -73,7 +73,7 @@ const SAID_INTERVAL_MS = 500;
  */
 function trickle({ conc, size, pauseMs }) {
   const command = new Uint8Array(size);
-  let saidAtMs = Number.NEGATIVE_INFINITY;
+  let loggedAtMs = Number.NEGATIVE_INFINITY;
   const write = async () => {
     const isCommitted =
       isLeader &&
@@ -82,9 +82,9 @@ function trickle({ conc, size, pauseMs }) {
         () => false,
       ));
     const nowMs = performance.now();
-    if (!isLeader) saidAtMs = Number.NEGATIVE_INFINITY;
-    else if (isCommitted && nowMs - saidAtMs >= SAID_INTERVAL_MS) {
-      saidAtMs = nowMs;
+    if (!isLeader) loggedAtMs = Number.NEGATIVE_INFINITY;
+    else if (isCommitted && nowMs - loggedAtMs >= LOG_INTERVAL_MS) {
+      loggedAtMs = nowMs;
       emit({ ev: 'committed', id });
     }
     setTimeout(write, pauseMs);

@@ -2,7 +2,7 @@
 // them with other implementations; see ../README.md.
 import { machineReport, machineTimes } from '../harness/machine.mjs';
 import { readOptions } from '../harness/options.mjs';
-import { tell } from '../harness/pairs.mjs';
+import { report } from '../harness/pairs.mjs';
 import { withDirectory } from '../harness/paths.mjs';
 import { writeSpeedTable } from '../harness/speed-table.mjs';
 import { rounded } from '../harness/statistics.mjs';
@@ -39,7 +39,7 @@ async function measureStore(store, sides) {
         groups.push({ name: side.name, group });
         samples[side.name] = {};
         await warm(group);
-        tell(`raft, ${store}: ${side.name} is warm`);
+        report(`raft, ${store}: ${side.name} is warm`);
       }
       for (let run = 0; run < options.runs; run += 1)
         await measureRun({ store, run, groups, samples });
@@ -68,7 +68,7 @@ async function measureRun({ store, run, groups, samples }) {
       samples[name][callers] ??= { rate: [], p50: [], p99: [], cpuUs: [], errs: [] };
       const known = samples[name][callers];
       for (const metric of Object.keys(known)) known[metric].push(result[metric]);
-      tell(
+      report(
         `raft, ${store}, run ${run + 1} of ${options.runs}, ${callers} callers, ${name}: ` +
           `${rounded(rate)}/s, p50 ${rounded(p50)} ms, p99 ${rounded(p99)} ms, ` +
           `${rounded(cpuUs)} us${errs > 0 ? `, ${errs} failed` : ''}`,

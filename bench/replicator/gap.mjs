@@ -23,13 +23,13 @@ export async function measureGap({ keys, bytes, writes }) {
     version = await home.replicator.write(batch);
   }
 
-  const level = async () => {
+  const isInSync = async () => {
     const startedAtMs = performance.now();
     if (!(await copy.replicator.whenHeld(version, TIMEOUT_MS))) throw new Error('never level');
     return performance.now() - startedAtMs;
   };
   await copy.replicator.join('dc1');
-  const figures = { 'joining: all keys, s': ((await level()) / 1_000).toFixed(1) };
+  const figures = { 'joining: all keys, s': ((await isInSync()) / 1_000).toFixed(1) };
   figures['joining: bytes for each byte of data'] = (copy.meter.bytes / (keys * bytes)).toFixed(2);
 
   const gap = async (operations, { isReaped }) => {
@@ -45,7 +45,7 @@ export async function measureGap({ keys, bytes, writes }) {
     version = await home.replicator.write([set('global/0', noiseOf(0, bytes))]);
     copy.meter.reset();
     network.isolate('dc2', false);
-    const ms = await level();
+    const ms = await isInSync();
     return { ms, bytes: copy.meter.bytes, pulls: copy.meter.pulls };
   };
   const one = await gap([], { isReaped: true });

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { goPeer } from '../harness/go-peer.mjs';
 import { readOptions } from '../harness/options.mjs';
-import { tell } from '../harness/pairs.mjs';
+import { report } from '../harness/pairs.mjs';
 
 /**
  * A grid with 27 of the 36 settings of the experiment's quick grid. Each is run only once, since
@@ -56,7 +56,7 @@ const missing = GRID.intervalsMs
     ),
   )
   .filter((setting) => !known.has(settingOf(rowOf(setting))));
-tell(`${missing.length} runs of more than two minutes each, ${jobs} at a time`);
+report(`${missing.length} runs of more than two minutes each, ${jobs} at a time`);
 await Promise.all(Array.from({ length: jobs }, work));
 
 async function work() {
@@ -65,9 +65,9 @@ async function work() {
       const { stdout } = await run(program, [JSON.stringify({ ...RUN, ...setting })]);
       const row = rowOf({ ...setting, ...JSON.parse(stdout) });
       appendFileSync(file, `${row}\n`);
-      tell(`${row}; ${missing.length} to begin`);
+      report(`${row}; ${missing.length} to begin`);
     } catch (error) {
-      tell(`${settingOf(rowOf(setting))}: ${String(error)}`);
+      report(`${settingOf(rowOf(setting))}: ${String(error)}`);
     }
   }
 }

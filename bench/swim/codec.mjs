@@ -1,5 +1,5 @@
 import { JsonLinesProcess } from '../harness/json-lines-process.mjs';
-import { takePairs, tell } from '../harness/pairs.mjs';
+import { report, takePairs } from '../harness/pairs.mjs';
 import { mapSides } from './life.mjs';
 
 const CASES = ['ping', 'indirect-ping', 'ack', 'nack', 'suspect', 'dead', 'alive', 'compound'];
@@ -25,7 +25,7 @@ export async function measureCodec({ commands, settings }) {
     for (const [op, name] of Object.keys(RATIO_MIN).flatMap((op) =>
       CASES.map((name) => [op, name]),
     )) {
-      tell(`codec: ${op} ${name}`);
+      report(`codec: ${op} ${name}`);
       // Measure both sides within a second, since a machine's speed changes over time.
       const { ours, peer } = await takePairs({
         name: `${op} ${name}`,

@@ -1,4 +1,4 @@
-import { takePairs, tell } from '../harness/pairs.mjs';
+import { report, takePairs } from '../harness/pairs.mjs';
 import { Cluster } from './cluster.mjs';
 import { mapSides } from './life.mjs';
 
@@ -56,7 +56,7 @@ export async function measureSlowJoins({ sides, settings }) {
     const count = side === 'ours' ? settings.slowJoins : settings.slowJoinsOfPeer;
     for (let i = 0; i < count; i += 1) {
       samples[side].push(await joinOnce(command, { n, basePort: settings.port }));
-      if ((i + 1) % 10 === 0) tell(`many joins of ${n}: ${side}, ${i + 1} of ${count}`);
+      if ((i + 1) % 10 === 0) report(`many joins of ${n}: ${side}, ${i + 1} of ${count}`);
     }
   }
   const { ours = [], peer = [] } = samples;

@@ -8,7 +8,7 @@ import { commitOf } from '../harness/commit.mjs';
 import { goPeer } from '../harness/go-peer.mjs';
 import { machineReport, machineTimes } from '../harness/machine.mjs';
 import { readOptions } from '../harness/options.mjs';
-import { tell } from '../harness/pairs.mjs';
+import { report } from '../harness/pairs.mjs';
 import { nodeCommand } from '../harness/paths.mjs';
 import {
   machineText,
@@ -104,7 +104,7 @@ const measures = {
 const sections = [];
 for (const part of options.parts) {
   if (measures[part] === undefined) throw new Error(`--parts ${part} is not one of ${PARTS}`);
-  tell(`${part} begins`);
+  report(`${part} begins`);
   const before = machineTimes();
   const found = await measures[part]();
   const measured =
@@ -112,7 +112,7 @@ for (const part of options.parts) {
     machineText(machineReport(before));
   for (const section of found) {
     sections.push({ ...section, measured });
-    tell(`${section.title}\n${speedTableText(section.rows).join('\n')}`);
+    report(`${section.title}\n${speedTableText(section.rows).join('\n')}`);
   }
 }
 

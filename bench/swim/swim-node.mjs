@@ -8,7 +8,7 @@ const { n, profile, basePort, advertisePort = basePort, isWarm = false } = start
 const host = '127.0.0.1';
 const JOIN_PARALLEL_COUNT = 16;
 
-const tell = (event) => emit({ t: performance.now(), ...event });
+const report = (event) => emit({ t: performance.now(), ...event });
 let packetCount = 0;
 /** Count the datagrams that members send. */
 const metrics = {
@@ -38,7 +38,7 @@ class BenchMember {
     this.#swim.on('member-left', (member) => this.#onGone(member));
     this.#swim.on('member-suspected', ({ name }, from) => this.#onSuspected(name, from));
     this.#swim.on('user-message', (payload) => this.deliver(payload));
-    this.#swim.on('health-changed', (score) => tell({ ev: 'health', node: number, score }));
+    this.#swim.on('health-changed', (score) => report({ ev: 'health', node: number, score }));
   }
 
   start() {
@@ -52,7 +52,7 @@ class BenchMember {
   async kill() {
     this.#isKilled = true;
     await this.#swim.stop();
-    tell({ ev: 'killed', node: this.#number });
+    report({ ev: 'killed', node: this.#number });
   }
 
   /** Receives a broadcast, and passes it on the first time. */
@@ -60,25 +60,25 @@ class BenchMember {
     const [id] = Buffer.from(payload).toString('latin1').split(' ', 1);
     if (this.#seen.has(id)) return;
     this.#seen.add(id);
-    tell({ ev: 'msg', node: this.#number, id });
+    report({ ev: 'msg', node: this.#number, id });
     this.#swim.broadcast(payload, id);
   }
 
   #onCount(change) {
     this.#liveCount += change;
     if (this.#liveCount >= n - 1) {
-      tell({ ev: 'members', node: this.#number, count: this.#liveCount });
+      report({ ev: 'members', node: this.#number, count: this.#liveCount });
     }
   }
 
   #onGone({ name }) {
     this.#liveCount -= 1;
-    if (!this.#isKilled) tell({ ev: 'gone', by: this.#number, node: numberOf(name) });
+    if (!this.#isKilled) report({ ev: 'gone', by: this.#number, node: numberOf(name) });
   }
 
   #onSuspected(name, from) {
     if (from !== `n${this.#number}`) return;
-    tell({ ev: 'suspect', by: this.#number, node: numberOf(name), src: 'probe' });
+    report({ ev: 'suspect', by: this.#number, node: numberOf(name), src: 'probe' });
   }
 }
 
@@ -97,7 +97,7 @@ async function joinAll(joiners, peer, parallelCount) {
     for (let number = waiting.shift(); number !== undefined; number = waiting.shift()) {
       await joiners[number]
         .join(peer)
-        .catch((error) => tell({ ev: 'joinerror', node: number, err: error.message }));
+        .catch((error) => report({ ev: 'joinerror', node: number, err: error.message }));
     }
   };
   await Promise.all(Array.from({ length: parallelCount }, joinNext));
@@ -116,19 +116,19 @@ async function warmUp() {
 }
 
 serveCommands({
-  cpu: () => tell({ ev: 'cpu', ...processUse(), packets: packetCount }),
+  cpu: () => report({ ev: 'cpu', ...processUse(), packets: packetCount }),
   async create() {
     if (isWarm) await warmUp();
     for (const member of members) await member.start();
-    tell({ ev: 'created' });
+    report({ ev: 'created' });
   },
   join({ par = JOIN_PARALLEL_COUNT }) {
-    tell({ ev: 'joining' });
+    report({ ev: 'joining' });
     return joinAll(members, `${host}:${advertisePort}`, par);
   },
   kill: ({ node }) => memberOf(node).kill(),
   broadcast({ node, id, size }) {
-    tell({ ev: 'sent', id });
+    report({ ev: 'sent', id });
     memberOf(node).deliver(Buffer.from(`${id} `.padEnd(size, 'x')));
   },
 });

@@ -15,7 +15,7 @@ const KEYS = 600;
 const FEDERATION = '/v1/operator/federation';
 /** The time within which a cut-off datacenter must refuse a global write. */
 const REFUSAL_MS_MAX = 10_000;
-const LEVEL_MS_MAX = 30_000;
+const SYNC_MS_MAX = 30_000;
 
 const startedAtMs = performance.now();
 const log = (line) => {
@@ -65,7 +65,7 @@ class Datacenters {
   }
 
   /** Waits until dc2 reports that it is up to date, and has the same global keys as dc1. */
-  async becomesLevel(limitMs) {
+  async getsInSync(limitMs) {
     await eventually(
       'dc2 is level',
       async () => {
@@ -126,7 +126,7 @@ async function run(directory, cutMs) {
   for (let at = 0; at < KEYS; at += 1) await primary.put(`/v1/kv/global/${at}`, `first ${at}`);
   await primary.put(`${FEDERATION}/found`);
   await client.put(`${FEDERATION}/join?name=dc1`);
-  await datacenters.becomesLevel();
+  await datacenters.getsInSync();
   log(`dc2 is level with ${KEYS} global keys`);
 
   link.cut();
@@ -146,7 +146,7 @@ async function run(directory, cutMs) {
   link.mend();
   const mendedAtMs = performance.now();
   log('the link is back');
-  await datacenters.becomesLevel(LEVEL_MS_MAX);
+  await datacenters.getsInSync(SYNC_MS_MAX);
   log(`dc2 is level ${((performance.now() - mendedAtMs) / 1000).toFixed(1)} s later`);
   assert.equal((await client.get(FEDERATION)).SetAside, 0);
   await client.put('/v1/kv/global/0', 'from dc2');

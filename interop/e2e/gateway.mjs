@@ -22,7 +22,7 @@ function log(line) {
   console.log(`${((performance.now() - startedAtMs) / 1000).toFixed(0).padStart(4)} s  ${line}`);
 }
 
-async function becomesLevel(dc2) {
+async function getsInSync(dc2) {
   await eventually('dc2 is level', async () => {
     const { Role, State } = await dc2.client.get('/v1/operator/federation');
     assert.deepEqual([Role, State], ['secondary', 'level']);
@@ -42,7 +42,7 @@ async function federate(dc1, dc2) {
   }
   log('joined: six servers are alive in the area');
   for (const one of [dc1, dc2]) await one.konsul('datacenter', 'federate', '-primary=dc1', '-yes');
-  await becomesLevel(dc2);
+  await getsInSync(dc2);
   log('federated: dc2 is level');
 }
 
@@ -104,11 +104,11 @@ async function explains(dc1, pattern) {
 async function runFaults(dc1, dc2, { calls, instances, upstream }) {
   const step = async (title, fault, { mayFail = [] } = {}) => {
     const results = await calls.during(fault);
-    const told = results.map(({ name, count, errors, lastErrorMs }) => {
+    const reported = results.map(({ name, count, errors, lastErrorMs }) => {
       const last = errors.length === 0 ? '' : ` (the last after ${lastErrorMs} ms)`;
       return `${name} ${errors.length}/${count}${last}`;
     });
-    log(`${title}; failed: ${told.join(', ')}`);
+    log(`${title}; failed: ${reported.join(', ')}`);
     for (const { name, errors } of results)
       if (mayFail !== 'all' && !mayFail.includes(name)) assert.deepEqual(errors, [], name);
   };
@@ -166,7 +166,7 @@ async function run(directory) {
     'global writes': (count) => write(dc2.client, `global/${count}`, ''),
   });
   await runFaults(dc1, dc2, { calls, instances, upstream }).finally(() => calls.stop());
-  await becomesLevel(dc2);
+  await getsInSync(dc2);
   await eventually('dc2 has every write that was confirmed', async () => {
     const keys = new Set(await dc2.client.get('/v1/kv/?keys'));
     assert.equal(written.filter((key) => !keys.has(key)).join(), '');

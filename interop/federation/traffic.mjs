@@ -121,9 +121,9 @@ export class Traffic {
     // For a call that was in flight when the links changed, measure the time from the change.
     const tookMs = performance.now() - Math.max(startedAtMs, this.#changedAtMs);
     const { status, text, headers } = answer;
-    const way = headers?.get('x-konsul-route') ?? 'no way';
+    const route = headers?.get('x-konsul-route') ?? 'no way';
     const sinceMs = Math.round(startedAtMs - this.#changedAtMs);
-    const line = `${from} -> ${to}: ${status} ${text.trim()} by ${way}; begun ${sinceMs} ms after a change, took ${Math.round(tookMs)} ms`;
+    const line = `${from} -> ${to}: ${status} ${text.trim()} by ${route}; begun ${sinceMs} ms after a change, took ${Math.round(tookMs)} ms`;
     return { ...answer, line, startedAtMs, tookMs };
   }
 

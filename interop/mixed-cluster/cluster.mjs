@@ -14,7 +14,7 @@ export function memberEvent(event, { name, host, tags }) {
  * agents repeat a member's latest update with every later member event, even within the same step
  * of the test.
  */
-function isToldAgain(line, index, lines, { kind, heard }) {
+function isReportedAgain(line, index, lines, { kind, heard }) {
   if (kind !== 'go' || !line.startsWith('member-update ')) return false;
   return heard.has(line) || lines.indexOf(line) < index;
 }
@@ -118,7 +118,7 @@ export class Cluster {
       const compared = lines.filter(
         (line, index) =>
           !this.#isHeardAsMayBe(line, index, lines, viewer) &&
-          !isToldAgain(line, index, lines, viewer),
+          !isReportedAgain(line, index, lines, viewer),
       );
       const amiss = differences(compared.sort(), [...events].sort());
       if (amiss !== undefined) return amiss;

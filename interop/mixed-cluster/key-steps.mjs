@@ -14,13 +14,13 @@ export async function rotateKeys(cluster, keys) {
     const by = `installed by ${installs}, used by ${uses}, old one removed by ${removes}`;
     await cluster.check(`a new key: ${by}`, async () => {
       const [installer, user, remover] = cluster.pick(installs, uses, removes);
-      await tellAll(installer, `-install=${next}`);
+      await runOnAll(installer, `-install=${next}`);
       await listed(cluster, [old, next]);
-      await tellAll(user, `-use=${next}`);
+      await runOnAll(user, `-use=${next}`);
       await kept(cluster, [next, old]);
       const refused = await remover.ask('keys', `-remove=${next}`);
       assert.equal(refused.code, 1, 'the key in use is not removed');
-      await tellAll(remover, `-remove=${old}`);
+      await runOnAll(remover, `-remove=${old}`);
       await listed(cluster, [next]);
       await kept(cluster, [next]);
     });
@@ -30,7 +30,7 @@ export async function rotateKeys(cluster, keys) {
 }
 
 /** Repeats a key command that did not reach all members: gossip sometimes misses one. */
-async function tellAll(agent, flag) {
+async function runOnAll(agent, flag) {
   for (let attempt = 1; ; attempt += 1) {
     const { code, stdout, stderr } = await agent.ask('keys', flag);
     if (code === 0) return stdout;
@@ -47,7 +47,7 @@ async function tellAll(agent, flag) {
 async function listed(cluster, keys) {
   const count = cluster.live.length;
   for (const agent of cluster.pick('go-1', 'ts-1')) {
-    const text = await tellAll(agent, '-list');
+    const text = await runOnAll(agent, '-list');
     const lines = [...text.matchAll(/^\s*(\S+)\s+\[(\d+)\/(\d+)\]\s*$/gm)];
     assert.deepEqual(
       lines.map(([, ...fields]) => fields.join(' ')).sort(),

@@ -10,8 +10,8 @@ export async function partAndHeal(cluster) {
   const one = cluster.pick(...HALF);
   const other = cluster.agents.filter((agent) => !one.includes(agent));
   const halves = [
-    { half: one, rest: other, changed: cluster.pick('ts-1')[0], teller: cluster.pick('go-1')[0] },
-    { half: other, rest: one, changed: cluster.pick('go-5')[0], teller: cluster.pick('ts-5')[0] },
+    { half: one, rest: other, changed: cluster.pick('ts-1')[0], sender: cluster.pick('go-1')[0] },
+    { half: other, rest: one, changed: cluster.pick('go-5')[0], sender: cluster.pick('ts-5')[0] },
   ];
   await cluster.check('parted halves see each other fail', async () => {
     cluster.proxy.part((from, to) => one.includes(from) && other.includes(to));
@@ -24,12 +24,12 @@ export async function partAndHeal(cluster) {
     }
   });
   await cluster.check('each half goes on by itself', async () => {
-    for (const { half, changed, teller } of halves) {
+    for (const { half, changed, sender } of halves) {
       await changed.tell('tags', '-set', 'parted=yes');
       changed.tags = { ...changed.tags, parted: 'yes' };
-      await teller.tell('event', '-coalesce=false', 'parted', teller.name);
+      await sender.tell('event', '-coalesce=false', 'parted', sender.name);
       await cluster.hear(
-        [`user parted ${teller.name}`, memberEvent('member-update', changed)],
+        [`user parted ${sender.name}`, memberEvent('member-update', changed)],
         half,
       );
     }
@@ -38,12 +38,15 @@ export async function partAndHeal(cluster) {
     cluster.proxy.heal();
     await cluster.agree();
     // Old events arrive only with full exchanges of state, which are rare; these joins trigger one.
-    for (const { rest, teller } of halves) {
-      await Promise.all(rest.map((agent) => agent.tell('join', '-replay', teller.address)));
+    for (const { rest, sender } of halves) {
+      await Promise.all(rest.map((agent) => agent.tell('join', '-replay', sender.address)));
     }
-    for (const { half, rest, teller } of halves) {
-      const told = `user parted ${teller.name}`;
-      await cluster.hear([told, ...half.map((agent) => memberEvent('member-join', agent))], rest);
+    for (const { half, rest, sender } of halves) {
+      const reported = `user parted ${sender.name}`;
+      await cluster.hear(
+        [reported, ...half.map((agent) => memberEvent('member-join', agent))],
+        rest,
+      );
     }
   });
 }

@@ -60,11 +60,11 @@ async function federate(primary, secondary) {
   await secondary.put('/v1/kv/global/own', 'of dc2');
   await primary.put(`${FEDERATION}/found`);
   await eventually('dc2 joins', () => secondary.put(`${FEDERATION}/join?name=dc1`));
-  await becomeLevel(primary, secondary);
+  await getInSync(primary, secondary);
 }
 
 /** Waits until the secondary has the latest global data. */
-async function becomeLevel(primary, secondary) {
+async function getInSync(primary, secondary) {
   const mark = `${performance.now()}`;
   await primary.put('/v1/kv/global/mark', mark);
   await eventually('dc2 is level', async () => {
@@ -78,7 +78,7 @@ async function write(round, { primary, secondary }) {
   await primary.put(`/v1/kv/global/${round}/first?flags=7`, 'by dc1');
   await secondary.put(`/v1/kv/global/${round}/second`, 'by dc2');
   await writeAccess(primary, round);
-  await becomeLevel(primary, secondary);
+  await getInSync(primary, secondary);
   for (const server of [primary, secondary]) {
     await writeSessions(server, round);
     await writeRules(server, round);
@@ -112,7 +112,7 @@ export async function recordFederation({ checkout, name, directory }) {
   await reachSnapshot(secondary);
   // The following data is only in the logs, not in the snapshots.
   await write('after', agents);
-  await becomeLevel(primary, secondary);
+  await getInSync(primary, secondary);
   await delay(SETTLING_MS);
 
   const folder = `agent/test/fixtures/${name}/federation`;

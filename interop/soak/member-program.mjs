@@ -10,19 +10,19 @@ const JOIN_PAUSE_MS = 500;
 const { name, host, port, profile, join } = startArgument();
 const bind = { host, port };
 const swim = createSwim({ name, profile, bind, advertise: bind });
-const tell = (event) => emit({ t: Date.now(), ...event });
+const report = (event) => emit({ t: Date.now(), ...event });
 
 swim.on('member-joined', (member) => {
-  if (member.name !== name) tell({ ev: 'join', node: member.name });
+  if (member.name !== name) report({ ev: 'join', node: member.name });
 });
-swim.on('member-failed', (member) => tell({ ev: 'failed', node: member.name }));
-swim.on('member-left', (member) => tell({ ev: 'left', node: member.name }));
+swim.on('member-failed', (member) => report({ ev: 'failed', node: member.name }));
+swim.on('member-left', (member) => report({ ev: 'left', node: member.name }));
 swim.on('member-suspected', (member, from) => {
-  if (from === name) tell({ ev: 'suspect', node: member.name });
+  if (from === name) report({ ev: 'suspect', node: member.name });
 });
 
 serveCommands({
-  members: ({ id }) => tell({ ev: 'members', id, live: swim.members().map((one) => one.name) }),
+  members: ({ id }) => report({ ev: 'members', id, live: swim.members().map((one) => one.name) }),
 });
 
 /**
@@ -32,14 +32,14 @@ async function enter(peers) {
   for (let attempt = 0; attempt < JOIN_ATTEMPT_COUNT; attempt += 1) {
     try {
       const { contactedCount } = await swim.join(peers);
-      return tell({ ev: 'joined', contacted: contactedCount });
+      return report({ ev: 'joined', contacted: contactedCount });
     } catch {
       await delay(JOIN_PAUSE_MS);
     }
   }
-  tell({ ev: 'not-joined' });
+  report({ ev: 'not-joined' });
 }
 
 await swim.start();
-tell({ ev: 'up' });
+report({ ev: 'up' });
 if (join.length > 0) await enter(join);

@@ -3,11 +3,13 @@ import { type Rng, randomBelow } from '@konsul/runtime/core';
 /**
  * Byte values at which decoders branch: first bytes of messages, lengths, and MessagePack types.
  */
-const TELLING = [
+const BOUNDARY_LOW = [
   0, 1, 7, 9, 0x0a, 0x0c, 0x7f, 0x80, 0x8f, 0x90, 0xa0, 0xbf, 0xc0, 0xc1, 0xc4, 0xc7,
 ];
-const TELLING_HIGH = [0xcb, 0xcf, 0xd3, 0xd9, 0xda, 0xdb, 0xdc, 0xdd, 0xde, 0xdf, 0xe0, 0xf4, 0xff];
-const TELLING_BYTES: readonly number[] = [...TELLING, ...TELLING_HIGH];
+const BOUNDARY_HIGH = [
+  0xcb, 0xcf, 0xd3, 0xd9, 0xda, 0xdb, 0xdc, 0xdd, 0xde, 0xdf, 0xe0, 0xf4, 0xff,
+];
+const BOUNDARY_BYTES: readonly number[] = [...BOUNDARY_LOW, ...BOUNDARY_HIGH];
 
 /**
  * Malformed values that have misled other decoders: huge counts and numbers, deep nesting, odd
@@ -70,7 +72,7 @@ function changed(bytes: Uint8Array, { rng, others }: DamageSource): Uint8Array {
       return bytes;
     case 2:
     case 3:
-      if (at < bytes.length) bytes[at] = TELLING_BYTES[below(TELLING_BYTES.length)] ?? 0;
+      if (at < bytes.length) bytes[at] = BOUNDARY_BYTES[below(BOUNDARY_BYTES.length)] ?? 0;
       return bytes;
     case 4:
       return bytes.slice(0, at);

@@ -12,7 +12,7 @@ const number = (value) => rounded(value)?.toLocaleString('en', { maximumFraction
  * Returns the target of a table line as text, and whether it is met. Returns undefined if the line
  * has no target.
  */
-function verdictOf({ ours, peer, unit, ratioMax, ratioMin, max, min }) {
+function resultOf({ ours, peer, unit, ratioMax, ratioMin, max, min }) {
   if (ratioMax !== undefined)
     return { text: `at most ${ratioMax}`, isMet: ours / peer <= ratioMax };
   if (ratioMin !== undefined)
@@ -31,14 +31,14 @@ export function figuresTable(results) {
   const cellsOf = ([name, { peer: peerName, lines }]) =>
     lines.map((line, at) => {
       const { measure, unit, ours, peer } = line;
-      const verdict = verdictOf(line);
+      const result = resultOf(line);
       return [
         at === 0 ? ROWS[name].title : '',
         measure,
         `${number(ours)} ${unit}`,
         peer === undefined ? '' : `${number(peer)}${at === 0 ? `, ${peerName}` : ''}`,
         peer === undefined ? '' : (ours / peer).toFixed(2),
-        verdict === undefined ? '' : `${verdict.text}: ${verdict.isMet ? 'met' : '**missed**'}`,
+        result === undefined ? '' : `${result.text}: ${result.isMet ? 'met' : '**missed**'}`,
       ];
     });
   const header = ['row', 'measure', 'Konsul', 'peer', 'Konsul / peer', 'target'];
@@ -69,7 +69,7 @@ function machineTable(results) {
 
 export function pageOf(results) {
   const missed = results.filter(([, { lines }]) =>
-    lines.some((line) => verdictOf(line)?.isMet === false),
+    lines.some((line) => resultOf(line)?.isMet === false),
   );
   const parts = [
     '# Speed of the agent',

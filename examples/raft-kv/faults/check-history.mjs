@@ -22,10 +22,10 @@ export function findFlaws(history) {
   ];
 }
 
-function describe(verdict) {
-  if (verdict.type === 'linearizable') return [];
-  if (verdict.type === 'unknown') return [`${verdict.key}: the checker gave up`];
-  const { key, longestOrder, stuckOn } = verdict;
+function describe(result) {
+  if (result.type === 'linearizable') return [];
+  if (result.type === 'unknown') return [`${result.key}: the checker gave up`];
+  const { key, longestOrder, stuckOn } = result;
   const next = stuckOn.map(
     ({ client, input, output }) => `${client} ${JSON.stringify({ ...input, output })}`,
   );

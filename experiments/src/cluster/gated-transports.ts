@@ -125,11 +125,12 @@ class GatedStream implements ByteStream {
     this.#inner.destroy();
   }
 
-  #receive(tell: (handlers: ByteStreamHandlers) => void): void {
+  #receive(callback: (handlers: ByteStreamHandlers) => void): void {
     this.#options.gate.pass(() => {
       const handlers = this.#handlers;
-      if (handlers === undefined) this.#early.push(() => this.#handlers && tell(this.#handlers));
-      else tell(handlers);
+      if (handlers === undefined)
+        this.#early.push(() => this.#handlers && callback(this.#handlers));
+      else callback(handlers);
     });
   }
 }

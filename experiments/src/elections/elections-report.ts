@@ -188,7 +188,7 @@ function splitCheck(cell: MeasuredCell): Check {
  */
 function wanChecks(wan: MeasuredWan): Check[] {
   const { failedCount, isPreVoteFree, durationsMs, publishedMeanMs, publishedLateMs } = wan;
-  const own = `mean until a leader, ${wayOf(wan)}, ${failedCount} failed`;
+  const own = `mean until a leader, ${variantOf(wan)}, ${failedCount} failed`;
   const readingMs = Math.round(publishedMeanMs * READING_RATIO);
   const [min, max] = isPreVoteFree
     ? [publishedMeanMs - readingMs, publishedMeanMs + readingMs]
@@ -196,7 +196,7 @@ function wanChecks(wan: MeasuredWan): Check[] {
   const average = { what: own, value: mean(durationsMs), min, max, unit: 'ms' };
   if (!isPreVoteFree) return [average];
   const late: Check = {
-    what: `later than ${publishedLateMs} ms of ${durationsMs.length}, ${wayOf(wan)}, ${failedCount} failed`,
+    what: `later than ${publishedLateMs} ms of ${durationsMs.length}, ${variantOf(wan)}, ${failedCount} failed`,
     value: durationsMs.filter((durationMs) => durationMs > publishedLateMs).length,
     min: 0,
     max: splitLimits(1 - LATE_QUANTILE, durationsMs.length).max,
@@ -205,7 +205,7 @@ function wanChecks(wan: MeasuredWan): Check[] {
   return [average, late];
 }
 
-function wayOf({ isPreVoteFree }: { isPreVoteFree: boolean }): string {
+function variantOf({ isPreVoteFree }: { isPreVoteFree: boolean }): string {
   return isPreVoteFree ? 'votes at once' : 'pre-votes first';
 }
 
@@ -236,7 +236,7 @@ function wanTable(wans: readonly MeasuredWan[]): string {
     ['failed', '', 'mean, ms', 'published', '99.9 %, ms', 'published', 'median, ms', 'worst, ms'],
     wans.map(({ failedCount, isPreVoteFree, durationsMs, ...published }) => [
       `${failedCount}`,
-      wayOf({ isPreVoteFree }),
+      variantOf({ isPreVoteFree }),
       ms(mean(durationsMs)),
       `about ${published.publishedMeanMs}`,
       ms(quantile(durationsMs, LATE_QUANTILE)),
@@ -285,7 +285,7 @@ function wanPlot(wans: readonly MeasuredWan[]): string {
     title: 'Elections that have a leader',
     x: { title: 'time since the timers started, ms', min: 0, max: 2_000 },
     series: wans.map((wan) => ({
-      label: `${wan.failedCount} of 5 failed, ${wayOf(wan)}`,
+      label: `${wan.failedCount} of 5 failed, ${variantOf(wan)}`,
       values: thinned(wan.durationsMs),
     })),
   });

@@ -54,7 +54,7 @@ export async function runElections(job: ElectionsJob): Promise<ElectionsOutcome>
   return { splitCount, durationsMs: durationsMs.sort((left, right) => left - right) };
 }
 
-const PATIENCE_MS = 1_000_000;
+const TIMEOUT_MS = 1_000_000;
 
 interface Arrival {
   readonly atMs: number;
@@ -111,7 +111,7 @@ class Election {
     let nowMs = 0;
     while (this.#leaderTerm === undefined) {
       nowMs = this.#runNext();
-      if (nowMs > PATIENCE_MS) throw new Error(`nobody leads after ${nowMs} ms`);
+      if (nowMs > TIMEOUT_MS) throw new Error(`nobody leads after ${nowMs} ms`);
     }
     return { isSplit: this.#leaderTerm > this.#firstTerm, durationMs: nowMs };
   }

@@ -45,7 +45,7 @@ export async function runJobs<Job extends object, Outcome>(
   const missing = jobs.map((_, index) => index).filter((index) => !existsSync(files[index] ?? ''));
   const startedAtMs = performance.now();
   let doneCount = 0;
-  let saidAtMs = startedAtMs;
+  let loggedAtMs = startedAtMs;
   const say = (): void => {
     const elapsedMs = performance.now() - startedAtMs;
     const leftMs = (elapsedMs / doneCount) * (missing.length - doneCount);
@@ -72,8 +72,8 @@ export async function runJobs<Job extends object, Outcome>(
         renameSync(`${file}.new`, file);
         doneCount += 1;
         const nowMs = performance.now();
-        if (nowMs - saidAtMs > PROGRESS_EVERY_MS) {
-          saidAtMs = nowMs;
+        if (nowMs - loggedAtMs > PROGRESS_EVERY_MS) {
+          loggedAtMs = nowMs;
           say();
         }
         if (nowMs - startedAtMs > (options.budgetMs ?? Number.POSITIVE_INFINITY)) return;

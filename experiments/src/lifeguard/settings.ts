@@ -1,6 +1,6 @@
 import type { SwimConfig } from '@konsul/swim';
+import { LIKE_MEMBERLIST } from '../cluster/like-memberlist.js';
 import type { MachineName } from '../cluster/machine.js';
-import { MEMBERLIST_WAYS } from '../cluster/memberlist-ways.js';
 import type { Options } from '../options.js';
 
 /** A row of the paper's tables. */
@@ -227,7 +227,7 @@ export function swimConfig(job: LifeguardJob): Partial<SwimConfig> {
   const { configuration, alpha, beta, retransmitMultiplier } = job;
   const components = COMPONENTS[configuration];
   return {
-    ...(configuration === 'Konsul defaults' ? {} : { ...MEMBERLIST_WAYS, ...PAPER_CONSTANTS }),
+    ...(configuration === 'Konsul defaults' ? {} : { ...LIKE_MEMBERLIST, ...PAPER_CONSTANTS }),
     isProbeHealthAware: components.includes('isProbeHealthAware'),
     isSuspicionDynamic: components.includes('isSuspicionDynamic'),
     isBuddySystemEnabled: components.includes('isBuddySystemEnabled'),

@@ -1,6 +1,6 @@
 import type { SwimConfig } from '@konsul/swim';
 import { Cluster } from '../cluster/cluster.js';
-import { MEMBERLIST_WAYS } from '../cluster/memberlist-ways.js';
+import { LIKE_MEMBERLIST } from '../cluster/like-memberlist.js';
 
 /** An experiment on how news about one member spreads by gossip alone. */
 export interface SpreadJob {
@@ -53,7 +53,7 @@ export async function runSpread(job: SpreadJob): Promise<SpreadOutcome> {
   const cluster = new Cluster({
     seed,
     memberCount,
-    config: { ...(isEager ? {} : MEMBERLIST_WAYS), ...GOSSIP_ONLY },
+    config: { ...(isEager ? {} : LIKE_MEMBERLIST), ...GOSSIP_ONLY },
     link: LINK,
     onChange: ({ type, observer, member, atMs }) => {
       if (type === 'left' && member === leaver && observer !== leaver) {

@@ -1,5 +1,5 @@
 import { Cluster, memberName } from '../cluster/cluster.js';
-import { MEMBERLIST_WAYS } from '../cluster/memberlist-ways.js';
+import { LIKE_MEMBERLIST } from '../cluster/like-memberlist.js';
 import { type ViewLog, ViewWatch } from './view-log.js';
 
 export type StabilityScenario = 'bootstrap' | 'crash' | 'flip-flop' | 'egress-loss';
@@ -91,7 +91,7 @@ export async function runStability(job: StabilityJob): Promise<StabilityOutcome>
   const cluster = new Cluster({
     seed,
     memberCount,
-    config: hasExtras ? {} : MEMBERLIST_WAYS,
+    config: hasExtras ? {} : LIKE_MEMBERLIST,
     link: LINK,
     onChange: (change) => watch.change(change),
     ...(isBootstrap ? { startAtMs: (index) => (index === 0 ? 0 : BOOTSTRAP_AT_MS) } : {}),

@@ -20,7 +20,7 @@ const PLAIN: Partial<SwimConfig> = {
 const LINK = { latency: { type: 'uniform', minMs: 0.2, maxMs: 1 } } as const;
 const PERIOD_MS = 1_000;
 const SETTLE_MS = 6_000;
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
 /** Measures the time until a live member is first suspected, on links that lose packets. */
 export interface SuspicionJob {
@@ -64,7 +64,7 @@ export async function runSuspicion(job: SuspicionJob): Promise<SuspicionOutcome>
     cluster.world.degrade({ lossRatio: job.lossRatio });
     // Count probes from this moment on. Earlier probes began before the packet loss was turned on.
     const fromMs = cluster.nowMs;
-    while (suspectedAtMs === undefined && cluster.nowMs < PATIENCE_MS) {
+    while (suspectedAtMs === undefined && cluster.nowMs < TIMEOUT_MS) {
       await cluster.run(cluster.nowMs + PERIOD_MS);
     }
     if (suspectedAtMs === undefined) {
@@ -119,7 +119,7 @@ export async function runDetection({ memberCount, seed }: DetectionJob): Promise
       foundAtMs ??= cluster.nowMs;
     };
     cluster.world.crash(`m${victim}`);
-    const limitMs = endedAtMs + 2 * memberCount * PERIOD_MS + PATIENCE_MS;
+    const limitMs = endedAtMs + 2 * memberCount * PERIOD_MS + TIMEOUT_MS;
     while (foundAtMs === undefined && cluster.nowMs < limitMs) {
       await cluster.run(cluster.nowMs + PERIOD_MS);
     }

@@ -31,7 +31,7 @@ import { Turns } from '../src/request/turns.js';
 import { createHttpListeners } from '../src/surfaces/http/http-listeners.js';
 import { createFakeLocal } from './http/fake-local.js';
 import { defaultConfig } from './http/http-harness.js';
-import { MemoryGateway } from './http/memory-gateway.js';
+import { MemoryRequester } from './http/memory-requester.js';
 import { type BroughtAuthority, broughtAuthorities } from './support/foreign-authorities.js';
 
 const nowMs = systemClock.wallMs();
@@ -104,7 +104,7 @@ async function startHttps(files: Awaited<ReturnType<typeof writtenFiles>>): Prom
       listeners: { http: [], dns: [], https: [{ host: '127.0.0.1', port }], httpSockets: [] },
       tls: { https: { ...files, minVersion: 'TLSv1_2', verifyIncoming: true } },
     } as unknown as AgentConfig,
-    gateway: new MemoryGateway(clock),
+    requester: new MemoryRequester(clock),
     local: createFakeLocal(),
     context: {
       ...{ clock, rng: seededRng(1), logger: silentLogger, metrics: silentMetrics },

@@ -8,10 +8,10 @@ import type {
 } from '../src/features/data/catalog/model.js';
 import type { DnsBackend } from '../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../src/surfaces/dns/catalog-backend.js';
-import { MemoryGateway } from './http/memory-gateway.js';
+import { MemoryRequester } from './http/memory-requester.js';
 import { checkWith, serviceWith } from './support/definitions.js';
 
-let gateway: MemoryGateway;
+let requester: MemoryRequester;
 let backend: DnsBackend;
 const datacenter = undefined;
 
@@ -29,7 +29,7 @@ async function register(
     ...node,
   };
   const ofService = serviceWith({ id: 'web', service: 'web', ...service });
-  await gateway.write(catalogRegister, {
+  await requester.write(catalogRegister, {
     type: 'register',
     node: whole,
     skipNodeUpdate: false,
@@ -40,9 +40,9 @@ async function register(
 
 beforeEach(() => {
   const clock = new VirtualClock();
-  gateway = new MemoryGateway(clock);
+  requester = new MemoryRequester(clock);
   backend = createCatalogBackend({
-    gateway,
+    requester,
     clock,
     datacenter: 'dc1',
     nodeName: 'node-1',
@@ -130,7 +130,7 @@ describe('a node with addresses of both families', () => {
 
   test('is looked up by its address, without a copy of the whole catalogue', async () => {
     await register({ node: 'n1', address: '::ffff:10.0.0.1' }, { address: '10.0.0.9' });
-    const asked = vi.spyOn(gateway, 'read');
+    const asked = vi.spyOn(requester, 'read');
     expect(await backend.pointer({ address: '10.0.0.1' })).toMatchObject({ value: { name: 'n1' } });
     expect(await backend.pointer({ address: '10.0.0.9' })).toEqual({
       type: 'found',
@@ -180,7 +180,7 @@ test('the last labels of a node or tag with dots are names without records', asy
 });
 
 test('only datacenters that the servers know have names', async () => {
-  gateway.served.set('Catalog.Datacenters', () => ['dc1', 'dc2']);
+  requester.served.set('Catalog.Datacenters', () => ['dc1', 'dc2']);
   expect(await backend.datacenter('dc2')).toMatchObject({ type: 'found' });
   expect(await backend.datacenter('dc3')).toEqual({ type: 'missing' });
   expect(await backend.node({ node: 'n1', datacenter: 'dc3' })).toEqual({ type: 'missing' });

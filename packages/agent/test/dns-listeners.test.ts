@@ -8,7 +8,7 @@ import { freeEndpoint } from '../../../test-support/free-port.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import { defaultSettings } from '../src/config/defaults.js';
 import { createDnsListeners } from '../src/surfaces/dns/dns-listeners.js';
-import { MemoryGateway } from './http/memory-gateway.js';
+import { MemoryRequester } from './http/memory-requester.js';
 
 const HOST = '127.0.0.1';
 
@@ -22,7 +22,7 @@ test('if one address cannot be bound, it is named, and none of the others stays 
     const config = { ...defaultSettings, listeners: { dns: [free, taken] } };
     const listeners = createDnsListeners({
       config: config as unknown as AgentConfig,
-      gateway: new MemoryGateway(clock),
+      requester: new MemoryRequester(clock),
       context: { clock, rng: seededRng(1), logger: silentLogger, metrics: silentMetrics },
     });
     await expect(listeners.start()).rejects.toMatchObject({

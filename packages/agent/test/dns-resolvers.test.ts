@@ -8,7 +8,7 @@ import { entryOf } from '../src/store/command-set.js';
 import type { DnsBackend } from '../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../src/surfaces/dns/catalog-backend.js';
 import { parseDnsName } from '../src/surfaces/dns/name.js';
-import { MemoryGateway } from './http/memory-gateway.js';
+import { MemoryRequester } from './http/memory-requester.js';
 import { checkWith, serviceWith } from './support/definitions.js';
 
 const Subsets = {
@@ -16,7 +16,7 @@ const Subsets = {
   v2: { Filter: 'Service.Meta.version == v2', OnlyPassing: true },
 };
 
-let gateway: MemoryGateway;
+let requester: MemoryRequester;
 let backend: DnsBackend;
 
 /** Registers an instance on a node of its own, whose name is `SERVICE-VERSION-DATACENTER`. */
@@ -29,13 +29,13 @@ async function register(node: string, status: 'passing' | 'warning' | 'critical'
     service: serviceWith({ id: service, service, tags: [`t${version}`], meta: { version } }),
     checks: [checkWith({ node, checkId: 'up', serviceId: service, status })],
   } as const;
-  await gateway.write(catalogRegister, request, { datacenter });
+  await requester.write(catalogRegister, request, { datacenter });
 }
 
 async function writeResolver(name: string, content: JsonObject, datacenter = 'dc1'): Promise<void> {
   const entry = { kind: 'service-resolver', name, content };
   const change = { entry, isConditional: false, expectedIndex: 0 };
-  await gateway.write(configApply, change, { datacenter });
+  await requester.write(configApply, change, { datacenter });
 }
 
 /**
@@ -52,9 +52,9 @@ async function find(name: string): Promise<unknown> {
 
 beforeEach(async () => {
   const clock = new VirtualClock();
-  gateway = new MemoryGateway(clock);
+  requester = new MemoryRequester(clock);
   backend = createCatalogBackend({
-    ...{ gateway, clock, datacenter: 'dc1', nodeName: 'node-1', segment: '', token: () => '' },
+    ...{ requester, clock, datacenter: 'dc1', nodeName: 'node-1', segment: '', token: () => '' },
     ...{ translatesWanAddresses: false, allowStale: true, maxStaleMs: 0, onlyPassing: false },
   });
   for (const node of ['db-v1-dc1', 'db-v2-dc1', 'db-v1-dc2', 'db-v2-dc2']) await register(node);
@@ -80,7 +80,7 @@ describe('a service-resolver entry in DNS', () => {
   test('ends a circle of redirects that an older release has stored', async () => {
     await writeResolver('a', { Redirect: { Service: 'b' } });
     const entry = { kind: 'service-resolver', name: 'b', content: { Redirect: { Service: 'a' } } };
-    const holder = gateway.holderOf('dc1');
+    const holder = requester.holderOf('dc1');
     holder.apply(
       entryOf(setEntry, { entry, isConditional: false, expectedIndex: 0 }),
       holder.appliedIndex + 1,

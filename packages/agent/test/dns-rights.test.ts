@@ -43,7 +43,7 @@ async function tokenWith(Rules: string, Local = false): Promise<string> {
     Policies: [{ ID }],
     Local,
   });
-  await scenario.level();
+  await scenario.inSync();
   return token.SecretID;
 }
 
@@ -114,10 +114,10 @@ describe('DNS returns only what its token may see', () => {
         far: ABSENT,
       },
     ],
-  ])('%s', (_, rules, told) =>
+  ])('%s', (_, rules, reported) =>
     scenario.federation.run(async () => {
       await useToken('dns', await tokenWith(rules));
-      expect(await askAll()).toEqual(told);
+      expect(await askAll()).toEqual(reported);
     }),
   );
 });

@@ -343,7 +343,7 @@ beforeEach(() => {
     datacenter: 'dc1',
     endpoints: allEndpoints,
     router: createFederationRouter({ localDatacenter: 'dc1', ping, clock, rng }),
-    pool: {} as ConnectionPool,
+    connections: {} as ConnectionPool,
     holdTimeoutMs: 7000,
     callTimeoutMs: () => 60_000,
     usesTls: false,

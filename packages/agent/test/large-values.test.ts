@@ -132,7 +132,7 @@ describe('no turn of the event loop handles more than a few large values', () =>
       logger: silentLogger,
       datacenter: 'dc1',
       clusterId: () => undefined,
-      objectionToFormat: () => undefined,
+      formatBlocker: () => undefined,
       schema: stateRules.schema,
       raft: {
         status: () => ({ term: 1 }),
@@ -164,23 +164,23 @@ describe('no turn of the event loop handles more than a few large values', () =>
       await leader.found();
       await first.until(() => leader.status().lastError === undefined);
     });
-    const isLevel = (site: Site): boolean =>
+    const isInSync = (site: Site): boolean =>
       String(site.store.state.line.at(-1)?.end) === String(first.store.state.line.at(-1)?.end) &&
       site.valueCount === first.valueCount;
     await expectSmallTurns(async () => {
       await second.lead(peers).join('dc1');
-      await second.until(() => isLevel(second));
+      await second.until(() => isInSync(second));
     });
     await expectSmallTurns(async () => {
       const replicator = third.lead(peers);
       expect((await replicator.preview('dc1')).replaced.count).toBe(COUNT);
       await replicator.join('dc1');
-      await third.until(() => isLevel(third));
+      await third.until(() => isInSync(third));
     });
     expect(treeOf(third.replicated.holder.state, setAsideTable).size).toBe(COUNT);
     await expectSmallTurns(async () => {
       await leader.write([{ type: 'delete-prefix', prefix: 'global/' }]);
-      await third.until(() => isLevel(second) && isLevel(third));
+      await third.until(() => isInSync(second) && isInSync(third));
     });
     expect(third.valueCount).toBe(0);
   });

@@ -7,7 +7,7 @@ import { showCauses, singleCauses } from '../src/features/operations/ui/causes.j
 import { countServices } from '../src/features/operations/ui/counted-services.js';
 import { uiNode } from '../src/features/operations/ui/nodes.js';
 import { shortInstances } from '../src/features/operations/ui/short-instances.js';
-import { allOf } from '../src/store/sifted.js';
+import { allOf } from '../src/store/filtered.js';
 import { treeOf } from '../src/store/state.js';
 import { ignoredWatches } from '../src/store/watch-set.js';
 import type { Command } from './support/commands.js';

@@ -72,7 +72,7 @@ async function expectContents(
 ): Promise<void> {
   const http = await new HttpHarness({ holder, ...options }).start();
   const settings = (): StoredSettings => settingsInForce(holder.state, defaultSettings.autopilot);
-  http.gateway.served.set(autopilotSettings.name, settings);
+  http.requester.served.set(autopilotSettings.name, settings);
   const contents = await contentsOf(async (path) => {
     const { status, headers, body } = await http.get(path, {
       headers: { 'X-Consul-Token': TOKEN },

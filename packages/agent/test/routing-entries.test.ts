@@ -9,25 +9,25 @@ import {
   entryKey,
   type JsonObject,
 } from '../src/features/mesh/config-entries/table.js';
-import { MemoryGateway } from './http/memory-gateway.js';
+import { MemoryRequester } from './http/memory-requester.js';
 import { ClosedDatacenter } from './support/closed-datacenter.js';
 import { StateLog } from './support/state-log.js';
 
 const always = { isConditional: false, expectedIndex: 0 };
 const Subsets = { v1: {}, v2: {} };
-let gateway: MemoryGateway;
+let requester: MemoryRequester;
 
 const change = (kind: string, name: string, content: JsonObject) => ({
   entry: { kind: `service-${kind}`, name, content },
   ...always,
 });
 const write = (...given: Parameters<typeof change>) =>
-  gateway.write(configApply, change(...given), {});
+  requester.write(configApply, change(...given), {});
 const remove = (kind: string, name: string) =>
-  gateway.write(configDelete, { kind: `service-${kind}`, name, ...always }, {});
+  requester.write(configDelete, { kind: `service-${kind}`, name, ...always }, {});
 
 beforeEach(() => {
-  gateway = new MemoryGateway(new VirtualClock());
+  requester = new MemoryRequester(new VirtualClock());
 });
 
 test.each([
@@ -40,7 +40,7 @@ test.each([
 ])('a %s with %j needs the right to read its destination', (kind, content) => {
   const closed = new ClosedDatacenter(() => new VirtualClock());
   const refusalFor = (rules: string): string | undefined => {
-    const may = closed.authorizer.verdictOf(
+    const may = closed.authorizer.permissionsOf(
       closed.tokenWith(`service "web" { policy = "write" } ${rules}`),
     );
     return configApply.rule.authorise(change(kind, 'web', content), closed.holder.state, may);

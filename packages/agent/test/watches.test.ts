@@ -16,9 +16,9 @@ const HOST = '127.0.26.1';
 let agent: Agent;
 let folder: string;
 const logged: string[] = [];
-const told: { readonly message: IncomingMessage; readonly body: string }[] = [];
+const reported: { readonly message: IncomingMessage; readonly body: string }[] = [];
 const receiver = createServer(async (message, response) => {
-  told.push({ message, body: await text(message) });
+  reported.push({ message, body: await text(message) });
   response.statusCode = 204;
   response.end();
 });
@@ -94,7 +94,7 @@ test('handlers get each change from the start, even if another handler hangs', a
 
 test('a URL gets the same data about an event as a program, and no older events', async () => {
   await put('event/fire/go', 'x');
-  const { message, body } = await until(() => told[0]);
+  const { message, body } = await until(() => reported[0]);
   expect(JSON.parse(body)).toMatchObject([{ Name: 'go', Payload: 'eA==' }]);
   expect([message.method, message.url]).toEqual(['POST', '/hook']);
   expect(message.headers).toMatchObject({ 'content-type': 'application/json', 'x-team': 'a' });

@@ -14,17 +14,17 @@ beforeAll(async () => {
 });
 
 /** A timeout that is long enough for a busy machine. The members normally need far less. */
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 async function startMember(
   server: AreaServer,
   name: string,
-  probeTimeoutMs = PATIENCE_MS,
+  probeTimeoutMs = TIMEOUT_MS,
 ): Promise<Swim> {
   const member = createSwim({
     name,
     profile: 'local',
-    tuning: { probeIntervalMs: 2 * probeTimeoutMs, probeTimeoutMs, streamTimeoutMs: PATIENCE_MS },
+    tuning: { probeIntervalMs: 2 * probeTimeoutMs, probeTimeoutMs, streamTimeoutMs: TIMEOUT_MS },
     transport: server.transport,
     bind: server.endpoint,
   });
@@ -73,7 +73,7 @@ describe.each([
     alpha.send('beta.dc2', Buffer.from('hello over the area'));
     expect(await received).toBe('hello over the area');
     const left_ = happens(beta, 'member-left');
-    await alpha.leave(PATIENCE_MS);
+    await alpha.leave(TIMEOUT_MS);
     expect(await left_).toBe('alpha.dc1');
   });
 });

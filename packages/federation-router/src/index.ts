@@ -18,7 +18,13 @@ export type { CallPool, DatacenterCallOptions } from './node/pooled-calls.js';
 export type { Reach, ReachEvents, ReachOptions } from './node/reach.js';
 export { createReach, REACH_METHOD } from './node/reach.js';
 export type { Ping, Route, RouteFinder, RouteOptions } from './node/route.js';
-export type { Attempt, AttemptVerdict, RoutedCallOptions } from './node/routed-call.js';
+export type {
+  Attempt,
+  AttemptOutcome,
+  /** @deprecated Use `AttemptOutcome`. */
+  AttemptOutcome as AttemptVerdict,
+  RoutedCallOptions,
+} from './node/routed-call.js';
 export { callDatacenter } from './node/routed-call.js';
 export type { MalformedAdverts } from './wire/adverts.js';
 export { decodeAdverts, encodeAdverts } from './wire/adverts.js';

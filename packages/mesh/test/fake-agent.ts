@@ -1,14 +1,14 @@
 import type { AgentAnswer, AgentApi, AgentCall } from '@konsul/discovery';
-import type { Verdict } from '../src/index.js';
+import type { AccessDecision } from '../src/index.js';
 
 /** Query parameters that the fake ignores when it looks up the answer for a path. */
-const WAYS_TO_READ = ['index', 'wait', 'hash', 'passing'];
+const READ_PARAMETERS = ['index', 'wait', 'hash', 'passing'];
 
 /** The part of an agent's API that proxies and gateways use, in memory. */
 export class FakeAgent implements AgentApi {
   readonly address = 'memory';
   /** Whether callers with this identity may connect. */
-  mayConnect: (uri: string) => Verdict = () => true;
+  mayConnect: (uri: string) => AccessDecision = () => true;
   /** The paths of all requests. */
   readonly asked: string[] = [];
   /** True while the agent does not answer. */
@@ -27,7 +27,7 @@ export class FakeAgent implements AgentApi {
   }
 
   /** Sets who may connect, as new intentions do. */
-  setIntentions(mayConnect: (uri: string) => Verdict): void {
+  setIntentions(mayConnect: (uri: string) => AccessDecision): void {
     this.mayConnect = mayConnect;
     for (const path of this.#values.keys()) {
       if (path.startsWith('connect/intentions/match')) this.set(path, {});
@@ -37,7 +37,7 @@ export class FakeAgent implements AgentApi {
   async send({ path, body, signal }: AgentCall): Promise<AgentAnswer> {
     const url = new URL(path, 'http://agent');
     const index = Number(url.searchParams.get('index') ?? 0);
-    for (const name of WAYS_TO_READ) url.searchParams.delete(name);
+    for (const name of READ_PARAMETERS) url.searchParams.delete(name);
     const key = `${url.pathname}${url.search}`.replace('/v1/', '');
     this.asked.push(key);
     if (this.isAway) throw new Error('the agent is away');
@@ -45,11 +45,11 @@ export class FakeAgent implements AgentApi {
     if (refusal !== undefined) return { status: 403, index: 0, hash: '', text: refusal };
     if (key === 'agent/connect/authorize') {
       const { ClientCertURI } = JSON.parse(body ?? '') as { readonly ClientCertURI: string };
-      const verdict = this.mayConnect(ClientCertURI);
-      const rules = typeof verdict === 'object' && {
-        ...{ Permissions: verdict.permissions, DefaultAllow: verdict.isAllowedByDefault },
+      const decision = this.mayConnect(ClientCertURI);
+      const rules = typeof decision === 'object' && {
+        ...{ Permissions: decision.permissions, DefaultAllow: decision.isAllowedByDefault },
       };
-      const text = JSON.stringify({ Authorized: verdict === true, ...rules });
+      const text = JSON.stringify({ Authorized: decision === true, ...rules });
       return { status: 200, index: 0, hash: '', text };
     }
     if (!this.#values.has(key)) this.#values.set(key, { index: 1, value: undefined });

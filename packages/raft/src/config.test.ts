@@ -66,8 +66,8 @@ describe('the comment of a setting', () => {
       const found = /Default ([\d.,]+(?: MiB)?); ([\d.,]+) to ([\d.,]+(?: MiB)?)\./.exec(
         (text ?? '').replace(/\n +\* /g, ' '),
       );
-      const [told, min, max] = (found ?? []).slice(1).map(numberOf);
-      expect(told).toBe(value);
+      const [reported, min, max] = (found ?? []).slice(1).map(numberOf);
+      expect(reported).toBe(value);
       expect(() => resolveConfig({ [key]: -1 })).toThrow(
         `${key} must be a number of ${min} to ${max}`,
       );

@@ -6,7 +6,7 @@ const MICROTASKS_PER_EVENT = 40;
  * schedules no event, but needs more than one round.
  */
 const IDLE_ROUNDS_MAX = 10;
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 /** Virtual time that passes only while a test waits for something. */
 export class VirtualTime {
@@ -25,7 +25,7 @@ export class VirtualTime {
 
   /** Advances time until a condition holds; throws after a virtual minute. */
   async eventually(condition: () => boolean): Promise<void> {
-    const deadlineMs = this.clock.nowMs() + PATIENCE_MS;
+    const deadlineMs = this.clock.nowMs() + TIMEOUT_MS;
     let idleRounds = 0;
     for (;;) {
       for (let count = 0; count < MICROTASKS_PER_EVENT; count += 1) await undefined;

@@ -38,8 +38,16 @@ export type {
 } from './node/protocol-route.js';
 export type { ProtocolStreamTransportOptions } from './node/protocol-stream-transport.js';
 export { createProtocolStreamTransport } from './node/protocol-stream-transport.js';
-export type { ReturnWays } from './node/return-ways.js';
-export { RETURN_WAY_PROTOCOL } from './node/return-ways.js';
+export type {
+  ReverseConnections,
+  /** @deprecated Use `ReverseConnections`. */
+  ReverseConnections as ReturnWays,
+} from './node/reverse-connections.js';
+export {
+  REVERSE_CONNECTION_PROTOCOL,
+  /** @deprecated Use `REVERSE_CONNECTION_PROTOCOL`. */
+  REVERSE_CONNECTION_PROTOCOL as RETURN_WAY_PROTOCOL,
+} from './node/reverse-connections.js';
 export type { RpcServer, RpcServerOptions } from './node/rpc-server.js';
 export { createRpcServer } from './node/rpc-server.js';
 export type {

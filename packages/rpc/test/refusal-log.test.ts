@@ -60,7 +60,7 @@ test("the reason for a refused certificate contains OpenSSL's name for it", asyn
   const dnsName = 'server.dc1.consul';
   const tls = createTlsCredentials(await authority.issue({ dnsName }));
   const expired = createTlsCredentials(await authority.issue({ dnsName, isExpired: true }));
-  const told = new Promise<LogFields | undefined>((resolve) => {
+  const reported = new Promise<LogFields | undefined>((resolve) => {
     const warn = (message: string, fields?: LogFields): void => {
       if (message === 'a certificate on the server port was refused') resolve(fields);
     };
@@ -68,5 +68,5 @@ test("the reason for a refused certificate contains OpenSSL's name for it", asyn
       .server({}, { listener: { tls, logger: { ...silentLogger, warn } } })
       .then(({ peer }) => failure(cluster.pool({ tls: expired }).pool.call(peer, 'x', text(''))));
   });
-  expect(await told).toEqual({ reason: 'CERT_HAS_EXPIRED' });
+  expect(await reported).toEqual({ reason: 'CERT_HAS_EXPIRED' });
 });

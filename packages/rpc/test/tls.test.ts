@@ -123,8 +123,8 @@ describe('credentials that only have authorities', () => {
     const { peer } = await cluster.server({ whoAmI }, { listener: { tls } });
     const trust = { authorityPem: authority.pem };
     expect(read(await pool(trust).call(peer, 'whoAmI', text('')))).toBe('encrypted');
-    const stranger = createTlsCredentials({ ...foreign, isDiallerVerified: false });
-    const { peer: posing } = await cluster.server({ whoAmI }, { listener: { tls: stranger } });
+    const outsider = createTlsCredentials({ ...foreign, isDiallerVerified: false });
+    const { peer: posing } = await cluster.server({ whoAmI }, { listener: { tls: outsider } });
     expect(await failure(pool(trust).call(posing, 'whoAmI', text('')))).toMatchObject({
       code: 'HANDSHAKE_FAILED',
     });

@@ -10,10 +10,10 @@ const angryLogger: Logger = { debug: refuse, info: refuse, warn: refuse, error: 
 const angryMetrics: Metrics = { increment: refuse, gauge: refuse, sample: refuse };
 
 test('an error in a metrics function is logged once for each name, and has no other effect', () => {
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   const logger = {
     ...angryLogger,
-    error: (message: string, fields?: object) => void told.push([message, fields]),
+    error: (message: string, fields?: object) => void reported.push([message, fields]),
   };
   const { metrics } = hostOutputs({ logger, metrics: angryMetrics });
   for (let count = 0; count < 2; count += 1) {
@@ -22,7 +22,7 @@ test('an error in a metrics function is logged once for each name, and has no ot
     metrics.sample('size', 1);
   }
   const error = new Error('not so');
-  expect(told).toEqual(
+  expect(reported).toEqual(
     ['a.sent', 'queue', 'size'].map((name) => ['metrics threw', { name, error }]),
   );
 });
@@ -37,12 +37,12 @@ test('an error in a logger has no effect, even if the metrics throw too', () => 
 });
 
 test('asynchronous loggers and metrics may reject', async () => {
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   const refuseLater = async (): Promise<never> => refuse();
   const logger = {
     ...angryLogger,
     info: refuseLater,
-    error: (message: string) => void told.push(message),
+    error: (message: string) => void reported.push(message),
   };
   const { logger: guarded, metrics } = hostOutputs({
     logger,
@@ -53,7 +53,7 @@ test('asynchronous loggers and metrics may reject', async () => {
   // Wait one turn of the event loop. Node would report an unhandled rejection in that time, which
   // would fail the test run.
   await new Promise((resolve) => setImmediate(resolve));
-  expect(told).toEqual(['metrics threw']);
+  expect(reported).toEqual(['metrics threw']);
 });
 
 test('logger and metrics get all calls, as methods of their own object', () => {

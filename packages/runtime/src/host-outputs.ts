@@ -48,35 +48,35 @@ function ignoreRejection(outcome: unknown): void {
 function guardedMetrics(metrics: Metrics, logger: Logger): Metrics {
   // The metric names whose error was logged. There are only a few, since libraries use a fixed list
   // of names.
-  const told = new Set<string>();
-  const tell = (name: string, error: unknown): void => {
-    if (told.has(name)) return;
-    told.add(name);
+  const reported = new Set<string>();
+  const report = (name: string, error: unknown): void => {
+    if (reported.has(name)) return;
+    reported.add(name);
     logger.error('metrics threw', { name, error });
   };
-  const tellRejection = (name: string, outcome: unknown): void => {
-    if (outcome instanceof Promise) outcome.catch((error: unknown) => tell(name, error));
+  const reportRejection = (name: string, outcome: unknown): void => {
+    if (outcome instanceof Promise) outcome.catch((error: unknown) => report(name, error));
   };
   return {
     increment(name, by, labels) {
       try {
-        tellRejection(name, metrics.increment(name, by, labels));
+        reportRejection(name, metrics.increment(name, by, labels));
       } catch (error) {
-        tell(name, error);
+        report(name, error);
       }
     },
     gauge(name, value, labels) {
       try {
-        tellRejection(name, metrics.gauge(name, value, labels));
+        reportRejection(name, metrics.gauge(name, value, labels));
       } catch (error) {
-        tell(name, error);
+        report(name, error);
       }
     },
     sample(name, value, labels) {
       try {
-        tellRejection(name, metrics.sample(name, value, labels));
+        reportRejection(name, metrics.sample(name, value, labels));
       } catch (error) {
-        tell(name, error);
+        report(name, error);
       }
     },
   };

@@ -46,16 +46,16 @@ describe('pending commands', () => {
 
   test('a result is delivered at once when the command completes', () => {
     const commands = new PendingCommands<string>();
-    const told: string[] = [];
+    const reported: string[] = [];
     let id = 0;
     void commands.run(
       (commandId) => {
         id = commandId;
       },
-      (outcome) => told.push(outcome),
+      (outcome) => reported.push(outcome),
     );
     commands.complete(id, 'done');
-    expect(told).toEqual(['done']);
+    expect(reported).toEqual(['done']);
   });
 
   test('a result for an unknown number is ignored, and no command ends twice', async () => {

@@ -67,9 +67,9 @@ describe('members over UDP and TCP', () => {
   test('stop trying to join on request, or when they are stopped', async () => {
     const serf = await started('a');
     const controller = new AbortController();
-    const told = serf.retryJoin([addressOf(serf)], { signal: controller.signal });
+    const reported = serf.retryJoin([addressOf(serf)], { signal: controller.signal });
     controller.abort(new Error('enough'));
-    await expect(told).rejects.toThrow('enough');
+    await expect(reported).rejects.toThrow('enough');
     const stopped = serf.retryJoin([addressOf(serf)]);
     await serf.stop();
     await expect(stopped).rejects.toMatchObject({ code: 'NOT_RUNNING' });

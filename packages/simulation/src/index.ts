@@ -16,7 +16,14 @@ export { applyFaultPlan, beginFault, planEndMs } from './fault-plan.js';
 export type { FaultPlanOptions } from './fault-plan-generator.js';
 export { generateFaultPlan } from './fault-plan-generator.js';
 export { formatFaultPlan, parseFaultPlan } from './fault-plan-text.js';
-export type { CheckOptions, Operation, SequentialModel, Verdict } from './linearizability.js';
+export type {
+  CheckOptions,
+  LinearizabilityResult,
+  /** @deprecated Use `LinearizabilityResult`. */
+  LinearizabilityResult as Verdict,
+  Operation,
+  SequentialModel,
+} from './linearizability.js';
 export { checkLinearizability } from './linearizability.js';
 export type {
   AppendInput,

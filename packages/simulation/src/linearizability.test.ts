@@ -47,7 +47,7 @@ const cas = (
   ...answered(to, { type: 'cas', isSwapped } as const),
 });
 
-const verdictOf = (history: readonly RegisterOperation[]): string =>
+const resultOf = (history: readonly RegisterOperation[]): string =>
   checkLinearizability(history, registerModel).type;
 
 describe('histories of a register that are linearizable', () => {
@@ -86,7 +86,7 @@ describe('histories of a register that are linearizable', () => {
       [write('a', 0, 5), read(undefined, 5, 6)],
     ],
   ])('%s', (_name, history) => {
-    expect(verdictOf(history)).toBe('linearizable');
+    expect(resultOf(history)).toBe('linearizable');
   });
 });
 
@@ -114,7 +114,7 @@ describe('histories of a register that are not', () => {
       [write('a', 0, 1), write('b', 2), read('b', 3, 4), read('a', 5, 6)],
     ],
   ])('%s', (_name, history) => {
-    expect(verdictOf(history)).toBe('violation');
+    expect(resultOf(history)).toBe('violation');
   });
 
   it('are explained by the longest valid order and the operation that could not follow', () => {
@@ -131,12 +131,12 @@ describe('histories of a register that are not', () => {
 describe('keys', () => {
   it('are checked separately', () => {
     const history = [write('a', 0, 1), { ...read(undefined, 2, 3), key: 'other' }];
-    expect(verdictOf(history)).toBe('linearizable');
-    const verdict = checkLinearizability(
+    expect(resultOf(history)).toBe('linearizable');
+    const result = checkLinearizability(
       [...history, { ...read('z', 4, 5), key: 'other' }],
       registerModel,
     );
-    expect(verdict).toMatchObject({ type: 'violation', key: 'other' });
+    expect(result).toMatchObject({ type: 'violation', key: 'other' });
   });
 });
 
@@ -152,7 +152,7 @@ describe('limits', () => {
   });
 
   it('reject an operation that returns before it is called', () => {
-    expect(() => verdictOf([write('a', 5, 4)])).toThrow('[OPTION_INVALID]');
+    expect(() => resultOf([write('a', 5, 4)])).toThrow('[OPTION_INVALID]');
   });
 });
 
@@ -170,12 +170,12 @@ describe('append-only lists', () => {
 
   it('must be read as a possible order of the appends', () => {
     const appends = [append('a', 0, 10), append('b', 0, 10), append('c', 0)];
-    const verdict = (list: string[]): string =>
+    const result = (list: string[]): string =>
       checkLinearizability([...appends, readAll(list, 11, 12)], appendModel).type;
-    expect(verdict(['a', 'b'])).toBe('linearizable');
-    expect(verdict(['c', 'b', 'a'])).toBe('linearizable');
-    expect(verdict(['a'])).toBe('violation');
-    expect(verdict(['a', 'b', 'b'])).toBe('violation');
+    expect(result(['a', 'b'])).toBe('linearizable');
+    expect(result(['c', 'b', 'a'])).toBe('linearizable');
+    expect(result(['a'])).toBe('violation');
+    expect(result(['a', 'b', 'b'])).toBe('violation');
   });
 });
 
@@ -281,22 +281,22 @@ describe('random histories', () => {
 
   it('with an answer of another kind do not fit the model of a register', () => {
     const misread = { ...read('a', 2, 3), output: { type: 'written' as const } };
-    expect(verdictOf([write('b', 0, 1), misread])).toBe('violation');
+    expect(resultOf([write('b', 0, 1), misread])).toBe('violation');
     const miswritten = { ...write('b', 2, 3), output: { type: 'read' as const, value: 'b' } };
-    expect(verdictOf([miswritten])).toBe('violation');
-    expect(verdictOf([{ ...read('a', 2, 3), output: null as never }])).toBe('violation');
+    expect(resultOf([miswritten])).toBe('violation');
+    expect(resultOf([{ ...read('a', 2, 3), output: null as never }])).toBe('violation');
   });
 
   it('that came from one register are accepted', () => {
     for (let seed = 0; seed < 100; seed += 1) {
-      expect(verdictOf(sequentialHistory(seededRng(seed), 200)), `seed ${seed}`).toBe(
+      expect(resultOf(sequentialHistory(seededRng(seed), 200)), `seed ${seed}`).toBe(
         'linearizable',
       );
     }
   });
 
   it('get the same result as a test of every order', () => {
-    const verdicts = { linearizable: 0, violation: 0 };
+    const results = { linearizable: 0, violation: 0 };
     for (let seed = 0; seed < 1000; seed += 1) {
       const rng = seededRng(seed);
       const history = sequentialHistory(rng, 6).map((operation) =>
@@ -306,11 +306,11 @@ describe('random histories', () => {
       );
       const isLinearizable = isLinearizableByForce(history, registerModel.initial);
       const expected = isLinearizable ? 'linearizable' : 'violation';
-      expect(verdictOf(history), `seed ${seed}`).toBe(expected);
-      verdicts[expected] += 1;
+      expect(resultOf(history), `seed ${seed}`).toBe(expected);
+      results[expected] += 1;
     }
-    expect(verdicts.linearizable).toBeGreaterThan(100);
-    expect(verdicts.violation).toBeGreaterThan(100);
+    expect(results.linearizable).toBeGreaterThan(100);
+    expect(results.violation).toBeGreaterThan(100);
   });
 });
 

@@ -43,7 +43,7 @@ export interface CheckOptions {
  * The result of the check. `unknown` means that the search reached `configurationCountMax` before
  * it had an answer.
  */
-export type Verdict<Input, Output> =
+export type LinearizabilityResult<Input, Output> =
   | { readonly type: 'linearizable' }
   | {
       readonly type: 'violation';
@@ -109,7 +109,7 @@ export function checkLinearizability<State, Input, Output>(
   history: readonly Operation<Input, Output>[],
   model: SequentialModel<State, Input, Output>,
   options: CheckOptions = {},
-): Verdict<Input, Output> {
+): LinearizabilityResult<Input, Output> {
   requireOption('a list of operations', ['history', history], Array.isArray(history));
   const hasModel = typeof model?.step === 'function' && model.initial !== undefined;
   requireOption('a model with initial and step', ['model', model], hasModel);
@@ -130,8 +130,8 @@ export function checkLinearizability<State, Input, Output>(
   const configurationCountMax = options.configurationCountMax ?? DEFAULT_CONFIGURATION_COUNT_MAX;
   for (const [key, operations] of ofKey) {
     const search = new Search(operations, model, configurationCountMax);
-    const verdict = search.run(key);
-    if (verdict.type !== 'linearizable') return verdict;
+    const result = search.run(key);
+    if (result.type !== 'linearizable') return result;
   }
   return { type: 'linearizable' };
 }
@@ -182,7 +182,7 @@ class Search<State, Input, Output> {
     this.#head = this.#createEntries();
   }
 
-  run(key: string): Verdict<Input, Output> {
+  run(key: string): LinearizabilityResult<Input, Output> {
     const neededCount = this.#operations.filter(hasReturned).length;
     let state = this.#model.initial;
     let entry = this.#head.next;
@@ -270,7 +270,7 @@ class Search<State, Input, Output> {
     }
   }
 
-  #violation(key: string): Verdict<Input, Output> {
+  #violation(key: string): LinearizabilityResult<Input, Output> {
     const pick = (index: number): Operation<Input, Output> =>
       this.#operations[index] as Operation<Input, Output>;
     return {

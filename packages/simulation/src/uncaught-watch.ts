@@ -14,13 +14,13 @@ let isWatching = false;
 export function watchUncaught(where: () => string): () => void {
   if (!isWatching) {
     isWatching = true;
-    process.on('uncaughtExceptionMonitor', tell);
+    process.on('uncaughtExceptionMonitor', report);
   }
   watched.add(where);
   return () => void watched.delete(where);
 }
 
-function tell(error: unknown): void {
+function report(error: unknown): void {
   const reason = error instanceof Error ? error.message : String(error);
   for (const where of watched) {
     process.stderr.write(`simulation: ${where()}: nobody caught: ${reason}\n`);

@@ -86,8 +86,8 @@ describe('a world of cores', () => {
     const handle = world.addCore('a', () => ({ core, tick: 'tick', execute: () => {} }));
     handle.input('go');
     world.run(1);
-    const told = world.trace.lines().join('\n');
-    for (const text of ['tell', 'an object with to', '5']) expect(told).toContain(`a: ${text}`);
+    const reported = world.trace.lines().join('\n');
+    for (const text of ['tell', 'an object with to', '5']) expect(reported).toContain(`a: ${text}`);
   });
 
   it('gives the same trace for the same seed, and another one for another seed', () => {
@@ -274,9 +274,9 @@ describe('a world of cores', () => {
     const world = new World({ seed: 77 });
     const error = new Error('from a microtask');
     const events: EventEmitter = process;
-    const told: string[] = [];
+    const reported: string[] = [];
     const write = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
-      told.push(String(text));
+      reported.push(String(text));
       return true;
     });
     world.addNode('n', (node) => {
@@ -289,7 +289,9 @@ describe('a world of cores', () => {
     } finally {
       write.mockRestore();
     }
-    expect(told).toEqual(['simulation: seed 77 at 5.000 ms: nobody caught: from a microtask\n']);
+    expect(reported).toEqual([
+      'simulation: seed 77 at 5.000 ms: nobody caught: from a microtask\n',
+    ]);
   });
 
   it('refuses unknown and duplicate names', () => {

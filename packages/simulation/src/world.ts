@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ProtocolCore, type Rng, seededRng } from '@konsul/runtime';
 import { AmbientTrap } from './ambient-trap.js';
+import { findLateness, requireCheckerResult } from './checker-result.js';
 import { MemoryNetwork } from './memory-network.js';
 import { type LinkScope, oneWayCut, partitionCut, type Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
@@ -11,7 +12,6 @@ import type { Boot, NodeOptions, SimulatedHost } from './simulated-node.js';
 import { requireOption, SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import { checksum, Trace } from './trace.js';
 import { watchUncaught } from './uncaught-watch.js';
-import { findLateness, requireVerdict } from './verdict.js';
 import { VirtualClock } from './virtual-clock.js';
 import type { VirtualDisk } from './virtual-disk.js';
 import {
@@ -342,7 +342,7 @@ export class World {
     }
     for (const { name, check } of this.#checkers) {
       try {
-        requireVerdict(check(this));
+        requireCheckerResult(check(this));
       } catch (error) {
         this.#fail('INVARIANT_VIOLATED', `checker ${name}`, error);
       }

@@ -9,8 +9,8 @@ const quiet = { probeIntervalMs: 0, pushPullIntervalMs: 0, catchUpDelayMs: 0 } a
 function tellings(bench: CoreBench, name: string): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const { to, messages } of bench.takeSent()) {
-    const isToldHere = messages.some((one) => 'node' in one && one.node === name);
-    if (isToldHere) counts[to] = (counts[to] ?? 0) + 1;
+    const isSentHere = messages.some((one) => 'node' in one && one.node === name);
+    if (isSentHere) counts[to] = (counts[to] ?? 0) + 1;
   }
   return counts;
 }
@@ -46,15 +46,15 @@ describe('gossip in a small cluster', () => {
   test('sends with an ack only the updates that the peer lacks', () => {
     const bench = new CoreBench({ ...quiet, gossipIntervalMs: 0 });
     for (const name of others) bench.hear(name, alive(name));
-    const told = new Set<string>();
+    const reported = new Set<string>();
     for (let seqNo = 1; seqNo <= 2; seqNo += 1) {
       bench.takeSent();
       bench.hear('m1', { type: 'ping', seqNo, node: 'm0' });
       const named = bench.takeMessages('alive').map(({ node }: AliveMessage) => node);
-      expect(named.some((name) => told.has(name))).toBe(false);
-      for (const name of named) told.add(name);
+      expect(named.some((name) => reported.has(name))).toBe(false);
+      for (const name of named) reported.add(name);
     }
-    expect([...told].sort()).toEqual(['m0', 'm2', 'm3', 'm4', 'm5']);
+    expect([...reported].sort()).toEqual(['m0', 'm2', 'm3', 'm4', 'm5']);
   });
 
   test('knows a member that has moved by its new address', () => {
@@ -77,7 +77,7 @@ describe("gossip of the delegate's messages", () => {
   };
 
   /** The members that got the payload, in order of address. */
-  function told(bench: CoreBench): readonly string[] {
+  function reported(bench: CoreBench): readonly string[] {
     const packets = bench.takeSent();
     const telling = packets.filter(({ messages }) => messages.some(({ type }) => type === 'user'));
     return telling.map(({ to }) => to).sort();
@@ -93,7 +93,7 @@ describe("gossip of the delegate's messages", () => {
       queue.queue({ bytes: payload });
       bench.give({ type: 'broadcasts-queued' });
       bench.run(10_000);
-      expect(told(bench)).toEqual(others.map(hostOf));
+      expect(reported(bench)).toEqual(others.map(hostOf));
       expect(queue.count).toBe(0);
     }
   });
@@ -111,7 +111,7 @@ describe("gossip of the delegate's messages", () => {
     bench.give({ type: 'broadcasts-queued' });
     bench.run(10_000);
     // An update is sent five times. Four members lack it, so one of them gets it twice.
-    expect(new Set(told(bench))).toEqual(new Set(['m1', 'm3', 'm4', 'm5'].map(hostOf)));
+    expect(new Set(reported(bench))).toEqual(new Set(['m1', 'm3', 'm4', 'm5'].map(hostOf)));
     expect(queue.count).toBe(0);
   });
 
@@ -155,10 +155,10 @@ describe("gossip of the delegate's messages", () => {
     queue.queue({ bytes: payload });
     bench.give({ type: 'broadcasts-queued' });
     bench.run(10_000);
-    expect(told(bench)).toEqual([]);
+    expect(reported(bench)).toEqual([]);
     bench.hear('m2', alive('m2'));
     bench.run(10_000);
-    expect(new Set(told(bench))).toEqual(new Set([hostOf('m2')]));
+    expect(new Set(reported(bench))).toEqual(new Set([hostOf('m2')]));
     expect(queue.count).toBe(0);
   });
 });
@@ -197,8 +197,8 @@ describe('gossip of many updates', () => {
     const bytes = bench.codec.encodeStream(state, { side: 'accepted' });
     bench.give({ type: 'stream-data', streamId, bytes });
     bench.run(60_000);
-    const told = bench.takeMessages('alive');
-    const countOf = (name: string): number => told.filter(({ node }) => node === name).length;
+    const reported = bench.takeMessages('alive');
+    const countOf = (name: string): number => reported.filter(({ node }) => node === name).length;
     expect([countOf('m0'), countOf('m7'), countOf('m150')]).toEqual([12, count, count]);
   });
 });

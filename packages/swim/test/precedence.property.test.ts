@@ -10,7 +10,7 @@ const tuning = {
   gossipIntervalMs: 0,
 };
 
-interface Verdict {
+interface Belief {
   readonly incarnation: number;
   /** Precedence at the same incarnation: dead overrides suspect, and suspect overrides alive. */
   readonly rank: number;
@@ -31,16 +31,16 @@ function toMessage({ type, incarnation, from }: News): PacketMessage {
   return type === 'suspect' ? suspect('m1', incarnation, from) : dead('m1', incarnation, from);
 }
 
-function verdictOf(bench: CoreBench): Verdict | undefined {
+function resultOf(bench: CoreBench): Belief | undefined {
   const member = bench.core.member('m1');
   if (member === undefined) return undefined;
   return { incarnation: member.incarnation, rank: RANKS[member.state] ?? -1 };
 }
 
-function believed(order: readonly News[]): Verdict | undefined {
+function believed(order: readonly News[]): Belief | undefined {
   const bench = new CoreBench(tuning);
   for (const one of order) bench.hear('m2', toMessage(one));
-  return verdictOf(bench);
+  return resultOf(bench);
 }
 
 describe('the state that members store about another member', () => {
@@ -48,10 +48,10 @@ describe('the state that members store about another member', () => {
     fc.assert(
       fc.property(fc.array(news, { maxLength: 20 }), (order) => {
         const bench = new CoreBench(tuning);
-        let before: Verdict | undefined;
+        let before: Belief | undefined;
         for (const one of order) {
           bench.hear('m2', toMessage(one));
-          const after = verdictOf(bench);
+          const after = resultOf(bench);
           if (before === undefined) {
             // Only an `alive` message can add an unknown member.
             expect(after === undefined || one.type === 'alive').toBe(true);

@@ -45,10 +45,10 @@ test('ends on request, and when the member stops', async () => {
   const swim = await start('a', 0, { lookup });
   const peers = [`own.example:${swim.localMember().port}`];
   const controller = new AbortController();
-  const told = swim.retryJoin(peers, { signal: controller.signal });
+  const reported = swim.retryJoin(peers, { signal: controller.signal });
   const reason = new Error('enough');
   controller.abort(reason);
-  await expect(told).rejects.toBe(reason);
+  await expect(reported).rejects.toBe(reason);
   const before = lookupCount;
   await expect(swim.retryJoin(peers, { signal: controller.signal })).rejects.toBe(reason);
   expect(lookupCount, 'a signal that was aborted before prevents the join').toBe(before);

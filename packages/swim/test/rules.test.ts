@@ -25,8 +25,8 @@ describe('an alive message', () => {
     expect(bench.eventTypes()).toEqual(['member-joined', 'member-joined']);
     bench.hear('m2', alive('m2'));
     bench.run(400);
-    const told = bench.takeSent().filter(({ to }) => to === hostOf('m2'));
-    expect(told.flatMap(({ messages }) => messages)).toContainEqual(alive('m1'));
+    const reported = bench.takeSent().filter(({ to }) => to === hostOf('m2'));
+    expect(reported.flatMap(({ messages }) => messages)).toContainEqual(alive('m1'));
   });
 
   test('that an exchange repeats changes nothing; a newer one, or one with another address, is judged', () => {
@@ -225,8 +225,8 @@ describe('news about this member itself', () => {
     expect(bench.core.localMember).toMatchObject({ state: 'alive', incarnation });
     expect(bench.core.healthScore).toBe(1);
     bench.run(50);
-    const told = bench.takeMessages('alive').filter(({ node }) => node === 'm0');
-    expect(told.map((one) => one.incarnation)).toContain(incarnation);
+    const reported = bench.takeMessages('alive').filter(({ node }) => node === 'm0');
+    expect(reported.map((one) => one.incarnation)).toContain(incarnation);
   });
 
   test('that repeats its own message is ignored', () => {
@@ -388,11 +388,11 @@ describe('a full exchange', () => {
 
   test('adds nothing if the versions do not match', () => {
     const bench = new CoreBench(slow);
-    const stranger = { ...record('m2', 'dead'), versions: Uint8Array.of(1, 5, 9, 0, 0, 0) };
+    const foreign = { ...record('m2', 'dead'), versions: Uint8Array.of(1, 5, 9, 0, 0, 0) };
     bench.converse('m1', {
       type: 'push-pull',
       isJoin: true,
-      nodes: [record('m1', 'alive'), stranger],
+      nodes: [record('m1', 'alive'), foreign],
       userState: new Uint8Array(0),
     });
     expect(bench.core.memberCount).toBe(1);

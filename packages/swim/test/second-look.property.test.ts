@@ -43,7 +43,7 @@ describe('after any answers at any time', () => {
         fc.integer({ min: 1, max: 6 }),
         fc.integer({ min: 2, max: 4 }),
         (otherCount, areNacksSent, suspicionMultiplier, probeAttemptCount) => {
-          const verdicts = (attempts: number): { accusedMs: number; deadMs: number } => {
+          const accusations = (attempts: number): { accusedMs: number; deadMs: number } => {
             const tuning = { probeAttemptCount: attempts, suspicionMultiplier };
             const watcher = new Watcher(namesTo(otherCount), tuning, { areNacksSent });
             return {
@@ -51,8 +51,8 @@ describe('after any answers at any time', () => {
               deadMs: watcher.untilState('dead'),
             };
           };
-          const once = verdicts(1);
-          const often = verdicts(probeAttemptCount);
+          const once = accusations(1);
+          const often = accusations(probeAttemptCount);
           const floorMs = (suspicionMultiplier * 1_000) / 2;
           const furtherMs = often.accusedMs - once.accusedMs;
           const laterMs = often.deadMs - once.deadMs;

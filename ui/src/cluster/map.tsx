@@ -39,7 +39,7 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
           <Global own={Datacenter} data={live.value?.GlobalData.Value ?? undefined} />
           <ul class="causes">
             {others.map((one) => (
-              <WayTo
+              <RouteTo
                 key={one.Datacenter}
                 datacenter={one}
                 isExplained={one.Datacenter === explained}
@@ -75,7 +75,7 @@ function lostFirst(left: api.UiReachedDatacenter, right: api.UiReachedDatacenter
 }
 
 /** Describes the route to a datacenter in words, as a text alternative to the picture. */
-function WayTo({
+function RouteTo({
   datacenter,
   isExplained,
 }: {

@@ -6,9 +6,9 @@ import { countOf, momentOf } from '../data/words';
 import { Explain } from '../parts/explain';
 import { Mark, type Tone } from '../parts/mark';
 import { Denied, Empty, Freshness, Head } from '../parts/page';
+import { type Assessment, judge } from './assessment';
 import { LatestChanges, Suspect } from './changes';
 import { type Trouble, troublesOf } from './troubles';
-import { judge, type Verdict } from './verdict';
 
 /** The first page: whether the cluster works, what to do, and why things are critical. */
 export function Now(): JSX.Element {
@@ -26,7 +26,7 @@ export function Now(): JSX.Element {
         {value.Datacenter}, seen from {value.Node}
       </p>
       {live.error === undefined ? (
-        <Headline verdict={judge(value)} />
+        <Headline assessment={judge(value)} />
       ) : (
         <h1>The state is unknown</h1>
       )}
@@ -50,8 +50,8 @@ export function Now(): JSX.Element {
   );
 }
 
-function Headline({ verdict }: { readonly verdict: Verdict }): JSX.Element {
-  const { tone, title, detail, steps } = verdict;
+function Headline({ assessment }: { readonly assessment: Assessment }): JSX.Element {
+  const { tone, title, detail, steps } = assessment;
   return (
     <section class={`headline headline-${tone}`} aria-live="polite">
       <h1>{title}</h1>

@@ -6,8 +6,8 @@ import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
+import { judge } from './assessment';
 import { Opinions } from './opinions';
-import { judge } from './verdict';
 
 /** The servers of the datacenter: the leader, how far the others are behind, and how they see each other. */
 export function Servers(): JSX.Element {
@@ -17,11 +17,11 @@ export function Servers(): JSX.Element {
   const servers = value?.Raft.Value?.Servers ?? [];
   const hasLeader = servers.some(({ Leader }) => Leader);
   const newest = Math.max(0, ...servers.map(({ LastIndex }) => LastIndex));
-  const verdict = value && judge(value);
+  const assessment = value && judge(value);
   return (
     <>
       <Head title="Servers" live={live}>
-        {verdict && `${verdict.title}. ${verdict.detail}`}
+        {assessment && `${assessment.title}. ${assessment.detail}`}
       </Head>
       {value !== undefined && servers.length === 0 && (
         <Empty>No server reports on the Raft group. {value.Raft.Error}</Empty>

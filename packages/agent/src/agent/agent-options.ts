@@ -2,7 +2,7 @@ import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentPhase } from '../control/service-manager.js';
 import type { AgentHost, Host } from '../host.js';
 import type { ClientCertificate } from '../own-certificate/client-certificate.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 import type { AgentLogger } from '../telemetry/agent-logger.js';
 
 /** Functions and objects that the program which embeds an agent provides. */
@@ -59,7 +59,9 @@ export interface Agent {
   /** The current configuration. A reload changes parts of it. */
   readonly config: AgentConfig;
   /** Sends requests to the servers. Undefined while the agent starts. */
-  readonly gateway: RequestGateway | undefined;
+  readonly requester: Requester | undefined;
+  /** @deprecated Use `requester`. */
+  readonly gateway: Requester | undefined;
   /**
    * Tells the other members that the agent leaves, then stops. A server first answers requests for
    * `performance.leave_drain_time`, unless `stop` is called.
@@ -82,3 +84,6 @@ export interface Agent {
    */
   readonly stopped: Promise<number>;
 }
+
+/** One run of an agent. An {@link Agent} outlives its runs, since a recovery starts a new one. */
+export type AgentRun = Omit<Agent, 'gateway'>;

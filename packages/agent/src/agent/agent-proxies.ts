@@ -1,15 +1,15 @@
 import type { AgentApi } from '@konsul/discovery';
 import { SidecarProxy } from '@konsul/mesh';
-import type { PoolContext } from '../cluster/gossip/pools.js';
+import type { AgentContext } from '../cluster/gossip/pools.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { OwnProxies } from '../machine/proxies/own-proxies.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 import { createInnerClient, type InnerClient } from '../surfaces/http/inner-client.js';
 
 /** The parts of an agent that its own proxies use. */
 export interface ProxyParts {
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly shown: LocalAgent;
   readonly local: LocalServicesRuntime;
 }
@@ -20,15 +20,15 @@ export interface ProxyParts {
  * connect proxy`.
  */
 export function startOwnProxies(
-  context: PoolContext,
-  { gateway, shown, local }: ProxyParts,
+  context: AgentContext,
+  { requester, shown, local }: ProxyParts,
 ): OwnProxies {
   const { config, clock, rng, logger, metrics, turns } = context;
   let ask: InnerClient | undefined;
   const proxies = new OwnProxies({
     ...{ config, local, clock, logger },
     createSidecar(service, token) {
-      ask ??= createInnerClient({ ...context, gateway, local: shown }, turns);
+      ask ??= createInnerClient({ ...context, requester, local: shown }, turns);
       const world = { api: innerApi(ask, token), clock, rng, logger, metrics };
       return new SidecarProxy(world, service, config.datacenter);
     },

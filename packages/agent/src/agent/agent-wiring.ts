@@ -3,7 +3,7 @@ import type { FederationRouter } from '@konsul/federation-router';
 import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '@konsul/rpc';
 import type { Client } from '../cluster/client.js';
 import { watchClocks } from '../cluster/clock-watch.js';
-import { LAN_AREA_ID, type PoolContext } from '../cluster/gossip/pools.js';
+import { type AgentContext, LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { reportLeadership } from '../cluster/leader-metrics.js';
 import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
@@ -32,10 +32,10 @@ import type { Admission } from '../request/admission.js';
 import { type AgentAuthorizer, type Authorizer, openAuthorizer } from '../request/authorizer.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { Endpoint } from '../request/endpoint.js';
-import type { RequestGateway } from '../request/gateway.js';
 import { createLiveBucket } from '../request/live-bucket.js';
 import { createRequestLimits } from '../request/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
+import type { Requester } from '../request/requester.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
 import { createWatches, type Watches } from '../watch/watches.js';
 
@@ -44,15 +44,15 @@ import { createWatches, type Watches } from '../watch/watches.js';
  * a client asks the servers.
  */
 export function createAgentAuthorizer(
-  context: PoolContext,
-  { member, gateway }: { readonly member: Server | Client; readonly gateway: RequestGateway },
+  context: AgentContext,
+  { member, requester }: { readonly member: Server | Client; readonly requester: Requester },
 ): AgentAuthorizer {
   const { config } = context;
   if (config.acl.isEnabled !== true) return openAuthorizer;
   const authorizer =
     member instanceof Server
       ? serverAuthorizer(context, member)
-      : remoteAuthorizer(context, gateway);
+      : remoteAuthorizer(context, requester);
   return withRecovery(authorizer, {
     nodeName: config.nodeName,
     token: () => config.acl.tokens.agentRecovery ?? '',
@@ -60,12 +60,12 @@ export function createAgentAuthorizer(
 }
 
 function remoteAuthorizer(
-  { config, clock, logger }: PoolContext,
-  gateway: RequestGateway,
+  { config, clock, logger }: AgentContext,
+  requester: Requester,
 ): AgentAuthorizer {
   const { datacenter, primaryDatacenter } = config;
   return new RemoteAuthorizer({
-    gateway,
+    requester,
     datacenter,
     primaryDatacenter,
     settings: () => {
@@ -91,7 +91,7 @@ const REDIAL_DELAY_MS_MAX = 1000;
 
 /** The connections of an agent to the servers. All its requests share them. */
 export function createAgentConnections(
-  { config, nodeId, clock, rng, network, logger, metrics }: PoolContext,
+  { config, nodeId, clock, rng, network, logger, metrics }: AgentContext,
   tls: TlsCredentials | undefined,
 ): ConnectionPool {
   return createConnectionPool({
@@ -127,7 +127,7 @@ export interface RequestPathParts {
  * agent's configuration.
  */
 export function createRequestPath(
-  context: PoolContext,
+  context: AgentContext,
   { connections, router, member, usesTls, admission }: RequestPathParts,
 ): RequestPath {
   const { config, clock, rng, turns } = context;
@@ -140,7 +140,7 @@ export function createRequestPath(
     datacenter: config.datacenter,
     endpoints: allEndpoints,
     router,
-    pool: connections,
+    connections,
     holdTimeoutMs: config.performance.rpcHoldTimeoutMs,
     callTimeoutMs: () => config.limits.rpcClientTimeoutMs,
     usesTls,
@@ -170,7 +170,7 @@ export function createRequestPath(
 /**
  * Creates a server's authorizer, which decides what callers may do based on the replicated state.
  */
-export function serverAuthorizer({ config, clock }: PoolContext, server: Server): Authorizer {
+export function serverAuthorizer({ config, clock }: AgentContext, server: Server): Authorizer {
   const { acl, datacenter } = config;
   if (acl.isEnabled !== true) return openAuthorizer;
   const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
@@ -182,11 +182,11 @@ export function serverAuthorizer({ config, clock }: PoolContext, server: Server)
     isListingGuarded: acl.enableKeyListPolicy,
     state: () => server.role.state,
     wallMs: () => clock.wallMs(),
-    hindrance: () => server.use(federationServer).federation.hindrance,
+    blocker: () => server.use(federationServer).federation.blocker,
   });
 }
 
-function limitOf(context: PoolContext, { role }: Server): (endpoint: Endpoint) => void {
+function limitOf(context: AgentContext, { role }: Server): (endpoint: Endpoint) => void {
   return createRequestLimits({
     ...context,
     limits: () => {
@@ -199,13 +199,13 @@ function limitOf(context: PoolContext, { role }: Server): (endpoint: Endpoint) =
 
 /** Makes a server with all features. */
 export function createServer(
-  options: Omit<ServerOptions, 'rules' | 'countPeers' | 'halves' | 'services'>,
+  options: Omit<ServerOptions, 'rules' | 'countPeers' | 'modules' | 'services'>,
 ): Server {
   return new Server({
     ...options,
     rules: stateRules,
     countPeers: (peer) => countPeers(options.connections, peer),
-    halves: features.flatMap(({ server }) => server ?? []),
+    modules: features.flatMap(({ server }) => server ?? []),
     services: (use) => ({
       globalRequests: use(federationServer).federation.requests,
       withinBounds: use(boundsServer).withinBounds,
@@ -219,7 +219,7 @@ export function createServer(
  * the comparison.
  */
 export function compareClocks(
-  context: PoolContext,
+  context: AgentContext,
   { connections, router, member, usesTls }: RequestPathParts,
 ): () => void {
   const { config, clock } = context;
@@ -237,8 +237,8 @@ export function compareClocks(
  * @returns a function that stops this.
  */
 export function sendCoordinates(
-  { config, clock, rng, logger }: PoolContext,
-  { member, gateway }: { readonly member: Server | Client; readonly gateway: RequestGateway },
+  { config, clock, rng, logger }: AgentContext,
+  { member, requester }: { readonly member: Server | Client; readonly requester: Requester },
 ): () => void {
   if (config.disableCoordinates) return () => undefined;
   const sender = createCoordinateSender({
@@ -246,7 +246,7 @@ export function sendCoordinates(
     segment: config.segment,
     position: () => member.lan.coordinate(),
     clusterSize: () => member.lan.memberCount,
-    gateway,
+    requester,
     token: () => agentTokenOf(config),
     clock,
     rng,
@@ -261,11 +261,11 @@ export function sendCoordinates(
  * agent itself.
  */
 export function createAgentWatches(
-  context: PoolContext,
-  { gateway, local }: { readonly gateway: RequestGateway; readonly local: LocalAgent },
+  context: AgentContext,
+  { requester, local }: { readonly requester: Requester; readonly local: LocalAgent },
 ): Watches {
   const { clock, rng, logger } = context;
-  const ask = createInnerClient({ ...context, gateway, local }, context.turns);
+  const ask = createInnerClient({ ...context, requester, local }, context.turns);
   return createWatches({
     clock,
     rng,
@@ -291,7 +291,7 @@ export interface HealthParts {
  * @returns functions that stop these activities.
  */
 export function reportOwnHealth(
-  context: PoolContext,
+  context: AgentContext,
   { member, local, servedLeaves, dataDirectory }: HealthParts,
 ): readonly (() => void)[] {
   const role = member instanceof Server ? member.role : undefined;
@@ -303,7 +303,7 @@ export function reportOwnHealth(
     startBackups(context, { member, local, dataDirectory }),
     reportFederationHealth({
       ...context,
-      report: () => member.use(federationServer).federation.standing(),
+      report: () => member.use(federationServer).federation.status(),
       local,
     }),
   ];

@@ -3,14 +3,14 @@ import { randomUuid } from '@konsul/runtime';
 import { Client } from '../cluster/client.js';
 import { openKeyrings } from '../cluster/gossip/keyrings.js';
 import { decodeServerTags } from '../cluster/gossip/member-tags.js';
-import type { PoolContext } from '../cluster/gossip/pools.js';
+import type { AgentContext } from '../cluster/gossip/pools.js';
 import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
 import { Server } from '../cluster/server.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { openDataDirectory } from '../config/data-directory.js';
 import { dialsWithTls, loadServerCredentials } from '../config/tls-material.js';
-import { KeptTokens } from '../control/agent-tokens.js';
+import { PersistedTokens } from '../control/agent-tokens.js';
 import { createLiveConfig } from '../control/live-config.js';
 import { leaveInTime, stopInSteps } from '../control/stop-steps.js';
 import { AgentError, isAgentError } from '../errors.js';
@@ -25,7 +25,7 @@ import { Turns } from '../request/turns.js';
 import { createDnsListeners } from '../surfaces/dns/dns-listeners.js';
 import { createHttpListeners } from '../surfaces/http/http-listeners.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
-import type { Agent, ReloadOptions, RunOptions } from './agent-options.js';
+import type { AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
 import type { Parts } from './agent-parts.js';
 import { startOwnProxies } from './agent-proxies.js';
 import {
@@ -46,7 +46,7 @@ import { reloadAgent } from './reload-agent.js';
  * If a part cannot be started, stops the parts before it again, and rejects with an AgentError that
  * names the part.
  */
-export async function runAgent(config: AgentConfig, options: RunOptions): Promise<Agent> {
+export async function runAgent(config: AgentConfig, options: RunOptions): Promise<AgentRun> {
   const { logger, host } = options;
   const { clock, rng, disk, network } = host;
   const dataDirectory =
@@ -64,14 +64,14 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
   for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
   const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
   const live = createLiveConfig(config);
-  const tokens = new KeptTokens({ config: live, dataDirectory, logger });
+  const tokens = new PersistedTokens({ config: live, dataDirectory, logger });
   await tokens.load();
   const keyrings = await openKeyrings({ config, dataDirectory, logger }).catch(async (error) => {
     await dataDirectory?.release();
     throw error;
   });
   const telemetry = await startTelemetry(config, { nodeId, logger, clock });
-  const context: PoolContext = {
+  const context: AgentContext = {
     config: live.view,
     nodeId,
     keyrings,
@@ -96,25 +96,25 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
   }
 }
 
-class RunningAgent implements Agent {
+class RunningAgent implements AgentRun {
   readonly nodeId: string;
   readonly isGossipEncrypted: boolean;
   readonly config: AgentConfig;
   readonly stopped: Promise<number>;
-  readonly #context: PoolContext;
+  readonly #context: AgentContext;
   readonly #options: AgentInsides;
   readonly #cancellations: (() => void)[] = [];
   /** Functions that end the drain time after a leave early. */
   readonly #drainEnds: (() => void)[] = [];
   #parts: Partial<Parts> = {};
   #tls: TlsCredentials | undefined;
-  gateway: Agent['gateway'];
+  requester: AgentRun['requester'];
   #isReady = false;
   #reloading: Promise<void> = Promise.resolve();
   #stopping: Promise<void> | undefined;
   #finish: (exitCode: number) => void = () => undefined;
 
-  constructor(context: PoolContext, options: AgentInsides) {
+  constructor(context: AgentContext, options: AgentInsides) {
     this.#context = context;
     this.#options = options;
     this.config = context.config;
@@ -141,15 +141,15 @@ class RunningAgent implements Agent {
     this.#parts = { ...this.#parts, member };
     const { certificate } = this.#options;
     const admission = certificate?.admission;
-    const way = { connections, router, member, usesTls, admission };
-    const requests = createRequestPath(this.#context, way);
+    const transport = { connections, router, member, usesTls, admission };
+    const requests = createRequestPath(this.#context, transport);
     const cluster = { context: this.#context, router, lan: member.lan };
-    const gateway = certificate?.connect(cluster, requests) ?? requests;
-    this.gateway = gateway;
+    const requester = certificate?.connect(cluster, requests) ?? requests;
+    this.requester = requester;
     const local = createLocalServices({
       config,
       nodeId: this.nodeId,
-      gateway,
+      requester,
       clusterSize: () => member.lan.memberCount,
       turns: this.#context.turns,
       clock,
@@ -161,12 +161,12 @@ class RunningAgent implements Agent {
     const servedLeaves = new ServedLeaves();
     const wan = member instanceof Server ? member.wan : undefined;
     const shown = createLocalAgent(this.#context, this.#options, {
-      ...{ member, router, local, gateway, servedLeaves },
-      prober: new Prober({ ...way, context: this.#context, lan: member.lan, wan }),
+      ...{ member, router, local, requester, servedLeaves },
+      prober: new Prober({ ...transport, context: this.#context, lan: member.lan, wan }),
       leave: () => this.#leaveOnRequest(member),
       reload: (options) => this.#reloadAnew(options),
     });
-    const http = createHttpListeners({ config, gateway, local: shown, context: this.#context });
+    const http = createHttpListeners({ config, requester, local: shown, context: this.#context });
     this.#parts = { ...this.#parts, http };
     // A server that was already part of a cluster may need seconds to load its state. Start HTTP
     // early in that case, to tell callers that the agent is starting.
@@ -178,8 +178,8 @@ class RunningAgent implements Agent {
     await local.start();
     this.#cancellations.push(
       ...reportOwnHealth(this.#context, { member, local, servedLeaves, dataDirectory }),
-      sendCoordinates(this.#context, { member, gateway }),
-      compareClocks(this.#context, way),
+      sendCoordinates(this.#context, { member, requester }),
+      compareClocks(this.#context, transport),
     );
     member.lan.on('member-join', (members) => {
       if (members.some(({ tags }) => decodeServerTags(tags) !== undefined)) local.serverAppeared();
@@ -189,11 +189,11 @@ class RunningAgent implements Agent {
     });
     if (member instanceof Server) await member.group.replayed();
     await http.start();
-    const dns = createDnsListeners({ config, gateway, context: this.#context });
+    const dns = createDnsListeners({ config, requester, context: this.#context });
     this.#parts = { ...this.#parts, dns };
     await dns.start();
-    const watches = createAgentWatches(this.#context, { gateway, local: shown });
-    const proxies = startOwnProxies(this.#context, { gateway, shown, local });
+    const watches = createAgentWatches(this.#context, { requester, local: shown });
+    const proxies = startOwnProxies(this.#context, { requester, shown, local });
     this.#parts = { ...this.#parts, watches, proxies };
     watches.run(config.watches);
     this.#joinPools(member);
@@ -247,14 +247,14 @@ class RunningAgent implements Agent {
     const { local, http, watches } = this.#parts;
     // Do not call `onPhase` until the agent has been ready once. Otherwise the end of a reload
     // would report `ready` before the agent has joined its pool.
-    const tell = this.#isReady ? onPhase : () => undefined;
-    tell('reloading');
+    const report = this.#isReady ? onPhase : () => undefined;
+    report('reloading');
     try {
       const parts = { config: live, logger, local, http, watches, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
     } finally {
-      tell('ready');
+      report('ready');
     }
   }
 

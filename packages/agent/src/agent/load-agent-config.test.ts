@@ -12,11 +12,11 @@ beforeAll(async () => {
   const authority = await createAuthority('one');
   const other = await createAuthority('two');
   const issued = await authority.issue({ dnsName: 'server.dc1.consul' });
-  const stranger = await other.issue({ dnsName: 'server.dc1.consul' });
+  const foreign = await other.issue({ dnsName: 'server.dc1.consul' });
   Object.assign(host.files, {
     '/tls/cert.pem': issued.certificatePem,
     '/tls/key.pem': issued.privateKeyPem,
-    '/tls/other-key.pem': stranger.privateKeyPem,
+    '/tls/other-key.pem': foreign.privateKeyPem,
     '/tls/other.pem': 'nothing',
     '/tls/empty.pem': '',
     '/tls/line.pem': issued.certificatePem.replaceAll('\n', ''),

@@ -1,11 +1,11 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
 import type { Client } from '../cluster/client.js';
-import { LAN_AREA_ID, type PoolContext } from '../cluster/gossip/pools.js';
+import { type AgentContext, LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { Server } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { createAgentControl } from '../control/agent-control.js';
-import type { KeptTokens } from '../control/agent-tokens.js';
+import type { PersistedTokens } from '../control/agent-tokens.js';
 import { takeEvents } from '../control/event-intake.js';
 import type { LiveConfig } from '../control/live-config.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
@@ -15,7 +15,7 @@ import type { Prober } from '../features/operations/explain/server/prober.js';
 import { createRecovery } from '../features/operations/operator/server/server-recovery.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { createSyncedServices } from '../machine/synced-services.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 import type { Telemetry } from '../telemetry/start-telemetry.js';
 import type { ReloadOptions, RunOptions } from './agent-options.js';
 import { createAgentAuthorizer } from './agent-wiring.js';
@@ -25,7 +25,7 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
   readonly member: Server | Client;
   readonly router: FederationRouter;
   readonly local: LocalServicesRuntime;
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly servedLeaves: ServedLeaves;
   readonly prober: Prober;
   readonly reload: (options: ReloadOptions) => Promise<void>;
@@ -34,19 +34,19 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
 /** Objects that the agent needs, but that its gossip pools do not. */
 export interface AgentInsides extends RunOptions {
   readonly live: LiveConfig;
-  readonly tokens: KeptTokens;
+  readonly tokens: PersistedTokens;
   readonly dataDirectory: DataDirectory | undefined;
   readonly telemetry: Telemetry;
 }
 
 /** Assembles the operations and data of this agent that the HTTP API offers. */
 export function createLocalAgent(
-  context: PoolContext,
+  context: AgentContext,
   insides: AgentInsides,
   parts: LocalAgentParts,
 ): LocalAgent {
   const { config, logger } = context;
-  const { member, local, gateway, servedLeaves, prober } = parts;
+  const { member, local, requester, servedLeaves, prober } = parts;
   const { tokens } = insides;
   tokens.onChanged((name) => {
     if (name === 'agent' || name === 'default') local.tokensChanged();
@@ -58,7 +58,7 @@ export function createLocalAgent(
     services,
     control: createControl(context, insides, parts),
     events,
-    authorizer: createAgentAuthorizer(context, { member, gateway }),
+    authorizer: createAgentAuthorizer(context, { member, requester }),
     tokens,
     servedLeaves,
     prober,
@@ -66,7 +66,7 @@ export function createLocalAgent(
 }
 
 function createControl(
-  context: PoolContext,
+  context: AgentContext,
   insides: AgentInsides,
   { member, router, local, leave, reload }: LocalAgentParts,
 ): AgentControl {

@@ -8,7 +8,7 @@ import type { CertifiedAgent } from '../own-certificate/closed-cluster-certifica
 import { systemCertificates } from '../own-certificate/system-certificates.js';
 import { createAgentLogger } from '../telemetry/agent-logger.js';
 import { runAgent } from './agent.js';
-import type { Agent, AgentOptions, ReloadOptions } from './agent-options.js';
+import type { Agent, AgentOptions, AgentRun, ReloadOptions } from './agent-options.js';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -43,7 +43,7 @@ export async function startAgent(
 class LastingAgent implements Agent {
   readonly stopped: Promise<number>;
   readonly #options: AgentOptions & { readonly host: Host };
-  #current: Agent | undefined;
+  #current: AgentRun | undefined;
   readonly #certificates: ReturnType<typeof systemCertificates>;
   #recovering: Promise<void> | undefined;
   #certificate: ClientCertificate | undefined;
@@ -107,8 +107,12 @@ class LastingAgent implements Agent {
     return this.#running.config;
   }
 
+  get requester(): Agent['requester'] {
+    return this.#running.requester;
+  }
+
   get gateway(): Agent['gateway'] {
-    return this.#running.gateway;
+    return this.requester;
   }
 
   async leave(): Promise<void> {
@@ -135,13 +139,13 @@ class LastingAgent implements Agent {
    * new certificates, since a renewal changes no configuration file.
    */
   #renewed(): CertifiedAgent {
-    const running = (): Agent => this.#running;
+    const running = (): AgentRun => this.#running;
     return {
       get config() {
         return running().config;
       },
-      get gateway() {
-        return running().gateway;
+      get requester() {
+        return running().requester;
       },
       reload: async (config) => {
         await this.#recovering;
@@ -155,7 +159,7 @@ class LastingAgent implements Agent {
     this.#stopRenewing();
   }
 
-  get #running(): Agent {
+  get #running(): AgentRun {
     if (this.#current === undefined) throw new Error('the agent was never started');
     return this.#current;
   }

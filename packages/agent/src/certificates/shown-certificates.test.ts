@@ -10,7 +10,7 @@ import {
 } from './authority-certificates.js';
 import { issueCertificate } from './issue.js';
 import { createKey, publicKeyOf } from './keys.js';
-import { clientObjection, uriOf } from './shown-certificates.js';
+import { clientCertificateProblem, uriOf } from './shown-certificates.js';
 
 const nowMs = Date.parse('2030-01-01T00:00:00Z');
 const life = { nowMs, ttlMs: 3_600_000 };
@@ -28,18 +28,18 @@ beforeAll(async () => {
 const leafOf = (subject: Partial<LeafSubject> = {}, signer = root): Promise<string> =>
   issueLeaf({ identity: client, commonName: 'n', ...subject }, { signer, life, publicKeyPem });
 
-function objection(pems: readonly string[], atMs = nowMs): string | undefined {
+function problem(pems: readonly string[], atMs = nowMs): string | undefined {
   const shown = pems.map((pem) => new X509Certificate(pem).raw);
   const issuer = { rootPems: [root.certificatePem], datacenter: 'dc1' };
-  return clientObjection(shown, issuer, atMs);
+  return clientCertificateProblem(shown, issuer, atMs);
 }
 
 describe('the certificates that a caller shows', () => {
   test('prove a client agent by a certificate from the servers, until it expires', async () => {
     const own = await leafOf();
-    expect(objection([own])).toBeUndefined();
-    expect(objection([own], nowMs + life.ttlMs)).toContain('counted until');
-    expect(objection([own], nowMs - life.ttlMs)).toBeDefined();
+    expect(problem([own])).toBeUndefined();
+    expect(problem([own], nowMs + life.ttlMs)).toContain('counted until');
+    expect(problem([own], nowMs - life.ttlMs)).toBeDefined();
   });
 
   test('prove a client agent by the intermediate of its datacenter, if the agent sends it too', async () => {
@@ -49,8 +49,8 @@ describe('the certificates that a caller shows', () => {
       { signer: root, life, publicKeyPem: publicKeyOf(privateKeyPem) },
     );
     const own = await leafOf({}, { certificatePem, privateKeyPem });
-    expect(objection([own, certificatePem])).toBeUndefined();
-    expect(objection([own])).toContain('neither of our authority');
+    expect(problem([own, certificatePem])).toBeUndefined();
+    expect(problem([own])).toContain('neither of our authority');
   });
 
   test('prove nothing if another agent or another authority has signed them', async () => {
@@ -58,10 +58,10 @@ describe('the certificates that a caller shows', () => {
     const others = { signer: root, life, publicKeyPem: publicKeyOf(privateKeyPem) };
     const certificatePem = await issueLeaf({ identity: client, commonName: 'n' }, others);
     const signedByAgent = await leafOf({}, { certificatePem, privateKeyPem });
-    expect(objection([signedByAgent, certificatePem])).toContain('neither of our authority');
+    expect(problem([signedByAgent, certificatePem])).toContain('neither of our authority');
     const foreign = await createRoot(trustDomain, life, await createKey());
-    expect(objection([await leafOf({}, foreign), foreign.certificatePem])).toContain('neither');
-    expect(objection([])).toContain('auto_encrypt.tls');
+    expect(problem([await leafOf({}, foreign), foreign.certificatePem])).toContain('neither');
+    expect(problem([])).toContain('auto_encrypt.tls');
   });
 
   test.each<[string, Identity]>([
@@ -69,7 +69,7 @@ describe('the certificates that a caller shows', () => {
     ['a server', { type: 'server', trustDomain, datacenter: 'dc1' }],
     ['a client of another datacenter', { ...client, datacenter: 'dc2' } as Identity],
   ])('prove nothing with a certificate of %s', async (_, identity) => {
-    expect(objection([await leafOf({ identity })])).toContain('not that of a client agent');
+    expect(problem([await leafOf({ identity })])).toContain('not that of a client agent');
   });
 });
 

@@ -19,7 +19,7 @@ export interface ClientIssuer {
  *
  * @param shown - the certificates in DER, the caller's own first.
  */
-export function clientObjection(
+export function clientCertificateProblem(
   shown: readonly Uint8Array[],
   { rootPems, datacenter }: ClientIssuer,
   nowMs: number,

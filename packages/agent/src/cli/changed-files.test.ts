@@ -6,8 +6,8 @@ import { digestOf, SettledChange } from './changed-files.js';
 
 test('a change is reported once, after the files have stopped changing', () => {
   const change = new SettledChange('a');
-  const told = ['a', 'b', 'c', 'c', 'c', 'a', 'a'].map((now) => change.look(now));
-  expect(told).toEqual([false, false, false, true, false, false, true]);
+  const reported = ['a', 'b', 'c', 'c', 'c', 'a', 'a'].map((now) => change.look(now));
+  expect(reported).toEqual([false, false, false, true, false, false, true]);
 });
 
 test('files of the configuration and certificates are watched, but not those that the agent writes', async () => {

@@ -27,6 +27,6 @@ test('cluster status shows warnings of the servers below the table', async () =>
   const pretty = await new FakeHost(answers).run('cluster', 'status');
   expect(pretty.stdout).toMatch(/\nWarning: dc1: elected 7 times\n$/);
   const json = await new FakeHost(answers).run('cluster', 'status', '-format=json');
-  const standing = { Datacenter: 'dc1', Warnings: ['elected 7 times'] };
-  expect(JSON.parse(json.stdout)).toMatchObject([standing]);
+  const status = { Datacenter: 'dc1', Warnings: ['elected 7 times'] };
+  expect(JSON.parse(json.stdout)).toMatchObject([status]);
 });

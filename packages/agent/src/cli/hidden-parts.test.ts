@@ -17,8 +17,8 @@ test.each([
   ['intention list', 'connect/intentions'],
 ])('%s prints once that access control hides a part of the answer', async (command, path) => {
   const words = command.split(' ');
-  const told = await new FakeHost({ [`GET /v1/${path}`]: hiding }).run(...words, '-token=x');
-  expect(told.stderr.match(/the answer is not complete/g)).toHaveLength(1);
+  const reported = await new FakeHost({ [`GET /v1/${path}`]: hiding }).run(...words, '-token=x');
+  expect(reported.stderr.match(/the answer is not complete/g)).toHaveLength(1);
   const untold = await new FakeHost({ [`GET /v1/${path}`]: denying }).run(...words);
   expect(untold.stderr).toMatch(/may not be complete.*no token was given/);
   const anonymous = new FakeHost({ [`GET /v1/${path}`]: denying });

@@ -78,8 +78,8 @@ class CommandAnswer<Body> extends Answer<Body> {
 export class CommandClient extends ApiClient {
   readonly #flags: FlagValues;
   readonly #environment: ClientEnvironment;
-  #isEmptinessTold = false;
-  #areHiddenPartsTold = false;
+  #isEmptinessReported = false;
+  #areHiddenPartsReported = false;
 
   constructor(flags: FlagValues, environment: ClientEnvironment) {
     super((request) => this.#exchange(request));
@@ -139,7 +139,7 @@ export class CommandClient extends ApiClient {
       ...(signal === undefined ? {} : { signal }),
     });
     if (response.status === 200 || response.status === 404) {
-      this.#tellOfHiddenParts({ path, query }, hiddenParts(response, token));
+      this.#reportHiddenParts({ path, query }, hiddenParts(response, token));
     }
     return response;
   }
@@ -171,7 +171,7 @@ export class CommandClient extends ApiClient {
     });
     if (response.status === 200 || call.accepts?.includes(response.status) === true) {
       const hidden = hiddenParts(response, token);
-      this.#tellOfHiddenParts(call, hidden);
+      this.#reportHiddenParts(call, hidden);
       return { ...response, hidden };
     }
     const error = unexpected(response);
@@ -201,11 +201,11 @@ export class CommandClient extends ApiClient {
    * Warns that access control has, or may have, hidden parts of an answer. The warning is printed
    * only once, since a command may request many lists, or the same one repeatedly.
    */
-  #tellOfHiddenParts({ path, query }: ApiCall, hidden: HiddenParts): void {
-    if (this.#areHiddenPartsTold || (hidden === 'unknown' && !asksForList(path, query))) return;
+  #reportHiddenParts({ path, query }: ApiCall, hidden: HiddenParts): void {
+    if (this.#areHiddenPartsReported || (hidden === 'unknown' && !asksForList(path, query))) return;
     const warning = hiddenPartsWarning(hidden);
     if (warning === undefined) return;
-    this.#areHiddenPartsTold = true;
+    this.#areHiddenPartsReported = true;
     this.#environment.stderr?.(`${warning}\n`);
   }
 
@@ -280,8 +280,8 @@ export class CommandClient extends ApiClient {
     const flag = this.#flags.text('token');
     if (flag === undefined && file !== undefined) {
       const token = readToken(await this.#environment.readFile(file), file);
-      if (token === '' && !this.#isEmptinessTold) {
-        this.#isEmptinessTold = true;
+      if (token === '' && !this.#isEmptinessReported) {
+        this.#isEmptinessReported = true;
         this.#environment.stderr?.(`Warning: no token in ${file}; asking without one\n`);
       }
       return token;

@@ -74,8 +74,8 @@ async function saved(name: string, pem: string): Promise<string> {
 }
 
 test('a certificate that the agent refuses is named in the error', async () => {
-  const stranger = await createAuthority('another');
-  const { certificatePem, privateKeyPem } = await stranger.issue({ dnsName: 'cli' });
+  const foreign = await createAuthority('another');
+  const { certificatePem, privateKeyPem } = await foreign.issue({ dnsName: 'cli' });
   const certFile = await saved('cli.pem', certificatePem);
   const keyFile = await saved('cli-key.pem', privateKeyPem);
   await expect(ask('https', { certFile, keyFile })).rejects.toThrow(

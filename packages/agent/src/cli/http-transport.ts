@@ -1,7 +1,7 @@
 import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { silentLogger, systemReason, trustAnchors } from '@konsul/runtime';
 import { AgentError } from '../errors.js';
-import { findWay } from '../outgoing/request-way.js';
+import { findOutgoingRoute } from '../outgoing/outgoing-route.js';
 import { readNamedFile } from './read-named-file.js';
 
 /** A request to an agent. */
@@ -75,7 +75,7 @@ interface TransportWorld {
 async function sendRequest(request: HttpRequest, world: TransportWorld): Promise<HttpResponse> {
   const { url, method, headers, body, signal } = request;
   const tls = url.protocol === 'https:' ? await tlsOptions(request.tls, world) : {};
-  const way = await findWay(url, {
+  const route = await findOutgoingRoute(url, {
     // Use no proxy for a unix socket: it is on this machine.
     env: request.socketPath === undefined ? world.env : {},
     tls,
@@ -93,7 +93,7 @@ async function sendRequest(request: HttpRequest, world: TransportWorld): Promise
     ...(signal === undefined ? {} : { signal }),
   };
   return await new Promise((resolve, reject) => {
-    const outgoing = way.begin(options);
+    const outgoing = route.begin(options);
     outgoing.on('response', (incoming) => {
       const chunks: Uint8Array[] = [];
       const take = incoming.statusCode === 200 ? request.onData : undefined;
@@ -107,7 +107,7 @@ async function sendRequest(request: HttpRequest, world: TransportWorld): Promise
         }),
       );
     });
-    outgoing.on('error', (cause) => reject(unreachable(request, cause, way.proxy)));
+    outgoing.on('error', (cause) => reject(unreachable(request, cause, route.proxy)));
     if (request.timeoutMs !== undefined) {
       outgoing.setTimeout(request.timeoutMs, () =>
         outgoing.destroy(new Error('no answer in time')),

@@ -27,8 +27,8 @@ export async function startProcessAgent(
     },
   });
   for (const warning of config.warnings) logger.warn(warning);
-  const tellPhase = createServiceManager({ env: process.env, logger });
-  const answers = new ReloadAnswers(tellPhase ?? (() => undefined));
+  const reportPhase = createServiceManager({ env: process.env, logger });
+  const answers = new ReloadAnswers(reportPhase ?? (() => undefined));
   const { onPhase } = answers;
   // Install the handler for unexpected errors before the agent starts: health checks saved before a
   // restart already run during the startup.

@@ -15,8 +15,8 @@ test.each(['promote', 'switch'])(
   'datacenter %s succeeds and changes nothing if the datacenter is already the primary',
   async (command) => {
     const answers = { [`GET ${PATH}`]: primary, [`GET ${PATH}?dc=dc2`]: primary };
-    const told = await new FakeHost(answers).run('datacenter', command, '-yes', 'dc2');
-    expect(told).toMatchObject({
+    const reported = await new FakeHost(answers).run('datacenter', command, '-yes', 'dc2');
+    expect(reported).toMatchObject({
       code: 0,
       stdout: 'dc2 is the primary already; nothing was changed.\ndc2 is primary, epoch 3, open.\n',
     });

@@ -29,6 +29,10 @@ test.each([
     'PUT /v1/snapshot': { status: 200, text: '' },
   });
   host.files = { 'a.tgz': archive };
-  const { code, stdout, stderr: told } = await host.run('snapshot', 'restore', 'a.tgz');
-  expect({ code, stdout, told }).toEqual({ code: 0, stdout: 'Restored snapshot\n', told: stderr });
+  const { code, stdout, stderr: reported } = await host.run('snapshot', 'restore', 'a.tgz');
+  expect({ code, stdout, reported }).toEqual({
+    code: 0,
+    stdout: 'Restored snapshot\n',
+    reported: stderr,
+  });
 });

@@ -4,8 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
 import { decodeText, silentLogger } from '@konsul/runtime';
 import { createMachineTrust, type MachineTrust } from '../outgoing/machine-trust.js';
+import { findOutgoingRoute } from '../outgoing/outgoing-route.js';
 import type { ProxyEnvironment } from '../outgoing/proxy-rule.js';
-import { findWay } from '../outgoing/request-way.js';
 
 import type { CloudCall, CloudMachine } from './cloud-client.js';
 
@@ -57,13 +57,18 @@ async function exchange(
   const ofHost = url.startsWith('https:')
     ? { ...(!tls?.ca && !tls?.cert && (await trusted())), ...tls }
     : {};
-  const way = await findWay(new URL(url), { env, signal, tls: ofHost, proxyTls: trusted });
+  const route = await findOutgoingRoute(new URL(url), {
+    env,
+    signal,
+    tls: ofHost,
+    proxyTls: trusted,
+  });
   const form = body instanceof URLSearchParams && {
     'Content-Type': 'application/x-www-form-urlencoded',
   };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const verb = method ?? (body === undefined ? 'GET' : 'POST');
-    const request = way.begin({ method: verb, headers: { ...form, ...headers }, signal });
+    const request = route.begin({ method: verb, headers: { ...form, ...headers }, signal });
     request.once('response', resolve).on('error', reject);
     request.once('close', () => reject(new Error('the connection was closed')));
     request.end(body?.toString());

@@ -1,16 +1,16 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
 import { openListener } from '../kit/open-listener.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 import { announcedClusterId } from './gossip/cluster-identity.js';
-import { createLanPool, LAN_AREA_ID, type PoolContext, routeThrough } from './gossip/pools.js';
+import { type AgentContext, createLanPool, LAN_AREA_ID, routeThrough } from './gossip/pools.js';
 
 /**
  * Direct connections to other datacenters, for a client that reaches no server of its own
  * datacenter.
  */
 export interface Detours {
-  start(gateway: RequestGateway): void;
+  start(requester: Requester): void;
   /**
    * Lets the client call a datacenter's servers directly.
    * @returns whether any server of that datacenter is known.
@@ -26,10 +26,10 @@ export interface Detours {
 export class Client {
   readonly lan: Serf;
   readonly detours: Detours;
-  readonly #context: PoolContext;
+  readonly #context: AgentContext;
   readonly #router: FederationRouter;
 
-  constructor(context: PoolContext, router: FederationRouter, detours: Detours) {
+  constructor(context: AgentContext, router: FederationRouter, detours: Detours) {
     this.#context = context;
     this.#router = router;
     const { datacenter } = context.config;
@@ -50,12 +50,12 @@ export class Client {
     return [this.lan];
   }
 
-  async start(gateway: RequestGateway): Promise<void> {
+  async start(requester: Requester): Promise<void> {
     const { config } = this.#context;
     const endpoint = { host: config.serfLanBindAddress, port: config.ports.serfLan };
     await openListener('LAN gossip', endpoint, () => this.lan.start());
     routeThrough(this.#router, LAN_AREA_ID, this.lan);
-    this.detours.start(gateway);
+    this.detours.start(requester);
   }
 
   leave(): Promise<void> {

@@ -29,7 +29,7 @@ export class Consensus {
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #handlers: LeadershipHandlers;
-  readonly #objectionTo: (command: Uint8Array) => RequestError | undefined;
+  readonly #blockerOf: (command: Uint8Array) => RequestError | undefined;
   #isLeader = false;
   #isReady = false;
   #leader: Endpoint | undefined;
@@ -45,14 +45,14 @@ export class Consensus {
      * Returns the error for a command that must not be written yet, or undefined if it may be. By
      * default, every command may be written.
      */
-    readonly objectionTo?: (command: Uint8Array) => RequestError | undefined;
+    readonly blockerOf?: (command: Uint8Array) => RequestError | undefined;
   }) {
     this.raft = options.raft;
     this.#serverPort = options.serverPort;
     this.#logger = options.logger;
     this.#clock = options.clock;
     this.#handlers = options.handlers;
-    this.#objectionTo = options.objectionTo ?? (() => undefined);
+    this.#blockerOf = options.blockerOf ?? (() => undefined);
     this.raft.on('role-changed', ({ role, term }) => this.#onRoleChanged(role === 'leader', term));
     this.raft.on('leader-changed', () => this.#findLeader());
     // Look up the leader's address again: a server may hear from its leader before it receives the
@@ -90,8 +90,8 @@ export class Consensus {
    * that says whether the command may have been executed.
    */
   async propose(command: Uint8Array): Promise<CommandResult> {
-    const objection = this.#objectionTo(command);
-    if (objection !== undefined) throw objection;
+    const blocker = this.#blockerOf(command);
+    if (blocker !== undefined) throw blocker;
     try {
       return await this.raft.propose(command);
     } catch (error) {
@@ -127,7 +127,7 @@ export class Consensus {
         this.#isReady = true;
         this.#handlers.established();
         this.#logger.info('cluster leadership acquired', { term });
-        this.#tellLeaderChanged();
+        this.#notifyLeaderChanged();
         return;
       } catch (error) {
         if (!this.#leadsIn(term)) break;
@@ -164,10 +164,10 @@ export class Consensus {
     const leader = this.raft.status().leader;
     this.#leader =
       leader === undefined ? undefined : parseEndpoint(leader.address, this.#serverPort);
-    if (this.isLeaderKnown) this.#tellLeaderChanged();
+    if (this.isLeaderKnown) this.#notifyLeaderChanged();
   }
 
-  #tellLeaderChanged(): void {
+  #notifyLeaderChanged(): void {
     for (const listener of [...this.#leaderListeners]) listener();
   }
 }

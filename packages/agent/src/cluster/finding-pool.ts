@@ -25,20 +25,20 @@ export function findingPool(
   { rng, logger }: { readonly rng: Rng; readonly logger: Logger },
   signal: AbortSignal,
 ): Pick<Serf, 'join'> {
-  const told = new Map<string, string>();
+  const reported = new Map<string, string>();
   const find = async (text: string): Promise<readonly string[]> => {
     if (!isJoinQuery(text)) return [text];
     const { findAddresses, ownMachine } = await import('../clouds/find-addresses.js');
     const found = await findAddresses(text, ownMachine(process.env), signal);
     const addresses = [...found].sort().slice(0, ADDRESS_COUNT_MAX).join(' ');
-    if (told.get(text) !== addresses) {
+    if (reported.get(text) !== addresses) {
       logger.info('found addresses to join', {
         by: withoutSecrets(text),
         count: found.length,
         addresses,
       });
     }
-    told.set(text, addresses);
+    reported.set(text, addresses);
     return shuffle(rng, found).slice(0, ADDRESS_COUNT_MAX);
   };
   return {

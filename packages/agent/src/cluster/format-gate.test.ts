@@ -3,12 +3,7 @@ import { serverMember } from '../../test/support/pool-members.js';
 import { type Command, defineCommand } from '../store/command.js';
 import { entryOf } from '../store/command-set.js';
 import { flag, messageCodec } from '../store/message.js';
-import {
-  admissionObjection,
-  entryObjection,
-  learnFormats,
-  type ServerFormats,
-} from './format-gate.js';
+import { admissionBlocker, entryBlocker, learnFormats, type ServerFormats } from './format-gate.js';
 
 interface Lamp {
   readonly isOn: boolean;
@@ -31,21 +26,21 @@ const group = {
   votersOutgoing: [],
   learners: [],
 };
-const objection = (
+const blocker = (
   entry: Uint8Array,
   formats: ServerFormats,
   writtenFormat = 1,
-): string | undefined => entryObjection(entry, { writtenFormat, servers: group, formats });
+): string | undefined => entryBlocker(entry, { writtenFormat, servers: group, formats });
 const member = (name: string, logFormat: number): ReturnType<typeof serverMember> =>
   serverMember(name, { logFormat });
 
 describe('a log entry that older servers would misread', () => {
   it('is refused while a server of the group cannot read its format, and the refusal names that server', () => {
     const formats = learnFormats(new Map(), [member('a', 3), member('b', 3), member('c', 2)]);
-    expect(objection(old, formats)).toBeUndefined();
-    expect(objection(recent, formats)).toMatch(/format 3; .*: c \(2\)$/);
+    expect(blocker(old, formats)).toBeUndefined();
+    expect(blocker(recent, formats)).toMatch(/format 3; .*: c \(2\)$/);
     const upgraded = learnFormats(formats, [member('c', 3)]);
-    expect(objection(recent, upgraded)).toBeUndefined();
+    expect(blocker(recent, upgraded)).toBeUndefined();
   });
 
   it('is not delayed by a member that falsely claims to be one of the servers', () => {
@@ -53,41 +48,41 @@ describe('a log entry that older servers would misread', () => {
     const impostor = { ...member('b', 1), name: 'evil' };
     const isCredible = ({ name }: { name: string }): boolean => name !== 'evil';
     const after = learnFormats(formats, [impostor, member('b', 3)], isCredible);
-    expect(objection(recent, after)).toBeUndefined();
+    expect(blocker(recent, after)).toBeUndefined();
     const alone = learnFormats(formats, [impostor], isCredible);
-    expect(objection(recent, alone)).toBeUndefined();
+    expect(blocker(recent, alone)).toBeUndefined();
     const away = { ...member('b', 3), status: 'failed' } as const;
     const gone = learnFormats(formats, [away, { ...impostor, status: 'left' }], isCredible);
-    expect(objection(recent, gone)).toBeUndefined();
+    expect(blocker(recent, gone)).toBeUndefined();
   });
 
   it('waits for an offline server, by the format that it last announced, or until it announces one', () => {
     const formats = learnFormats(new Map(), [member('a', 3), member('b', 3)]);
-    expect(objection(recent, formats)).toMatch(/not heard from yet: c:8300$/);
+    expect(blocker(recent, formats)).toMatch(/not heard from yet: c:8300$/);
     const heard = learnFormats(learnFormats(formats, [member('c', 2)]), []);
-    expect(objection(recent, heard)).toMatch(/: c \(2\)$/);
+    expect(blocker(recent, heard)).toMatch(/: c \(2\)$/);
   });
 
   it('is accepted without further checks if the log already has entries of its format', () => {
     const formats = learnFormats(new Map(), [member('a', 3), member('b', 3)]);
-    expect(objection(recent, formats, 2)).toMatch(/not heard from yet: c:8300$/);
-    expect(objection(recent, formats, 3)).toBeUndefined();
+    expect(blocker(recent, formats, 2)).toMatch(/not heard from yet: c:8300$/);
+    expect(blocker(recent, formats, 3)).toBeUndefined();
   });
 
   it('depends on the format of the living server, not on that of its former name', () => {
     const renamed = serverMember('new', { id: 'id-c', logFormat: 3 });
     const former = { ...member('c', 2), status: 'left' as const };
     const formats = learnFormats(new Map(), [member('a', 3), member('b', 3), renamed, former]);
-    expect(objection(recent, formats)).toBeUndefined();
+    expect(blocker(recent, formats)).toBeUndefined();
   });
 
   it('does not depend on servers outside the group', () => {
     const members = [member('a', 3), member('b', 3), member('c', 3), member('d', 1)];
-    expect(objection(recent, learnFormats(new Map(), members))).toBeUndefined();
+    expect(blocker(recent, learnFormats(new Map(), members))).toBeUndefined();
   });
 });
 
 it('a server that cannot read the entries already written is not admitted', () => {
-  expect(admissionObjection({ name: 'a', format: 2 }, 2)).toBeUndefined();
-  expect(admissionObjection({ name: 'a', format: 1 }, 2)).toMatch(/server a reads log format 1/);
+  expect(admissionBlocker({ name: 'a', format: 2 }, 2)).toBeUndefined();
+  expect(admissionBlocker({ name: 'a', format: 1 }, 2)).toMatch(/server a reads log format 1/);
 });

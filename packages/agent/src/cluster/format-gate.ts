@@ -44,8 +44,8 @@ export interface LogReaders {
  * Returns the reason why an entry must not be written yet: some server of the Raft group may be
  * unable to read its format. Returns undefined if it may be written.
  */
-export function entryObjection(entry: Uint8Array, readers: LogReaders): string | undefined {
-  return formatObjection(formatOfEntry(entry), readers);
+export function entryBlocker(entry: Uint8Array, readers: LogReaders): string | undefined {
+  return logFormatBlocker(formatOfEntry(entry), readers);
 }
 
 /**
@@ -54,7 +54,7 @@ export function entryObjection(entry: Uint8Array, readers: LogReaders): string |
  * cannot read it are useless to the group anyway. So after a restart, the group need not wait to
  * hear from a server that never returns.
  */
-export function formatObjection(
+export function logFormatBlocker(
   needed: number,
   { writtenFormat, servers, formats }: LogReaders,
 ): string | undefined {
@@ -77,7 +77,7 @@ export function formatObjection(
  * Returns the reason why a server may not join the Raft group: it could not read the entries that
  * are already written. Returns undefined if it may join.
  */
-export function admissionObjection(
+export function admissionBlocker(
   member: { readonly name: string; readonly format: number },
   writtenFormat: number,
 ): string | undefined {

@@ -4,7 +4,7 @@ import { successorFor, type VoterDisk, whyNoSpace } from './full-disk-rule.js';
 import { withoutFormerNames } from './gossip/former-names.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 import { createRepeater, type Repeater } from './repeater.js';
 
 /**
@@ -15,7 +15,7 @@ const FULL_TAG = 'log_full';
 const CHECK_INTERVAL_MS = 5000;
 
 export interface FullDisksOptions {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly lan: Serf;
   readonly raft: Raft<unknown>;
   readonly isBelieved: (member: PoolMember) => boolean;
@@ -37,7 +37,7 @@ export class FullDisks {
   }
 
   /** Why no write may be proposed; undefined if writes are possible. */
-  get objection(): string | undefined {
+  get blocker(): string | undefined {
     return this.#isOwnFull || this.#servers.size > 0 ? whyNoSpace(this.#voters()) : undefined;
   }
 

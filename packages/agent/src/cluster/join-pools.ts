@@ -2,7 +2,7 @@ import type { Cancel } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { findingPool } from './finding-pool.js';
 import { decodeServerTags } from './gossip/member-tags.js';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 import { keepServers } from './keep-servers.js';
 import { retryJoin } from './retry-join.js';
 
@@ -21,7 +21,7 @@ export interface PoolJoins {
  * @returns functions that stop the attempts.
  */
 export function joinPools(
-  { config, clock, rng, logger }: PoolContext,
+  { config, clock, rng, logger }: AgentContext,
   { lan, wan, onReady, onExhausted }: PoolJoins,
 ): readonly Cancel[] {
   const shared = { clock, rng, logger, onExhausted };

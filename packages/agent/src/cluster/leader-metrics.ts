@@ -1,5 +1,5 @@
 import type { ServerRole } from '../request/server-role.js';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 import { createRepeater } from './repeater.js';
 
 /** The gauges are set at intervals, because `onLeaderChanged` does not report a lost leader. */
@@ -11,7 +11,7 @@ const INTERVAL_MS = 1000;
  * @returns a function that stops this.
  */
 export function reportLeadership(
-  { clock, rng, logger, metrics }: PoolContext,
+  { clock, rng, logger, metrics }: AgentContext,
   role: ServerRole,
 ): () => void {
   const repeater = createRepeater({

@@ -18,7 +18,7 @@ import { dialsWithTls } from '../config/tls-material.js';
 import type { CommandResult } from '../store/command-result.js';
 import { DataAge } from './data-age.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 import { LeaderContact } from './leader-contact.js';
 import { presentEndpoint } from './moved-servers.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
@@ -53,10 +53,10 @@ export interface RaftGroup {
 }
 
 export interface RaftGroupOptions {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly rules: StateRules;
   readonly listener: PortListener;
-  readonly pool: ConnectionPool;
+  readonly connections: ConnectionPool;
   readonly lanMembers: () => readonly PoolMember[];
   /**
    * The data directory. Without one, everything is in memory, and is lost when the process ends.
@@ -71,7 +71,7 @@ export interface RaftGroupOptions {
  * state.
  */
 export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
-  const { context, rules, listener, pool, lanMembers } = options;
+  const { context, rules, listener, connections, lanMembers } = options;
   const { config, nodeId, clock, rng, logger, metrics } = context;
   const address = formatEndpoint({ host: config.advertiseAddress, port: config.ports.server });
   const { datacenter } = config;
@@ -82,7 +82,7 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
     streams: createProtocolStreamTransport({
       protocol: 'raft',
       listener,
-      pool,
+      pool: connections,
       // Accept only members of this datacenter: certificates of other datacenters may come from the
       // same authority.
       fromDatacenters: [datacenter],

@@ -1,22 +1,22 @@
 import type { Configuration, MembershipChange, Raft } from '@konsul/raft';
 import { formatEndpoint } from '@konsul/runtime';
 import { writtenFormat } from '../store/log-format.js';
-import { admissionObjection } from './format-gate.js';
-import { clusterObjection } from './gossip/cluster-identity.js';
+import { admissionBlocker } from './format-gate.js';
+import { clusterConflict } from './gossip/cluster-identity.js';
 import { withoutFormerNames } from './gossip/former-names.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 import { LeaderWork } from './leader-work.js';
-import type { ServerParts } from './server-half.js';
+import type { ServerParts } from './server-module.js';
 
 /** How often the leader compares the Raft group with the LAN pool, even without an event. */
 const RECONCILE_INTERVAL_MS = 60_000;
 
 export interface RaftMembersOptions
   extends Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved' | 'clusterId'> {
-  readonly context: Pick<PoolContext, 'clock' | 'rng' | 'logger'> & {
-    readonly config: Pick<PoolContext['config'], 'datacenter'>;
+  readonly context: Pick<AgentContext, 'clock' | 'rng' | 'logger'> & {
+    readonly config: Pick<AgentContext['config'], 'datacenter'>;
   };
   readonly raft: Raft<unknown>;
   readonly holder: Pick<ServerParts['holder'], 'state'>;
@@ -87,10 +87,10 @@ export class RaftMembers {
     if (tags === undefined || tags.datacenter !== datacenter || tags.id === '') return;
     if (!isBelieved(member)) return;
     const reader = { name: member.name, format: tags.logFormat };
-    const stranger = clusterObjection([member], { datacenter, clusterId: clusterId() });
+    const conflict = clusterConflict([member], { datacenter, clusterId: clusterId() });
     const isNew = member.status === 'alive';
     const reason =
-      stranger ?? (isNew ? admissionObjection(reader, writtenFormat(holder.state)) : undefined);
+      conflict ?? (isNew ? admissionBlocker(reader, writtenFormat(holder.state)) : undefined);
     if (reason !== undefined) {
       logger.error('a server is kept out of raft', { reason });
       return;

@@ -3,14 +3,14 @@ import {
   type FederationRouter,
   type RouterServer,
 } from '@konsul/federation-router';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 
 /**
  * Makes the router of an agent, which chooses the server for each request. It regards a server as
  * alive if the server answers a ping.
  */
 export function createRouter(
-  context: PoolContext,
+  context: AgentContext,
   ping: (server: RouterServer) => Promise<boolean>,
 ): FederationRouter {
   const { config, clock, rng, logger, metrics } = context;

@@ -16,14 +16,14 @@ import { REQUEST_METHOD } from '../request/forwarder.js';
 import { answerInParts, LONG_REQUEST_METHOD } from '../request/long-call.js';
 import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 
 /**
  * Creates the listener for the single port of a server, which is used for calls, Raft and the
  * gossip of areas. It does not listen yet.
  */
 export function createServerPort(
-  { config, nodeId, clock, network, logger, metrics }: PoolContext,
+  { config, nodeId, clock, network, logger, metrics }: AgentContext,
   tls: TlsCredentials | undefined,
 ): PortListener {
   return createPortListener({
@@ -59,7 +59,7 @@ export interface CallTakers {
 export function answerCalls(
   listener: PortListener,
   requests: RequestPath,
-  context: PoolContext,
+  context: AgentContext,
   { strangerObjection, methods }: CallTakers,
 ): RpcServer {
   const { config, clock, logger, metrics } = context;

@@ -12,10 +12,10 @@ import { allDone } from './all-done.js';
 import { Consensus } from './consensus.js';
 import { createServerRole } from './create-role.js';
 import {
-  entryObjection,
-  formatObjection,
+  entryBlocker,
   type LogReaders,
   learnFormats,
+  logFormatBlocker,
   type ServerFormats,
 } from './format-gate.js';
 import { type CountPeers, Founder } from './founder.js';
@@ -24,13 +24,13 @@ import { wideTags } from './gossip/agent-tags.js';
 import type { ClusterIdentity } from './gossip/cluster-identity.js';
 import { ownCluster } from './gossip/own-cluster.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { PoolContext } from './gossip/pools.js';
+import type { AgentContext } from './gossip/pools.js';
 import { ServerPools } from './gossip/server-pools.js';
 import { createRaftGroup, type RaftGroup } from './raft-group.js';
 import { RaftMembers } from './raft-members.js';
 import { createRepeater, type Repeater } from './repeater.js';
 import type { StateRules } from './replicated-state.js';
-import type { CreateHalf, FeatureServices, ServerHalf, ServerParts } from './server-half.js';
+import type { CreateModule, FeatureServices, ServerModule, ServerParts } from './server-module.js';
 import { answerCalls, createServerPort } from './server-port.js';
 import { askingServers } from './server-proofs.js';
 
@@ -38,7 +38,7 @@ const FLOOD_INTERVAL_MS = 60_000;
 const FOUND_INTERVAL_MS = 1000;
 
 export interface ServerOptions {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly connections: ConnectionPool;
   readonly router: FederationRouter;
   readonly tls: TlsCredentials | undefined;
@@ -46,15 +46,15 @@ export interface ServerOptions {
   /** The commands and rules of the replicated state. */
   readonly rules: StateRules;
   readonly countPeers: CountPeers;
-  /** The server halves of all features. */
-  readonly halves: readonly CreateHalf[];
-  /** Called once, after all halves have been created. */
+  /** The server modules of all features. */
+  readonly modules: readonly CreateModule[];
+  /** Called once, after all modules have been created. */
   readonly services: (use: ServerParts['use']) => FeatureServices;
 }
 
 /**
  * The part of a server agent that connects it with the cluster: its port, its Raft group and its
- * gossip pools. All other work of a server belongs to a feature, which brings a {@link ServerHalf}.
+ * gossip pools. All other work of a server belongs to a feature, which brings a {@link ServerModule}.
  */
 export class Server {
   readonly role: ServerRole;
@@ -68,8 +68,8 @@ export class Server {
   readonly #fullDisks: FullDisks;
   readonly #cluster: ClusterIdentity;
   readonly #parts: ServerParts;
-  /** The server halves, by the functions that created them. */
-  readonly #halves = new Map<CreateHalf, ServerHalf>();
+  /** The server modules, by the functions that created them. */
+  readonly #modules = new Map<CreateModule, ServerModule>();
   readonly #services: FeatureServices;
   readonly #repeaters: Repeater[] = [];
   #formats: ServerFormats;
@@ -90,7 +90,7 @@ export class Server {
       context,
       rules,
       listener: this.#listener,
-      pool: connections,
+      connections,
       lanMembers: () => this.lan.members(),
       dataDirectory,
       onDiskFull: (isFull) => this.#fullDisks.ownChanged(isFull),
@@ -102,10 +102,10 @@ export class Server {
       logger,
       clock: context.clock,
       handlers: { established: () => this.#beginToLead(), lost: () => this.#endToLead() },
-      objectionTo: (command) => {
-        const { objection } = this.#fullDisks;
-        if (objection !== undefined) return new RequestError('INTERNAL', objection);
-        const text = entryObjection(command, this.#logReaders);
+      blockerOf: (command) => {
+        const { blocker } = this.#fullDisks;
+        if (blocker !== undefined) return new RequestError('INTERNAL', blocker);
+        const text = entryBlocker(command, this.#logReaders);
         if (text === undefined) return undefined;
         return new RequestError('INTERNAL', text, { reason: 'UPGRADE_REQUIRED' });
       },
@@ -126,11 +126,11 @@ export class Server {
       raft,
       holder: replicated.holder,
       isProbationWanted: () =>
-        [...this.#halves.values()].some((half) => half.isProbationWanted === true),
+        [...this.#modules.values()].some((module) => module.isProbationWanted === true),
     });
-    for (const create of options.halves) this.use(create);
+    for (const create of options.modules) this.use(create);
     this.#services = options.services(this.#parts.use);
-    this.role = createServerRole(this.#parts, [...this.#halves.values()], this.#services);
+    this.role = createServerRole(this.#parts, [...this.#modules.values()], this.#services);
   }
 
   #createParts(): ServerParts {
@@ -154,9 +154,9 @@ export class Server {
       pruned: this.#pools.pruned,
       isBelieved: (member) => isGone(member) || isCredible(member),
       clusterId: () => this.#cluster.id,
-      objectionToFormat: (format) => formatObjection(format, this.#logReaders),
-      whyNoSpace: () => this.#fullDisks.objection,
-      gateway: () => {
+      formatBlocker: (format) => logFormatBlocker(format, this.#logReaders),
+      whyNoSpace: () => this.#fullDisks.blocker,
+      requester: () => {
         if (this.#requests !== undefined) return this.#requests;
         throw new RequestError('NOT_READY', 'the agent is starting');
       },
@@ -173,13 +173,13 @@ export class Server {
     };
   }
 
-  /** Returns the server half of a feature, and creates it at the first call. */
-  use<Half extends ServerHalf>(create: CreateHalf<Half>): Half {
-    const known = this.#halves.get(create);
-    if (known !== undefined) return known as Half;
-    const half = create(this.#parts);
-    this.#halves.set(create, half);
-    return half;
+  /** Returns the server module of a feature, and creates it at the first call. */
+  use<Module extends ServerModule>(create: CreateModule<Module>): Module {
+    const known = this.#modules.get(create);
+    if (known !== undefined) return known as Module;
+    const module = create(this.#parts);
+    this.#modules.set(create, module);
+    return module;
   }
 
   get lan(): Serf {
@@ -197,7 +197,7 @@ export class Server {
 
   /** The gossip pools with members of other datacenters. */
   #widePools(): readonly Serf[] {
-    const ofFeatures = [...this.#halves.values()].flatMap((half) => half.widePools ?? []);
+    const ofFeatures = [...this.#modules.values()].flatMap((module) => module.widePools ?? []);
     return [...(this.wan === undefined ? [] : [this.wan]), ...ofFeatures];
   }
 
@@ -218,31 +218,31 @@ export class Server {
   async start(requests: RequestPath): Promise<void> {
     const { context, router } = this.#options;
     const { config } = context;
-    const halves = [...this.#halves.values()];
+    const modules = [...this.#modules.values()];
     const serverPort = { host: config.bindAddress, port: config.ports.server };
     await openListener('server port', serverPort, () => this.#listener.listen());
     this.#requests = requests;
     this.#calls = answerCalls(this.#listener, requests, context, {
       strangerObjection: this.#services.strangerObjection,
-      methods: halves.flatMap((half) => half.methods ?? []),
+      methods: modules.flatMap((module) => module.methods ?? []),
     });
-    for (const half of halves) half.connect?.(requests);
+    for (const module of modules) module.connect?.(requests);
     await this.group.start();
     await this.#founder.foundAlone();
     await this.#cluster.keep();
     await this.#pools.start(router);
-    for (const half of halves) await half.start?.();
+    for (const module of modules) await module.start?.();
     this.#fullDisks.start();
     this.#watchPools();
   }
 
   #endToLead(): void {
     this.#members.end();
-    for (const half of this.#halves.values()) half.end?.();
+    for (const module of this.#modules.values()) module.end?.();
   }
 
   #beginToLead(): void {
-    for (const half of this.#halves.values()) half.begin?.();
+    for (const module of this.#modules.values()) module.begin?.();
     this.#members.begin();
     const voters = this.group.raft.configuration().voters.map(({ id }) => id);
     this.#cluster
@@ -271,7 +271,7 @@ export class Server {
    */
   async leave(): Promise<void> {
     await this.#handOverLeadership();
-    const goodbyes = [...this.#halves.values()].map(async (half) => half.leave?.());
+    const goodbyes = [...this.#modules.values()].map(async (module) => module.leave?.());
     await allDone([...goodbyes, ...this.pools.map((pool) => pool.leave())]);
   }
 
@@ -293,9 +293,9 @@ export class Server {
     for (const repeater of this.#repeaters) repeater.stop();
     this.#members.stop();
     this.#fullDisks.stop();
-    const halves = [...this.#halves.values()];
-    for (const half of halves) half.end?.();
-    const stopping = halves.map(async (half) => half.stop?.());
+    const modules = [...this.#modules.values()];
+    for (const module of modules) module.end?.();
+    const stopping = modules.map(async (module) => module.stop?.());
     const pools = this.pools.map((pool) => pool.stop());
     try {
       await allDone([...stopping, ...pools, this.group.stop()]);
@@ -351,7 +351,7 @@ export class Server {
 
   #membersChanged(): void {
     this.#members.membersChanged();
-    for (const half of this.#halves.values()) half.membersChanged?.();
+    for (const module of this.#modules.values()) module.membersChanged?.();
   }
 }
 

@@ -157,13 +157,13 @@ async function lockDirectory(disk: Disk, path: string): Promise<DiskLock> {
 async function readIdentity(disk: Disk, path: string): Promise<Identity | undefined> {
   const names = await disk.list(path);
   if (!names.includes(IDENTITY_FILE)) {
-    const strangers = names.filter(
+    const foreignNames = names.filter(
       (name) => !NAMES_WHEN_EMPTY.includes(name) && !name.startsWith(LOCK_FILE),
     );
-    if (strangers.length === 0) return undefined;
+    if (foreignNames.length === 0) return undefined;
     throw refused(
       path,
-      `holds ${strangers.slice(0, 3).join(', ')} but no ${IDENTITY_FILE}: it is not a data directory; name an empty one`,
+      `holds ${foreignNames.slice(0, 3).join(', ')} but no ${IDENTITY_FILE}: it is not a data directory; name an empty one`,
     );
   }
   const text = new TextDecoder().decode(await disk.readFile(`${path}/${IDENTITY_FILE}`));

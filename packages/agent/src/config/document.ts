@@ -90,8 +90,8 @@ function readText(path: string, host: ConfigHost): string {
   } catch (cause) {
     const isAbsent = (cause as NodeJS.ErrnoException).code === 'ENOENT';
     const reason = cause instanceof Error ? cause.message : String(cause);
-    const told = isAbsent ? 'does not exist' : `cannot be read: ${reason}`;
-    throw new AgentError('INVALID_CONFIG', `${path}: ${told}`, { cause });
+    const text = isAbsent ? 'does not exist' : `cannot be read: ${reason}`;
+    throw new AgentError('INVALID_CONFIG', `${path}: ${text}`, { cause });
   }
 }
 
@@ -113,8 +113,8 @@ export async function parseConfigText(
     const reason = cause instanceof Error ? cause.message.split('\n')[0] : String(cause);
     // Remove a trailing colon. It introduced the further lines of the parser's message, which are
     // dropped here.
-    const told = `${input.source}: ${reason?.replace(/:$/, '')}`;
-    throw new AgentError('INVALID_CONFIG', told, { cause });
+    const text = `${input.source}: ${reason?.replace(/:$/, '')}`;
+    throw new AgentError('INVALID_CONFIG', text, { cause });
   }
   // An empty YAML file is null.
   if (document === null) return {};

@@ -28,8 +28,8 @@ function parse(text: string): unknown {
     );
     const offset = mistakeOffset(text);
     const isComment = /^(?:#|\/[/*])/.test(text.slice(offset, offset + 2));
-    const told = isComment ? 'JSON allows no comments' : reason;
-    throw new SyntaxError(`${told} ${placeOf(text, offset)}`, { cause });
+    const description = isComment ? 'JSON allows no comments' : reason;
+    throw new SyntaxError(`${description} ${placeOf(text, offset)}`, { cause });
   }
 }
 

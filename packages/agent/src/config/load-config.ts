@@ -72,13 +72,14 @@ export async function loadConfig(
   for (const rule of options.rules ?? []) rule(config, findings);
   // If a file or flag is invalid by itself, report only those errors. Otherwise report the errors
   // of the merged settings, such as contradictions.
-  const told = problems.length > 0 ? problems : findings.problems;
+  const reported = problems.length > 0 ? problems : findings.problems;
   // Make the data directory only for a valid configuration.
-  if (told.length === 0 && options.preparesDataDirectory !== false) {
+  if (reported.length === 0 && options.preparesDataDirectory !== false) {
     prepareDataDirectory(config, host, findings);
   }
   // List the skipped files after the errors, since a skipped file may be their cause.
-  if (told.length > 0) throw new AgentError('INVALID_CONFIG', [...told, ...skipped].join('\n'));
+  if (reported.length > 0)
+    throw new AgentError('INVALID_CONFIG', [...reported, ...skipped].join('\n'));
   return config;
 }
 
@@ -165,8 +166,8 @@ async function readSecurity(
   const read = (): ReadFragment => {
     const dataDirectory = last('dataDirectory');
     if (!dataDirectory) throw new AgentError('INVALID_CONFIG', 'security_file needs a data_dir');
-    const { file, warnings: told } = inspectSecurityFile(path, host);
-    const warnings = [...misplaced(file, { path, isServer }), ...told];
+    const { file, warnings: reported } = inspectSecurityFile(path, host);
+    const warnings = [...misplaced(file, { path, isServer }), ...reported];
     held = file;
     return { fragment: securedSettings(file, dataDirectory), problems: [], warnings };
   };

@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 
 /** The warnings that an agent gives for a file with this text, or the reason why it does not start. */
-async function told(text: string, isOpen = false): Promise<readonly string[]> {
+async function reported(text: string, isOpen = false): Promise<readonly string[]> {
   const host = new FakeConfigHost({ [PATH]: text });
   if (isOpen) host.open.add(PATH);
   const hcl = [`security_file = "${PATH}" data_dir = "/d" server = true`];
@@ -67,22 +67,22 @@ describe('a damaged field is reported in one line, with the reason', () => {
     ['missing field', () => ({ join_token: undefined }), 'join_token is missing'],
   ])('%s', async (_field, damage, problem) => {
     const text = JSON.stringify({ ...whole, ...damage(whole) });
-    expect(await told(text)).toEqual(['refused', `${NAME}: ${problem}`]);
+    expect(await reported(text)).toEqual(['refused', `${NAME}: ${problem}`]);
   });
 
   test('a key that does not belong to the certificate is refused', async () => {
     const text = JSON.stringify({ ...whole, key: await createKey() });
     const problem = 'key is not the one of certificate; both are replaced together';
-    expect(await told(text)).toEqual(['refused', `${NAME}: ${problem}`]);
+    expect(await reported(text)).toEqual(['refused', `${NAME}: ${problem}`]);
   });
 });
 
 test('an unknown field leads to a warning, and the agent still starts', async () => {
-  expect(await told(JSON.stringify({ ...whole, later: 1 }))).toEqual([
+  expect(await reported(JSON.stringify({ ...whole, later: 1 }))).toEqual([
     `${NAME}: unknown field "later" has no effect`,
   ]);
   const { join_token, ...rest } = whole;
-  expect(await told(JSON.stringify({ ...rest, join_tokn: join_token }))).toEqual([
+  expect(await reported(JSON.stringify({ ...rest, join_tokn: join_token }))).toEqual([
     'refused',
     `${NAME}: join_token is missing`,
     `${NAME}: unknown field "join_tokn" has no effect; did you mean "join_token"?`,
@@ -91,7 +91,7 @@ test('an unknown field leads to a warning, and the agent still starts', async ()
 
 test('a missing comma is reported with its line, without any content of the file', async () => {
   const text = JSON.stringify(whole, undefined, 2).replace('"server",', '"server"');
-  const [, problem = ''] = await told(text);
+  const [, problem = ''] = await reported(text);
   expect(problem).toMatch(/^security_file ".*" is no JSON: .*\(line 4 column 3\)$/);
   expect(problem).not.toContain('secret');
   expect(problem).not.toContain('secure init');
@@ -99,9 +99,9 @@ test('a missing comma is reported with its line, without any content of the file
 
 test('a file that everybody can read leads to a warning with the command that corrects it', async () => {
   const text = JSON.stringify(whole);
-  expect(await told(text)).toEqual([]);
+  expect(await reported(text)).toEqual([]);
   const held = "the authority's key and the first token";
-  expect(await told(text, true)).toEqual([
+  expect(await reported(text, true)).toEqual([
     `${NAME}: every user of this machine can read it, and with it ${held}; run: chmod o= "${PATH}"`,
   ]);
 });

@@ -27,16 +27,19 @@ export function inspectSecurityFile(
 ): { readonly file: SecurityFile; readonly warnings: readonly string[] } {
   const name = nameOf(path);
   const { file, problems, warnings } = readFields(documentIn(path, host));
-  const told = warnings.map((warning) => `${name}: ${warning}`);
+  const reported = warnings.map((warning) => `${name}: ${warning}`);
   if (file === undefined) {
-    const lines = [...problems.map((problem) => `${name}: ${problem}`), ...told];
+    const lines = [...problems.map((problem) => `${name}: ${problem}`), ...reported];
     throw new AgentError('INVALID_CONFIG', lines.join('\n'));
   }
-  if (host.isOpenToAll?.(path) !== true) return { file, warnings: told };
+  if (host.isOpenToAll?.(path) !== true) return { file, warnings: reported };
   const held =
     file.role === 'server' ? "the authority's key and the first token" : 'the keys to join with';
   const text = `every user of this machine can read it, and with it ${held}`;
-  return { file, warnings: [...told, `${name}: ${text}; run: chmod o= ${JSON.stringify(path)}`] };
+  return {
+    file,
+    warnings: [...reported, `${name}: ${text}; run: chmod o= ${JSON.stringify(path)}`],
+  };
 }
 
 function documentIn(path: string, { readText }: Pick<ConfigHost, 'readText'>): unknown {

@@ -12,7 +12,7 @@ function resolve(given: Partial<AgentSettings>, checks: object = CHECKED) {
   const listener = checks as TlsListenerSettings;
   const settings = { ...defaultSettings, isServer: true, wanGateway: ['gw'], ...given };
   const gateways = resolveGateways(settings, { internalRpc: listener, https: listener }, findings);
-  return { gateways, told: [...findings.problems, ...findings.warnings].join('\n') };
+  return { gateways, reported: [...findings.problems, ...findings.warnings].join('\n') };
 }
 
 describe('wan_gateway', () => {
@@ -23,13 +23,13 @@ describe('wan_gateway', () => {
         { host: '203.0.113.7', port: 443 },
         { host: '2001:db8::1', port: 8443 },
       ],
-      told: '',
+      reported: '',
     });
   });
 
   test.each(['https://gw:8443', 'gw:0', 'gw:70000', '8443', ':8443', '0.0.0.0:8443'])(
     'refuses %s',
-    (text) => expect(resolve({ wanGateway: [text] }).told).toContain(`got "${text}"`),
+    (text) => expect(resolve({ wanGateway: [text] }).reported).toContain(`got "${text}"`),
   );
 
   test.each([
@@ -38,11 +38,11 @@ describe('wan_gateway', () => {
     [{ retryJoinWan: ['10.0.0.1'] }, 'use a network area'],
     [{ wanGateway: ['g'.repeat(200)] }, 'at most 200 characters in all, got 205'],
   ])('says why it cannot work with %j', (given, text) => {
-    expect(resolve(given).told).toContain(text);
+    expect(resolve(given).reported).toContain(text);
   });
 
   test('requires that both ends show certificates', () => {
-    expect(resolve({}, { ...CHECKED, verifyIncoming: false }).told).toContain('needs TLS');
-    expect(resolve({}, { ...CHECKED, verifyOutgoing: false }).told).toContain('needs TLS');
+    expect(resolve({}, { ...CHECKED, verifyIncoming: false }).reported).toContain('needs TLS');
+    expect(resolve({}, { ...CHECKED, verifyOutgoing: false }).reported).toContain('needs TLS');
   });
 });

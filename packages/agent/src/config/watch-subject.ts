@@ -16,7 +16,7 @@ export type WatchType = (typeof WATCH_TYPES)[number];
 
 /** The subject of a watch. Its type decides which of the fields are used. */
 export interface WatchSubject {
-  /** One of {@link WATCH_TYPES}. {@link watchObjection} refuses all other types. */
+  /** One of {@link WATCH_TYPES}. {@link watchProblem} refuses all other types. */
   readonly type?: string;
   readonly key?: string;
   readonly prefix?: string;
@@ -66,7 +66,7 @@ function isWatchType(type: string | undefined): type is WatchType {
 }
 
 /** The reason why a subject cannot be watched, in Consul's words; undefined when it can. */
-export function watchObjection(subject: WatchSubject): string | undefined {
+export function watchProblem(subject: WatchSubject): string | undefined {
   const { type } = subject;
   if (type === undefined || type === '') return 'Watch type must be specified';
   if (!isWatchType(type)) return `Unsupported watch type: ${type}`;
@@ -118,9 +118,9 @@ export interface WatchHttpHandler {
 
 /**
  * The reason why a watch of a configuration file cannot run; undefined when it can. Includes the rules
- * of {@link watchObjection}.
+ * of {@link watchProblem}.
  */
-export function configuredWatchObjection(watch: ConfiguredWatch): string | undefined {
+export function configuredWatchProblem(watch: ConfiguredWatch): string | undefined {
   const { token: _, handlerType, args, handler, http, ...subject } = watch;
   const isHttp = handlerType === 'http';
   const handlers = [isHttp, (args ?? []).length > 0, (handler ?? '') !== ''].filter((is) => is);
@@ -129,5 +129,5 @@ export function configuredWatchObjection(watch: ConfiguredWatch): string | undef
   if (isHttp && !URL.canParse(http?.url ?? '')) {
     return `Requires 'path' to be set to a URL in http_handler_config, got ${JSON.stringify(http?.url ?? '')}`;
   }
-  return watchObjection(subject);
+  return watchProblem(subject);
 }

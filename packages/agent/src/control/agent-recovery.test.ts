@@ -4,13 +4,13 @@ import { RequestError } from '../request/request-error.js';
 import { withRecovery } from './agent-recovery.js';
 
 const noServers = {
-  verdictOf: (): never => {
+  permissionsOf: (): never => {
     throw new RequestError('DENIED', 'ACL not found');
   },
 };
 
 function rights(secret: string, own: string): (demand: string) => boolean {
-  const may = withRecovery(noServers, { nodeName: 'n1', token: () => own }).verdictOf(secret);
+  const may = withRecovery(noServers, { nodeName: 'n1', token: () => own }).permissionsOf(secret);
   return (demand) => {
     const [resource, access, name = ''] = demand.split(' ');
     return (may as (demand: AclDemand) => boolean)({ resource, access, name } as AclDemand);

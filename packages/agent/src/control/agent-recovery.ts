@@ -1,5 +1,5 @@
 import { isSameSecret } from '../kit/same-secret.js';
-import type { AclVerdict } from '../request/access-rule.js';
+import type { AclPermissions } from '../request/access-rule.js';
 import type { AgentAuthorizer } from '../request/authorizer.js';
 
 /** The accessor id that error texts and logs show for the agent's recovery token. */
@@ -13,13 +13,13 @@ export function withRecovery(
   authorizer: AgentAuthorizer,
   options: { readonly nodeName: string; readonly token: () => string },
 ): AgentAuthorizer {
-  const may: AclVerdict = ({ resource, name, access }) =>
+  const may: AclPermissions = ({ resource, name, access }) =>
     resource === 'agent' ? name === options.nodeName : resource === 'node' && access === 'read';
-  const verdict = Object.assign(may, {
+  const permissions = Object.assign(may, {
     bearer: { accessorId: RECOVERY_ACCESSOR, isAnonymous: false },
   });
   return {
-    verdictOf: (secret) =>
-      isSameSecret(secret, options.token()) ? verdict : authorizer.verdictOf(secret),
+    permissionsOf: (secret) =>
+      isSameSecret(secret, options.token()) ? permissions : authorizer.permissionsOf(secret),
   };
 }

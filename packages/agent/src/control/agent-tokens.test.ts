@@ -3,7 +3,7 @@ import { VirtualDisk } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { loadAgentConfig } from '../agent/load-agent-config.js';
 import type { AgentConfig } from '../config/agent-config.js';
-import { KeptTokens } from './agent-tokens.js';
+import { PersistedTokens } from './agent-tokens.js';
 import { createLiveConfig, type LiveConfig } from './live-config.js';
 
 const path = '/data';
@@ -14,17 +14,17 @@ beforeEach(() => {
   disk = new VirtualDisk({ rng: seededRng(1) });
 });
 
-const files = (tokens: string, isKept = true): Promise<AgentConfig> =>
+const files = (tokens: string, isPersisted = true): Promise<AgentConfig> =>
   loadAgentConfig({
     isDev: true,
-    hcl: [`acl { enable_token_persistence = ${isKept} tokens { ${tokens} } }`],
+    hcl: [`acl { enable_token_persistence = ${isPersisted} tokens { ${tokens} } }`],
   });
 
 /** Simulates a start of the agent with this configuration, and returns the tokens that it loads. */
-async function start(told: AgentConfig): Promise<KeptTokens> {
-  config = createLiveConfig(told);
+async function start(given: AgentConfig): Promise<PersistedTokens> {
+  config = createLiveConfig(given);
   await disk.makeDirectory(path);
-  const tokens = new KeptTokens({
+  const tokens = new PersistedTokens({
     config,
     dataDirectory: { path, disk },
     logger: silentLogger,
@@ -36,35 +36,35 @@ async function start(told: AgentConfig): Promise<KeptTokens> {
 const inForce = (): AgentConfig['acl']['tokens'] => config.view.acl.tokens;
 
 test('a token set by the API is used at once, and takes precedence over the files after a restart', async () => {
-  const told = await files('agent = "from-file" dns = "d"');
-  const tokens = await start(told);
+  const given = await files('agent = "from-file" dns = "d"');
+  const tokens = await start(given);
   const changed: unknown[] = [];
   tokens.onChanged((name) => changed.push(name));
   await tokens.set('agent', 'from-api');
   expect(inForce()).toMatchObject({ agent: 'from-api', dns: 'd' });
   expect(changed).toEqual(['agent']);
-  await start(told);
+  await start(given);
   expect(inForce()).toMatchObject({ agent: 'from-api', dns: 'd' });
   const text = new TextDecoder().decode(await disk.readFile(`${path}/acl-tokens.json`));
   expect(JSON.parse(text)).toEqual({ agent: 'from-api' });
 });
 
 test('without persistence the tokens are not stored, and a restart forgets them', async () => {
-  const told = await files('agent = "from-file"', false);
-  const tokens = await start(told);
+  const given = await files('agent = "from-file"', false);
+  const tokens = await start(given);
   await tokens.set('agent', 'from-api');
   expect(await disk.list(path)).toEqual([]);
-  await start(told);
+  await start(given);
   expect(inForce().agent).toBe('from-file');
 });
 
 test('an empty token removes the one that was set, and the one of the files until a restart', async () => {
-  const told = await files('default = "from-file"');
-  const tokens = await start(told);
+  const given = await files('default = "from-file"');
+  const tokens = await start(given);
   await tokens.set('default', 'from-api');
   await tokens.set('default', '');
   expect(inForce().default).toBe('');
-  await start(told);
+  await start(given);
   expect(inForce().default).toBe('from-file');
 });
 

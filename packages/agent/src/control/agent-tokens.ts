@@ -23,7 +23,7 @@ const names = Object.keys(fileNames) as AgentTokenName[];
 
 type SetTokens = Readonly<Partial<Record<AgentTokenName, string>>>;
 
-export interface KeptTokensOptions {
+export interface PersistedTokensOptions {
   readonly config: LiveConfig;
   readonly logger: Logger;
   /**
@@ -38,13 +38,13 @@ export interface KeptTokensOptions {
  * token until the agent stops or the configured token is changed. If the tokens are stored on disk,
  * they always take precedence.
  */
-export class KeptTokens implements AgentTokens {
-  readonly #options: KeptTokensOptions;
+export class PersistedTokens implements AgentTokens {
+  readonly #options: PersistedTokensOptions;
   #set: SetTokens = {};
   #writing: Promise<void> = Promise.resolve();
   #onChanged: (name: AgentTokenName) => void = () => undefined;
 
-  constructor(options: KeptTokensOptions) {
+  constructor(options: PersistedTokensOptions) {
     this.#options = options;
   }
 
@@ -92,14 +92,14 @@ export class KeptTokens implements AgentTokens {
   over(next: AgentConfig): AgentConfig {
     const { config, logger } = this.#options;
     const former = config.view.settings.acl.tokens;
-    const told = next.settings.acl.tokens;
+    const given = next.settings.acl.tokens;
     const kept = names.filter((name) => {
       if (this.#set[name] === undefined) return false;
       if (next.acl.enableTokenPersistence) return true;
-      return told[name] === former[name];
+      return given[name] === former[name];
     });
     for (const name of kept) {
-      if (!told[name] || told[name] === this.#set[name]) continue;
+      if (!given[name] || given[name] === this.#set[name]) continue;
       logger.warn('a token that the API has set goes before the configured one', { token: name });
     }
     this.#set = Object.fromEntries(kept.map((name) => [name, this.#set[name]]));

@@ -20,8 +20,8 @@ class EchoPool {
   }
 
   async userEvent(name: string, payload: Uint8Array): Promise<void> {
-    for (const tell of this.#listeners)
-      tell({ type: 'user-event', name, payload, time: 5, canCoalesce: false });
+    for (const report of this.#listeners)
+      report({ type: 'user-event', name, payload, time: 5, canCoalesce: false });
   }
 }
 

@@ -41,15 +41,15 @@ export interface LastGuard {
  */
 export function guardProcess({ source, logger, clock }: LastGuardOptions): LastGuard {
   const log = createOccasionalLog({ logger, clock });
-  let tellBroken: () => void = () => undefined;
+  let reportBroken: () => void = () => undefined;
   const broken = new Promise<void>((resolve) => {
-    tellBroken = resolve;
+    reportBroken = resolve;
   });
   const onError = (error: unknown): void => {
     const fields = fieldsOf(error);
     if (isInvariantError(error)) {
       logger.error('an assumption of our own code is broken; exiting', fields);
-      tellBroken();
+      reportBroken();
       return;
     }
     // Limit the log lines: the same error may come with every packet.

@@ -3,7 +3,7 @@ import { silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect } from 'vitest';
 import { aclCommand } from '../../test/acl-arbitraries.js';
-import { MemoryGateway } from '../../test/http/memory-gateway.js';
+import { MemoryRequester } from '../../test/http/memory-requester.js';
 import { encodeCommand } from '../../test/support/commands.js';
 import { aclAuthorizer } from '../features/access/acl/authorizer.js';
 import { anonymousToken, builtInPolicies } from '../features/access/acl/built-in.js';
@@ -36,16 +36,16 @@ test.prop([fc.array(aclCommand, { maxLength: 30 })], { numRuns: 50 })(
     const wallMs = () => clock.wallMs();
     const server = aclAuthorizer({ ...settings, datacenter, state, wallMs });
     const client = new RemoteAuthorizer({
-      gateway: new MemoryGateway(clock, holder, server),
+      requester: new MemoryRequester(clock, holder, server),
       datacenter,
       primaryDatacenter: datacenter,
       settings: () => settings,
       clock,
       logger: silentLogger,
     });
-    const verdictOf = async (authorizer: typeof server | typeof client, secret: string) => {
+    const permissionsOf = async (authorizer: typeof server | typeof client, secret: string) => {
       try {
-        const may = await authorizer.verdictOf(secret);
+        const may = await authorizer.permissionsOf(secret);
         return { rights: demands.map(may), bearer: may.bearer };
       } catch (error) {
         return (error as Error).message;
@@ -54,7 +54,7 @@ test.prop([fc.array(aclCommand, { maxLength: 30 })], { numRuns: 50 })(
     const tokens = treeOf(holder.state, tokenTable).entries();
     const secrets = Array.from(tokens, ({ value }) => value.secretId);
     for (const secret of ['', 'nobodys', ...secrets]) {
-      expect(await verdictOf(client, secret)).toEqual(await verdictOf(server, secret));
+      expect(await permissionsOf(client, secret)).toEqual(await permissionsOf(server, secret));
     }
   },
 );

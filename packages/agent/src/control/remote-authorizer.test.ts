@@ -5,8 +5,8 @@ import { errorOfOlderAgent } from '../../test/support/older-errors.js';
 import type { LookupSettings } from '../features/access/acl/known-tokens.js';
 import type { TokenRights, TokenRightsRequest } from '../features/access/acl/token-rights.js';
 import { type AclDemand, refusalFor } from '../request/access-rule.js';
-import type { ReadOptions, RequestGateway } from '../request/gateway.js';
 import { RequestError } from '../request/request-error.js';
+import type { ReadOptions, Requester } from '../request/requester.js';
 import { RemoteAuthorizer } from './remote-authorizer.js';
 
 type Answer = readonly TokenRights[] | Error;
@@ -38,7 +38,7 @@ beforeEach(() => {
     return { value };
   };
   authorizer = new RemoteAuthorizer({
-    gateway: { read } as unknown as RequestGateway,
+    requester: { read } as unknown as Requester,
     datacenter: 'dc2',
     primaryDatacenter: 'dc1',
     settings: () => settings,
@@ -53,14 +53,14 @@ const notFound = new RequestError('DENIED', 'rpc error making call: ACL not foun
 describe('an agent without a copy of the state', () => {
   test('asks the servers about a token once for as long as their answer is valid', async () => {
     for (let at = 0; at < 3; at += 1) {
-      const may = await authorizer.verdictOf('s');
+      const may = await authorizer.permissionsOf('s');
       expect(may(onWeb)).toBe(true);
       expect(may({ ...onWeb, name: 'db' })).toBe(false);
       expect(may.bearer).toEqual({ accessorId: 'a-1', isAnonymous: false });
     }
     expect(asked).toEqual([{ secretId: 's', datacenter: 'dc2' }]);
     clock.advanceBy(30_000);
-    await authorizer.verdictOf('s');
+    await authorizer.permissionsOf('s');
     expect(asked).toHaveLength(2);
   });
 
@@ -70,79 +70,81 @@ describe('an agent without a copy of the state', () => {
       new Promise((resolve) => {
         give = resolve;
       });
-    const verdicts = Promise.all(Array.from({ length: 50 }, () => authorizer.verdictOf('s')));
+    const permissions = Promise.all(
+      Array.from({ length: 50 }, () => authorizer.permissionsOf('s')),
+    );
     give(found);
-    expect((await verdicts).every((may) => may(onWeb))).toBe(true);
+    expect((await permissions).every((may) => may(onWeb))).toBe(true);
     expect(asked).toHaveLength(1);
   });
 
   test('asks the primary about a token that only the primary has', async () => {
     answer = ({ datacenter }) => (datacenter === 'dc1' ? found : []);
-    expect((await authorizer.verdictOf('s'))(onWeb)).toBe(true);
+    expect((await authorizer.permissionsOf('s'))(onWeb)).toBe(true);
     expect(asked.map(({ datacenter }) => datacenter)).toEqual(['dc2', 'dc1']);
   });
 
   test('does not refuse a new token because a server is behind: it asks the leader', async () => {
     answer = ({ consistency }) => (consistency === 'stale' ? notFound : found);
-    expect((await authorizer.verdictOf('s'))(onWeb)).toBe(true);
+    expect((await authorizer.permissionsOf('s'))(onWeb)).toBe(true);
     answer = ({ consistency }) => (consistency === 'stale' ? notFound : down);
-    await expect(authorizer.verdictOf('other')).rejects.toMatchObject({ code: 'DENIED' });
+    await expect(authorizer.permissionsOf('other')).rejects.toMatchObject({ code: 'DENIED' });
   });
 
   test("refuses a deleted token as soon as it hears of the deletion, and forgets the token's rights", async () => {
-    await authorizer.verdictOf('s');
+    await authorizer.permissionsOf('s');
     clock.advanceBy(30_000);
     answer = () => notFound;
-    await expect(authorizer.verdictOf('s')).rejects.toMatchObject({ code: 'DENIED' });
+    await expect(authorizer.permissionsOf('s')).rejects.toMatchObject({ code: 'DENIED' });
     answer = () => down;
-    expect((await authorizer.verdictOf('s'))(onWeb)).toBe(false);
+    expect((await authorizer.permissionsOf('s'))(onWeb)).toBe(false);
   });
 
   test('uses the answers that it remembers while it reaches no server', async () => {
-    await authorizer.verdictOf('s');
+    await authorizer.permissionsOf('s');
     answer = () => down;
     clock.advanceBy(3_600_000);
-    expect((await authorizer.verdictOf('s'))(onWeb)).toBe(true);
-    const stranger = await authorizer.verdictOf('other');
-    expect(stranger(onWeb)).toBe(false);
-    expect(refusalFor([onWeb], stranger)).toBe(
+    expect((await authorizer.permissionsOf('s'))(onWeb)).toBe(true);
+    const foreign = await authorizer.permissionsOf('other');
+    expect(foreign(onWeb)).toBe(false);
+    expect(refusalFor([onWeb], foreign)).toBe(
       'Permission denied: no server says what the token may do, and nothing is allowed until one ' +
         'does: No known Consul servers',
     );
     settings = { ...settings, downPolicy: 'allow' };
-    expect((await authorizer.verdictOf('other'))(onWeb)).toBe(true);
+    expect((await authorizer.permissionsOf('other'))(onWeb)).toBe(true);
     const onAcl: AclDemand = { resource: 'acl', name: '', access: 'read' };
-    expect((await authorizer.verdictOf('other'))(onAcl)).toBe(false);
+    expect((await authorizer.permissionsOf('other'))(onAcl)).toBe(false);
   });
 
   test('waits for servers that hang, but no longer than its limit', async () => {
-    await authorizer.verdictOf('s');
+    await authorizer.permissionsOf('s');
     clock.advanceBy(30_000);
     let give: (value: Answer) => void = () => undefined;
     answer = () =>
       new Promise((resolve) => {
         give = resolve;
       });
-    const verdict = authorizer.verdictOf('s');
+    const permissions = authorizer.permissionsOf('s');
     clock.advanceBy(1000);
-    expect((await verdict)(onWeb)).toBe(true);
+    expect((await permissions)(onWeb)).toBe(true);
     // The servers' answer arrives late, after the cached rights were used. It says that the token
     // does not exist, so the next request must be denied.
     answer = () => notFound;
     give(notFound);
     await new Promise((resolve) => setImmediate(resolve));
-    await expect(authorizer.verdictOf('s')).rejects.toMatchObject({ code: 'DENIED' });
+    await expect(authorizer.permissionsOf('s')).rejects.toMatchObject({ code: 'DENIED' });
   });
 
   test('that hears that access control is off believes that for half a minute', async () => {
     answer = () => errorOfOlderAgent('DENIED', 'rpc error making call: ACL support disabled');
-    expect((await authorizer.verdictOf(''))(onWeb)).toBe(true);
+    expect((await authorizer.permissionsOf(''))(onWeb)).toBe(true);
     answer = () => notFound;
     clock.advanceBy(29_999);
-    const may = await authorizer.verdictOf('s');
+    const may = await authorizer.permissionsOf('s');
     expect(may(onWeb)).toBe(true);
     expect(may.bearer).toBeUndefined();
     clock.advanceBy(1);
-    await expect(authorizer.verdictOf('s')).rejects.toMatchObject({ code: 'DENIED' });
+    await expect(authorizer.permissionsOf('s')).rejects.toMatchObject({ code: 'DENIED' });
   });
 });

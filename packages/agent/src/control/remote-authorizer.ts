@@ -5,7 +5,7 @@ import {
   type OccasionalLog,
   unreachable,
 } from '@konsul/runtime';
-import { bearerOf, verdictFrom } from '../features/access/acl/bearer-verdict.js';
+import { bearerOf, permissionsFrom } from '../features/access/acl/bearer-permissions.js';
 import { rulesOfTexts } from '../features/access/acl/caller-rules.js';
 import {
   type Judgement,
@@ -19,10 +19,10 @@ import {
 } from '../features/access/acl/known-tokens.js';
 import { RuleSet } from '../features/access/acl/rules/rule-set.js';
 import { type TokenRights, tokenRights } from '../features/access/acl/token-rights.js';
-import type { AclVerdict } from '../request/access-rule.js';
+import type { AclPermissions } from '../request/access-rule.js';
 import type { AgentAuthorizer } from '../request/authorizer.js';
-import type { Consistency, ReadOptions, RequestGateway } from '../request/gateway.js';
 import { hasReason, RequestError } from '../request/request-error.js';
+import type { Consistency, ReadOptions, Requester } from '../request/requester.js';
 
 /** How long an agent trusts the servers' answer that access control is off. Source: Consul. */
 const OFF_MS = 30_000;
@@ -30,7 +30,7 @@ const OFF_MS = 30_000;
  * How long a request waits for the servers' new answer about a token before it falls back to a
  * cached answer.
  */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 /**
  * The maximum number of cached answers about tokens. The answers that were refreshed longest ago
  * are dropped first.
@@ -39,7 +39,7 @@ const TOKEN_COUNT_MAX = 4096;
 
 /** The objects with which an agent without replicated state finds out the rights of tokens. */
 export interface RemoteAuthorizerOptions {
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly datacenter: string;
   /**
    * The datacenter that knows the global tokens, to ask about tokens that this datacenter does not
@@ -66,15 +66,15 @@ export class RemoteAuthorizer implements AgentAuthorizer {
     this.#log = createOccasionalLog(options);
   }
 
-  async verdictOf(secretId: string): Promise<AclVerdict> {
+  async permissionsOf(secretId: string): Promise<AclPermissions> {
     const now = this.#now();
     if (now.nowMs < this.#offUntilMs) return () => true;
     const known = this.#known.get(secretId);
     const plan = planLookup(known, this.#options.settings(), now);
-    if (plan === 'use' && known !== undefined) return this.#verdictBy(known.rights);
+    if (plan === 'use' && known !== undefined) return this.#permissionsBy(known.rights);
     const asked = this.#ask(secretId);
-    if (plan === 'use-and-ask' && known !== undefined) return this.#verdictBy(known.rights);
-    return this.#verdictAfter(await asked, secretId);
+    if (plan === 'use-and-ask' && known !== undefined) return this.#permissionsBy(known.rights);
+    return this.#permissionsAfter(await asked, secretId);
   }
 
   #ask(secretId: string): Promise<Judgement> {
@@ -91,14 +91,14 @@ export class RemoteAuthorizer implements AgentAuthorizer {
   }
 
   /**
-   * Waits for the servers' answer for at most `PATIENCE_MS`, and then decides by the cached answer,
+   * Waits for the servers' answer for at most `TIMEOUT_MS`, and then decides by the cached answer,
    * as if the call had failed. The call continues, and still updates the cache. Its own time limit
    * would be much longer.
    */
   #withPatience(secretId: string, answered: Promise<Judgement>): Promise<Judgement> {
     const { clock } = this.#options;
     return new Promise((resolve) => {
-      const cancel = clock.schedule(clock.nowMs() + PATIENCE_MS, () => {
+      const cancel = clock.schedule(clock.nowMs() + TIMEOUT_MS, () => {
         const reason = 'no server has answered yet';
         resolve(this.#take(secretId, { type: 'failed', reason, isBusy: false }));
       });
@@ -136,9 +136,9 @@ export class RemoteAuthorizer implements AgentAuthorizer {
   }
 
   async #read(secretId: string, options: ReadOptions): Promise<readonly TokenRights[]> {
-    const { gateway, datacenter } = this.#options;
+    const { requester, datacenter } = this.#options;
     const request = { secretId, datacenter };
-    return (await gateway.read(tokenRights, request, options)).value;
+    return (await requester.read(tokenRights, request, options)).value;
   }
 
   #take(secretId: string, result: LookupResult): Judgement {
@@ -155,12 +155,12 @@ export class RemoteAuthorizer implements AgentAuthorizer {
     return judgement;
   }
 
-  #verdictAfter(judgement: Judgement, secretId: string): AclVerdict {
+  #permissionsAfter(judgement: Judgement, secretId: string): AclPermissions {
     switch (judgement.type) {
       case 'everything':
         return () => true;
       case 'rights':
-        return this.#verdictBy(judgement.rights);
+        return this.#permissionsBy(judgement.rights);
       case 'refused':
         throw new RequestError('DENIED', judgement.reason, { reason: 'UNKNOWN_TOKEN' });
       case 'busy':
@@ -170,18 +170,18 @@ export class RemoteAuthorizer implements AgentAuthorizer {
         const fields = { reason, counts: policy };
         this.#log.warn('unknown', 'nobody says what a token may do', fields);
         const bearer = { accessorId: '', isAnonymous: secretId === '', unknownBecause: reason };
-        return verdictFrom({ rules: new RuleSet([]), defaultPolicy: policy, bearer });
+        return permissionsFrom({ rules: new RuleSet([]), defaultPolicy: policy, bearer });
       }
       default:
         return unreachable(judgement);
     }
   }
 
-  #verdictBy(rights: TokenRights): AclVerdict {
+  #permissionsBy(rights: TokenRights): AclPermissions {
     const read = this.#rules.get(rights) ?? { set: rulesOfTexts(rights.rules) };
     this.#rules.set(rights, read);
     const { defaultPolicy } = this.#options.settings();
-    return verdictFrom({ rules: read.set, defaultPolicy, bearer: bearerOf(rights) });
+    return permissionsFrom({ rules: read.set, defaultPolicy, bearer: bearerOf(rights) });
   }
 
   #now(): Now {

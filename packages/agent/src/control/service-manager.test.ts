@@ -15,7 +15,7 @@ test('the phases are reported in order, and a failure is logged once', async () 
   const ran: string[] = [];
   const warnings: string[] = [];
   let isMissing = false;
-  const tell = createServiceManager({
+  const notify = createServiceManager({
     env: { NOTIFY_SOCKET: '/run/systemd/notify' },
     logger: { ...silentLogger, warn: (message) => void warnings.push(message) },
     monotonicUs: () => 17n,
@@ -25,34 +25,34 @@ test('the phases are reported in order, and a failure is logged once', async () 
       ran.push([program, ...args].join(' '));
     },
   });
-  await Promise.all([tell?.('ready'), tell?.('reloading'), tell?.('ready')]);
+  await Promise.all([notify?.('ready'), notify?.('reloading'), notify?.('ready')]);
   expect(ran).toEqual([
     'systemd-notify READY=1',
     'systemd-notify RELOADING=1 MONOTONIC_USEC=17',
     'systemd-notify READY=1',
   ]);
   isMissing = true;
-  await tell?.('stopping');
-  await tell?.('stopping');
+  await notify?.('stopping');
+  await notify?.('stopping');
   expect(warnings).toEqual([
     'systemd cannot be told how far the agent is; without that use Type=simple',
   ]);
 });
 
 test('a refused reload is reported, but an agent that is not ready is not called ready', async () => {
-  const told: string[] = [];
-  const answers = new ReloadAnswers((phase) => told.push(phase));
+  const reported: string[] = [];
+  const answers = new ReloadAnswers((phase) => reported.push(phase));
   const refuse = (): Promise<void> => Promise.reject(new Error('refused'));
   await expect(answers.answer(refuse)).rejects.toThrow('refused');
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
   answers.onPhase('ready');
   await expect(answers.answer(refuse)).rejects.toThrow('refused');
-  expect(told.splice(0)).toEqual(['ready', 'reloading', 'ready']);
+  expect(reported.splice(0)).toEqual(['ready', 'reloading', 'ready']);
   await answers.answer(async () => {
     answers.onPhase('reloading');
     answers.onPhase('ready');
   });
-  expect(told).toEqual(['reloading', 'ready']);
+  expect(reported).toEqual(['reloading', 'ready']);
 });
 
 /**
@@ -88,14 +88,14 @@ test.runIf(hasPrograms())('reports arrive at the socket', async () => {
     const startedAtUs = Number((await heard.next()).value);
     const before = process.env['NOTIFY_SOCKET'];
     process.env['NOTIFY_SOCKET'] = path;
-    const tell = createServiceManager({ env: process.env, logger: silentLogger });
-    await tell?.('reloading');
+    const notify = createServiceManager({ env: process.env, logger: silentLogger });
+    await notify?.('reloading');
     if (before === undefined) delete process.env['NOTIFY_SOCKET'];
     else process.env['NOTIFY_SOCKET'] = before;
     expect((await heard.next()).value).toBe('RELOADING=1');
-    const told = /^MONOTONIC_USEC=(\d+)$/.exec(String((await heard.next()).value))?.[1];
-    expect(Number(told)).toBeGreaterThan(startedAtUs);
-    expect(Number(told)).toBeLessThan(startedAtUs + 3_600_000_000);
+    const reported = /^MONOTONIC_USEC=(\d+)$/.exec(String((await heard.next()).value))?.[1];
+    expect(Number(reported)).toBeGreaterThan(startedAtUs);
+    expect(Number(reported)).toBeLessThan(startedAtUs + 3_600_000_000);
   } finally {
     systemd.kill();
     rmSync(directory, { recursive: true });

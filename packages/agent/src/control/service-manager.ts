@@ -40,9 +40,9 @@ export function createServiceManager(
 ): ((phase: AgentPhase) => Promise<void>) | undefined {
   const { env, logger, run = runProgram, monotonicUs = machineTimeUs } = options;
   if (!env['NOTIFY_SOCKET']) return undefined;
-  let told: Promise<void> = Promise.resolve();
+  let reported: Promise<void> = Promise.resolve();
   let hasFailed = false;
-  const tell = async (phase: AgentPhase, message: readonly string[]): Promise<void> => {
+  const notify = async (phase: AgentPhase, message: readonly string[]): Promise<void> => {
     try {
       await run('systemd-notify', message);
     } catch (error) {
@@ -56,8 +56,8 @@ export function createServiceManager(
   return (phase) => {
     // Send one message at a time, since systemd evaluates them in the order of their arrival.
     const message = MESSAGES[phase](monotonicUs());
-    told = told.then(() => tell(phase, message));
-    return told;
+    reported = reported.then(() => notify(phase, message));
+    return reported;
   };
 }
 
@@ -66,19 +66,19 @@ export function createServiceManager(
  * configuration is refused before the agent has reported any phase.
  */
 export class ReloadAnswers {
-  readonly #tell: (phase: AgentPhase) => unknown;
+  readonly #notify: (phase: AgentPhase) => unknown;
   #latest: AgentPhase | undefined;
-  #toldCount = 0;
+  #reportedCount = 0;
 
-  constructor(tell: (phase: AgentPhase) => unknown) {
-    this.#tell = tell;
+  constructor(notify: (phase: AgentPhase) => unknown) {
+    this.#notify = notify;
   }
 
   /** Passes a phase on to the service manager. */
   readonly onPhase = (phase: AgentPhase): void => {
     this.#latest = phase;
-    this.#toldCount += 1;
-    this.#tell(phase);
+    this.#reportedCount += 1;
+    this.#notify(phase);
   };
 
   /**
@@ -86,11 +86,11 @@ export class ReloadAnswers {
    * was ready, first reports `reloading` and `ready`, so that the service manager stops waiting.
    */
   async answer(reload: () => Promise<void>): Promise<void> {
-    const countBefore = this.#toldCount;
+    const countBefore = this.#reportedCount;
     try {
       await reload();
     } catch (error) {
-      const isUnanswered = this.#toldCount === countBefore && this.#latest === 'ready';
+      const isUnanswered = this.#reportedCount === countBefore && this.#latest === 'ready';
       if (isUnanswered) for (const phase of ['reloading', 'ready'] as const) this.onPhase(phase);
       throw error;
     }

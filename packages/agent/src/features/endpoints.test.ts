@@ -4,7 +4,7 @@ import { encodeCommand } from '../../test/support/commands.js';
 import { serviceWith } from '../../test/support/definitions.js';
 import type { AccessRule, AclDemand } from '../request/access-rule.js';
 import { isMalformed } from '../store/codec.js';
-import { allOf } from '../store/sifted.js';
+import { allOf } from '../store/filtered.js';
 import { emptyState, type State } from '../store/state.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import type { RegisterCommand } from './data/catalog/commands.js';

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../test/support/definitions.js';
 import { ListParts } from '../request/long-answer.js';
+import type { Filtered } from '../store/filtered.js';
 import type { RadixTree } from '../store/radix-tree.js';
-import type { Sifted } from '../store/sifted.js';
 import { emptyState, type State } from '../store/state.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import { stateEndpoints } from './registry.js';
@@ -146,7 +146,7 @@ function goThrough(
   };
   const parts = during(() => {
     const { value } = endpoint.read(state, request as never, ignoredWatches);
-    return new ListParts(value as Sifted<unknown>, WEIGHT_MAX);
+    return new ListParts(value as Filtered<unknown>, WEIGHT_MAX);
   });
   let found = 0;
   while (!parts.isDone) found += during(() => parts.take()).length;

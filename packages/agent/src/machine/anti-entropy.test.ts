@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 
 const unreachable = (): RequestError => new RequestError('NO_SERVERS', 'No known Consul servers');
-const serviceIds = (): string[] => rig.gateway.services('n1').map(({ id }) => id);
+const serviceIds = (): string[] => rig.requester.services('n1').map(({ id }) => id);
 
 /**
  * Calls `onTurn` when a long task first yields to the event loop, so that a test can change
@@ -32,7 +32,7 @@ class InterruptedTurns extends Turns {
 describe('at the start of the agent', () => {
   test('the node itself is registered in the catalogue', async () => {
     await rig.start();
-    expect(rig.gateway.node('n1')?.node).toMatchObject({
+    expect(rig.requester.node('n1')?.node).toMatchObject({
       id: 'id-1',
       address: '10.0.0.1',
       datacenter: 'dc1',
@@ -48,42 +48,42 @@ describe('at the start of the agent', () => {
 
   test('metadata that is reloaded while the node is being registered is sent at once', async () => {
     let open = (): void => undefined;
-    rig.gateway.gate = new Promise((resolve) => {
+    rig.requester.gate = new Promise((resolve) => {
       open = resolve;
     });
     const local = await rig.start();
-    expect(rig.gateway.writes).toHaveLength(1);
+    expect(rig.requester.writes).toHaveLength(1);
     await local.reload({ ...localConfig, nodeMeta: { rack: 'r2' } });
     open();
     await rig.pass(1);
-    expect(rig.gateway.node('n1')?.node.meta).toMatchObject({ rack: 'r2' });
+    expect(rig.requester.node('n1')?.node.meta).toMatchObject({ rack: 'r2' });
   });
 
   test("nothing is written if the catalogue already has the agent's data", async () => {
     const config = { ...localConfig, services: [{ name: 'web', checks: [{ ttlMs: 60_000 }] }] };
     const local = await rig.start({ config });
     await local.stop();
-    rig.gateway.writes.length = 0;
+    rig.requester.writes.length = 0;
     await rig.start({ config });
-    expect(rig.gateway.writes).toEqual([]);
+    expect(rig.requester.writes).toEqual([]);
   });
 
   test('without a server the registration is repeated within 15 to 30 s', async () => {
-    rig.gateway.failure = unreachable;
+    rig.requester.failure = unreachable;
     const local = await rig.start();
     await local.registerService(registrationOf({ service: 'web' }));
     await rig.pass(14_999);
-    expect(rig.gateway.reads).toHaveLength(2);
-    rig.gateway.failure = () => undefined;
+    expect(rig.requester.reads).toHaveLength(2);
+    rig.requester.failure = () => undefined;
     await rig.pass(15_001);
     expect(serviceIds()).toEqual(['web']);
   });
 
   test('a new server gets the registration within 3 s', async () => {
-    rig.gateway.failure = unreachable;
+    rig.requester.failure = unreachable;
     const local = await rig.start();
     await local.registerService(registrationOf({ service: 'web' }));
-    rig.gateway.failure = () => undefined;
+    rig.requester.failure = () => undefined;
     local.serverAppeared();
     await rig.pass(3000);
     expect(serviceIds()).toEqual(['web']);
@@ -94,48 +94,48 @@ test("the agent's own services are registered with its own token, all others wit
   const tokens = { ...localConfig.acl.tokens, agent: 'agent!', default: 'all' };
   const config = { ...localConfig, acl: { ...localConfig.acl, tokens } };
   const local = await rig.start({ config });
-  rig.gateway.writes.length = 0;
+  rig.requester.writes.length = 0;
   for (const service of ['konsul-global-data', 'web']) {
     await local.registerService(registrationOf({ service }));
     await rig.pass(1);
   }
-  expect(rig.gateway.writes.map(({ token }) => token)).toEqual(['agent!', 'all']);
+  expect(rig.requester.writes.map(({ token }) => token)).toEqual(['agent!', 'all']);
 });
 
 describe('a change', () => {
   test('reaches the catalogue at once, and a service with its checks in one call', async () => {
     const local = await rig.start();
-    rig.gateway.writes.length = 0;
+    rig.requester.writes.length = 0;
     await local.registerService(
       registrationOf({ service: 'web' }, [{ ttlMs: 10_000 }, { ttlMs: 20_000 }]),
     );
     await rig.pass(1);
-    expect(rig.gateway.writes).toHaveLength(1);
+    expect(rig.requester.writes).toHaveLength(1);
     expect(serviceIds()).toEqual(['web']);
-    expect(rig.gateway.checks('n1').map(({ checkId }) => checkId)).toEqual([
+    expect(rig.requester.checks('n1').map(({ checkId }) => checkId)).toEqual([
       'service:web:1',
       'service:web:2',
     ]);
     await local.deregisterService('web');
     await rig.pass(1);
     expect(serviceIds()).toEqual([]);
-    expect(rig.gateway.checks('n1')).toEqual([]);
+    expect(rig.requester.checks('n1')).toEqual([]);
   });
 
   test('that changes nothing is not sent', async () => {
     const local = await rig.start();
     await local.registerService(registrationOf({ service: 'web' }));
     await rig.pass(1);
-    rig.gateway.writes.length = 0;
+    rig.requester.writes.length = 0;
     await local.registerService(registrationOf({ service: 'web' }));
     await rig.pass(1);
-    expect(rig.gateway.writes).toEqual([]);
+    expect(rig.requester.writes).toEqual([]);
   });
 
   test('during a call is sent after it', async () => {
     const local = await rig.start();
     let open: () => void = () => undefined;
-    rig.gateway.gate = new Promise((resolve) => {
+    rig.requester.gate = new Promise((resolve) => {
       open = resolve;
     });
     await local.registerService(registrationOf({ service: 'web', port: 1 }));
@@ -146,7 +146,7 @@ describe('a change', () => {
     open();
     await settle();
     await rig.pass(1);
-    expect(rig.gateway.services('n1').map(({ id, port }) => [id, port])).toEqual([['web', 2]]);
+    expect(rig.requester.services('n1').map(({ id, port }) => [id, port])).toEqual([['web', 2]]);
   });
 
   test('that needs no call does not prevent later changes from being sent', async () => {
@@ -155,7 +155,7 @@ describe('a change', () => {
     await local.updateTtl('c', { status: 'passing', output: 'one' });
     await rig.pass(1);
     let open: () => void = () => undefined;
-    rig.gateway.gate = new Promise((resolve) => {
+    rig.requester.gate = new Promise((resolve) => {
       open = resolve;
     });
     await local.registerService(registrationOf({ service: 'web' }));
@@ -172,10 +172,10 @@ describe('a change', () => {
 
   test('that could not be sent is sent within 30 s after that', async () => {
     const local = await rig.start();
-    rig.gateway.failure = unreachable;
+    rig.requester.failure = unreachable;
     await local.registerService(registrationOf({ service: 'web' }));
     await rig.pass(1);
-    rig.gateway.failure = () => undefined;
+    rig.requester.failure = () => undefined;
     await rig.pass(30_000);
     expect(serviceIds()).toEqual(['web']);
   });
@@ -187,15 +187,15 @@ describe('a comparison with the catalogue', () => {
     await local.registerService(registrationOf({ service: 'web', tags: ['a'] }));
     await local.registerService(registrationOf({ service: 'lost' }));
     await rig.pass(1);
-    const node = { ...rig.gateway.node('n1')!.node, address: '10.9.9.9' };
-    rig.gateway.apply(catalogRegister, {
+    const node = { ...rig.requester.node('n1')!.node, address: '10.9.9.9' };
+    rig.requester.apply(catalogRegister, {
       type: 'register',
       node,
       skipNodeUpdate: false,
       service: serviceWith({ id: 'stranger', service: 'stranger' }),
       checks: [],
     });
-    rig.gateway.apply(catalogDeregister, {
+    rig.requester.apply(catalogDeregister, {
       type: 'deregister',
       node: 'n1',
       serviceId: 'lost',
@@ -204,18 +204,18 @@ describe('a comparison with the catalogue', () => {
     });
     await rig.pass(120_000);
     expect(new Set(serviceIds())).toEqual(new Set(['web', 'lost']));
-    expect(rig.gateway.node('n1')?.node.address).toBe('10.0.0.1');
+    expect(rig.requester.node('n1')?.node.address).toBe('10.0.0.1');
   });
 
   test("accepts an answer that is up to 2 s old, and uses the agent's token", async () => {
     const { acl } = localConfig;
     const config = { ...localConfig, acl: { ...acl, tokens: { ...acl.tokens, agent: 'agent!' } } };
     await rig.start({ config });
-    expect(rig.gateway.reads.map(({ name, options }) => [name, options])).toEqual([
+    expect(rig.requester.reads.map(({ name, options }) => [name, options])).toEqual([
       ['Catalog.NodeServices', expect.objectContaining({ consistency: 'stale', maxStaleMs: 2000 })],
       ['Health.NodeChecks', expect.objectContaining({ token: 'agent!' })],
     ]);
-    expect(rig.gateway.writes.map(({ token }) => token)).toEqual(['agent!']);
+    expect(rig.requester.writes.map(({ token }) => token)).toEqual(['agent!']);
   });
 
   test('of very many services takes several turns, and includes changes that are made meanwhile', async () => {
@@ -224,7 +224,7 @@ describe('a comparison with the catalogue', () => {
     const first = await rig.start({ config });
     await first.synced();
     await first.stop();
-    rig.gateway.writes.length = 0;
+    rig.requester.writes.length = 0;
     const turns = new InterruptedTurns();
     const local = rig.create({ config, turns });
     turns.onTurn = () => {
@@ -234,8 +234,8 @@ describe('a comparison with the catalogue', () => {
     await local.start();
     await rig.pass(1);
     expect(turns.wasTaken).toBe(true);
-    expect(rig.gateway.writes).toHaveLength(2);
-    const known = new Map(rig.gateway.services('n1').map(({ id, port }) => [id, port]));
+    expect(rig.requester.writes).toHaveLength(2);
+    const known = new Map(rig.requester.services('n1').map(({ id, port }) => [id, port]));
     expect([known.size, known.get('web-0'), known.get('new')]).toEqual([601, 81, 80]);
   });
 
@@ -244,7 +244,7 @@ describe('a comparison with the catalogue', () => {
       const own = new LocalRig();
       await own.start({ clusterSize: () => clusterSize, rng: seededRng(3) });
       await own.pass(3_600_000);
-      return own.gateway.reads.length / 2;
+      return own.requester.reads.length / 2;
     };
     const small = await countOf(128);
     const large = await countOf(8192);
@@ -261,9 +261,9 @@ describe('a comparison with the catalogue', () => {
       ]),
     );
     await rig.pass(1);
-    const { node, services } = rig.gateway.node('n1')!;
+    const { node, services } = rig.requester.node('n1')!;
     const { node: _, createIndex: _create, modifyIndex: _modify, ...web } = services[0]!;
-    rig.gateway.apply(catalogRegister, {
+    rig.requester.apply(catalogRegister, {
       type: 'register',
       node,
       skipNodeUpdate: true,
@@ -273,8 +273,8 @@ describe('a comparison with the catalogue', () => {
     // Change the check's status before the next comparison is due.
     await local.updateTtl('service:web', { status: 'passing', output: '' });
     await rig.pass(1);
-    expect(rig.gateway.checks('n1')[0]?.status).toBe('passing');
-    expect(rig.gateway.services('n1')[0]?.tags).toEqual(['theirs']);
+    expect(rig.requester.checks('n1')[0]?.status).toBe('passing');
+    expect(rig.requester.services('n1')[0]?.tags).toEqual(['theirs']);
     expect(local.services().get('web')?.tags).toEqual(['theirs']);
   });
 });
@@ -285,16 +285,16 @@ describe('an output that changes while the status stays the same', () => {
     await local.registerCheck({ name: 'c', ttlMs: 3_600_000 }, '');
     await local.updateTtl('c', { status: 'passing', output: 'one' });
     await rig.pass(1);
-    expect(rig.gateway.checks('n1')[0]?.output).toBe('one');
+    expect(rig.requester.checks('n1')[0]?.output).toBe('one');
     await local.updateTtl('c', { status: 'passing', output: 'two' });
     await rig.pass(149_999);
-    expect(rig.gateway.checks('n1')[0]?.output).toBe('one');
+    expect(rig.requester.checks('n1')[0]?.output).toBe('one');
     expect(local.checks().get('c')?.output).toBe('two');
     await rig.pass(300_001);
-    expect(rig.gateway.checks('n1')[0]?.output).toBe('two');
+    expect(rig.requester.checks('n1')[0]?.output).toBe('two');
     await local.updateTtl('c', { status: 'warning', output: 'three' });
     await rig.pass(1);
-    expect(rig.gateway.checks('n1')[0]).toMatchObject({ status: 'warning', output: 'three' });
+    expect(rig.requester.checks('n1')[0]).toMatchObject({ status: 'warning', output: 'three' });
   });
 
   test('is sent at once if its owner marks it as news', async () => {
@@ -304,7 +304,7 @@ describe('an output that changes while the status stays the same', () => {
     await rig.pass(1);
     await local.updateTtl('c', { status: 'passing', output: 'primary', isNews: true });
     await rig.pass(1);
-    expect(rig.gateway.checks('n1')[0]?.output).toBe('primary');
+    expect(rig.requester.checks('n1')[0]?.output).toBe('primary');
   });
 
   test('is sent at once if no interval is set', async () => {
@@ -313,13 +313,13 @@ describe('an output that changes while the status stays the same', () => {
     await local.updateTtl('c', { status: 'passing', output: 'one' });
     await local.updateTtl('c', { status: 'passing', output: 'two' });
     await rig.pass(1);
-    expect(rig.gateway.checks('n1')[0]?.output).toBe('two');
+    expect(rig.requester.checks('n1')[0]?.output).toBe('two');
   });
 });
 
 describe('a refused call to the catalogue', () => {
   const refuse = (code: 'DENIED' | 'INTERNAL'): void => {
-    rig.gateway.failure = (name, request) =>
+    rig.requester.failure = (name, request) =>
       name === 'Catalog.Register' && (request as RegisterCommand).service?.id === 'bad'
         ? new RequestError(code, 'no')
         : undefined;
@@ -332,7 +332,7 @@ describe('a refused call to the catalogue', () => {
     await local.registerService(registrationOf({ service: 'good' }));
     await rig.pass(1);
     expect(serviceIds()).toEqual(['good']);
-    rig.gateway.failure = () => undefined;
+    rig.requester.failure = () => undefined;
     await rig.pass(30_000);
     expect(new Set(serviceIds())).toEqual(new Set(['bad', 'good']));
   });
@@ -342,22 +342,22 @@ describe('a refused call to the catalogue', () => {
     refuse('DENIED');
     await local.registerService(registrationOf({ service: 'bad' }));
     await rig.pass(1);
-    rig.gateway.writes.length = 0;
+    rig.requester.writes.length = 0;
     await rig.pass(50_000);
-    expect(rig.gateway.writes).toEqual([]);
+    expect(rig.requester.writes).toEqual([]);
   });
 
   test('is logged once, and again after the tokens have changed', async () => {
-    const told: unknown[] = [];
-    const logger = { ...silentLogger, warn: (message: string) => void told.push(message) };
+    const reported: unknown[] = [];
+    const logger = { ...silentLogger, warn: (message: string) => void reported.push(message) };
     const local = await rig.start({ logger });
     refuse('DENIED');
     await local.registerService(registrationOf({ service: 'bad' }));
     await rig.pass(600_000);
-    expect(told).toEqual(['the catalogue refused a registration']);
+    expect(reported).toEqual(['the catalogue refused a registration']);
     local.tokensChanged();
     await rig.pass(1);
-    expect(told).toHaveLength(2);
+    expect(reported).toHaveLength(2);
   });
 
   test("that removes a service is repeated with the agent's token", async () => {
@@ -366,7 +366,7 @@ describe('a refused call to the catalogue', () => {
     const local = await rig.start({ config });
     await local.registerService({ ...registrationOf({ service: 'web' }), token: 'deleted' });
     await rig.pass(1);
-    rig.gateway.failure = (_name, _request, token) =>
+    rig.requester.failure = (_name, _request, token) =>
       token === 'agents' ? undefined : new RequestError('DENIED', 'ACL not found');
     await local.deregisterService('web');
     await rig.pass(1);
@@ -374,14 +374,14 @@ describe('a refused call to the catalogue', () => {
   });
 
   test('that registers the node keeps the services out of the catalogue: another machine has the name', async () => {
-    rig.gateway.failure = (name, request) =>
+    rig.requester.failure = (name, request) =>
       name === 'Catalog.Register' && !(request as RegisterCommand).skipNodeUpdate
         ? new RequestError('INTERNAL', 'Node name n1 is reserved')
         : undefined;
     const local = await rig.start();
     await local.registerService(registrationOf({ service: 'web' }));
     await rig.pass(60_000);
-    expect(rig.gateway.node('n1')).toBeUndefined();
+    expect(rig.requester.node('n1')).toBeUndefined();
   });
 });
 
@@ -389,7 +389,7 @@ test('after the stop no request is sent', async () => {
   const local = await rig.start();
   await local.stop();
   local.serverAppeared();
-  const callCount = rig.gateway.reads.length + rig.gateway.writes.length;
+  const callCount = rig.requester.reads.length + rig.requester.writes.length;
   await rig.pass(600_000);
-  expect(rig.gateway.reads.length + rig.gateway.writes.length).toBe(callCount);
+  expect(rig.requester.reads.length + rig.requester.writes.length).toBe(callCount);
 });

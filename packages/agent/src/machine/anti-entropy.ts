@@ -2,7 +2,7 @@ import type { Cancel, Clock, Metrics } from '@konsul/runtime';
 import { catalogNodeServices } from '../features/data/catalog/endpoints.js';
 import { joinNode } from '../features/data/catalog/messages.js';
 import { healthNodeChecks } from '../features/data/health/endpoints.js';
-import type { ReadOptions } from '../request/gateway.js';
+import type { ReadOptions } from '../request/requester.js';
 import type { Turns } from '../request/turns.js';
 import { CatalogSender, type CatalogSenderOptions } from './catalog-sender.js';
 import type { LocalState } from './local-state.js';
@@ -73,7 +73,7 @@ export class AntiEntropy {
     this.#stopping.abort();
     this.#fullSync?.cancel();
     this.#cancelOutputTimer?.();
-    for (const tell of this.#waiters.splice(0)) tell();
+    for (const wake of this.#waiters.splice(0)) wake();
     await this.#running;
   }
 
@@ -162,7 +162,7 @@ export class AntiEntropy {
       this.#waiters = [];
       await this.#pass(isFull);
       this.#served = undefined;
-      for (const tell of served) tell();
+      for (const wake of served) wake();
     }
     this.#running = undefined;
   }
@@ -170,10 +170,10 @@ export class AntiEntropy {
   async #pass(isFull: boolean): Promise<void> {
     const { clock, timing, logger, metrics } = this.#options;
     const startedAtMs = clock.nowMs();
-    let isLevel = false;
+    let isInSync = false;
     try {
       if (isFull) await this.#compare();
-      isLevel = await this.#push();
+      isInSync = await this.#push();
       this.#isReachable = true;
     } catch (error) {
       if (this.#stopping.signal.aborted) return;
@@ -181,7 +181,7 @@ export class AntiEntropy {
       logger.warn('failed to sync with the catalogue', { error, isFull });
     }
     metrics.sample('local.sync', clock.nowMs() - startedAtMs);
-    if (!isLevel) {
+    if (!isInSync) {
       metrics.increment('local.sync.failed');
       this.#scheduleFullSync(clock.nowMs() + timing.retryDelayMs());
     } else if (isFull) {
@@ -224,7 +224,7 @@ export class AntiEntropy {
   }
 
   async #readCatalog(): Promise<RemoteCatalog> {
-    const { state, gateway, agentToken } = this.#options;
+    const { state, requester, agentToken } = this.#options;
     const request = { name: state.node.node };
     const restoreCount = this.#uncomparedRestoreCount;
     const options: ReadOptions = {
@@ -235,8 +235,8 @@ export class AntiEntropy {
       signal: this.#stopping.signal,
     };
     const [found, checks] = await Promise.all([
-      gateway.read(catalogNodeServices, request, options),
-      gateway.read(healthNodeChecks, request, options),
+      requester.read(catalogNodeServices, request, options),
+      requester.read(healthNodeChecks, request, options),
     ]);
     this.#uncomparedRestoreCount -= restoreCount;
     const { node, services = [] } = joinNode(found.value) ?? {};
@@ -250,17 +250,17 @@ export class AntiEntropy {
    */
   async #push(): Promise<boolean> {
     const { state } = this.#options;
-    let isLevel = true;
+    let isInSync = true;
     for (const operation of planSync(state, state.outOfSync)) {
       this.#stopping.signal.throwIfAborted();
       const outcome = await this.#sender.send(operation);
       // Count an operation that was denied for lack of rights as settled. Otherwise every agent
       // would retry it forever, with the same result.
       if (outcome !== 'refused') state.settle(operation);
-      else isLevel = false;
+      else isInSync = false;
     }
     this.#armOutputTimer();
-    return isLevel;
+    return isInSync;
   }
 
   /** Schedules a full comparison, unless an earlier one is scheduled. */

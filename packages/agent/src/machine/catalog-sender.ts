@@ -3,8 +3,8 @@ import { AGENT_SERVICES } from '../config/agent-services.js';
 import type { DeregisterCommand, RegisterCommand } from '../features/data/catalog/commands.js';
 import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
 import type { NodeDefinition } from '../features/data/catalog/model.js';
-import type { RequestGateway } from '../request/gateway.js';
 import { RequestError, type RequestErrorCode } from '../request/request-error.js';
+import type { Requester } from '../request/requester.js';
 import type { SyncOperation } from './sync-plan.js';
 
 /** Error codes that concern a single operation. The following operations can still be sent. */
@@ -17,7 +17,7 @@ const refusals: ReadonlySet<string> = new Set<RequestErrorCode>([
 ]);
 
 export interface CatalogSenderOptions {
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   /** This machine's entry in the catalogue. */
   readonly node: () => NodeDefinition;
   /** The secret of the agent's own token; empty: it has none. */
@@ -61,7 +61,7 @@ export class CatalogSender {
       return 'done';
     } catch (error) {
       if (!(error instanceof RequestError) || !isRefusal(error, operation)) throw error;
-      this.#tellRefusal(operation, error);
+      this.#reportRefusal(operation, error);
       return error.code === 'DENIED' ? 'denied' : 'refused';
     }
   }
@@ -70,7 +70,7 @@ export class CatalogSender {
    * Logs an error from the catalogue, including any missing rights that it names. An error that is
    * the same as last time is not logged, since every comparison would repeat it.
    */
-  #tellRefusal(operation: SyncOperation, error: RequestError): void {
+  #reportRefusal(operation: SyncOperation, error: RequestError): void {
     const subject = subjectOf(operation);
     if (this.#refusals.get(subject) === error.detail) return;
     this.#refusals.set(subject, error.detail);
@@ -90,15 +90,15 @@ export class CatalogSender {
   }
 
   async #sendAs(token: string, operation: SyncOperation): Promise<void> {
-    const { gateway, signal } = this.#options;
+    const { requester, signal } = this.#options;
     const node = this.#options.node();
     const options = { token, signal };
     if (operation.type === 'register' || operation.type === 'register-node') {
       const command = registerCommand(node, operation);
-      await gateway.write(catalogRegister, command, options);
+      await requester.write(catalogRegister, command, options);
     } else {
       const command = deregisterCommand(node, operation);
-      await gateway.write(catalogDeregister, command, options);
+      await requester.write(catalogDeregister, command, options);
     }
   }
 

@@ -11,11 +11,11 @@ beforeEach(() => {
 });
 
 const statuses = (): Record<string, string> =>
-  Object.fromEntries(rig.gateway.checks('n1').map(({ checkId, status }) => [checkId, status]));
+  Object.fromEntries(rig.requester.checks('n1').map(({ checkId, status }) => [checkId, status]));
 
 function removeNode(): void {
   const node = { node: 'n1', serviceId: '', checkId: '', datacenter: 'dc1' };
-  rig.gateway.apply(catalogDeregister, { type: 'deregister', ...node });
+  rig.requester.apply(catalogDeregister, { type: 'deregister', ...node });
 }
 
 describe('a service never shows without its checks', () => {
@@ -41,11 +41,11 @@ describe('a service never shows without its checks', () => {
     const local = await rig.start();
     await local.registerService(registrationOf({ service: 'web' }, [{ id: 'a', ttlMs: 60_000 }]));
     await rig.pass(1);
-    rig.gateway.writes.length = 0;
+    rig.requester.writes.length = 0;
     const next = registrationOf({ service: 'web' }, [{ id: 'b', ttlMs: 60_000 }]);
     await local.registerService({ ...next, replaceExistingChecks: true });
     await rig.pass(1);
-    const types = rig.gateway.writes.map(({ request }) => (request as { type: string }).type);
+    const types = rig.requester.writes.map(({ request }) => (request as { type: string }).type);
     expect(types).toEqual(['register', 'deregister']);
   });
 
@@ -56,7 +56,7 @@ describe('a service never shows without its checks', () => {
       checks: [{ name: 'disk', ttlMs: 60_000 }],
     };
     await rig.start({ config });
-    const written = rig.gateway.writes.map(({ request }) => request as RegisterCommand);
+    const written = rig.requester.writes.map(({ request }) => request as RegisterCommand);
     expect(written.map(({ service, checks }) => service?.id ?? checks[0]?.checkId)).toEqual([
       undefined,
       'disk',
@@ -72,7 +72,7 @@ test('a leaving agent takes registrations at once, and does not put its node bac
   await local.registerService(registrationOf({ service: 'web' }));
   await local.synced();
   await rig.pass(600_000);
-  expect(rig.gateway.node('n1')).toBeUndefined();
+  expect(rig.requester.node('n1')).toBeUndefined();
 });
 
 test('a check that is registered again keeps its status, also over a restart', async () => {
@@ -97,7 +97,7 @@ test('the first result of a check is sent at once, although its status stays cri
   const report = async (output: string): Promise<string | undefined> => {
     await local.updateTtl('c', { status: 'critical', output });
     await rig.pass(1);
-    return rig.gateway.checks('n1')[0]?.output;
+    return rig.requester.checks('n1')[0]?.output;
   };
   await local.registerCheck({ name: 'c', ttlMs: 60_000 }, '');
   await rig.pass(1);
@@ -142,9 +142,9 @@ describe('a restarted agent', () => {
     const first = await rig.start({ config });
     await probed();
     await first.stop();
-    rig.gateway.writes.length = 0;
+    rig.requester.writes.length = 0;
     const again = await rig.start({ config });
-    expect(rig.gateway.writes).toEqual([]);
+    expect(rig.requester.writes).toEqual([]);
     expect([...again.checks().values()].map(({ status }) => status)).toEqual(
       Object.values(healthy),
     );

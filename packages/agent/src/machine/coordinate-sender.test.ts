@@ -9,13 +9,13 @@ const position = { vector: [0, 0, 0, 0, 0, 0, 0, 0], error: 1.5, adjustment: 0, 
 /** The number of coordinate updates that an agent sends in an hour, in a cluster of this size. */
 async function sentCount(clusterSize: number, isKnown = true): Promise<number> {
   const rig = new LocalRig();
-  rig.gateway.failure = () => new RequestError('NO_LEADER', 'No cluster leader');
+  rig.requester.failure = () => new RequestError('NO_LEADER', 'No cluster leader');
   const sender = createCoordinateSender({
     nodeName: 'n1',
     segment: 'alpha',
     position: () => (isKnown ? position : undefined),
     clusterSize: () => clusterSize,
-    gateway: rig.gateway,
+    requester: rig.requester,
     token: () => 'secret',
     clock: rig.clock,
     rng: seededRng(1),
@@ -24,11 +24,11 @@ async function sentCount(clusterSize: number, isKnown = true): Promise<number> {
   sender.start();
   await rig.pass(3_600_000);
   sender.stop();
-  const count = rig.gateway.writes.length;
+  const count = rig.requester.writes.length;
   await rig.pass(3_600_000);
-  expect(rig.gateway.writes.length).toBe(count);
+  expect(rig.requester.writes.length).toBe(count);
   if (count > 0) {
-    expect(rig.gateway.writes[0]).toEqual({
+    expect(rig.requester.writes[0]).toEqual({
       request: {
         type: 'coordinates',
         coordinates: [{ node: 'n1', segment: 'alpha', position }],

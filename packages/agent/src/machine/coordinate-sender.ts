@@ -1,7 +1,7 @@
 import { type Cancel, type Clock, type Logger, type Rng, randomRatio } from '@konsul/runtime';
 import type { NetworkPosition } from '../features/data/catalog/coordinates.js';
 import { coordinateUpdate } from '../features/data/coordinates/endpoints.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 
 const INTERVAL_MS_MIN = 15_000;
 /** The number of coordinates per second that all agents together send to the servers. */
@@ -17,7 +17,7 @@ export interface CoordinateSenderOptions {
    * The number of members in the LAN pool. The larger the pool, the less often each member sends.
    */
   readonly clusterSize: () => number;
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   /** The secret of the agent's own token; empty: it has none. */
   readonly token: () => string;
   readonly clock: Clock;
@@ -59,11 +59,11 @@ export function createCoordinateSender(options: CoordinateSenderOptions): Coordi
 }
 
 async function send(options: CoordinateSenderOptions, signal: AbortSignal): Promise<void> {
-  const { nodeName: node, segment, position: positionNow, gateway, token, logger } = options;
+  const { nodeName: node, segment, position: positionNow, requester, token, logger } = options;
   try {
     const position = positionNow();
     if (position === undefined) return;
-    await gateway.write(
+    await requester.write(
       coordinateUpdate,
       { type: 'coordinates', coordinates: [{ node, segment, position }] },
       { token: token(), signal },

@@ -1,7 +1,7 @@
 import type { Clock, Disk, Logger, Metrics, Rng } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { LocalServices } from '../features/data/catalog/local-services.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 import type { Turns } from '../request/turns.js';
 import type { ReloadedDefinitions } from './definitions.js';
 
@@ -30,7 +30,7 @@ export interface LocalServicesOptions {
   readonly config: LocalServicesConfig;
   readonly nodeId: string;
   /** Sends requests to the catalogue. */
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   /**
    * The number of members in the LAN pool. The larger the pool, the more this agent spreads its
    * requests over time.

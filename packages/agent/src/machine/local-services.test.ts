@@ -100,7 +100,7 @@ describe('registering a service', () => {
     });
     expect([...local.checks().keys()]).toEqual(['c1']);
     await rig.pass(1);
-    expect(rig.gateway.checks('n1').map(({ checkId }) => checkId)).toEqual(['c1']);
+    expect(rig.requester.checks('n1').map(({ checkId }) => checkId)).toEqual(['c1']);
   });
 
   test.each([
@@ -220,13 +220,13 @@ describe('a TTL check', () => {
     await local.updateTtl('alive', { status: 'passing', output: 'fine' });
     await rig.pass(9999);
     expect(local.checks().get('alive')?.status).toBe('passing');
-    expect(rig.gateway.checks('n1')[0]?.status).toBe('passing');
+    expect(rig.requester.checks('n1')[0]?.status).toBe('passing');
     await rig.pass(2);
     expect(local.checks().get('alive')).toMatchObject({
       status: 'critical',
       output: 'TTL expired (last output before timeout follows): fine',
     });
-    expect(rig.gateway.checks('n1')[0]?.status).toBe('critical');
+    expect(rig.requester.checks('n1')[0]?.status).toBe('critical');
   });
 
   test('keeps the beginning of a long output and states its length', async () => {
@@ -264,7 +264,7 @@ describe('a service that has been critical for too long', () => {
     await rig.pass(30_001);
     expect(local.services().size).toBe(0);
     expect(local.checks().size).toBe(0);
-    expect(rig.gateway.services('n1')).toEqual([]);
+    expect(rig.requester.services('n1')).toEqual([]);
   });
 });
 
@@ -331,7 +331,7 @@ describe('services and checks in the configuration', () => {
     const local = await rig.start({ config });
     expect([...local.services().keys()]).toEqual(['web']);
     expect([...local.checks().keys()]).toEqual(['service:web', 'disk']);
-    expect(rig.gateway.services('n1').map(({ id }) => id)).toEqual(['web']);
+    expect(rig.requester.services('n1').map(({ id }) => id)).toEqual(['web']);
   });
 
   test('that are impossible prevent the start, with their names', async () => {
@@ -351,7 +351,7 @@ describe('services and checks in the configuration', () => {
     expect(new Set(local.services().keys())).toEqual(new Set(['web', 'api', 'new']));
     expect(local.services().get('web')?.port).toBe(99);
     expect(local.checks().get('service:web')).toMatchObject({ status: 'passing', output: 'ok' });
-    expect(rig.gateway.services('n1')).toHaveLength(3);
+    expect(rig.requester.services('n1')).toHaveLength(3);
   });
 
   test('keep the range of sidecar ports over a reload, as the API does', async () => {
@@ -376,7 +376,7 @@ describe('services and checks in the configuration', () => {
     rig.disk.inject({ operation: 'remove', code: 'EIO' });
     await local.reload({ ...config, services: [], nodeMeta: { rack: 'r2' } });
     await rig.pass(1);
-    expect(rig.gateway.services('n1')).toEqual([]);
+    expect(rig.requester.services('n1')).toEqual([]);
   });
 
   test('that are impossible change nothing at a reload', async () => {

@@ -98,7 +98,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       registry: this.#registry,
       store: this.#store,
     });
-    this.#tellUnread();
+    this.#reportUnread();
     this.#antiEntropy.start();
     this.#armSweep();
   }
@@ -280,7 +280,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
    * Adds a node health check that lists the unreadable registrations, and removes the check once
    * there are none.
    */
-  #tellUnread(): void {
+  #reportUnread(): void {
     const { paths } = this.#store.unread;
     if (paths.length > 0) {
       this.#registry.putCheck(unreadRecordOf(paths, this.#maker.context('', 'api')));
@@ -292,7 +292,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   async #kept(writes: readonly Promise<void>[]): Promise<void> {
     // Update the check that lists unreadable registrations, because one of them may just have been
     // overwritten or removed.
-    if (this.#state.checks.has(UNREAD_CHECK_ID)) this.#tellUnread();
+    if (this.#state.checks.has(UNREAD_CHECK_ID)) this.#reportUnread();
     try {
       await Promise.all(writes);
     } catch (error) {
@@ -323,7 +323,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   #createSupervisor(): CheckSupervisor {
-    const { config, clock, rng, gateway, logger } = this.#options;
+    const { config, clock, rng, requester, logger } = this.#options;
     const state = this.#state;
     const trust = createMachineTrust(process.env, logger);
     const source: AliasSource = {
@@ -336,7 +336,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       createRunner(registration, {
         clock,
         rng,
-        gateway,
+        requester,
         token: () => token || defaultTokenOf(config),
         nodeName: config.nodeName,
         source,

@@ -68,10 +68,10 @@ describe('the sidecar proxy of a service', () => {
       destinationServiceId: '',
       settings: '{"Mode":"x"}',
     };
-    const told = { ...empty, service: 'front', port: 99, tags: ['p'], address: '10.0.0.9', proxy };
+    const given = { ...empty, service: 'front', port: 99, tags: ['p'], address: '10.0.0.9', proxy };
     const checks = [{ name: 'c', ttlMs: 1 }];
     const both = withSidecar(
-      registration({ sidecar: { service: told, checks, token: 's' } }),
+      registration({ sidecar: { service: given, checks, token: 's' } }),
       new Map(),
       PORTS,
     );

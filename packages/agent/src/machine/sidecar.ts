@@ -29,17 +29,17 @@ export function withSidecar(
   services: Services,
   ...ranges: readonly SidecarPorts[]
 ): readonly ServiceRegistration[] {
-  const { sidecar: told, ...own } = registration;
-  if (told === undefined) return [own];
+  const { sidecar: given, ...own } = registration;
+  if (given === undefined) return [own];
   const portFor = (id: string): number =>
     ranges.reduce((port, range) => port || freePort(id, services, range), 0);
-  const service = definitionOf(own.service, told.service, portFor);
+  const service = definitionOf(own.service, given.service, portFor);
   return [
     own,
     {
       service,
-      checks: told.checks.length > 0 ? told.checks : defaultChecks(service),
-      token: told.token === '' ? own.token : told.token,
+      checks: given.checks.length > 0 ? given.checks : defaultChecks(service),
+      token: given.token === '' ? own.token : given.token,
       replaceExistingChecks: own.replaceExistingChecks,
     },
   ];
@@ -77,24 +77,24 @@ export function sidecarIdsOf(id: string, services: Services): readonly string[] 
 
 function definitionOf(
   parent: ServiceDefinition,
-  told: ServiceDefinition,
+  given: ServiceDefinition,
   portFor: (id: string) => number,
 ): ServiceDefinition {
   const parentId = parent.id || parent.service;
   const id = sidecarIdOf(parentId);
   return {
-    ...told,
+    ...given,
     id,
-    service: told.service || `${parent.service}${SUFFIX}`,
-    kind: told.kind || CONNECT_PROXY,
-    tags: told.tags.length > 0 ? told.tags : parent.tags,
-    meta: Object.keys(told.meta).length > 0 ? told.meta : parent.meta,
-    address: told.address || parent.address,
-    port: told.port || portFor(id),
+    service: given.service || `${parent.service}${SUFFIX}`,
+    kind: given.kind || CONNECT_PROXY,
+    tags: given.tags.length > 0 ? given.tags : parent.tags,
+    meta: Object.keys(given.meta).length > 0 ? given.meta : parent.meta,
+    address: given.address || parent.address,
+    port: given.port || portFor(id),
     // Callers choose among the proxies, so these must have the weights of their instances.
     weights:
-      told.weights.passing === 1 && told.weights.warning === 1 ? parent.weights : told.weights,
-    proxy: proxyOf({ ...parent, id: parentId }, told.proxy),
+      given.weights.passing === 1 && given.weights.warning === 1 ? parent.weights : given.weights,
+    proxy: proxyOf({ ...parent, id: parentId }, given.proxy),
   };
 }
 
@@ -119,16 +119,16 @@ function isInRange(
   return min > 0 && port >= min && port <= max;
 }
 
-function proxyOf(parent: ServiceDefinition, told: ServiceProxy | undefined): ServiceProxy {
-  const settings = proxySettings(told);
+function proxyOf(parent: ServiceDefinition, given: ServiceProxy | undefined): ServiceProxy {
+  const settings = proxySettings(given);
   const place =
     parent.socketPath === ''
       ? { LocalServiceAddress: '127.0.0.1', LocalServicePort: parent.port }
       : { LocalServiceSocketPath: parent.socketPath };
   const isPlaced = 'LocalServiceSocketPath' in settings;
   return {
-    destinationServiceName: told?.destinationServiceName || parent.service,
-    destinationServiceId: told?.destinationServiceId || parent.id,
+    destinationServiceName: given?.destinationServiceName || parent.service,
+    destinationServiceId: given?.destinationServiceId || parent.id,
     settings: JSON.stringify({ ...(isPlaced ? {} : place), ...settings }),
   };
 }

@@ -1,6 +1,6 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect } from 'vitest';
-import { CatalogGateway } from '../../test/local/catalog-gateway.js';
+import { CatalogRequester } from '../../test/local/catalog-requester.js';
 import { plainPart } from '../config/plain-fields.js';
 import { serviceFields } from '../config/service-fields.js';
 import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
@@ -100,12 +100,12 @@ function localOf({ services: drawn, checks: drawnChecks }: Sketch): IndexedCatal
 }
 
 /** Executes a plan as anti-entropy does. */
-function carryOut(gateway: CatalogGateway, local: IndexedCatalog): void {
-  const comparison = compareCatalogs(local, remoteOf(gateway));
+function carryOut(requester: CatalogRequester, local: IndexedCatalog): void {
+  const comparison = compareCatalogs(local, remoteOf(requester));
   for (const operation of planSync(local, comparison)) {
     switch (operation.type) {
       case 'register-node':
-        gateway.apply(catalogRegister, {
+        requester.apply(catalogRegister, {
           type: 'register',
           node,
           skipNodeUpdate: false,
@@ -113,7 +113,7 @@ function carryOut(gateway: CatalogGateway, local: IndexedCatalog): void {
         });
         break;
       case 'register':
-        gateway.apply(catalogRegister, {
+        requester.apply(catalogRegister, {
           type: 'register',
           node,
           skipNodeUpdate: true,
@@ -122,7 +122,7 @@ function carryOut(gateway: CatalogGateway, local: IndexedCatalog): void {
         });
         break;
       default:
-        gateway.apply(catalogDeregister, {
+        requester.apply(catalogDeregister, {
           type: 'deregister',
           node: 'n1',
           serviceId: operation.type === 'deregister-service' ? operation.id : '',
@@ -133,16 +133,16 @@ function carryOut(gateway: CatalogGateway, local: IndexedCatalog): void {
   }
 }
 
-function remoteOf(gateway: CatalogGateway): RemoteCatalog {
-  const dump = gateway.node('n1');
+function remoteOf(requester: CatalogRequester): RemoteCatalog {
+  const dump = requester.node('n1');
   return { node: dump?.node, services: dump?.services ?? [], checks: dump?.checks ?? [] };
 }
 
 /**
  * The local catalogue after it has adopted the tags that were changed in the servers' catalogue.
  */
-function adopted(local: IndexedCatalog, gateway: CatalogGateway): IndexedCatalog {
-  const { adoptedTags } = compareCatalogs(local, remoteOf(gateway));
+function adopted(local: IndexedCatalog, requester: CatalogRequester): IndexedCatalog {
+  const { adoptedTags } = compareCatalogs(local, remoteOf(requester));
   const taken = new Map(local.services);
   for (const [id, own] of adoptedTags) {
     const record = taken.get(id);
@@ -157,21 +157,21 @@ describe("the plan that makes the catalogue equal to the machine's state", () =>
   test.prop([sketch, sketch, fc.boolean()], { numRuns: 100 })(
     'reaches that state, and does not change the data of gossip and of the server',
     (before, after, isServer) => {
-      const gateway = new CatalogGateway();
-      gateway.apply(catalogRegister, {
+      const requester = new CatalogRequester();
+      requester.apply(catalogRegister, {
         type: 'register',
         node,
         skipNodeUpdate: false,
         checks: [gossipCheck],
         ...(isServer ? { service: serverService } : {}),
       });
-      carryOut(gateway, localOf(before));
-      const local = adopted(localOf(after), gateway);
-      carryOut(gateway, local);
+      carryOut(requester, localOf(before));
+      const local = adopted(localOf(after), requester);
+      carryOut(requester, local);
 
-      const comparison = compareCatalogs(local, remoteOf(gateway));
+      const comparison = compareCatalogs(local, remoteOf(requester));
       expect(planSync(local, comparison)).toEqual([]);
-      const found = remoteOf(gateway);
+      const found = remoteOf(requester);
       const own = new Set([...local.services.keys(), ...(isServer ? ['consul'] : [])]);
       expect(new Set(found.services.map(({ id }) => id))).toEqual(own);
       expect(new Set(found.checks.map(({ checkId }) => checkId))).toEqual(
@@ -181,10 +181,10 @@ describe("the plan that makes the catalogue equal to the machine's state", () =>
   );
 
   test.prop([sketch])('has no calls if there is no difference', (drawn) => {
-    const gateway = new CatalogGateway();
+    const requester = new CatalogRequester();
     const local = localOf(drawn);
-    carryOut(gateway, local);
-    expect(planSync(local, compareCatalogs(local, remoteOf(gateway)))).toEqual([]);
+    carryOut(requester, local);
+    expect(planSync(local, compareCatalogs(local, remoteOf(requester)))).toEqual([]);
   });
 
   test.prop([sketch])(
@@ -212,8 +212,8 @@ describe("the plan that makes the catalogue equal to the machine's state", () =>
 });
 
 test('does not remove the data of another node that has the same name', () => {
-  const gateway = new CatalogGateway();
-  gateway.apply(catalogRegister, {
+  const requester = new CatalogRequester();
+  requester.apply(catalogRegister, {
     type: 'register',
     node: { ...node, id: 'id-2' },
     skipNodeUpdate: false,
@@ -221,6 +221,6 @@ test('does not remove the data of another node that has the same name', () => {
     checks: [gossipCheck],
   });
   const local = localOf({ services: [], checks: [] });
-  expect(() => carryOut(gateway, local)).toThrow(RequestError);
-  expect(gateway.services('n1').map(({ id }) => id)).toEqual(['other']);
+  expect(() => carryOut(requester, local)).toThrow(RequestError);
+  expect(requester.services('n1').map(({ id }) => id)).toEqual(['other']);
 });

@@ -31,23 +31,23 @@ async function answered<T>(
 
 test('a caller that has changed something finds it in the catalogue after the answer', async () => {
   const services = createSyncedServices(await rig.start());
-  const ids = (): string[] => rig.gateway.services('n1').map(({ id }) => id);
+  const ids = (): string[] => rig.requester.services('n1').map(({ id }) => id);
   const registration = registrationOf({ service: 'web' }, [{ id: 'up', ttlMs: 60_000 }]);
   expect((await answered(services.registerService(registration), ids)).seen).toEqual(['web']);
   const report = services.updateTtl('up', { status: 'passing', output: '' });
   const status = (): unknown =>
-    rig.gateway.checks('n1').find(({ checkId }) => checkId === 'up')?.status;
+    rig.requester.checks('n1').find(({ checkId }) => checkId === 'up')?.status;
   expect((await answered(report, status)).seen).toBe('passing');
   expect((await answered(services.deregisterService('web'), ids)).seen).toEqual([]);
 });
 
 test('the same holds for the first change after a start without servers', async () => {
-  rig.gateway.failure = () => new RequestError('NO_SERVERS', 'No known Consul servers');
+  rig.requester.failure = () => new RequestError('NO_SERVERS', 'No known Consul servers');
   const local = await rig.start();
-  rig.gateway.failure = () => undefined;
+  rig.requester.failure = () => undefined;
   local.serverAppeared();
   const change = createSyncedServices(local).registerService(registrationOf({ service: 'web' }));
-  expect((await answered(change, () => rig.gateway.services('n1').length)).seen).toBe(1);
+  expect((await answered(change, () => rig.requester.services('n1').length)).seen).toBe(1);
 });
 
 test('of many changes at once, each is in the catalogue when it is answered', async () => {
@@ -55,7 +55,7 @@ test('of many changes at once, each is in the catalogue when it is answered', as
   const names = Array.from({ length: 20 }, (_, index) => `s${index}`);
   const found = names.map(async (service) => {
     await services.registerService(registrationOf({ service }));
-    return rig.gateway.services('n1').some(({ id }) => id === service);
+    return rig.requester.services('n1').some(({ id }) => id === service);
   });
   await rig.pass(10);
   expect(await Promise.all(found)).toEqual(names.map(() => true));
@@ -64,12 +64,12 @@ test('of many changes at once, each is in the catalogue when it is answered', as
 test('a change that is already being sent is waited for', async () => {
   const local = await rig.start();
   let open = (): void => undefined;
-  rig.gateway.gate = new Promise((resolve) => {
+  rig.requester.gate = new Promise((resolve) => {
     open = resolve;
   });
   await local.registerService(registrationOf({ service: 'web' }));
   await rig.pass(1);
-  const isThere = local.synced().then(() => rig.gateway.services('n1').length);
+  const isThere = local.synced().then(() => rig.requester.services('n1').length);
   open();
   await rig.pass(1);
   expect(await isThere).toBe(1);
@@ -77,7 +77,7 @@ test('a change that is already being sent is waited for', async () => {
 
 test('without a leader the caller still gets an answer, and the catalogue follows later', async () => {
   const services = createSyncedServices(await rig.start());
-  rig.gateway.gate = new Promise(() => undefined);
+  rig.requester.gate = new Promise(() => undefined);
   const first = services.registerService(registrationOf({ service: 'a' }));
   expect((await answered(first, () => services.services().size)).seen).toBe(1);
   const second = services.registerService(registrationOf({ service: 'b' }));
@@ -86,10 +86,10 @@ test('without a leader the caller still gets an answer, and the catalogue follow
 
 test('a failure is reported to the next caller at once, and the change is sent later', async () => {
   const services = createSyncedServices(await rig.start());
-  rig.gateway.failure = () => new RequestError('NO_LEADER', 'No cluster leader');
+  rig.requester.failure = () => new RequestError('NO_LEADER', 'No cluster leader');
   const change = services.registerService(registrationOf({ service: 'a' }));
   expect((await answered(change, () => undefined)).afterMs).toBeLessThan(300);
-  rig.gateway.failure = () => undefined;
+  rig.requester.failure = () => undefined;
   await rig.pass(60_000);
-  expect(rig.gateway.services('n1')).toHaveLength(1);
+  expect(rig.requester.services('n1')).toHaveLength(1);
 });

@@ -41,8 +41,8 @@ async function rewrite(
 }
 
 const inCatalog = (): { services: string[]; checks: string[] } => ({
-  services: rig.gateway.services('n1').map(({ id }) => id),
-  checks: rig.gateway.checks('n1').map(({ checkId }) => checkId),
+  services: rig.requester.services('n1').map(({ id }) => id),
+  checks: rig.requester.checks('n1').map(({ checkId }) => checkId),
 });
 
 /** Restarts the local services, and waits for two full comparisons with the catalogue. */

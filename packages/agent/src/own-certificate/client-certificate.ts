@@ -5,16 +5,16 @@ import { lifeFrom } from '../certificates/certificate-life.js';
 import { issueCertificate } from '../certificates/issue.js';
 import { createKey, publicKeyOf } from '../certificates/keys.js';
 import { createRequest } from '../certificates/request.js';
-import { LAN_AREA_ID, type PoolContext } from '../cluster/gossip/pools.js';
+import { type AgentContext, LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../cluster/repeater.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { fetchCertificate } from '../features/mesh/authority/server/fetch-certificate.js';
 import { Admission } from '../request/admission.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 import { CertificateStore } from './certificate-store.js';
 import type { CertifiedAgent } from './closed-cluster-certificate.js';
 import { isCertificateDue, isCertificateUsable } from './fetched-certificate-rule.js';
-import { KeptRoots } from './kept-roots.js';
+import { PersistedRoots } from './persisted-roots.js';
 
 const COMMON_NAME_LENGTH_MAX = 64;
 const DAY_MS = 86_400_000;
@@ -37,7 +37,7 @@ export interface ClientCertificateWorld {
 
 /** The parts of a client agent that reach its cluster. */
 export interface KnownCluster {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly router: FederationRouter;
   readonly lan: Serf;
 }
@@ -51,7 +51,7 @@ export class ClientCertificate {
   readonly admission: Admission = new Admission();
   readonly #world: ClientCertificateWorld;
   readonly #store: CertificateStore;
-  readonly #roots: KeptRoots;
+  readonly #roots: PersistedRoots;
   #cluster: KnownCluster | undefined;
   #repeater: Repeater | undefined;
   #fetchedAtMs: number | undefined;
@@ -60,7 +60,7 @@ export class ClientCertificate {
   constructor(dataDirectory: string, world: ClientCertificateWorld) {
     this.#world = world;
     this.#store = new CertificateStore(dataDirectory, world.disk);
-    this.#roots = new KeptRoots(this.#store);
+    this.#roots = new PersistedRoots(this.#store);
   }
 
   /**
@@ -76,20 +76,20 @@ export class ClientCertificate {
   }
 
   /**
-   * Sets the gateway through which certificates are requested.
-   * @returns a gateway for the rest of the agent, which also serves the stored root certificates
+   * Sets the requester through which certificates are requested.
+   * @returns a requester for the rest of the agent, which also serves the stored root certificates
    * while no server answers.
    */
-  connect(cluster: KnownCluster, gateway: RequestGateway): RequestGateway {
+  connect(cluster: KnownCluster, requester: Requester): Requester {
     this.#cluster = cluster;
     // Try again, because the new member may be the server that this client waits for. First wait
     // for one turn of the event loop, so that the router knows the member.
     cluster.lan.on('member-join', () => {
-      if (this.admission.objection !== undefined) {
+      if (this.admission.refusal !== undefined) {
         this.#world.clock.defer(() => this.#repeater?.trigger());
       }
     });
-    return this.#roots.behind(gateway);
+    return this.#roots.behind(requester);
   }
 
   /**
@@ -104,13 +104,13 @@ export class ClientCertificate {
       task: () => this.#renewIfDue(agent),
       onError: (error) => {
         const cause = error instanceof Error ? error.message : String(error);
-        if (this.admission.objection !== undefined) this.admission.deny(`${WAITING}: ${cause}`);
+        if (this.admission.refusal !== undefined) this.admission.deny(`${WAITING}: ${cause}`);
         log.warn(cause, 'the servers give this agent no certificate', { cause });
       },
     });
     this.#repeater = repeater;
     const stopListening = this.admission.onChanged(() => {
-      if (this.admission.objection !== undefined) repeater.trigger();
+      if (this.admission.refusal !== undefined) repeater.trigger();
     });
     repeater.trigger();
     return () => {
@@ -123,22 +123,22 @@ export class ClientCertificate {
   async #renewIfDue(agent: CertifiedAgent): Promise<void> {
     const { clock, logger } = this.#world;
     const { config } = agent;
-    const { objection } = this.admission;
+    const { refusal } = this.admission;
     const current = await this.#store.read();
-    if (objection === undefined && !isCertificateDue(current, config, clock.wallMs())) return;
+    if (refusal === undefined && !isCertificateDue(current, config, clock.wallMs())) return;
     const cluster = this.#cluster;
     const servers = cluster?.router.servers(LAN_AREA_ID, config.datacenter) ?? [];
     if (cluster === undefined || servers.length === 0) {
       // No server is known yet. Log nothing, because the join has already logged that it reached no
       // member.
-      if (objection !== undefined) this.admission.deny(NOBODY_TO_ASK);
+      if (refusal !== undefined) this.admission.deny(NOBODY_TO_ASK);
       return;
     }
     const ageMs = clock.nowMs() - (this.#fetchedAtMs ?? Number.NEGATIVE_INFINITY);
     if (ageMs < REFUSAL_PAUSE_MS) throw new Error('they refuse the one that they gave');
     // A server is known by now, so replace the reason "no server to ask" with "waiting". Keep any
     // other reason, such as an earlier refusal, until the servers answer again.
-    if (objection === NOBODY_TO_ASK) this.admission.deny(WAITING);
+    if (refusal === NOBODY_TO_ASK) this.admission.deny(WAITING);
     const { dnsNames: dns, ips } = config.autoEncrypt;
     const privateKeyPem = await createKey();
     const requestPem = await createRequest(privateKeyPem, { dns, ips });

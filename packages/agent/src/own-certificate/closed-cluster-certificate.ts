@@ -11,7 +11,7 @@ import { nodeConfigHost } from '../config/config-host.js';
 import type { SecurityFile } from '../config/security-file-fields.js';
 import { agentCertify } from '../features/mesh/authority/endpoints.js';
 import { issueOwnCertificate } from '../features/mesh/authority/server/agent-signer.js';
-import type { RequestGateway } from '../request/gateway.js';
+import type { Requester } from '../request/requester.js';
 import { CertificateStore } from './certificate-store.js';
 
 const LOOK_INTERVAL_MS = 10_000;
@@ -27,7 +27,7 @@ export interface CertificateWorld {
 /** An agent whose certificates are renewed. */
 export interface CertifiedAgent {
   readonly config: AgentConfig;
-  readonly gateway: RequestGateway | undefined;
+  readonly requester: Requester | undefined;
   /** Reads the certificate files again and uses them. */
   reload(config: AgentConfig): Promise<void>;
 }
@@ -86,7 +86,7 @@ async function renewIfDue(
   world: CertificateWorld,
   isNameDue: boolean,
 ): Promise<void> {
-  const { config, gateway } = agent;
+  const { config, requester } = agent;
   const { security: file, dataDirectory } = config;
   if (file === undefined || dataDirectory === undefined) return;
   const store = new CertificateStore(dataDirectory, world.disk);
@@ -96,8 +96,8 @@ async function renewIfDue(
   if (file.role === 'server') {
     await store.write(await issueOwnCertificate(file, config, world.clock.wallMs()));
   } else {
-    if (gateway === undefined) return;
-    await store.write(await askForCertificate(gateway, config, file));
+    if (requester === undefined) return;
+    await store.write(await askForCertificate(requester, config, file));
   }
   await agent.reload(config);
   world.logger.info('this agent has a new certificate');
@@ -105,14 +105,14 @@ async function renewIfDue(
 
 /** Requests a certificate from the servers. The private key stays on this machine. */
 async function askForCertificate(
-  gateway: RequestGateway,
+  requester: Requester,
   config: AgentConfig,
   file: SecurityFile,
 ): Promise<string> {
   const privateKeyPem = await createKey();
   const ips = reachedAddresses(config, nodeConfigHost);
   const requestPem = await createRequest(privateKeyPem, { dns: ['localhost'], ips });
-  const certificatePem = await gateway.serve(
+  const certificatePem = await requester.serve(
     agentCertify,
     { name: config.nodeName, requestPem },
     { token: file.join_token },

@@ -5,8 +5,8 @@ import { createAgentAuthority } from '../certificates/agent-certificates.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { SecurityFile } from '../config/security-file-fields.js';
 import { issueOwnCertificate } from '../features/mesh/authority/server/agent-signer.js';
-import type { RequestGateway } from '../request/gateway.js';
 import { RequestError } from '../request/request-error.js';
+import type { Requester } from '../request/requester.js';
 import { refuseForeignSecurity } from './refuse-foreign-security.js';
 
 const DAY_MS = 86_400_000;
@@ -47,8 +47,8 @@ async function answer(token: string | undefined): Promise<never> {
 }
 
 function takeOver(next: SecurityFile, running: SecurityFile | undefined, atMs = nowMs) {
-  const read: RequestGateway['read'] = (_endpoint, _request, options) => answer(options?.token);
-  const agent = { config: configOf(running), gateway: { read } as RequestGateway };
+  const read: Requester['read'] = (_endpoint, _request, options) => answer(options?.token);
+  const agent = { config: configOf(running), requester: { read } as Requester };
   return refuseForeignSecurity(configOf(next), agent, {
     clock: { ...systemClock, wallMs: () => atMs },
     logger: silentLogger,

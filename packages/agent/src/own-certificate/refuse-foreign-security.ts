@@ -5,13 +5,13 @@ import type { ConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
 import { AgentError } from '../errors.js';
 import { tokenRights } from '../features/access/acl/token-rights.js';
-import type { RequestGateway } from '../request/gateway.js';
 import { RequestError } from '../request/request-error.js';
+import type { Requester } from '../request/requester.js';
 
 /** The running agent whose configuration should change. */
 export interface ReloadedAgent {
   readonly config: AgentConfig;
-  readonly gateway: RequestGateway | undefined;
+  readonly requester: Requester | undefined;
 }
 
 /** The objects that {@link refuseForeignSecurity} needs. */
@@ -41,8 +41,8 @@ export async function refuseForeignSecurity(
   };
   const foreign = foreignSecurity(next, host, clock.wallMs());
   if (foreign !== undefined) refuse(foreign);
-  if (running.join_token === security.join_token || agent.gateway === undefined) return;
-  const answer = await askForToken(security.join_token, agent.config.datacenter, agent.gateway);
+  if (running.join_token === security.join_token || agent.requester === undefined) return;
+  const answer = await askForToken(security.join_token, agent.config.datacenter, agent.requester);
   const name = `security_file ${JSON.stringify(securityFile)}`;
   if (answer === 'unknown') refuse(`${name} has a join_token that the servers do not know`);
   if (answer === 'silence') {
@@ -54,11 +54,11 @@ export async function refuseForeignSecurity(
 async function askForToken(
   token: string,
   datacenter: string,
-  gateway: RequestGateway,
+  requester: Requester,
 ): Promise<'known' | 'unknown' | 'silence'> {
   const request = { secretId: token, datacenter };
   try {
-    await gateway.read(tokenRights, request, { token, consistency: 'default' });
+    await requester.read(tokenRights, request, { token, consistency: 'default' });
     return 'known';
   } catch (error) {
     if (!(error instanceof RequestError) || error.code !== 'DENIED') return 'silence';

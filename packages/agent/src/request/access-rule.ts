@@ -47,7 +47,7 @@ export interface AclBearer {
 }
 
 /** Tells whether the caller has a right. */
-export interface AclVerdict {
+export interface AclPermissions {
   (demand: AclDemand): boolean;
   /** The identity of the caller. Absent while access control is off. */
   readonly bearer?: AclBearer;
@@ -57,7 +57,7 @@ export interface AclVerdict {
    * Returns the caller's rights on global data, which are its rights in the primary. Absent if this
    * datacenter is the primary or belongs to no federation; the local rights then apply.
    */
-  readonly globally?: () => AclVerdict;
+  readonly globally?: () => AclPermissions;
   /**
    * Explains a denial if the token has the right in this datacenter, but that does not count for
    * global data. Returns undefined if the caller simply lacks the right.
@@ -71,7 +71,7 @@ export interface AclVerdict {
 }
 
 /** The caller's rights on data that all datacenters share. */
-export function globalVerdict(may: AclVerdict): AclVerdict {
+export function globalPermissions(may: AclPermissions): AclPermissions {
   return may.globally?.() ?? may;
 }
 
@@ -93,17 +93,17 @@ export interface AccessRule<Request, Response> {
    * Returns why the whole request is refused, or undefined if it is allowed. `state` supplies facts
    * that the request lacks, such as the service of a check or the holder of a lock.
    */
-  authorise(request: Request, state: State, may: AclVerdict): string | undefined;
+  authorise(request: Request, state: State, may: AclPermissions): string | undefined;
   /**
    * Checks a request whose parts can be denied individually, such as a transaction. If any part is
    * denied, returns a response that lists the denials, and no part is executed. Returns undefined
    * if all parts are allowed.
    */
-  objections?(request: Request, state: State, may: AclVerdict): Response | undefined;
+  denials?(request: Request, state: State, may: AclPermissions): Response | undefined;
   /**
    * Removes from an answer everything that the caller may not see. Long lists come part by part.
    */
-  show(response: Response, may: AclVerdict): Visible<Response>;
+  show(response: Response, may: AclPermissions): Visible<Response>;
 }
 
 /** Allows every caller and hides nothing, but refuses a token that does not exist. */
@@ -117,7 +117,7 @@ export const openRule: AccessRule<unknown, never> = { ...callerRule, isOpen: tru
 
 /** Refuses a request unless the caller has all of these rights. */
 export function demandAll<Request>(
-  demands: (request: Request, state: State, may: AclVerdict) => readonly AclDemand[],
+  demands: (request: Request, state: State, may: AclPermissions) => readonly AclDemand[],
 ): AccessRule<Request, never> {
   return {
     ...callerRule,
@@ -134,7 +134,7 @@ export function demandGlobally<Request>(
 ): AccessRule<Request, never> {
   return {
     ...callerRule,
-    authorise: (request, _state, may) => refusalFor(demands(request), globalVerdict(may)),
+    authorise: (request, _state, may) => refusalFor(demands(request), globalPermissions(may)),
   };
 }
 
@@ -154,7 +154,7 @@ export function demandAny<Request>(
 
 /** Shows only those items of a list that the caller may see. */
 export function listOf<Item>(
-  isVisible: (item: Item, may: AclVerdict) => boolean,
+  isVisible: (item: Item, may: AclPermissions) => boolean,
 ): AccessRule<unknown, readonly Item[]> {
   return {
     authorise: () => undefined,
@@ -169,7 +169,7 @@ export function listOf<Item>(
 export const ACL_DISABLED = 'ACL support disabled';
 
 /** The error for a caller whom an access rule has refused with this text. */
-export function denial(text: string, { bearer }: AclVerdict): RequestError {
+export function denial(text: string, { bearer }: AclPermissions): RequestError {
   if (text === ACL_DISABLED) return new RequestError('DENIED', text, { reason: 'DISABLED' });
   const reason = bearer?.unknownBecause === undefined ? 'DENIED' : 'RIGHTS_UNKNOWN';
   return new RequestError('DENIED', text, { reason });
@@ -187,17 +187,17 @@ export function unknownRights(cause: string): string {
  * Returns the error text if the caller lacks any of these rights, or undefined if it has all of
  * them.
  */
-export function refusalFor(demands: readonly AclDemand[], may: AclVerdict): string | undefined {
+export function refusalFor(demands: readonly AclDemand[], may: AclPermissions): string | undefined {
   const missing = demands.find((one) => !may(one));
   return missing && refusalOf(missing, may);
 }
 
-function refusalOf(missing: AclDemand, may: AclVerdict): string {
+function refusalOf(missing: AclDemand, may: AclPermissions): string {
   const reason = may.reasonAgainst?.(missing);
   return `${lackOf(missing, may)}${reason === undefined ? '' : `. ${reason}`}`;
 }
 
-function lackOf(missing: AclDemand, { bearer }: AclVerdict): string {
+function lackOf(missing: AclDemand, { bearer }: AclPermissions): string {
   const subject = missing.name === '' ? '' : ` on "${missing.name}"`;
   const lacks = `lacks permission '${missing.resource}:${missing.access}'${subject}`;
   if (bearer === undefined) return `Permission denied: token ${lacks}`;

@@ -5,19 +5,19 @@
  */
 export class Admission {
   readonly #listeners = new Set<() => void>();
-  #objection: string | undefined;
+  #refusal: string | undefined;
 
   /** The reason why calls cannot be sent at the moment. Undefined if they can. */
-  get objection(): string | undefined {
-    return this.#objection;
+  get refusal(): string | undefined {
+    return this.#refusal;
   }
 
   grant(): void {
     this.#set(undefined);
   }
 
-  deny(objection: string): void {
-    this.#set(objection);
+  deny(refusal: string): void {
+    this.#set(refusal);
   }
 
   /**
@@ -30,9 +30,9 @@ export class Admission {
     return () => void this.#listeners.delete(listener);
   };
 
-  #set(objection: string | undefined): void {
-    const isOther = (objection === undefined) !== (this.#objection === undefined);
-    this.#objection = objection;
+  #set(refusal: string | undefined): void {
+    const isOther = (refusal === undefined) !== (this.#refusal === undefined);
+    this.#refusal = refusal;
     if (isOther) for (const listener of [...this.#listeners]) listener();
   }
 }

@@ -1,10 +1,10 @@
 import type { WatchSet } from '../store/watch-set.js';
-import type { AclVerdict } from './access-rule.js';
+import type { AclPermissions } from './access-rule.js';
 
 /** Knows the rights of tokens. */
 export interface Authorizer {
   /** Throws RequestError DENIED for a token that does not exist. */
-  verdictOf(token: string): AclVerdict;
+  permissionsOf(token: string): AclPermissions;
   /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
   /**
@@ -19,11 +19,11 @@ export interface Authorizer {
 /** Like {@link Authorizer}, for agents that may have to ask a server. */
 export interface AgentAuthorizer {
   /** Rejects with, or throws, RequestError DENIED for a token that does not exist. */
-  verdictOf(token: string): AclVerdict | Promise<AclVerdict>;
+  permissionsOf(token: string): AclPermissions | Promise<AclPermissions>;
 }
 
 /** Allows everything to everybody: access control is off. */
 export const openAuthorizer: Authorizer = {
-  verdictOf: () => () => true,
+  permissionsOf: () => () => true,
   watchRights: () => Infinity,
 };

@@ -1,9 +1,9 @@
 import { isMalformed } from '../store/codec.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, AnswerMetadata, RequestEnvelope } from './envelope.js';
-import type { KeepOptions, ReadOptions } from './gateway.js';
 import { cutLongAnswer, type LongAnswer, wholeMessage, wholeValue } from './long-answer.js';
 import { RequestError } from './request-error.js';
+import type { CacheOptions, ReadOptions } from './requester.js';
 import type { Turns } from './turns.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
@@ -39,21 +39,21 @@ export class Call {
   readonly signal: AbortSignal | undefined;
   readonly longAnswerUse: LongAnswerUse;
   /** Set if a caller in this process wants to cache the answer. */
-  onBasis: KeepOptions['onBasis'];
+  onValidator: CacheOptions['onValidator'];
   #request: unknown;
   #body: Uint8Array | undefined;
 
   private constructor(
     endpoint: Endpoint,
     options: CallOptions,
-    asker: Pick<Call, 'signal' | 'longAnswerUse'>,
+    caller: Pick<Call, 'signal' | 'longAnswerUse'>,
   ) {
     this.endpoint = endpoint;
     this.options = options;
-    this.signal = asker.signal;
+    this.signal = caller.signal;
     // A request that is unsafe to repeat must get its answer in one piece, because fetching an
     // answer in parts sends the request a second time.
-    this.longAnswerUse = isRepeatable(endpoint) ? asker.longAnswerUse : 'whole';
+    this.longAnswerUse = isRepeatable(endpoint) ? caller.longAnswerUse : 'whole';
   }
 
   static ofRequest(endpoint: Endpoint, request: unknown, options: ReadOptions): Call {
@@ -71,17 +71,17 @@ export class Call {
       { signal: options.signal, longAnswerUse: 'parts' },
     );
     call.#request = request;
-    call.onBasis = options.onBasis;
+    call.onValidator = options.onValidator;
     return call;
   }
 
   static ofEnvelope(
     endpoint: Endpoint,
     envelope: RequestEnvelope,
-    asker: Pick<Call, 'signal' | 'longAnswerUse'>,
+    caller: Pick<Call, 'signal' | 'longAnswerUse'>,
   ): Call {
     const { endpoint: _, body, takesLong: __, ...options } = envelope;
-    const call = new Call(endpoint, options, asker);
+    const call = new Call(endpoint, options, caller);
     call.#body = body;
     return call;
   }

@@ -10,7 +10,7 @@ import {
   texts,
 } from '../store/message.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
-import type { Consistency } from './gateway.js';
+import type { Consistency } from './requester.js';
 
 const consistencies: readonly Consistency[] = ['default', 'consistent', 'stale'];
 

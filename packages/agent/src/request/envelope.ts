@@ -1,4 +1,4 @@
-import type { Consistency } from './gateway.js';
+import type { Consistency } from './requester.js';
 
 /** A request that one agent sends to another. */
 export interface RequestEnvelope {

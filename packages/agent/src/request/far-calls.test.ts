@@ -24,7 +24,7 @@ let asked: string[];
 let relays: string[];
 let isExpected: boolean;
 let isStopped: boolean;
-let tellNews: () => void;
+let notifyNews: () => void;
 
 beforeEach(() => {
   clock = new VirtualClock();
@@ -33,7 +33,7 @@ beforeEach(() => {
   relays = ['hub', 'hub2'];
   isExpected = false;
   isStopped = false;
-  tellNews = () => undefined;
+  notifyNews = () => undefined;
 });
 
 function callOf(endpoint: unknown, route?: readonly string[]): Call {
@@ -49,7 +49,7 @@ const known: Relays = {
   relaysTo: (_, passed) =>
     relays
       .filter((datacenter) => !passed.includes(datacenter))
-      .map((datacenter) => ({ datacenter, hasWay: (name) => name === `s1.${datacenter}` })),
+      .map((datacenter) => ({ datacenter, hasRoute: (name) => name === `s1.${datacenter}` })),
   mayRelay: () => true,
   isExpected: () => isExpected,
   isStopped: () => isStopped,
@@ -57,7 +57,7 @@ const known: Relays = {
   failuresOf: (datacenter) =>
     datacenter === 'hub2' ? [{ server: 's1.hub2', reason: 'connection refused' }] : [],
   onChanged(listener) {
-    tellNews = listener;
+    notifyNews = listener;
     return () => undefined;
   },
   noteCall: () => undefined,
@@ -133,7 +133,7 @@ describe('a call to another datacenter', () => {
     failures.set('hub2', allSilent);
     expect(await send(callOf(kvGet))).toMatchObject({
       code: 'NO_PATH_TO_DATACENTER',
-      ways: [
+      routes: [
         { type: 'no-link', datacenter: 'dc3' },
         {
           type: 'relay-refuses',
@@ -155,7 +155,7 @@ describe('a call to another datacenter', () => {
     isExpected = true;
     clock.schedule(1234, () => {
       failures.clear();
-      tellNews();
+      notifyNews();
     });
     expect(await send(callOf(kvApply))).toMatchObject({ metadata: { route: ['dc3'] } });
     expect(clock.nowMs()).toBe(1234);

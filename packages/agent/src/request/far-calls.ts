@@ -2,16 +2,16 @@ import { isRouterError, type RouterServer } from '@konsul/federation-router';
 import { isRpcError } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
 import { Answer, type Call, isRepeatable } from './call.js';
-import { verdictOf, wayFailureTypeOf } from './call-verdict.js';
+import { outcomeOf, routeFailureTypeOf } from './call-outcome.js';
 import type { FarCallMetrics } from './far-call-metrics.js';
 import type { Relay, Relays } from './relays.js';
 import { fromRpcError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
 import { RetryNews } from './retry-news.js';
-import type { WayFailure } from './way-failure.js';
+import type { RouteFailure } from './route-failure.js';
 
 /** The longest time that a call waits for a route to a datacenter. */
-export const PATIENCE_MS = 4000;
+export const TIMEOUT_MS = 4000;
 /**
  * The first and the longest pause between two attempts. A change of routes ends the pause early.
  */
@@ -38,8 +38,8 @@ export interface FarCallsOptions {
 }
 
 /** A route that failed, with the error that the caller gets if no other route works. */
-interface FailedWay {
-  readonly failure: WayFailure;
+interface FailedRoute {
+  readonly failure: RouteFailure;
   readonly error: unknown;
 }
 
@@ -77,12 +77,12 @@ export class FarCalls {
   async #send(call: Call, datacenter: string): Promise<Answer> {
     const { relays, clock } = this.#options;
     const isFirst = passedBy(call).length === 0;
-    const untilMs = clock.nowMs() + PATIENCE_MS;
+    const untilMs = clock.nowMs() + TIMEOUT_MS;
     const news = new RetryNews(relays && ((listener) => relays.onChanged(listener)));
     try {
       for (let pauseMs = PAUSE_MS.min; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
         news.forget();
-        const found = await this.#byAnyWay(call, datacenter);
+        const found = await this.#byAnyRoute(call, datacenter);
         if (found instanceof Answer) return found;
         // A stopping server has closed its areas. `NOT_READY` makes a client agent repeat the call,
         // which then reaches another server. A held write would fail when the port closes.
@@ -90,7 +90,7 @@ export class FarCalls {
           throw new RequestError('NOT_READY', 'this server is stopping');
         }
         const isHopeful = isFirst && relays?.isExpected(datacenter) === true;
-        if (!isHopeful || clock.nowMs() >= untilMs) throw this.#noWay(call, datacenter, found);
+        if (!isHopeful || clock.nowMs() >= untilMs) throw this.#noRoute(call, datacenter, found);
         await news.wait(pauseMs, clock, call.signal);
       }
     } finally {
@@ -98,7 +98,7 @@ export class FarCalls {
     }
   }
 
-  #noWay(call: Call, datacenter: string, found: readonly FailedWay[]): RequestError {
+  #noRoute(call: Call, datacenter: string, found: readonly FailedRoute[]): RequestError {
     const { advise, relays } = this.#options;
     // Only the datacenter where the call began appends advice to the error; relaying datacenters do
     // not.
@@ -107,20 +107,20 @@ export class FarCalls {
     // Only the datacenter where the call began may use `NO_PATH_TO_DATACENTER`. If a relay returned
     // that code, the sender would take it for a refusal to relay.
     const hasNoLink = isFirst && found[0]?.failure.type === 'no-link';
-    return noWay(found, hasNoLink && relays?.wasRelayed(datacenter) !== true, advice);
+    return noRoute(found, hasNoLink && relays?.wasRelayed(datacenter) !== true, advice);
   }
 
   /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
-  async #byAnyWay(call: Call, datacenter: string): Promise<Answer | readonly FailedWay[]> {
+  async #byAnyRoute(call: Call, datacenter: string): Promise<Answer | readonly FailedRoute[]> {
     const { relays, toServers } = this.#options;
-    const failed: FailedWay[] = [];
+    const failed: FailedRoute[] = [];
     const tried = new Set<string>();
     for (let relay: Relay | undefined; ; ) {
       const next = relay?.datacenter ?? datacenter;
-      const hasWay = relay?.hasWay;
+      const hasRoute = relay?.hasRoute;
       tried.add(next);
       try {
-        const answer = await toServers(call, next, hasWay && (({ name }) => hasWay(name)));
+        const answer = await toServers(call, next, hasRoute && (({ name }) => hasRoute(name)));
         return answer.through(next);
       } catch (error) {
         if (!mayGoOn(error, isRepeatable(call.endpoint))) throw fromRpcError(error);
@@ -133,8 +133,8 @@ export class FarCalls {
     }
   }
 
-  #failureOf(error: unknown, datacenter: string): WayFailure {
-    const type = wayFailureTypeOf(error);
+  #failureOf(error: unknown, datacenter: string): RouteFailure {
+    const type = routeFailureTypeOf(error);
     if (!isRouterError(error)) return { type, datacenter, reason: fromRpcError(error).detail };
     if (type === 'no-link')
       return { type, datacenter, reason: `No path to datacenter "${datacenter}"` };
@@ -167,23 +167,26 @@ function mayGoOn(error: unknown, isRead: boolean): boolean {
   // Do not retry these: an unreadable answer would be the same again, and after the deadline the
   // caller no longer waits.
   if (!isRpcError(error) || error.code === 'DEADLINE_EXCEEDED') return false;
-  const verdict = verdictOf(error);
-  return verdict === 'not-run' || (verdict === 'may-have-run' && isRead);
+  const outcome = outcomeOf(error);
+  return outcome === 'not-run' || (outcome === 'may-have-run' && isRead);
 }
 
 /** The error for a call that no route can deliver. */
-function noWay(
-  failed: readonly FailedWay[],
+function noRoute(
+  failed: readonly FailedRoute[],
   isUnknown: boolean,
   advice: string | undefined,
 ): RequestError {
-  const ways = failed.map(({ failure }) => failure);
-  const reasons = [...new Set(ways.map(({ reason }) => reason)), ...(advice ? [advice] : [])];
+  const routeFailures = failed.map(({ failure }) => failure);
+  const reasons = [
+    ...new Set(routeFailures.map(({ reason }) => reason)),
+    ...(advice ? [advice] : []),
+  ];
   const detail = reasons.join('; ');
   const lost = failed.find(({ failure }) => failure.type === 'lost');
   if (lost !== undefined) {
-    return new RequestError('UNKNOWN_OUTCOME', detail, { cause: lost.error, ways });
+    return new RequestError('UNKNOWN_OUTCOME', detail, { cause: lost.error, routeFailures });
   }
   const code = isUnknown ? 'NO_PATH_TO_DATACENTER' : 'DATACENTER_UNREACHABLE';
-  return new RequestError(code, detail, { cause: failed.at(-1)?.error, ways });
+  return new RequestError(code, detail, { cause: failed.at(-1)?.error, routeFailures });
 }

@@ -11,7 +11,7 @@ import type { Clock, Metrics, Endpoint as NetworkEndpoint, Rng } from '@konsul/r
 import { isMalformed } from '../store/codec.js';
 import type { Admission } from './admission.js';
 import { Answer, type Call, isRepeatable } from './call.js';
-import { hasNotRun, isCertificateRefused, verdictOf } from './call-verdict.js';
+import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { FarCallMetrics } from './far-call-metrics.js';
 import { FarCalls } from './far-calls.js';
@@ -31,12 +31,12 @@ import { type LeaderWatch, whileLeading } from './while-leading.js';
 export const REQUEST_METHOD = 'konsul.request';
 
 /** The timeout for the leader's answer to a request that another server could answer instead. */
-const LEADER_PATIENCE_MS = 1000;
+const LEADER_WAIT_MS = 1000;
 
 export interface ForwarderOptions {
   readonly datacenter: string;
   readonly router: FederationRouter;
-  readonly pool: ConnectionPool;
+  readonly connections: ConnectionPool;
   /** How long a request may wait for a leader. Default 7 s. */
   readonly holdTimeoutMs: number;
   /**
@@ -122,8 +122,8 @@ export class Forwarder {
     const attempt = async (): Promise<Answer> => {
       news.forget();
       news.listen();
-      if (admission.objection === undefined) return await this.#toOwnServers(call);
-      throw new RequestError('NOT_READY', admission.objection);
+      if (admission.refusal === undefined) return await this.#toOwnServers(call);
+      throw new RequestError('NOT_READY', admission.refusal);
     };
     try {
       return await this.#retrying(call, attempt, news);
@@ -139,12 +139,12 @@ export class Forwarder {
       this.#unreachableBecause = undefined;
       return answer;
     } catch (error) {
-      if (verdictOf(error) === 'not-run') this.#unreachableBecause = fromRpcError(error).detail;
+      if (outcomeOf(error) === 'not-run') this.#unreachableBecause = fromRpcError(error).detail;
       const answer = await this.#byDetour(call, error);
       if (answer !== undefined) return answer;
       if (admission !== undefined && isCertificateRefused(error)) {
         admission.deny('the servers refuse the certificate of this agent, which asks for another');
-        throw new RequestError('NOT_READY', admission.objection ?? '', { cause: error });
+        throw new RequestError('NOT_READY', admission.refusal ?? '', { cause: error });
       }
       if (!isRouterError(error)) throw error;
       if (error.code === 'DATACENTER_UNREACHABLE') {
@@ -172,7 +172,7 @@ export class Forwarder {
     const { datacenter } = call.options;
     const isForOther = datacenter !== '' && datacenter !== own;
     const mayGoOn =
-      hasNotRun(error) || (isRepeatable(call.endpoint) && verdictOf(error) !== 'answered');
+      hasNotRun(error) || (isRepeatable(call.endpoint) && outcomeOf(error) !== 'answered');
     if (!isForOther || !mayGoOn || detour?.(datacenter) !== true) return undefined;
     try {
       return await this.#toServers(call, datacenter);
@@ -196,7 +196,7 @@ export class Forwarder {
       isRepeatable: isRepeatable(call.endpoint),
       send: ({ endpoint, useTls }, attempt) =>
         this.#send(call, { ...endpoint, datacenter, useTls }, attempt),
-      judge: verdictOf,
+      judge: outcomeOf,
       canTake,
       signal: call.signal,
       clock,
@@ -231,7 +231,7 @@ export class Forwarder {
     const { clock, datacenter } = this.#options;
     const attempt = new AbortController();
     const giveUp = (): void => attempt.abort();
-    const cancelTimer = clock.schedule(clock.nowMs() + LEADER_PATIENCE_MS, giveUp);
+    const cancelTimer = clock.schedule(clock.nowMs() + LEADER_WAIT_MS, giveUp);
     call.signal?.addEventListener('abort', giveUp, { once: true });
     try {
       return await this.#send(call, { ...leader, datacenter }, { signal: attempt.signal });
@@ -311,11 +311,11 @@ export class Forwarder {
     peer: Peer,
     { signal = call.signal, onSent }: Partial<Attempt>,
   ): Promise<Answer> {
-    const { pool, callTimeoutMs, holdTimeoutMs, turns } = this.#options;
+    const { connections, callTimeoutMs, holdTimeoutMs, turns } = this.#options;
     const { minIndex, waitMs } = call.options;
     const deadlineMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
     const request = requestEnvelopeCodec.encode(call.envelope());
-    const long = { pool, peer, request, turns, attempt: signal };
+    const long = { connections, peer, request, turns, attempt: signal };
     if (call.longAnswerUse === 'known-long') {
       try {
         return await askForParts(call, { ...long, onSent });
@@ -326,7 +326,7 @@ export class Forwarder {
       }
     }
     const given = signal === undefined ? {} : { signal };
-    const bytes = await pool.call(peer, REQUEST_METHOD, request, {
+    const bytes = await connections.call(peer, REQUEST_METHOD, request, {
       deadlineMs,
       ...given,
       ...(onSent === undefined ? {} : { onSent }),

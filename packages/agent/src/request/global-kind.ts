@@ -9,7 +9,7 @@ import type { ByteString } from '../store/byte-string.js';
 import type { State } from '../store/state.js';
 import type { StateTransaction } from '../store/state-transaction.js';
 import type { AnyTable, Table } from '../store/table.js';
-import type { AclDemand, AclVerdict } from './access-rule.js';
+import type { AclDemand, AclPermissions } from './access-rule.js';
 
 /**
  * A kind of data that is the same in every datacenter of a federation. The feature that owns the
@@ -54,7 +54,7 @@ export interface GlobalKind<Value = unknown> {
    * Validates an item from another datacenter, whose bytes may be invalid. Returns why this
    * datacenter cannot store the item, or undefined if it can.
    */
-  objectionTo(key: string, bytes: Uint8Array): string | undefined;
+  problemOf(key: string, bytes: Uint8Array): string | undefined;
   /**
    * The rights needed to write an item with the value `bytes`, or to delete an item that has this
    * value. `bytes` is valid, or undefined if the item to delete does not exist. If the method is
@@ -71,7 +71,7 @@ export interface GlobalKind<Value = unknown> {
    */
   operationDemands?(
     operation: WriteOperation,
-    caller: { readonly state: State; readonly may: AclVerdict },
+    caller: { readonly state: State; readonly may: AclPermissions },
     demandsOf: (operation: WriteOperation) => readonly AclDemand[],
   ): readonly AclDemand[] | undefined;
   /** The rights needed to delete everything below a prefix. */
@@ -98,7 +98,7 @@ export interface GlobalKind<Value = unknown> {
    * the writer, or undefined to allow the write. Called while the primary applies the log entry,
    * before anything is changed.
    */
-  objectionToWrite?(
+  writeBlocker?(
     transaction: StateTransaction,
     operations: readonly WriteOperation[],
   ): string | undefined;

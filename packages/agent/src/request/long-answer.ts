@@ -1,10 +1,10 @@
 import type { Codec } from '../store/codec.js';
 import { isMalformed } from '../store/codec.js';
-import { passedOver } from '../store/sifted.js';
+import { filteredOut } from '../store/filtered.js';
 import { concatenate } from '../store/snapshot.js';
 import { cutRepeated } from './cut-repeated.js';
-import type { ReadAnswer } from './gateway.js';
 import { RequestError } from './request-error.js';
+import type { ReadAnswer } from './requester.js';
 import type { Turns } from './turns.js';
 import { PART_WEIGHT_MAX, weightOf } from './weight.js';
 
@@ -67,7 +67,7 @@ export class ListParts {
     const part: unknown[] = [];
     for (let weight = 0; weight < this.#weightMax && this.#next.done !== true; ) {
       const { value } = this.#next;
-      if (value === passedOver) {
+      if (value === filteredOut) {
         weight += PASSED_OVER_WEIGHT;
       } else {
         part.push(value);

@@ -61,7 +61,7 @@ interface AgentParts {
 
 function createPath(parts: AgentParts): RequestPath {
   const { datacenter = 'dc1', role, servers = {}, turns, authorizer } = parts;
-  const pool: ConnectionPool = createConnectionPool({
+  const connections: ConnectionPool = createConnectionPool({
     identity: { datacenter, nodeName: 'asker' },
   });
   const rng = createSystemRng();
@@ -77,7 +77,7 @@ function createPath(parts: AgentParts): RequestPath {
   }
   closing.push(async () => {
     await router.stop();
-    await pool.close();
+    await connections.close();
   });
   const serverRole: ServerRole = {
     isReadyLeader: true,
@@ -96,7 +96,7 @@ function createPath(parts: AgentParts): RequestPath {
     datacenter,
     endpoints,
     router,
-    pool,
+    connections,
     holdTimeoutMs: 7000,
     callTimeoutMs: () => 60_000,
     usesTls: false,
@@ -209,7 +209,7 @@ describe('lists that are longer than a frame', () => {
   });
 
   test('without any item that the caller may see are empty answers', async () => {
-    const authorizer: Authorizer = { verdictOf: () => () => false };
+    const authorizer: Authorizer = { permissionsOf: () => () => false };
     const leader = createPath({ role: {}, authorizer });
     const { value, rest } = await leader.read(kvList, everything, { inParts: true });
     expect([value, rest]).toEqual([[], undefined]);
@@ -231,7 +231,7 @@ describe('a long list whose last item is hidden is marked as filtered', () => {
   const may = Object.assign(({ name }: AclDemand) => name !== keys.at(-1), {
     bearer: { accessorId: 'reader', isAnonymous: false },
   });
-  const authorizer: Authorizer = { verdictOf: () => may };
+  const authorizer: Authorizer = { permissionsOf: () => may };
 
   test('if it is read from the state', async () => {
     const leader = await listen(createPath({ role: {}, authorizer }));
@@ -239,7 +239,7 @@ describe('a long list whose last item is hidden is marked as filtered', () => {
     expect([keysOf(answer.value), answer.isTrimmed]).toEqual([keys.slice(0, -1), true]);
   });
 
-  test('if a server half makes it', async () => {
+  test('if a server module makes it', async () => {
     const served: ServerEndpoint<typeof everything, readonly KvPair[]> = {
       ...kvList,
       kind: 'server',

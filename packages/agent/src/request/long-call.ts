@@ -19,7 +19,7 @@ const FAR_WINDOW_BYTES = 1_048_576;
 
 /** A request for an answer in parts. */
 export interface LongCall {
-  readonly pool: ConnectionPool;
+  readonly connections: ConnectionPool;
   readonly peer: Peer;
   readonly request: Uint8Array;
   readonly turns: Turns;
@@ -36,14 +36,14 @@ export interface LongCall {
  */
 export async function askForParts(
   { endpoint, signal }: Call,
-  { pool, peer, request, turns, attempt, onSent }: LongCall,
+  { connections, peer, request, turns, attempt, onSent }: LongCall,
 ): Promise<Answer> {
   const end = new AbortController();
   const onAbort = (): void => end.abort();
   if (signal?.aborted === true || attempt?.aborted === true) onAbort();
   signal?.addEventListener('abort', onAbort, { once: true });
   attempt?.addEventListener('abort', onAbort, { once: true });
-  const isFar = peer.datacenter !== pool.identity.datacenter;
+  const isFar = peer.datacenter !== connections.identity.datacenter;
   const options = {
     deadlineMs: 0,
     signal: end.signal,
@@ -52,7 +52,7 @@ export async function askForParts(
   };
   const chunks = endingWith(
     () => signal?.removeEventListener('abort', onAbort),
-    pool.callStreaming(peer, LONG_REQUEST_METHOD, request, options),
+    connections.callStreaming(peer, LONG_REQUEST_METHOD, request, options),
   );
   const head = await chunks.next();
   if (attempt !== signal) attempt?.removeEventListener('abort', onAbort);

@@ -1,6 +1,6 @@
 import { routeProblem } from '@konsul/federation-router/core';
 import { expect, test } from 'vitest';
-import { relayObjection, routeTo } from './relay-rule.js';
+import { refuseRelay, routeTo } from './relay-rule.js';
 
 const everything = (): boolean => true;
 
@@ -8,7 +8,7 @@ test('a call of a neighbour passes only if its area allows it for the target', (
   const mayRelay = (neighbour: string, datacenter: string): boolean =>
     neighbour === 'dc1' && datacenter === 'dc3';
   const judge = (datacenter: string, route: readonly string[]): string | undefined =>
-    relayObjection('hub', { datacenter, route }, mayRelay)?.refusal;
+    refuseRelay('hub', { datacenter, route }, mayRelay)?.refusal;
   expect(judge('dc3', ['dc1'])).toBeUndefined();
   expect(judge('dc4', ['dc1'])).toBe('denied');
   expect(judge('dc1', ['dc3'])).toBe('denied');
@@ -21,7 +21,7 @@ test('a call of a neighbour passes only if its area allows it for the target', (
 
 test('a call that has been here does not pass again', () => {
   const call = { datacenter: 'dc3', route: ['hub', 'dc1'] };
-  expect(relayObjection('hub', call, everything)?.refusal).toBe('loop');
+  expect(refuseRelay('hub', call, everything)?.refusal).toBe('loop');
 });
 
 test('the nearest datacenter is the one that the connection comes from', () => {

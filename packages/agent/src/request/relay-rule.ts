@@ -19,7 +19,7 @@ export interface Caller {
  */
 export type RelayRefusal = 'denied' | 'loop' | 'invalid';
 
-export interface RelayObjection {
+export interface RefusedRelay {
   readonly refusal: RelayRefusal;
   readonly reason: string;
 }
@@ -42,14 +42,14 @@ export function routeTo(
  * are linked with this one could reach each other through it. The neighbour is authenticated by its
  * certificate; the earlier datacenters in the route are merely claimed by the neighbour.
  */
-export function relayObjection(
+export function refuseRelay(
   own: string,
   { datacenter, route = [] }: Pick<RequestEnvelope, 'datacenter' | 'route'>,
   mayRelay: (neighbour: string, datacenter: string) => boolean,
-): RelayObjection | undefined {
+): RefusedRelay | undefined {
   const neighbour = route.at(-1);
   if (neighbour === undefined || datacenter === '' || datacenter === own) return undefined;
-  const refuse = (refusal: RelayRefusal, why: string): RelayObjection => ({
+  const refuse = (refusal: RelayRefusal, why: string): RefusedRelay => ({
     refusal,
     reason: `No path to datacenter "${datacenter}" through "${own}": ${why}`,
   });

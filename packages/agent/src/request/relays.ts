@@ -1,11 +1,11 @@
 import type { RelayRefusal } from './relay-rule.js';
-import type { WayFailure } from './way-failure.js';
+import type { RouteFailure } from './route-failure.js';
 
 /** A datacenter that passes calls on to another one. */
 export interface Relay {
   readonly datacenter: string;
   /** Whether a server of the relay has a route to the target. */
-  readonly hasWay: (serverName: string) => boolean;
+  readonly hasRoute: (serverName: string) => boolean;
 }
 
 /** A server's knowledge of the routes that lead through other datacenters. */
@@ -30,7 +30,7 @@ export interface Relays {
   /** Whether this server is stopping, and so gets no new routes. */
   isStopped(): boolean;
   /** Why servers of a linked datacenter cannot be called. */
-  failuresOf(datacenter: string): readonly Pick<WayFailure, 'server' | 'reason'>[];
+  failuresOf(datacenter: string): readonly Pick<RouteFailure, 'server' | 'reason'>[];
   /**
    * Calls back when the route to a datacenter changes.
    * @returns a function that removes the listener.

@@ -42,9 +42,9 @@ export class RepeatedWrites {
       },
       (error: unknown) => {
         if (!isInDoubt()) throw error;
-        const { code, detail, ways } = fromRpcError(error);
+        const { code, detail, routeFailures } = fromRpcError(error);
         if (code === 'CANCELLED' || code === 'UNKNOWN_OUTCOME') throw error;
-        throw unknownOutcome(`its repetition failed: ${detail}`, { ways });
+        throw unknownOutcome(`its repetition failed: ${detail}`, { routeFailures });
       },
     );
   }
@@ -69,7 +69,7 @@ function isLost(error: unknown): boolean {
 
 function unknownOutcome(
   reason: string,
-  more: Partial<Pick<RequestError, 'ways'>> = {},
+  more: Partial<Pick<RequestError, 'routeFailures'>> = {},
 ): RequestError {
   const text = `the write got no answer and may have been applied; ${reason}`;
   return new RequestError('UNKNOWN_OUTCOME', text, more);

@@ -1,5 +1,5 @@
 import type { ResponseErrorCode } from '@konsul/client/api';
-import type { WayFailure } from './way-failure.js';
+import type { RouteFailure } from './route-failure.js';
 
 /**
  * Why a request was not answered.
@@ -42,7 +42,7 @@ export interface RequestErrorOptions {
   readonly cause?: unknown;
   /** Default: the code. */
   readonly reason?: ResponseErrorCode;
-  readonly ways?: readonly WayFailure[];
+  readonly routeFailures?: readonly RouteFailure[];
 }
 
 /**
@@ -57,20 +57,20 @@ export class RequestError extends Error {
   readonly reason: ResponseErrorCode;
   readonly detail: string;
   /** For a request to another datacenter: why each route to it failed. */
-  readonly ways: readonly WayFailure[];
+  readonly routeFailures: readonly RouteFailure[];
 
   constructor(code: RequestErrorCode, detail: string, options: RequestErrorOptions = {}) {
     super(`[${code}] ${detail}`, options);
     this.code = code;
     this.reason = options.reason ?? code;
     this.detail = detail;
-    this.ways = options.ways ?? [];
+    this.routeFailures = options.routeFailures ?? [];
   }
 
   /** The same failure with another text. */
   withDetail(detail: string): RequestError {
-    const { code, reason, ways } = this;
-    return new RequestError(code, detail, { cause: this, reason, ways });
+    const { code, reason, routeFailures } = this;
+    return new RequestError(code, detail, { cause: this, reason, routeFailures });
   }
 }
 

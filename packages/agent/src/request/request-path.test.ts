@@ -107,7 +107,7 @@ class FakePool {
 let clock: VirtualClock;
 /** The number of timers that are pending before any request is made. They belong to the router. */
 let timerCount: number;
-let pool: FakePool;
+let connections: FakePool;
 let role: FakeRole;
 let router: ReturnType<typeof createFederationRouter>;
 let callTimeoutMs: number;
@@ -116,7 +116,7 @@ let isPinged: boolean;
 
 beforeEach(() => {
   clock = new VirtualClock();
-  pool = new FakePool();
+  connections = new FakePool();
   role = new FakeRole();
   isPinged = true;
   router = createFederationRouter({
@@ -140,7 +140,7 @@ const createPath = (options: {
     datacenter: 'dc1',
     endpoints,
     router,
-    pool: pool as unknown as ConnectionPool,
+    connections: connections as unknown as ConnectionPool,
     holdTimeoutMs: 7000,
     callTimeoutMs: () => callTimeoutMs,
     usesTls: false,
@@ -309,14 +309,14 @@ describe('on a follower', () => {
       { consistency: 'stale' },
     );
     expect(answer).toMatchObject({ consistency: 'stale', lastContactMs: 25 });
-    expect(pool.calls).toEqual([]);
+    expect(connections.calls).toEqual([]);
   });
 
   test("a stale read goes to the leader if the follower's state is too old for it", async () => {
-    pool.reply = () => kvAnswer('fresh');
+    connections.reply = () => kvAnswer('fresh');
     const path = createPath({ isServer: true });
     await path.read(kvGet, { key: 'k' }, { consistency: 'stale', maxStaleMs: 10 });
-    expect(pool.calls).toHaveLength(1);
+    expect(connections.calls).toHaveLength(1);
   });
 
   test('a stale read is refused without a leader if the state is too old for it', async () => {
@@ -327,22 +327,22 @@ describe('on a follower', () => {
   });
 
   test('a blocking query goes to the leader if the state grows too old while it waits', async () => {
-    pool.reply = () => kvAnswer('fresh');
+    connections.reply = () => kvAnswer('fresh');
     const options = { consistency: 'stale', maxStaleMs: 100, minIndex: 99, waitMs: 1000 } as const;
     const waiting = createPath({ isServer: true }).read(kvGet, { key: 'k' }, options);
-    expect(pool.calls).toEqual([]);
+    expect(connections.calls).toEqual([]);
     role.lastContactMs = 1000;
     await advanceUntilSettled(waiting);
-    expect(pool.calls).toMatchObject([{ envelope: { minIndex: 0 } }]);
+    expect(connections.calls).toMatchObject([{ envelope: { minIndex: 0 } }]);
   });
 
   test('a read that waits at a frozen leader moves to the next one', async () => {
-    pool.reply = (_, { host }) => (host === '127.0.0.1' ? 'silence' : kvAnswer('fresh'));
+    connections.reply = (_, { host }) => (host === '127.0.0.1' ? 'silence' : kvAnswer('fresh'));
     const waiting = createPath({ isServer: true }).read(kvGet, { key: 'k' }, { minIndex: 9 });
     role.lead({});
     role.lead({ leaderEndpoint: { host: '127.0.0.2', port: 8300 } });
     await waiting;
-    expect(pool.calls.map(({ peer }) => peer.host)).toEqual(['127.0.0.1', '127.0.0.2']);
+    expect(connections.calls.map(({ peer }) => peer.host)).toEqual(['127.0.0.1', '127.0.0.2']);
     expect(role.leaderListeners.size).toBe(0);
   });
 
@@ -352,11 +352,11 @@ describe('on a follower', () => {
   ] as const)(
     'a write moves to the next leader only if it was not sent: %s',
     async (reply, hosts) => {
-      pool.reply = () => reply;
+      connections.reply = () => reply;
       void createPath({ isServer: true }).write(kvApply, put('k', 'v'));
       role.lead({ leaderEndpoint: { host: '127.0.0.2', port: 8300 } });
       await new Promise((resolve) => setImmediate(resolve));
-      expect(pool.calls.map(({ peer }) => peer.host)).toEqual(hosts);
+      expect(connections.calls.map(({ peer }) => peer.host)).toEqual(hosts);
     },
   );
 
@@ -377,24 +377,28 @@ describe('on a follower', () => {
   test('a prepared query runs on the follower only if the read may be stale', async () => {
     const path = createPath({ isServer: true });
     await expect(runQuery(path, 'stale')).rejects.toThrow('nothing is served here');
-    expect(pool.calls).toEqual([]);
-    pool.reply = () => methodError('DENIED', 'asked');
+    expect(connections.calls).toEqual([]);
+    connections.reply = () => methodError('DENIED', 'asked');
     await expect(runQuery(path, 'default')).rejects.toThrow('asked');
     await expect(runQuery(path, 'stale', 10)).rejects.toThrow('asked');
   });
 
   test("the leader's answer is passed on unchanged", async () => {
-    pool.reply = () => kvAnswer('from the leader');
+    connections.reply = () => kvAnswer('from the leader');
     const answer = await createPath({ isServer: true }).read(kvGet, { key: 'k' });
     expect(answer).toMatchObject({ index: 9, lastContactMs: 3, consistency: 'stale' });
     expect(answer.value?.value).toEqual(text('from the leader'));
   });
 
   test('times reach the leader in whole milliseconds, rounded up', async () => {
-    pool.reply = () => kvAnswer('v');
+    connections.reply = () => kvAnswer('v');
     const times = { minIndex: 3, waitMs: 1000.926733, maxStaleMs: 0.5 };
     await createPath({ isServer: true }).read(kvGet, { key: 'k' }, times);
-    expect(pool.calls[0]?.envelope).toMatchObject({ minIndex: 3, waitMs: 1001, maxStaleMs: 1 });
+    expect(connections.calls[0]?.envelope).toMatchObject({
+      minIndex: 3,
+      waitMs: 1001,
+      maxStaleMs: 1,
+    });
   });
 
   test('a call waits for an election, and the new leader answers it', async () => {
@@ -407,16 +411,17 @@ describe('on a follower', () => {
   });
 
   test('a read that may have run is repeated, but not a write', async () => {
-    pool.reply = () => new RpcError('CONNECTION_CLOSED', 'stream closed', { mayHaveRun: true });
+    connections.reply = () =>
+      new RpcError('CONNECTION_CLOSED', 'stream closed', { mayHaveRun: true });
     const path = createPath({ isServer: true });
     await expect(advanceUntilSettled(path.write(kvApply, put('k', 'v')))).rejects.toMatchObject({
       code: 'UNKNOWN_OUTCOME',
     });
-    expect(pool.calls).toHaveLength(1);
+    expect(connections.calls).toHaveLength(1);
     await expect(advanceUntilSettled(path.read(kvGet, { key: 'k' }))).rejects.toThrow(
       'stream closed',
     );
-    expect(pool.calls.length).toBeGreaterThan(3);
+    expect(connections.calls.length).toBeGreaterThan(3);
   });
 });
 
@@ -427,11 +432,12 @@ describe('repeating a request', () => {
   });
 
   test('a request that must run only once is not repeated if it may have run', async () => {
-    pool.reply = () => new RpcError('CONNECTION_CLOSED', 'stream closed', { mayHaveRun: true });
+    connections.reply = () =>
+      new RpcError('CONNECTION_CLOSED', 'stream closed', { mayHaveRun: true });
     const path = createPath({ isServer: true });
     const transfer = path.serve(operatorRaftTransferLeader, { id: '', address: '' });
     await expect(advanceUntilSettled(transfer)).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
-    expect(pool.calls).toHaveLength(1);
+    expect(connections.calls).toHaveLength(1);
   });
 
   test('a request that waits for a leader is repeated as soon as there is one', async () => {
@@ -454,13 +460,13 @@ describe('repeating a request', () => {
 
   test('a request that failed at an old leader is sent to the new one at once', async () => {
     role.leaderEndpoint = { host: '127.0.0.1', port: 8300 };
-    pool.reply = () => {
+    connections.reply = () => {
       role.lead({ isReadyLeader: true, leaderEndpoint: undefined });
       return new RpcError('DIAL_FAILED', 'connect: i/o timeout');
     };
     const startedAtMs = clock.nowMs();
     expect(await createPath({ isServer: true }).write(kvApply, put('k', 'v'))).toBe(true);
-    expect(pool.calls).toHaveLength(1);
+    expect(connections.calls).toHaveLength(1);
     expect(clock.nowMs()).toBe(startedAtMs);
     expect(role.leaderListeners.size).toBe(0);
   });
@@ -487,7 +493,7 @@ describe('repeating a request', () => {
     await new Promise((resolve) => setImmediate(resolve));
     caller.abort();
     await expect(going).rejects.toMatchObject({ code: 'CANCELLED' });
-    expect(pool.calls).toHaveLength(2);
+    expect(connections.calls).toHaveLength(2);
     expect(clock.pendingCount).toBe(timerCount);
   });
 });
@@ -507,28 +513,29 @@ describe('a request for another datacenter', () => {
     addServer('a', 'dc2', 9001);
     addServer('b', 'dc2', 9002);
     const path = createPath({ isServer: true });
-    const refused = pool.reply;
-    pool.reply = (envelope, peer) => (peer.port === 9001 ? refused(envelope, peer) : kvAnswer('x'));
+    const refused = connections.reply;
+    connections.reply = (envelope, peer) =>
+      peer.port === 9001 ? refused(envelope, peer) : kvAnswer('x');
     for (let read = 0; read < 2; read += 1)
       await path.read(kvGet, { key: 'k' }, { datacenter: 'dc2' });
-    expect(pool.calls.map(({ peer }) => peer.port)).toEqual([9001, 9002, 9002]);
+    expect(connections.calls.map(({ peer }) => peer.port)).toEqual([9001, 9002, 9002]);
   });
 
   test('is not repeated if it is a write that may have run', async () => {
     addServer('a', 'dc2', 9001);
     addServer('b', 'dc2', 9002);
-    pool.reply = () => new RpcError('CONNECTION_CLOSED', 'closed', { mayHaveRun: true });
+    connections.reply = () => new RpcError('CONNECTION_CLOSED', 'closed', { mayHaveRun: true });
     const path = createPath({ isServer: true });
     await expect(path.write(kvApply, put('k', 'v'), { datacenter: 'dc2' })).rejects.toMatchObject({
       code: 'UNKNOWN_OUTCOME',
     });
-    expect(pool.calls.map(({ peer }) => peer.port)).toEqual([9001]);
+    expect(connections.calls.map(({ peer }) => peer.port)).toEqual([9001]);
   });
 
   test('that is answered with an error does not move its server to the end of the list', async () => {
     addServer('a', 'dc2', 9001);
     addServer('b', 'dc2', 9002);
-    pool.reply = () => methodError('DENIED', 'Permission denied');
+    connections.reply = () => methodError('DENIED', 'Permission denied');
     const path = createPath({ isServer: true });
     await expect(path.write(kvApply, put('k', 'v'), { datacenter: 'dc2' })).rejects.toMatchObject({
       code: 'DENIED',
@@ -536,7 +543,7 @@ describe('a request for another datacenter', () => {
     await expect(path.write(kvApply, put('k', 'v'), { datacenter: 'dc2' })).rejects.toMatchObject({
       code: 'DENIED',
     });
-    expect(pool.calls.map(({ peer }) => peer.port)).toEqual([9001, 9001]);
+    expect(connections.calls.map(({ peer }) => peer.port)).toEqual([9001, 9001]);
   });
 });
 
@@ -562,7 +569,7 @@ describe.each(['dc1', 'dc2'])('a global write that is repeated on its way to %s'
     role.lead({ isReadyLeader: false, leaderEndpoint: { host: '127.0.0.1', port: 8300 } });
     addServer('a', 'dc2', 9001);
     addServer('b', 'dc2', 9002);
-    pool.reply = () => (pool.calls.length === 1 ? first : later);
+    connections.reply = () => (connections.calls.length === 1 ? first : later);
     const call = { from: 'dc3', command: new Uint8Array(), seals: [] };
     const outcome = createPath({ isServer: true })
       .serve(federationWrite, call, { datacenter })
@@ -580,12 +587,12 @@ describe('errors that the server did not cause', () => {
     async (code) => {
       addServer('a', 'dc2', 9001);
       addServer('b', 'dc2', 9002);
-      pool.reply = () => new RpcError(code, 'the caller');
+      connections.reply = () => new RpcError(code, 'the caller');
       const path = createPath({ isServer: true });
       for (let count = 0; count < 2; count += 1) {
         await expect(path.read(kvGet, { key: 'k' }, { datacenter: 'dc2' })).rejects.toThrow();
       }
-      expect(pool.calls.map(({ peer }) => peer.port)).toEqual([9001, 9001]);
+      expect(connections.calls.map(({ peer }) => peer.port)).toEqual([9001, 9001]);
     },
   );
 });
@@ -615,23 +622,26 @@ describe('a request to a client agent', () => {
   test('goes to another server if the first one cannot be reached', async () => {
     addServer('a', 'dc1', 9001);
     addServer('b', 'dc1', 9002);
-    pool.reply = (_, { port }) =>
+    connections.reply = (_, { port }) =>
       port === 9001 ? new RpcError('DIAL_FAILED', 'connect: connection refused') : kvAnswer('x');
     await advanceUntilSettled(createPath({ isServer: false }).read(kvGet, { key: 'k' }));
-    expect(pool.calls.map(({ peer }) => peer.port)).toEqual([9001, 9002]);
+    expect(connections.calls.map(({ peer }) => peer.port)).toEqual([9001, 9002]);
   });
 
   test('names the datacenter, so that the server can forward it there', async () => {
     addServer('a', 'dc1', 9001);
-    pool.reply = () => kvAnswer('x');
+    connections.reply = () => kvAnswer('x');
     await createPath({ isServer: false }).read(kvGet, { key: 'k' }, { datacenter: 'dc2' });
-    expect(pool.calls[0]).toMatchObject({ peer: { port: 9001 }, envelope: { datacenter: 'dc2' } });
+    expect(connections.calls[0]).toMatchObject({
+      peer: { port: 9001 },
+      envelope: { datacenter: 'dc2' },
+    });
   });
 
   test('for another datacenter goes there directly if no server here is left', async () => {
     addServer('a', 'dc1', 9001);
     const dead = new RpcError('DIAL_FAILED', 'connect: connection refused');
-    pool.reply = (_, { port }) => (port === 9001 ? dead : kvAnswer('x'));
+    connections.reply = (_, { port }) => (port === 9001 ? dead : kvAnswer('x'));
     const detour = vi.fn((datacenter: string) => {
       if (datacenter !== 'dc2') return false;
       addServer('b', 'dc2', 9002);
@@ -649,7 +659,7 @@ describe('a request to a client agent', () => {
 
   test('reports a pending global write in its answer', async () => {
     addServer('a', 'dc1', 9001);
-    pool.reply = () =>
+    connections.reply = () =>
       answerEnvelopeCodec.encode({
         index: 0,
         lastContactMs: 0,
@@ -665,20 +675,20 @@ describe('a request to a client agent', () => {
 
   test('may take as long as its waiting time if it is a blocking read', async () => {
     addServer('a', 'dc1', 9001);
-    pool.reply = () => kvAnswer('x');
+    connections.reply = () => kvAnswer('x');
     const path = createPath({ isServer: false });
     await path.read(kvGet, { key: 'k' }, { minIndex: 5, waitMs: 160_000 });
     await path.read(kvGet, { key: 'k' });
-    expect(pool.calls.map(({ deadlineMs }) => deadlineMs)).toEqual([177_000, 60_000]);
+    expect(connections.calls.map(({ deadlineMs }) => deadlineMs)).toEqual([177_000, 60_000]);
   });
 
   test('may take as long as the reloaded configuration allows', async () => {
     addServer('a', 'dc1', 9001);
-    pool.reply = () => kvAnswer('x');
+    connections.reply = () => kvAnswer('x');
     const path = createPath({ isServer: false });
     callTimeoutMs = 5000;
     await path.read(kvGet, { key: 'k' });
-    expect(pool.calls[0]?.deadlineMs).toBe(5000);
+    expect(connections.calls[0]?.deadlineMs).toBe(5000);
   });
 
   test("above the client's rate limit is refused before anything is sent", async () => {
@@ -688,7 +698,7 @@ describe('a request to a client agent', () => {
       code: 'RATE_LIMITED',
       detail: 'RPC rate limit exceeded',
     });
-    expect(pool.calls).toEqual([]);
+    expect(connections.calls).toEqual([]);
   });
 });
 
@@ -702,12 +712,12 @@ describe('a client that gets its certificate from the servers', () => {
   beforeEach(() => addServer('a', 'dc1', 9001));
 
   test('holds calls until the certificate is there, and then sends them', async () => {
-    pool.reply = () => kvAnswer('x');
+    connections.reply = () => kvAnswer('x');
     const admission = new Admission();
     admission.deny('no certificate yet');
     const answer = read(admission);
     for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
-    expect(pool.calls).toEqual([]);
+    expect(connections.calls).toEqual([]);
     const startedAtMs = clock.nowMs();
     admission.grant();
     await answer;
@@ -722,19 +732,19 @@ describe('a client that gets its certificate from the servers', () => {
     await expect(refused).rejects.toMatchObject({
       detail: 'no certificate: the token lacks a right',
     });
-    expect(pool.calls).toEqual([]);
+    expect(connections.calls).toEqual([]);
   });
 
   test('drops a certificate that the servers refuse, and its calls wait for the next one', async () => {
-    pool.reply = () => refusal;
+    connections.reply = () => refusal;
     const admission = new Admission();
     admission.onChanged(() => {
-      if (admission.objection === undefined) return;
-      pool.reply = () => kvAnswer('x');
-      clock.defer(() => admission.grant());
+      if (admission.refusal === undefined) return;
+      connections.reply = () => kvAnswer('x');
+      clock.schedule(0, () => admission.grant());
     });
     await advanceUntilSettled(read(admission));
-    expect(pool.calls).toHaveLength(2);
+    expect(connections.calls).toHaveLength(2);
   });
 });
 
@@ -781,8 +791,8 @@ describe('answers of other servers while the leader cannot answer', () => {
     const leaderEndpoint = { host: '127.0.0.1', port: 9009 };
     role.lead({ isReadyLeader: false, leaderEndpoint });
     expect(await ask('autopilotState')).toBe(autopilotState.name);
-    expect(pool.calls).toHaveLength(1);
-    pool.call = (_peer, _method, _body, { signal } = {}) =>
+    expect(connections.calls).toHaveLength(1);
+    connections.call = (_peer, _method, _body, { signal } = {}) =>
       new Promise((_, reject) => {
         signal?.addEventListener('abort', () => reject(new RpcError('CANCELLED', 'given up')));
       });
@@ -856,7 +866,7 @@ describe('requests between agents', () => {
     ['that another datacenter gave to a server of this one', callerOf('dc1'), ['dc3']],
   ])('a call %s is not forwarded to a third datacenter', async (_, caller, route) => {
     addServer('b', 'dc2', 9002);
-    pool.reply = () => kvAnswer('x');
+    connections.reply = () => kvAnswer('x');
     const bytes = (datacenter: string, comesFrom: readonly string[]): Uint8Array =>
       requestEnvelopeCodec.encode({
         endpoint: 'KVS.Get',
@@ -875,14 +885,14 @@ describe('requests between agents', () => {
       detail:
         'No path to datacenter "dc2" through "dc1": it passes on no calls from "dc3" to "dc2"',
     });
-    expect(pool.calls).toEqual([]);
+    expect(connections.calls).toEqual([]);
     await path.answerEnvelope(bytes('dc2', []), callerOf('dc1'));
-    expect(pool.calls).toHaveLength(1);
+    expect(connections.calls).toHaveLength(1);
   });
 
   test('the leader learns from which datacenter a forwarded call came', async () => {
     role.lead({ isReadyLeader: false, leaderEndpoint: { host: '127.0.0.1', port: 9009 } });
-    pool.reply = () => kvAnswer('x');
+    connections.reply = () => kvAnswer('x');
     const request = requestEnvelopeCodec.encode({
       endpoint: 'KVS.Get',
       datacenter: 'dc1',
@@ -894,6 +904,6 @@ describe('requests between agents', () => {
       body: kvGet.request.encode({ key: 'k' }),
     });
     await createPath({ isServer: true }).answerEnvelope(request, callerOf('dc3'));
-    expect(pool.calls[0]?.envelope.route).toEqual(['dc3']);
+    expect(connections.calls[0]?.envelope.route).toEqual(['dc3']);
   });
 });

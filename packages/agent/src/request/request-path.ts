@@ -2,28 +2,28 @@ import { routeProblem } from '@konsul/federation-router/core';
 import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
+import type { Freshness } from './cache/cache-validator.js';
+import { answerChanges, type Changes, type ChangesRequest } from './cache/changes-endpoint.js';
+import { LocalValidator } from './cache/local-validator.js';
+import { RemoteReads } from './cache/remote-reads.js';
+import type { ReadWatch } from './cache/watched-read.js';
 import { type Answer, Call, isKeepable, isRepeatable, type LongAnswerUse } from './call.js';
 import { Crowd } from './crowd.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
+import { LocalService } from './local-service.js';
+import type { LongAnswer } from './long-answer.js';
+import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
+import { RequestError, type RequestErrorCode, unknownEndpoint } from './request-error.js';
 import type {
   ReadAnswer,
   ReadOptions,
-  RequestGateway,
+  Requester,
   RequestOptions,
   ServeOptions,
-} from './gateway.js';
-import type { Freshness } from './kept/answer-basis.js';
-import { answerChanges, type Changes, type ChangesRequest } from './kept/changes-endpoint.js';
-import { LocalBasis } from './kept/local-basis.js';
-import { RemoteReads } from './kept/remote-reads.js';
-import type { ReadWatch } from './kept/watched-read.js';
-import { LocalService } from './local-service.js';
-import type { LongAnswer } from './long-answer.js';
-import { type Caller, type RelayRefusal, relayObjection, routeTo } from './relay-rule.js';
-import { RequestError, type RequestErrorCode, unknownEndpoint } from './request-error.js';
+} from './requester.js';
 import type { ServerRole } from './server-role.js';
 import { Turns } from './turns.js';
 import { WaitingRoom } from './waiting-room.js';
@@ -69,10 +69,10 @@ type Asked = Pick<Call, 'endpoint' | 'options'>;
  * 4. Everything else: answered by the leader, which may be this server.
  * 5. A few questions about the servers themselves: answered here if there is no leader.
  *
- * A caller that caches the answer to a read also gets its basis, an object that tells whether the
- * answer is still valid; see `kept/answer-basis.ts`.
+ * A caller that caches the answer to a read also gets its validator, an object that tells whether the
+ * answer is still valid; see `cache/cache-validator.ts`.
  */
-export class RequestPath implements RequestGateway {
+export class RequestPath implements Requester {
   readonly #options: RequestPathOptions;
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
@@ -94,7 +94,7 @@ export class RequestPath implements RequestGateway {
               authorizer,
               parts,
               tracer,
-              basisOf: (call, watch) => this.#localBasis(role, call, watch),
+              validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
     this.#forwarder = new Forwarder({ ...options, turns });
@@ -113,7 +113,7 @@ export class RequestPath implements RequestGateway {
       ? this.#sendAdmitted(call)
       : this.#route(call));
     const { index, lastContactMs, isLeaderKnown, consistency, isTrimmed } = answer.metadata;
-    tellRoute(answer, options);
+    reportRoute(answer, options);
     const { inParts = false } = options;
     if (isTrimmed === true) options.onTrimmed?.();
     const { value, rest } =
@@ -141,7 +141,7 @@ export class RequestPath implements RequestGateway {
     const datacenter = endpoint.datacenter?.(request) ?? options.datacenter ?? '';
     const call = Call.ofRequest(endpoint as Endpoint, request, { ...options, datacenter });
     const answer = await this.#route(call);
-    tellRoute(answer, options);
+    reportRoute(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
     if (answer.metadata.rolloutId !== undefined) options.onRollout?.(answer.metadata.rolloutId);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
@@ -155,7 +155,7 @@ export class RequestPath implements RequestGateway {
   ): Promise<Response> {
     const call = Call.ofRequest(endpoint as Endpoint, request, options);
     const answer = await this.#route(call);
-    tellRoute(answer, options);
+    reportRoute(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
     if (endpoint.standsIn !== undefined) options.onFreshness?.(answer.metadata);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
@@ -204,9 +204,9 @@ export class RequestPath implements RequestGateway {
   #judgeRelay(envelope: RequestEnvelope): void {
     const { datacenter: own, relays } = this.#options;
     const mayRelay = (from: string, to: string): boolean => relays?.mayRelay(from, to) === true;
-    const objection = relayObjection(own, envelope, mayRelay);
-    if (objection !== undefined) {
-      this.#refuse(objection.refusal, 'NO_PATH_TO_DATACENTER', objection.reason);
+    const refusal = refuseRelay(own, envelope, mayRelay);
+    if (refusal !== undefined) {
+      this.#refuse(refusal.refusal, 'NO_PATH_TO_DATACENTER', refusal.reason);
     }
     const { datacenter, route = [] } = envelope;
     if (route.length > 0 && datacenter !== '' && datacenter !== own) relays?.noteCall('passed');
@@ -248,7 +248,7 @@ export class RequestPath implements RequestGateway {
     const local = this.#local;
     const { role } = this.#options;
     if (
-      call.onBasis !== undefined &&
+      call.onValidator !== undefined &&
       !isElsewhere &&
       isKeepable(call) &&
       this.#isTrackedElsewhere(call)
@@ -296,11 +296,11 @@ export class RequestPath implements RequestGateway {
     return role === undefined || (!role.isReadyLeader && options.consistency === 'default');
   }
 
-  #localBasis(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalBasis {
+  #localValidator(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalValidator {
     const asked = { endpoint, options, request: undefined };
     const mayAnswer = (): boolean => role.isReadyLeader || mayAnswerHere(asked, role);
     const { clock } = this.#options;
-    return new LocalBasis(watch, { role, clock, mayAnswer, admit: this.#admitter(asked) });
+    return new LocalValidator(watch, { role, clock, mayAnswer, admit: this.#admitter(asked) });
   }
 
   /**
@@ -337,7 +337,7 @@ export class RequestPath implements RequestGateway {
   }
 }
 
-function tellRoute({ metadata }: Answer, { onRoute }: RequestOptions): void {
+function reportRoute({ metadata }: Answer, { onRoute }: RequestOptions): void {
   if (metadata.route !== undefined) onRoute?.(metadata.route);
 }
 

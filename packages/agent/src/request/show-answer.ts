@@ -1,4 +1,4 @@
-import type { AclVerdict, Visible } from './access-rule.js';
+import type { AclPermissions, Visible } from './access-rule.js';
 import { Answer, type Call } from './call.js';
 import type { AnswerMetadata } from './envelope.js';
 import { isList, ListParts, ownLongList } from './long-answer.js';
@@ -30,30 +30,32 @@ export interface Found {
 export async function showAnswer(
   call: Call,
   { value, again, metadata }: Found,
-  { may, parts }: { readonly may: AclVerdict; readonly parts: PartOptions },
+  { may, parts }: { readonly may: AclPermissions; readonly parts: PartOptions },
 ): Promise<Answer> {
   const { endpoint } = call;
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
   // Report hidden items without regard to the caller's `?filter=`. If only hidden items that match
   // the filter were reported, a caller could find out their contents by trying filters.
-  const isTold = ({ isTrimmed }: Visible<unknown>): boolean => isTrimmed && isNamed(may);
+  const isReported = ({ isTrimmed }: Visible<unknown>): boolean => isTrimmed && isNamed(may);
   const marked = (isTrimmed: boolean): AnswerMetadata =>
     isTrimmed ? { ...metadata, isTrimmed } : metadata;
   if (!isList(value)) {
     const shown = show(value);
-    return Answer.ofValue(endpoint, shown.value, marked(isTold(shown)));
+    return Answer.ofValue(endpoint, shown.value, marked(isReported(shown)));
   }
   const { turns, partWeightMax } = parts;
   const rest = new ListParts(value, partWeightMax);
   const first = rest.take();
   const shown = show(first);
-  const isTrimmed = isTold(shown);
+  const isTrimmed = isReported(shown);
   if (rest.isDone) return Answer.ofValue(endpoint, shown.value, marked(isTrimmed));
   const hidesAny = async (): Promise<boolean> => {
     // Never search `value` itself unless it is an array: that would use up the answer.
     const copy = Array.isArray(value) ? value : again?.();
     if (!isList(copy)) return false;
-    return await isAnyPart(new ListParts(copy, partWeightMax), turns, (part) => isTold(show(part)));
+    return await isAnyPart(new ListParts(copy, partWeightMax), turns, (part) =>
+      isReported(show(part)),
+    );
   };
   const isMarked = isTrimmed || (isNamed(may) && (await hidesAny()));
   const list = ownLongList({
@@ -66,7 +68,7 @@ export async function showAnswer(
   return Answer.ofParts(endpoint, list, marked(isMarked));
 }
 
-function isNamed({ bearer }: AclVerdict): boolean {
+function isNamed({ bearer }: AclPermissions): boolean {
   return bearer !== undefined && !bearer.isAnonymous;
 }
 

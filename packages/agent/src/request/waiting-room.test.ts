@@ -46,14 +46,16 @@ test('a connection with 17,000 blocking queries still accepts other calls', asyn
   const server = createRpcServer({ methods, ...CALL_LIMITS });
   listener.handle({ protocol: 'rpc' }, (connection) => server.accept(connection));
   const peer = await listener.listen();
-  const pool = createConnectionPool({ identity, ...CALL_LIMITS });
+  const connections = createConnectionPool({ identity, ...CALL_LIMITS });
   const question = new Uint8Array(100);
-  const waiting = Array.from({ length: 17_000 }, () => pool.call(peer, 'wait', question));
-  await expect(pool.call(peer, 'register', Uint8Array.of(7))).resolves.toEqual(Uint8Array.of(7));
+  const waiting = Array.from({ length: 17_000 }, () => connections.call(peer, 'wait', question));
+  await expect(connections.call(peer, 'register', Uint8Array.of(7))).resolves.toEqual(
+    Uint8Array.of(7),
+  );
   expect(waitingCount).toBe(17_000);
-  expect(pool.connectionCount).toBe(1);
+  expect(connections.connectionCount).toBe(1);
   release();
   await Promise.all(waiting);
-  await pool.close();
+  await connections.close();
   await listener.close();
 });

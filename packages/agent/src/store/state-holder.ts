@@ -87,7 +87,7 @@ export class StateHolder {
     this.#state = state;
     this.#appliedIndex = stateIndex(state, raftIndex);
     this.#registry.fire(touched);
-    this.#tell(touched);
+    this.#notify(touched);
     return result;
   }
 
@@ -97,10 +97,10 @@ export class StateHolder {
     this.#appliedIndex = stateIndex(state, raftIndex);
     this.#restoredIndex = this.#appliedIndex;
     this.#registry.fireAll();
-    this.#tell(undefined);
+    this.#notify(undefined);
   }
 
-  #tell(touched: readonly TouchedKeys[] | undefined): void {
+  #notify(touched: readonly TouchedKeys[] | undefined): void {
     for (const listener of [...this.#listeners]) listener(touched);
   }
 }

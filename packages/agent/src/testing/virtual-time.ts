@@ -5,7 +5,7 @@ import { requireArgument } from './federation-options.js';
 
 const DEFAULT_RUN_MS = 900_000;
 /** The real time that a test may take from a call to the `run` that answers it. */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 const DURATION = option.rule('a number of ms', (value) => typeof value === 'number');
 
 /** Moves the time of a world for a test, and warns a test that waits while time stands still. */
@@ -49,6 +49,6 @@ export class VirtualTime {
     this.#warning = setTimeout(() => {
       if (clock.nowMs() > calledAtMs) return;
       process.emitWarning(`${call} waits for virtual time: call it inside federation.run`);
-    }, PATIENCE_MS);
+    }, TIMEOUT_MS);
   }
 }

@@ -2,7 +2,7 @@ import { ApiClient, type HttpResponse } from '@konsul/client/fetch';
 import { seededRng } from '@konsul/runtime';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type WatchSubject, watchObjection } from '../config/watch-subject.js';
+import { type WatchSubject, watchProblem } from '../config/watch-subject.js';
 import { runWatch, type WatchChange } from './run-watch.js';
 import type { CheckedSubject } from './watch-read.js';
 
@@ -65,7 +65,7 @@ describe('the requests of a watch', () => {
     [{ type: 'connect_roots' }, 'agent/connect/ca/roots'],
     [{ type: 'connect_leaf', service: 'web' }, 'agent/connect/ca/leaf/web'],
   ])('%j', async (subject, target) => {
-    expect(watchObjection(subject)).toBeUndefined();
+    expect(watchProblem(subject)).toBeUndefined();
     const { targets } = await watched(subject, [answer(7, [])]);
     expect(targets[0]).toBe(`/v1/${target}`);
     expect(targets[1]).toContain('index=7&wait=300s');
@@ -88,7 +88,7 @@ describe('the requests of a watch', () => {
     [{ type: 'checks', service: 'a', state: 'any' }, 'Cannot specify service and state'],
     [{ type: 'nodes', tags: ['a'], key: 'b' }, 'Invalid parameters: [tag key]'],
   ])('%j is refused', (subject, reason) => {
-    expect(watchObjection(subject)).toBe(reason);
+    expect(watchProblem(subject)).toBe(reason);
   });
 });
 

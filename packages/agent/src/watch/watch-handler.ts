@@ -17,7 +17,7 @@ const HTTP_TIMEOUT_MS = 10_000;
  */
 export type WatchHandler = (change: WatchChange) => Promise<string>;
 
-/** Makes the handler of a watch. Check the watch with `configuredWatchObjection` before. */
+/** Makes the handler of a watch. Check the watch with `configuredWatchProblem` before. */
 export function createWatchHandler(watch: ConfiguredWatch, trust: MachineTrust): WatchHandler {
   const { handlerType, http = {}, handler = '', args = [] } = watch;
   if (handlerType === 'http') return createHttpHandler(http, trust);

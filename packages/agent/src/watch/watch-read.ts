@@ -1,7 +1,7 @@
 import type { Answer, ApiClient, BlockingParameters, Position } from '@konsul/client/fetch';
 import type { WatchSubject, WatchType } from '../config/watch-subject.js';
 
-/** The subject of a watch that `watchObjection` has accepted. */
+/** The subject of a watch that `watchProblem` has accepted. */
 export type CheckedSubject = WatchSubject & { readonly type: WatchType };
 
 /** One answer to a watch. */

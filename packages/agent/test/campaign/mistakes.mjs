@@ -12,7 +12,7 @@ import { rolloutMistakes } from './rollouts/mistakes.mjs';
 export const mistakes = [
   {
     name: "a cached answer does not watch its token's rights",
-    file: 'request/kept/watched-read.ts',
+    file: 'request/cache/watched-read.ts',
     text: 'watchRights(options.token, content)',
     replacement: 'watchRights(options.token, role.createWatchSet())',
     workloads: ['revocations'],

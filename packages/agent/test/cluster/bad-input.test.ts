@@ -106,9 +106,9 @@ describe('an agent that cannot start names the reason and ends', () => {
     try {
       const { exitCode, stdout, stderr } = await run('-dev');
       expect(exitCode).toBe(1);
-      const told = `${surface} (${host}:${port}) cannot be opened: `;
-      expect(stdout + stderr).toContain(told);
-      expect((stdout + stderr).split(told)[1]).toMatch(/^.*EADDRINUSE/);
+      const reported = `${surface} (${host}:${port}) cannot be opened: `;
+      expect(stdout + stderr).toContain(reported);
+      expect((stdout + stderr).split(reported)[1]).toMatch(/^.*EADDRINUSE/);
       expect(stderr).not.toMatch(/\n +at /);
     } finally {
       other.close();

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
-import { untilLevel } from './federation-steps.js';
+import { untilInSync } from './federation-steps.js';
 
 const ROOT = '99999999-9999-4999-8999-999999999999';
 
@@ -26,7 +26,7 @@ const second = serverOf('dc2', hosts[1], { replication: ROOT });
 
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
-  await untilLevel(second);
+  await untilInSync(second);
 });
 
 async function made<T>(agent: AgentProcess, path: string, body: unknown): Promise<T> {

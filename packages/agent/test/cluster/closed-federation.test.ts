@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { type AgentProcess, clusterOfThisFile, runKonsul } from './cluster-harness.js';
-import { foundFederation, untilLevel } from './federation-steps.js';
+import { foundFederation, untilInSync } from './federation-steps.js';
 import { MeshService, MeshTraffic } from './mesh-service.js';
 
 const FEDERATION = '/v1/operator/federation';
@@ -35,7 +35,7 @@ beforeAll(async () => {
   await foundFederation(first);
   await activeRoot(first);
   // The tokens of dc2 come from the primary, so dc2 refuses every request until it has replicated them.
-  await untilLevel(second);
+  await untilInSync(second);
 });
 
 async function activeRoot(agent: AgentProcess): Promise<string> {
@@ -60,8 +60,8 @@ async function enter(agents: Readonly<Record<string, AgentProcess>>): Promise<vo
 }
 
 test('a second datacenter joins a secured one with the same file, and services reach each other', async () => {
-  const stranger = { headers: { 'X-Consul-Token': 'anonymous' } };
-  expect(await second.http('/v1/kv/a', stranger)).toMatchObject({ status: 403 });
+  const foreign = { headers: { 'X-Consul-Token': 'anonymous' } };
+  expect(await second.http('/v1/kv/a', foreign)).toMatchObject({ status: 403 });
   await eventually(async () => expect(await activeRoot(second)).toBe(await activeRoot(first)));
   await enter({ web: first, db: second });
 });
@@ -110,7 +110,7 @@ test('a primary that lost its data joins no other datacenter until an operator n
   });
   const command = ['datacenter', 'federate', '-primary=dc2', '-yes', `-token=${token}`];
   expect(await first.command(...command)).toMatchObject({ exitCode: 0 });
-  await untilLevel(first);
+  await untilInSync(first);
   expect((await first.http('/v1/kv/global/motd?raw')).text).toBe('hello');
 });
 
@@ -124,8 +124,8 @@ test('the check of global data is registered with the token of the agents alone'
 test('a member that lost its data rejoins the datacenter in its file, with its token', async () => {
   const command = ['datacenter', 'switch', '-yes', `-token=${token}`, 'dc1'];
   expect(await second.command(...command)).toMatchObject({ exitCode: 0 });
-  await untilLevel(second);
+  await untilInSync(second);
   await startEmptied(second);
-  await untilLevel(second);
+  await untilInSync(second);
   expect((await second.http('/v1/kv/global/motd?raw')).text).toBe('hello');
 });

@@ -114,8 +114,8 @@ test.runIf(process.env['CLOSING'])(
     await loading;
     expect(failures).toEqual([]);
     expect(writeCount).toBeGreaterThan(100);
-    const stranger = await (running.get('client-1') as AgentProcess).http('/v1/kv/load/1');
-    expect(stranger.status).toBe(403);
+    const foreign = await (running.get('client-1') as AgentProcess).http('/v1/kv/load/1');
+    expect(foreign.status).toBe(403);
   },
   600_000,
 );

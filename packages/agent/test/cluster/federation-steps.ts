@@ -14,9 +14,9 @@ export async function foundFederation(primary: AgentProcess): Promise<void> {
 }
 
 /** Waits until the agent's datacenter has joined a federation and holds all its global data. */
-export async function untilLevel(secondary: AgentProcess): Promise<void> {
+export async function untilInSync(secondary: AgentProcess): Promise<void> {
   await eventually(async () => {
-    const standing = await secondary.get('/v1/operator/federation');
-    expect(standing).toMatchObject({ Role: 'secondary', State: 'level' });
+    const status = await secondary.get('/v1/operator/federation');
+    expect(status).toMatchObject({ Role: 'secondary', State: 'level' });
   });
 }

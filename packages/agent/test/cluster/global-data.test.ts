@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
-import { untilLevel } from './federation-steps.js';
+import { untilInSync } from './federation-steps.js';
 import { follow } from './runbook.js';
 
-interface Standing {
+interface DatacenterStatus {
   readonly Role: string;
   readonly Primary: string;
   readonly Epoch: number;
@@ -44,7 +44,8 @@ beforeAll(async () => {
   });
 });
 
-const standing = (agent: AgentProcess): Promise<Standing> => agent.get<Standing>(PATH);
+const status = (agent: AgentProcess): Promise<DatacenterStatus> =>
+  agent.get<DatacenterStatus>(PATH);
 
 async function expectValue(agent: AgentProcess, key: string, value: string): Promise<void> {
   await eventually(async () => expect((await agent.http(`/v1/kv/${key}?raw`)).text).toBe(value));
@@ -54,15 +55,15 @@ describe('a federation of datacenters', () => {
   test('is founded and joined according to the configuration files', async () => {
     await eventually(async () => {
       const of = { Primary: 'dc1', Members: ['dc1', 'dc2'] };
-      expect(await standing(first)).toMatchObject({ ...of, Role: 'primary', State: 'open' });
-      expect(await standing(second)).toMatchObject({ ...of, Role: 'secondary', State: 'level' });
+      expect(await status(first)).toMatchObject({ ...of, Role: 'primary', State: 'open' });
+      expect(await status(second)).toMatchObject({ ...of, Role: 'secondary', State: 'level' });
     });
     await expectValue(second, 'global/early', 'before');
   });
 
   test('does not accept a datacenter whose file names another primary, until a command joins it', async () => {
     await eventually(async () =>
-      expect(await standing(third)).toMatchObject({ Role: 'primary', Members: ['dc3'] }),
+      expect(await status(third)).toMatchObject({ Role: 'primary', Members: ['dc3'] }),
     );
     await third.put('/v1/kv/global/own', 'mine');
     const looked = await first.command('cluster', 'reconcile');
@@ -70,7 +71,7 @@ describe('a federation of datacenters', () => {
     const planned = await third.command('datacenter', 'federate', '-primary=dc1');
     expect(planned).toMatchObject({ exitCode: 2, stderr: '' });
     expect(planned.stdout).toMatch(/set aside because dc1 does not have them: 1 \(global\/own\)/);
-    expect((await standing(first)).Members).toEqual(['dc1', 'dc2']);
+    expect((await status(first)).Members).toEqual(['dc1', 'dc2']);
     const joined = await third.command('datacenter', 'federate', '-primary=dc1', '-yes');
     expect(joined).toMatchObject({ exitCode: 0, stderr: '' });
     await expectValue(third, 'global/early', 'before');
@@ -86,7 +87,7 @@ describe('a federation of datacenters', () => {
   test('returns everywhere the values that were written anywhere', async () => {
     await second.put('/v1/kv/global/motd', 'hello');
     for (const agent of cluster.agents) await expectValue(agent, 'global/motd', 'hello');
-    await untilLevel(third);
+    await untilInSync(third);
   });
 
   test("compares ?cas with the index that the caller's datacenter shows", async () => {
@@ -182,10 +183,10 @@ describe('the runbook for', () => {
     const planned = await second.command('datacenter', 'promote', 'dc2');
     expect(planned).toMatchObject({ exitCode: 2, stderr: '' });
     expect(planned.stdout).toMatch(/^dc2 becomes the primary datacenter in place of dc1\.\n/);
-    expect(await standing(second)).toMatchObject({ Role: 'secondary' });
+    expect(await status(second)).toMatchObject({ Role: 'secondary' });
     await follow('The primary is lost', [second]);
-    expect(await standing(second)).toMatchObject({ Role: 'primary', State: 'open' });
-    await eventually(async () => expect(await standing(third)).toMatchObject({ Primary: 'dc2' }));
+    expect(await status(second)).toMatchObject({ Role: 'primary', State: 'open' });
+    await eventually(async () => expect(await status(third)).toMatchObject({ Primary: 'dc2' }));
     await third.put('/v1/kv/global/news', 'moved');
     await expectValue(second, 'global/news', 'moved');
     const [query] = await third.get<{ ID: string }[]>('/v1/query');
@@ -198,11 +199,11 @@ describe('the runbook for', () => {
     third.suspend();
     await first.start();
     await eventually(() => first.put('/v1/kv/global/motd', 'alone'));
-    expect(await standing(first)).toMatchObject({ Role: 'primary', Primary: 'dc1' });
+    expect(await status(first)).toMatchObject({ Role: 'primary', Primary: 'dc1' });
     second.resume();
     third.resume();
     await follow('Two datacenters take global writes', [first]);
-    expect(await standing(first)).toMatchObject({ Role: 'secondary', Primary: 'dc2' });
+    expect(await status(first)).toMatchObject({ Role: 'secondary', Primary: 'dc2' });
     await expectValue(first, 'global/news', 'moved');
     await expectValue(first, 'global/motd', 'once');
   });
@@ -213,7 +214,7 @@ describe('the runbook for', () => {
     expect(written?.stdout).toMatch(/^Written back: 1\. Left alone: 0\.$/m);
     expect(forgotten?.stdout).toMatch(/^Each key holds the same value today\.$/m);
     await expectValue(third, 'global/motd', 'alone');
-    expect(await standing(first)).toMatchObject({ SetAside: 0 });
+    expect(await status(first)).toMatchObject({ SetAside: 0 });
     expect(await first.put('/v1/kv/global/motd', 'back')).toBe('true');
     await expectValue(third, 'global/motd', 'back');
   });
@@ -221,7 +222,7 @@ describe('the runbook for', () => {
   test('a planned switch loses no data', async () => {
     await follow('Move the primary on purpose', [second]);
     await eventually(async () =>
-      expect(await standing(first)).toMatchObject({ Role: 'primary', State: 'open' }),
+      expect(await status(first)).toMatchObject({ Role: 'primary', State: 'open' }),
     );
     await third.put('/v1/kv/global/motd', 'third');
     await expectValue(second, 'global/motd', 'third');

@@ -8,7 +8,7 @@ import {
   clusterOfThisFile,
   runKonsul,
 } from './cluster-harness.js';
-import { foundFederation, untilLevel } from './federation-steps.js';
+import { foundFederation, untilInSync } from './federation-steps.js';
 
 const FEDERATION = '/v1/operator/federation';
 const page = readFileSync(new URL('../../../../docs/guides/access.md', import.meta.url), 'utf8');
@@ -61,14 +61,14 @@ async function tokenWith(name: string, Rules: string): Promise<string> {
   return SecretID;
 }
 
-async function standsAs(agent: AgentProcess, standing: object): Promise<void> {
-  await eventually(async () => expect(await agent.get(FEDERATION)).toMatchObject(standing));
+async function standsAs(agent: AgentProcess, status: object): Promise<void> {
+  await eventually(async () => expect(await agent.get(FEDERATION)).toMatchObject(status));
 }
 
 beforeAll(async () => {
   await Promise.all([east.start(), west.launch(), central.launch()]);
   await foundFederation(east);
-  await Promise.all([west, central].map(untilLevel));
+  await Promise.all([west, central].map(untilInSync));
   operator = await tokenWith('operators', operatorRules);
   await east.put('/v1/kv/app/own', 'of us-east');
   await east.put('/v1/kv/global/motd', 'hello');

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { clusterOfThisFile } from './cluster-harness.js';
-import { foundFederation, untilLevel } from './federation-steps.js';
+import { foundFederation, untilInSync } from './federation-steps.js';
 
 const FEDERATION = '/v1/operator/federation';
 const firstHost = '127.0.50.1';
@@ -25,7 +25,7 @@ const misled = serverOf('dc3', '127.0.50.3', { primary_datacenter: 'dcl' });
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await foundFederation(first);
-  await untilLevel(second);
+  await untilInSync(second);
 });
 
 test('a primary that lost its data and founded a new federation rejoins by the command that is shown', async () => {

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
-import { foundFederation, untilLevel } from './federation-steps.js';
+import { foundFederation, untilInSync } from './federation-steps.js';
 import { MeshService, MeshTraffic } from './mesh-service.js';
 
 /** The number of roots that each datacenter makes while it is the primary. The nightly job sets it to 4. */
@@ -38,7 +38,7 @@ beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await Promise.all([leaderKnownBy(nearClient), leaderKnownBy(farClient)]);
   await foundFederation(first);
-  await untilLevel(second);
+  await untilInSync(second);
 });
 
 async function activeRoot(agent: AgentProcess): Promise<string> {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { callOnce, openCall } from '../support/echo-calls.js';
 import { clusterOfThisFile } from './cluster-harness.js';
-import { foundFederation, untilLevel } from './federation-steps.js';
+import { foundFederation, untilInSync } from './federation-steps.js';
 
 const WEST = '127.0.67.1';
 const EAST = '127.0.67.2';
@@ -30,7 +30,7 @@ beforeAll(async () => {
   database.listen(DB_PORT, EAST);
   await Promise.all([west.start(), east.start()]);
   await foundFederation(west);
-  await untilLevel(east);
+  await untilInSync(east);
   await east.put('/v1/agent/service/register', {
     ...{ Name: 'db', Port: DB_PORT, Address: EAST },
     Connect: { SidecarService: { Proxy: { LocalServiceAddress: EAST } } },

@@ -1,9 +1,9 @@
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
-import { foundFederation, untilLevel } from './federation-steps.js';
+import { foundFederation, untilInSync } from './federation-steps.js';
 
-interface Standing {
+interface DatacenterStatus {
   readonly Primary: string;
   readonly State: string;
   readonly Reason: string;
@@ -26,15 +26,15 @@ const [first, second] = hosts.map((host, at) =>
   }),
 ) as [AgentProcess, AgentProcess];
 
-const standing = (agent: AgentProcess): Promise<Standing> =>
-  agent.get<Standing>('/v1/operator/federation');
+const status = (agent: AgentProcess): Promise<DatacenterStatus> =>
+  agent.get<DatacenterStatus>('/v1/operator/federation');
 const expectValue = (agent: AgentProcess, key: string, value: string): Promise<void> =>
   eventually(async () => expect((await agent.http(`/v1/kv/global/${key}?raw`)).text).toBe(value));
 
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await foundFederation(first);
-  await untilLevel(second);
+  await untilInSync(second);
 });
 
 test('a restored primary that waits for a dead datacenter continues with -force, and loses nothing', async () => {
@@ -47,19 +47,19 @@ test('a restored primary that waits for a dead datacenter continues with -force,
   const restored = await first.commandIn(cluster.directory, 'backup', 'restore', '-yes', 'dc1.tgz');
   expect(restored).toMatchObject({ exitCode: 0 });
   await eventually(async () =>
-    expect(await standing(first)).toMatchObject({ State: 'closed', Reason: 'restored' }),
+    expect(await status(first)).toMatchObject({ State: 'closed', Reason: 'restored' }),
   );
 
   const planned = await first.command('cluster', 'reconcile');
   expect(planned).toMatchObject({ exitCode: 2, stderr: '' });
   expect(planned.stdout).toMatch(/^dc1 takes no global writes: it waits for dc2\./m);
-  expect(await standing(first)).toMatchObject({ State: 'closed' });
+  expect(await status(first)).toMatchObject({ State: 'closed' });
 
   const forced = await first.command('cluster', 'reconcile', '-force');
   expect(forced.stdout).toMatch(/^All that answer hold the same as dc1\.$/m);
   // The exit code is 1 because one datacenter could not be asked.
   expect(forced).toMatchObject({ exitCode: 1, stderr: '' });
-  expect(await standing(first)).toMatchObject({ Primary: 'dc1', State: 'open' });
+  expect(await status(first)).toMatchObject({ Primary: 'dc1', State: 'open' });
   expect(await first.put('/v1/kv/global/next', 'forced')).toBe('true');
 
   await second.start();
@@ -70,5 +70,5 @@ test('a restored primary that waits for a dead datacenter continues with -force,
   }
   const whole = await first.command('cluster', 'reconcile', '-force');
   expect(whole).toMatchObject({ exitCode: 0, stderr: '' });
-  expect(await standing(second)).toMatchObject({ State: 'level', SetAside: 0 });
+  expect(await status(second)).toMatchObject({ State: 'level', SetAside: 0 });
 });

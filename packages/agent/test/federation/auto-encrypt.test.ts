@@ -15,8 +15,8 @@ import {
   issueLeaf,
 } from '../../src/certificates/authority-certificates.js';
 import { createKey, publicKeyOf } from '../../src/certificates/keys.js';
-import { clientObjection } from '../../src/certificates/shown-certificates.js';
-import { CERTIFICATE_PROTOCOL } from '../../src/features/mesh/authority/server/certificate-desk.js';
+import { clientCertificateProblem } from '../../src/certificates/shown-certificates.js';
+import { CERTIFICATE_PROTOCOL } from '../../src/features/mesh/authority/server/certificate-handler.js';
 import { requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../src/request/forwarder.js';
 import { start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agents.js';
@@ -150,7 +150,7 @@ test('a client proves itself by the intermediate certificate of its datacenter, 
   });
   const issuer = { rootPems: [root.certificatePem], datacenter: 'dc2' };
   const strangerObjection = (shown: readonly Uint8Array[]): string | undefined =>
-    clientObjection(shown, issuer, nowMs);
+    clientCertificateProblem(shown, issuer, nowMs);
   listener.handle({ protocol: 'rpc', strangerObjection }, ({ stream }) => stream.end());
   const pool = createConnectionPool({
     identity: { datacenter: 'dc2', nodeName: 'n' },

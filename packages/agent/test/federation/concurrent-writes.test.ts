@@ -50,17 +50,17 @@ describe.each(WRITE_PATHS)('on the %s path', (path) => {
         };
         const keys = ['a', 'b', 'c'].map((key) => `global/queue/${key}`);
         await set(keys[0] as string);
-        await scenario.level();
+        await scenario.inSync();
         const adding = Promise.all(keys.slice(1).map(set));
         const taken = await Promise.all(CALLERS.map(take));
         await adding;
-        await scenario.level();
+        await scenario.inSync();
         expect([...taken.flat(), ...(await take())].sort()).toEqual(keys);
       },
     );
 
     simulated('are not told that a key was deleted, if it was created just before', async () => {
-      await scenario.level();
+      await scenario.inSync();
       await set(`global/${name}`);
       expect(await scenario[name].ok(`DELETE kv/global/${name}?cas=1`)).toBe(false);
       expect(await scenario.dc1.key(`global/${name}`)).toBeDefined();

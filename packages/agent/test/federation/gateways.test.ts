@@ -88,8 +88,8 @@ test('rule 11: with only port 8443 open, two datacenters join, federate, call ea
   // Create the federation explicitly: the primary would wait ten seconds before doing so itself.
   await west.put('/v1/operator/federation/found');
   await eventually(async () => {
-    const standing = await east.get('/v1/operator/federation');
-    expect(standing).toMatchObject({ Role: 'secondary', State: 'level' });
+    const status = await east.get('/v1/operator/federation');
+    expect(status).toMatchObject({ Role: 'secondary', State: 'level' });
   });
   const expectTraffic = async (value: number): Promise<void> => {
     expect((await west.put('/v1/kv/far?dc=east', value)).text).toBe('true');

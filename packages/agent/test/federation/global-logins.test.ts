@@ -27,7 +27,7 @@ function proofAt(wallMs: number): string {
 test('an auth method gives tokens for all datacenters in the primary only', async () => {
   const lines: string[] = [];
   await inFederation({ onLog: (_, line) => lines.push(line) }, async (scenario) => {
-    const { federation, dc1, dc2, level, until } = scenario;
+    const { federation, dc1, dc2, inSync, until } = scenario;
     expect((await dc2.ask('PUT acl/auth-method', method)).text).toContain(
       `Invalid Auth Method: TokenLocality 'global' can only be used in the primary datacenter, which is "dc1"`,
     );
@@ -45,7 +45,7 @@ test('an auth method gives tokens for all datacenters in the primary only', asyn
 
     const { Local, SecretID } = await logIn();
     expect(Local).toBe(false);
-    await level();
+    await inSync();
     expect((await dc2.as(SecretID).ask('GET kv/a')).text).toMatch(/lacks permission 'key:read'/);
 
     await dc1.ok('PUT operator/federation/switch?name=dc2&epoch=1');

@@ -46,10 +46,10 @@ test('a server without TLS is refused, and never called unencrypted', async () =
 });
 
 test('a server whose certificate is from another authority is refused', async () => {
-  const stranger = await (await createAuthority('Other CA')).issue({
+  const foreign = await (await createAuthority('Other CA')).issue({
     dnsName: 'server.dc1.consul',
   });
-  await start({ host: SERVER, hcl: await tlsFiles(stranger) });
+  await start({ host: SERVER, hcl: await tlsFiles(foreign) });
   const client = await startClient();
   const { status, text } = await client.put('/v1/kv/color', 'green');
   expect(status).toBe(500);

@@ -42,14 +42,14 @@ test('the caller gets a first token that was written, even if the leadership is 
   }));
 
 test("a datacenter reports the primary's index up to which it has policies and tokens", () =>
-  inFederation({}, async ({ dc1, dc2, level }) => {
+  inFederation({}, async ({ dc1, dc2, inSync }) => {
     const held = async () =>
       (await dc2.ok<{ ReplicatedIndex: number }>('GET acl/replication')).ReplicatedIndex;
     const before = await held();
     await dc1.ok('PUT acl/policy', { Name: 'new' });
     const index = Number((await dc1.ask('GET acl/policies')).headers['x-consul-index']);
     expect(before).toBeLessThan(index);
-    await level();
+    await inSync();
     expect(await held()).toBeGreaterThanOrEqual(index);
   }));
 

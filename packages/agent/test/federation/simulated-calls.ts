@@ -82,7 +82,7 @@ export interface Scenario {
   /** Waits on virtual time, for at most a minute, until a condition holds. */
   until(condition: () => Promise<boolean>): Promise<void>;
   /** Waits until dc2 holds all that dc1 holds. */
-  level(): Promise<void>;
+  inSync(): Promise<void>;
   /** Runs `work` while nothing gets from the primary to dc2. */
   whileDc2Lags<Value>(work: () => Promise<Value>): Promise<Value>;
 }
@@ -120,7 +120,7 @@ export async function startScenario(options: ScenarioOptions = {}): Promise<Scen
         await federation.sleep(100);
       }
     },
-    async level() {
+    async inSync() {
       // A write is answered without `pending` once its datacenter holds it, and all before it.
       for (;;) {
         const body = `${federation.world.clock.nowMs()}`;

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
 import { nodeHttpTransport } from '../../src/cli/http-transport.js';
 import { FakeHost } from '../../src/cli/testing/fake-host.js';
-import { LoginDesk } from '../../src/features/access/auth-methods/server/login-desk.js';
+import { LoginHandler } from '../../src/features/access/auth-methods/server/login-handler.js';
 import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 
@@ -31,7 +31,7 @@ test('the commands of the guide work as described, in its order', async () => {
   const acl = await new AclHarness().open();
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const keys = { keys: [await exportJWK(publicKey)] };
-  const desk = new LoginDesk({
+  const handler = new LoginHandler({
     rng: createSystemRng(),
     turns: new Turns(),
     ...acl.log,
@@ -41,7 +41,7 @@ test('the commands of the guide work as described, in its order', async () => {
     metrics: silentMetrics,
     fetch: async ({ url }) => (url === 'https://ci.example.com/keys' ? keys : {}),
   });
-  acl.api.gateway.served.set('ACL.Login', (request: never) => desk.login(request));
+  acl.api.requester.served.set('ACL.Login', (request: never) => handler.login(request));
   const iat = Math.floor(acl.api.clock.wallMs() / 1000);
   const claims = { iss: 'https://ci.example.com', aud: 'konsul', sub: 'web', team: 'shop', iat };
   const files: FakeHost['files'] = {

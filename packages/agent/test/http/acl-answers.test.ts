@@ -99,7 +99,7 @@ describe('a token that ends during a blocking query', () => {
     };
     const index = (await call('GET', '/v1/catalog/nodes', secret)).headers['X-Consul-Index'];
     const waiting = call('GET', `/v1/catalog/nodes?index=${index}`, secret);
-    await expect.poll(() => api.gateway.waiterCount).toBe(1);
+    await expect.poll(() => api.requester.waiterCount).toBe(1);
     await call('DELETE', `/v1/acl/token/${accessor}`, 'root');
     await register('b');
     expect(await waiting).toMatchObject({ status: 403, body: 'ACL not found' });
@@ -277,7 +277,7 @@ test('a cached answer is no longer shown once the caller loses the right to see 
   await call('DELETE', `/v1/acl/token/${AccessorID}`, 'root');
   // Change the catalogue, to wake the blocking query that keeps the cached answer up to date.
   await register('b');
-  await until(() => api.gateway.waiterCount === 0);
+  await until(() => api.requester.waiterCount === 0);
   expect(await ask()).toMatchObject({ status: 403, body: 'ACL not found' });
 });
 

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { nodeHttpTransport } from '../../src/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { writeSecret } from '../../src/cli/write-secret.js';
-import { LoginDesk } from '../../src/features/access/auth-methods/server/login-desk.js';
+import { LoginHandler } from '../../src/features/access/auth-methods/server/login-handler.js';
 import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 
@@ -243,9 +243,9 @@ describe('a file with templated policies', () => {
     ['TemplatedPolicy "', 'line 1'],
   ])('that holds %j is refused', async (text, reason) => {
     files['t'] = text;
-    const told = await refused('acl token create -templated-policy-file=t');
-    expect(told.startsWith('t: ')).toBe(true);
-    expect(told).toContain(reason);
+    const reported = await refused('acl token create -templated-policy-file=t');
+    expect(reported.startsWith('t: ')).toBe(true);
+    expect(reported).toContain(reason);
   });
 
   test('cannot be combined with -templated-policy and -var', async () => {
@@ -286,7 +286,7 @@ describe('login', () => {
   const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 
   beforeEach(async () => {
-    const desk = new LoginDesk({
+    const handler = new LoginHandler({
       rng: createSystemRng(),
       turns: new Turns(),
       datacenter: 'dc1',
@@ -295,7 +295,7 @@ describe('login', () => {
       logger: silentLogger,
       metrics: silentMetrics,
     });
-    acl.api.gateway.served.set('ACL.Login', (request: never) => desk.login(request));
+    acl.api.requester.served.set('ACL.Login', (request: never) => handler.login(request));
     const pem = keys.publicKey.export({ type: 'spki', format: 'pem' }).toString();
     const config = { JWTValidationPubKeys: [pem], ClaimMappings: { sub: 'name' } };
     files['config.json'] = JSON.stringify(config);

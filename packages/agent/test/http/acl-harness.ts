@@ -50,7 +50,7 @@ export class AclHarness {
       disk: nodeDisk,
       dataDirectory: undefined,
     };
-    this.api.gateway.served.set(aclBootstrap.name, (token: TokenDefinition) =>
+    this.api.requester.served.set(aclBootstrap.name, (token: TokenDefinition) =>
       bootstrap({ ...this.log, ...facts, logger: silentLogger }, token),
     );
     return this;

@@ -35,7 +35,7 @@ beforeEach(async () => {
   const acl = { ...defaultConfig.acl, isEnabled: true };
   api = await new HttpHarness({ holder, authorizer, config: { acl } }).start();
   dataDirectory = await mkdtemp(join(tmpdir(), 'konsul-acl-'));
-  api.gateway.served.set(aclBootstrap.name, (token: TokenDefinition) =>
+  api.requester.served.set(aclBootstrap.name, (token: TokenDefinition) =>
     bootstrap(
       {
         datacenter: 'dc1',
@@ -291,7 +291,7 @@ test('while access control is off, all its routes answer that it is off', async 
     expect(await off.get('/v1/acl/tokens')).toMatchObject(answer);
     const { policyCreate } = await import('../../src/features/access/acl/write-endpoints.js');
     const definition = { id: absent, name: 'x', description: '', rules: '', datacenters: [] };
-    await expect(off.gateway.write(policyCreate, definition)).rejects.toMatchObject({
+    await expect(off.requester.write(policyCreate, definition)).rejects.toMatchObject({
       code: 'DENIED',
       detail: 'ACL support disabled',
     });

@@ -12,7 +12,7 @@ import { HttpHarness, parse, until } from './http-harness.js';
  * rights.
  */
 const spelledOut: Authorizer = {
-  verdictOf(token) {
+  permissionsOf(token) {
     if (token === 'gone' || ended.has(token)) throw new RequestError('DENIED', 'ACL not found');
     const read = readRules(token);
     if (read.type !== 'rules') throw new Error(read.reason);

@@ -6,7 +6,7 @@ import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { exportJWK, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
-import { LoginDesk } from '../../src/features/access/auth-methods/server/login-desk.js';
+import { LoginHandler } from '../../src/features/access/auth-methods/server/login-handler.js';
 import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 import { parse } from './http-harness.js';
@@ -36,7 +36,7 @@ beforeEach(async () => {
   const note = (_: string, fields: Readonly<Record<string, unknown>> = {}): void => {
     reasons.push(fields['reason'] ?? String(fields['error']));
   };
-  const desk = new LoginDesk({
+  const handler = new LoginHandler({
     rng: createSystemRng(),
     turns: new Turns(),
     datacenter: 'dc1',
@@ -45,7 +45,7 @@ beforeEach(async () => {
     logger: { ...silentLogger, warn: note, error: note },
     metrics: silentMetrics,
   });
-  acl.api.gateway.served.set('ACL.Login', (request: never) => desk.login(request));
+  acl.api.requester.served.set('ACL.Login', (request: never) => handler.login(request));
 });
 
 afterEach(async () => {

@@ -21,8 +21,8 @@ export class AuthorityHarness extends HttpHarness {
   constructor(options: AuthorityHarnessOptions = {}) {
     super(options);
     const { isEnabled = true } = options;
-    const { gateway, clock } = this;
-    const holder = gateway.holderOf('dc1');
+    const { requester, clock } = this;
+    const holder = requester.holderOf('dc1');
     this.authority = new Authority({
       config: {
         datacenter: 'dc1',
@@ -40,12 +40,12 @@ export class AuthorityHarness extends HttpHarness {
       rng: seededRng(2),
       logger: silentLogger,
     });
-    gateway.served.set(caFound.name, () => this.authority.found());
-    gateway.served.set(caConfigure.name, (change: never) => this.authority.configure(change));
-    gateway.served.set(caSignIntermediate.name, (request: never) =>
+    requester.served.set(caFound.name, () => this.authority.found());
+    requester.served.set(caConfigure.name, (change: never) => this.authority.configure(change));
+    requester.served.set(caSignIntermediate.name, (request: never) =>
       this.authority.signIntermediate(request),
     );
-    gateway.served.set(caSign.name, (request: never) => this.authority.desk.sign(request));
+    requester.served.set(caSign.name, (request: never) => this.authority.signing.sign(request));
   }
 
   override async stop(): Promise<void> {

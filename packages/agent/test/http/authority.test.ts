@@ -122,7 +122,7 @@ test('a datacenter that has not joined its primary yet creates no root', async (
       'the primary datacenter "dc0", which this one has yet to join',
     ),
   });
-  expect(treeOf(secondary.gateway.holderOf('dc1').state, rootTable).size).toBe(0);
+  expect(treeOf(secondary.requester.holderOf('dc1').state, rootTable).size).toBe(0);
   await secondary.stop();
 });
 
@@ -145,7 +145,7 @@ describe('a certificate of a service', () => {
 
   test('is still returned while no server answers, until it expires', async () => {
     const leaf = await leafOf('web');
-    api.gateway.failure = new Error('nobody is there');
+    api.requester.failure = new Error('nobody is there');
     api.clock.advanceBy(66 * HOUR_MS);
     expect(await leafOf('web')).toEqual(leaf);
     api.clock.advanceBy(7 * HOUR_MS);
@@ -155,7 +155,7 @@ describe('a certificate of a service', () => {
   test("is not returned any more, nor its key, once the caller's token is invalid", async () => {
     let isOver = false;
     const authorizer: Authorizer = {
-      verdictOf(token) {
+      permissionsOf(token) {
         if (isOver && token === 't') throw new RequestError('DENIED', 'ACL not found');
         return () => true;
       },
@@ -178,7 +178,7 @@ describe('a certificate of a service', () => {
     const key = await createKey();
     const sign = async (uris: string[], more: { dns?: string[] } = {}): Promise<string> => {
       const requestPem = await createRequest(key, { uris, ...more });
-      const asked = api.gateway.serve(caSign, { name: 'web', requestPem });
+      const asked = api.requester.serve(caSign, { name: 'web', requestPem });
       return await asked.then(
         () => 'signed',
         (error: Error) => error.message,
@@ -193,7 +193,7 @@ describe('a certificate of a service', () => {
     expect(await sign([`spiffe://${td}/agent/server/dc/dc1`])).toContain('not for "web"');
     expect(await sign([own], { dns: ['server.dc1.consul'] })).toContain('URI alone');
     const nonsense = { name: 'web', requestPem: 'nonsense' };
-    await expect(api.gateway.serve(caSign, nonsense)).rejects.toThrow('cannot be read');
+    await expect(api.requester.serve(caSign, nonsense)).rejects.toThrow('cannot be read');
   });
 });
 
@@ -228,9 +228,9 @@ describe('a new root certificate', () => {
 
   test('leads to new certificates for services only when the signing certificate has changed', async () => {
     const leaf = await leafOf('web');
-    const holder = api.gateway.holderOf('dc1');
+    const holder = api.requester.holderOf('dc1');
     const apply = (entry: Uint8Array): unknown => holder.apply(entry, holder.appliedIndex + 1);
-    const roots = (await api.gateway.read(caRoots, {})).value.roots;
+    const roots = (await api.requester.read(caRoots, {})).value.roots;
     const signer = treeOf(holder.state, signerTable).get('') as SignerDefinition;
     const wanted = { trustDomain: 'x.consul', settings: defaultAuthority, own: undefined };
     const atMs = api.clock.wallMs();
@@ -260,10 +260,10 @@ describe('a new root certificate', () => {
   });
 
   test('is cross-signed by the last signing certificate if the key of the one between was lost', async () => {
-    const { gateway } = api;
+    const { requester } = api;
     await rootsOf();
-    const known = [...(await gateway.read(caRoots, {})).value.roots];
-    const { state } = gateway.holderOf('dc1');
+    const known = [...(await requester.read(caRoots, {})).value.roots];
+    const { state } = requester.holderOf('dc1');
     const signer = treeOf(state, signerTable).get('');
     const wanted = { trustDomain: 'x.consul', settings: defaultAuthority, own: undefined };
     const lost = await makeRoot(wanted, { signer, roots: known }, api.clock.wallMs());
@@ -302,7 +302,7 @@ test('a secondary datacenter refuses changes of the root, and names the primary'
     random: '1'.padStart(16, '0'),
     pool: [],
   } as const;
-  const holder = api.gateway.holderOf('dc1');
+  const holder = api.requester.holderOf('dc1');
   const entry = encodeCommand({ type: 'federation', datacenter: 'dc1', command });
   holder.apply(entry, holder.appliedIndex + 1);
   for (const Config of [{ PrivateKey: await createKey() }, { RootCert: certificate }]) {
@@ -316,11 +316,11 @@ test('a secondary datacenter refuses changes of the root, and names the primary'
 describe('another datacenter', () => {
   test('signs with its own intermediate certificate, which the root has signed', async () => {
     const roots = await rootsOf();
-    const { gateway, clock } = api;
-    const { value } = await gateway.read(caRoots, {});
+    const { requester, clock } = api;
+    const { value } = await requester.read(caRoots, {});
     const root = value.roots[0] as Root;
     const place = { primary: 'dc1', datacenter: 'dc2', token: '' };
-    const signer = await requestIntermediate(gateway, root, place);
+    const signer = await requestIntermediate(requester, root, place);
     const key = await createKey();
     const uri = `spiffe://${roots.TrustDomain}/ns/default/dc/dc2/svc/web`;
     const leaf = await signRequest(

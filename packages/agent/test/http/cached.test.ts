@@ -45,7 +45,7 @@ test('the caller decides how old a cached answer may be', async () => {
   expect((await asking('max-age=60')).headers).toMatchObject({ 'X-Cache': 'HIT' });
   expect((await asking('must-revalidate')).headers).toMatchObject({ 'X-Cache': 'MISS' });
   expect((await asking('max-age=soon')).status).toBe(400);
-  api.gateway.failure = new RequestError('NO_LEADER', 'No cluster leader');
+  api.requester.failure = new RequestError('NO_LEADER', 'No cluster leader');
   expect((await asking('max-age=0')).status).toBe(500);
   const old = await asking('max-age=0, stale-if-error=60');
   expect([old.status, old.headers['X-Cache']]).toEqual([200, 'HIT']);

@@ -176,7 +176,7 @@ describe('registering in the catalogue', () => {
   });
 
   test('a proxy is shown as it was registered, and found by the name of its service', async () => {
-    const told = {
+    const reported = {
       DestinationServiceName: 'web',
       DestinationServiceID: 'web-1',
       LocalServicePort: 80,
@@ -189,7 +189,7 @@ describe('registering in the catalogue', () => {
       Service: 'web-proxy',
       Kind: 'connect-proxy',
       Port: 21000,
-      Proxy: told,
+      Proxy: reported,
     };
     await register({ ...node, Service: web });
     await register({ ...node, Service });
@@ -237,12 +237,12 @@ describe('registering in the catalogue', () => {
   });
 
   test('the number of registered services can be requested, by kind too', async () => {
-    const told = { DestinationServiceName: 'web' };
-    const proxy = { ID: 'p', Service: 'p', Kind: 'connect-proxy', Port: 1, Proxy: told };
+    const reported = { DestinationServiceName: 'web' };
+    const proxy = { ID: 'p', Service: 'p', Kind: 'connect-proxy', Port: 1, Proxy: reported };
     await register({ ...node, Service: { ...web, Connect: { Native: true } } });
     await register({ ...node, Service: proxy });
     await register({ ...node, Service: { ID: 'consul', Service: 'consul' } });
-    api.gateway.served.set('Catalog.Datacenters', () => ['dc1']);
+    api.requester.served.set('Catalog.Datacenters', () => ['dc1']);
     const usage = await api.get('/v1/operator/usage?global');
     expect(usage.headers['X-Consul-Index']).toBe('3');
     expect(parse(usage)).toMatchObject({
@@ -481,7 +481,7 @@ describe('reading the catalogue', () => {
   });
 
   test('datacenters are listed in the order of the servers, without an index', async () => {
-    api.gateway.served.set('Catalog.Datacenters', () => ['dc2', 'dc1']);
+    api.requester.served.set('Catalog.Datacenters', () => ['dc2', 'dc1']);
     const answer = await api.get('/v1/catalog/datacenters');
     expect(answer.body).toBe('["dc2","dc1"]');
     expect(answer.headers).not.toHaveProperty('X-Consul-Index');
@@ -490,9 +490,9 @@ describe('reading the catalogue', () => {
   test('a change of another service does not wake a blocking query', async () => {
     const index = (await api.get('/v1/catalog/service/web')).headers['X-Consul-Index'];
     const waiting = api.get(`/v1/catalog/service/web?index=${index}`);
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     await register({ ...node, SkipNodeUpdate: true, Service: { Service: 'cache' } });
-    expect(api.gateway.waiterCount).toBe(1);
+    expect(api.requester.waiterCount).toBe(1);
     await register({ ...node, SkipNodeUpdate: true, Service: { ...web, Port: 81 } });
     expect(parse(await waiting)).toMatchObject([{ ServicePort: 81 }, { ServicePort: 80 }]);
   });
@@ -652,7 +652,7 @@ describe('coordinates', () => {
   });
 
   test('of datacenters name the area in which they were measured', async () => {
-    api.gateway.served.set('Coordinate.Datacenters', () => [
+    api.requester.served.set('Coordinate.Datacenters', () => [
       { datacenter: 'dc2', areaId: 'wan', coordinates: [] },
     ]);
     expect(parse(await api.get('/v1/coordinate/datacenters'))).toEqual([

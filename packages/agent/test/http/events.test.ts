@@ -8,7 +8,7 @@ let fired: UserEvent[];
 beforeEach(async () => {
   api = await new HttpHarness().start();
   fired = [];
-  api.gateway.served.set('Internal.EventFire', (event: UserEvent) => {
+  api.requester.served.set('Internal.EventFire', (event: UserEvent) => {
     fired.push(event);
     api.local.events.add({ ...event, time: 9 });
     return {};

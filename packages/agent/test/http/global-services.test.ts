@@ -6,7 +6,7 @@ import {
 } from '../../src/features/data/catalog/lookup-endpoints.js';
 import type { GlobalLookup, GlobalPiece } from '../../src/features/data/catalog/lookup-messages.js';
 import type { ServiceHealth } from '../../src/features/data/catalog/service-health.js';
-import { healthOfTold } from '../../src/features/data/summary/told-instance.js';
+import { healthOfListed } from '../../src/features/data/summary/listed-instance.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { DnsBackend } from '../../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../../src/surfaces/dns/catalog-backend.js';
@@ -19,11 +19,11 @@ let pieces: readonly GlobalPiece[];
 
 const indexes = { createIndex: 0, modifyIndex: 0 };
 
-function told(datacenter: string, address: string): ServiceHealth {
+function reported(datacenter: string, address: string): ServiceHealth {
   const node = { node: `n-${datacenter}`, id: '', address, datacenter: '', meta: {}, ...indexes };
   const taggedAddresses = { wan_ipv6: '2001:db8::2' };
   const service = serviceWith({ id: 'web', service: 'web', tags: ['v1'] });
-  return healthOfTold(
+  return healthOfListed(
     {
       node: { ...node, taggedAddresses },
       service: { ...service, node: '', ...indexes },
@@ -33,26 +33,29 @@ function told(datacenter: string, address: string): ServiceHealth {
   );
 }
 
-const covered = { service: 'web', way: 'wan', passing: 3, warning: 0 };
+const covered = { service: 'web', linkType: 'wan', passing: 3, warning: 0 };
 
 beforeEach(async () => {
   api = await new HttpHarness().start();
   asked = [];
   pieces = [
-    { covered: { ...covered, datacenter: 'dc1', ageMs: 0, way: 'own', passing: 0 }, instances: [] },
+    {
+      covered: { ...covered, datacenter: 'dc1', ageMs: 0, linkType: 'own', passing: 0 },
+      instances: [],
+    },
     { covered: { ...covered, datacenter: 'dc2', ageMs: 250 }, instances: [] },
-    { covered: undefined, instances: [told('dc2', '192.0.2.2')] },
+    { covered: undefined, instances: [reported('dc2', '192.0.2.2')] },
   ];
-  api.gateway.served.set(summaryInstances.name, (lookup: GlobalLookup) => {
+  api.requester.served.set(summaryInstances.name, (lookup: GlobalLookup) => {
     asked.push(lookup);
     return pieces;
   });
 });
 afterEach(() => api.stop());
 
-function backendOf({ gateway }: HttpHarness): DnsBackend {
+function backendOf({ requester }: HttpHarness): DnsBackend {
   return createCatalogBackend({
-    gateway,
+    requester,
     clock: new VirtualClock(),
     datacenter: 'dc1',
     nodeName: 'n1',
@@ -120,7 +123,7 @@ test('failover names the datacenters that take over', async () => {
 });
 
 test('the names of all services are a map to their tags', async () => {
-  api.gateway.served.set(summaryServices.name, () => [{ service: 'web', tags: ['v1'] }]);
+  api.requester.served.set(summaryServices.name, () => [{ service: 'web', tags: ['v1'] }]);
   expect(parse(await api.get('/v1/catalog/services?dc=*'))).toEqual({ web: ['v1'] });
   expect(await api.get('/v1/catalog/services?dc=*&filter=x')).toMatchObject({ status: 400 });
 });
@@ -162,7 +165,7 @@ test('DNS answers a global name with WAN addresses of the family that is asked f
   expect(await ask('ipv6')).toMatchObject([{ address: '2001:db8::2' }]);
   expect(await backend.datacenter('global')).toMatchObject({ type: 'found' });
   // If a real datacenter is called `global`, the name means that datacenter, and not all of them.
-  api.gateway.served.set(summaryInstances.name, () => {
+  api.requester.served.set(summaryInstances.name, () => {
     throw new RequestError('NOT_FOUND', 'a datacenter is called "global"');
   });
   expect(await ask()).toMatchObject({ type: 'missing' });

@@ -157,9 +157,9 @@ describe('a client that disconnects', () => {
   test('by closing only one direction does not keep the connection open', async () => {
     const socket = await open();
     socket.write('GET /v1/kv/a?index=9 HTTP/1.1\r\nHost: a\r\n\r\n');
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     socket.end();
-    await until(() => api.gateway.waiterCount === 0);
+    await until(() => api.requester.waiterCount === 0);
     await expectToServe();
   });
 });

@@ -18,7 +18,7 @@ import { createHttpServer, type HttpServer } from '../../src/surfaces/http/http-
 import type { AuditTrail } from '../../src/telemetry/audit-trail.js';
 import { stillClock } from '../support/still-clock.js';
 import { createFakeLocal, type FakeLocal } from './fake-local.js';
-import { MemoryGateway } from './memory-gateway.js';
+import { MemoryRequester } from './memory-requester.js';
 
 /** An answer of the HTTP API as it was received. */
 export interface HttpAnswer {
@@ -91,14 +91,14 @@ export const defaultConfig: HttpConfig = {
 /** A real HTTP API on its own port, with its state in memory. */
 export class HttpHarness {
   readonly clock: VirtualClock = stillClock();
-  readonly gateway: MemoryGateway;
+  readonly requester: MemoryRequester;
   readonly local: FakeLocal;
   readonly server: HttpServer;
   #endpoint: Endpoint = { host: '127.0.0.1', port: 0 };
 
   constructor(options: HarnessOptions = {}) {
     const { config = {}, limits = {}, logger, metrics, holder, authorizer, trail } = options;
-    this.gateway = new MemoryGateway(this.clock, holder, authorizer);
+    this.requester = new MemoryRequester(this.clock, holder, authorizer);
     this.local = createFakeLocal(authorizer);
     const { clock } = this;
     const audit = { logsReads: options.logsReads ?? false };
@@ -113,7 +113,7 @@ export class HttpHarness {
           config: { ...defaultConfig, ...config, audit },
         }),
       listen: this.#endpoint,
-      gateway: this.gateway,
+      requester: this.requester,
       local: this.local,
       config: { ...defaultConfig, ...config },
       clock: this.clock,

@@ -90,9 +90,9 @@ test('a cancelled blocking query stops waiting, and leaves the others alone', as
   await start();
   const cancelled = begin('GET', '/v1/kv/a?index=1');
   const waiting = get('/v1/kv/b?index=1');
-  await until(() => api.gateway.waiterCount === 2);
+  await until(() => api.requester.waiterCount === 2);
   cancelled.close(constants.NGHTTP2_CANCEL);
-  await until(() => api.gateway.waiterCount === 1);
+  await until(() => api.requester.waiterCount === 1);
   await put('/v1/kv/b', 'one');
   await put('/v1/kv/b', 'two');
   expect((await waiting).status).toBe(200);
@@ -138,7 +138,7 @@ test("the agent's own page may write, and a foreign one may not", async () => {
 test('a stop answers waiting queries, and closes the connection', async () => {
   await start();
   const waiting = get('/v1/kv/a?index=1');
-  await until(() => api.gateway.waiterCount === 1);
+  await until(() => api.requester.waiterCount === 1);
   await api.stop();
   expect(String((await waiting).body)).toBe('the agent is shutting down');
 });

@@ -143,7 +143,7 @@ describe('intentions', () => {
       content: { Sources: [old, { Name: 'web', Action: 'allow', LegacyID: id }] },
     };
     const written = { type: 'config-set', entry, isConditional: false, expectedIndex: 0 } as const;
-    api.gateway.holderOf('dc1').apply(encodeCommand(written), 1);
+    api.requester.holderOf('dc1').apply(encodeCommand(written), 1);
     expect((await api.put(`${BASE}/${id}`, { Action: 'deny' })).status).toBe(200);
     expect(await isAllowed('web', 'db')).toBe(false);
     const body = JSON.stringify({ SourceName: 'api', DestinationName: 'db', Action: 'deny' });

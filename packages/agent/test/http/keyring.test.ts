@@ -13,8 +13,8 @@ beforeEach(async () => {
   api = await new HttpHarness().start();
   asked = [];
   answer = {};
-  api.gateway.served.set('Catalog.Datacenters', () => ['dc1']);
-  api.gateway.served.set('Keyring.Operate', (request: KeyringRequest) => {
+  api.requester.served.set('Catalog.Datacenters', () => ['dc1']);
+  api.requester.served.set('Keyring.Operate', (request: KeyringRequest) => {
     asked.push(request);
     const { isWan } = request;
     const keys = [

@@ -14,7 +14,7 @@ const notHeld = { status: 200, body: 'false' };
 const indexOf = (answer: HttpAnswer): string | undefined => answer.headers['X-Consul-Index'];
 
 test('a header marks a write of a global key that this datacenter does not hold yet', async () => {
-  const write = vi.spyOn(api.gateway, 'write');
+  const write = vi.spyOn(api.requester, 'write');
   write.mockImplementationOnce(async (_endpoint, _request, options) => {
     options?.onPending?.();
     return true as never;
@@ -187,7 +187,7 @@ describe('several keys', () => {
 
   test('a deletion wakes a blocking query for the key', async () => {
     const waiting = api.get('/v1/kv/b?index=4');
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     await api.send('DELETE', '/v1/kv/b');
     const answer = await waiting;
     expect(answer.status).toBe(404);
@@ -196,9 +196,9 @@ describe('several keys', () => {
 
   test('writing the same value again changes no index and wakes no blocking query', async () => {
     const waiting = api.get('/v1/kv/b?index=4');
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     expect(await api.put('/v1/kv/b', 'b')).toMatchObject(ok);
-    expect(api.gateway.waiterCount).toBe(1);
+    expect(api.requester.waiterCount).toBe(1);
     await api.put('/v1/kv/b', 'other');
     expect(parse(await waiting)).toMatchObject([{ ModifyIndex: 7 }]);
   });

@@ -21,7 +21,7 @@ import { createHttpListeners, type HttpListeners } from '../../src/surfaces/http
 import { stillClock } from '../support/still-clock.js';
 import { createFakeLocal } from './fake-local.js';
 import { defaultConfig } from './http-harness.js';
-import { MemoryGateway } from './memory-gateway.js';
+import { MemoryRequester } from './memory-requester.js';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
@@ -87,7 +87,7 @@ function listenersOf(
   } as unknown as AgentConfig;
   return createHttpListeners({
     config,
-    gateway: new MemoryGateway(clock),
+    requester: new MemoryRequester(clock),
     local: createFakeLocal(),
     context: {
       clock,

@@ -92,7 +92,7 @@ describe('konsul lock', () => {
     const first = begin('jobs', 'a');
     await hasChild(first.host);
     const second = begin('jobs', 'b');
-    await until(() => api.gateway.waiterCount >= 2);
+    await until(() => api.requester.waiterCount >= 2);
     expect(second.host.children).toEqual([]);
     first.host.children[0]?.end(0);
     await hasChild(second.host);
@@ -168,7 +168,7 @@ describe('konsul lock', () => {
     const first = begin('jobs', 'a');
     await hasChild(first.host);
     const second = begin('jobs', 'b');
-    await until(() => api.gateway.waiterCount >= 2);
+    await until(() => api.requester.waiterCount >= 2);
     second.host.signal('SIGINT');
     const text = 'Shutdown triggered or timeout during lock acquisition\n';
     expect(await second.result).toMatchObject({ code: 1, stderr: text });

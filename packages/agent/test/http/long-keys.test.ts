@@ -16,7 +16,11 @@ test('a new key has at most 16 KiB, and a longer stored one stays usable', async
   };
   expect((await api.put(`/v1/kv/${key.slice(1)}`, 'a')).status).toBe(200);
   expect(await writes()).toEqual(Array(2).fill('400 Key is too long (16385 > 16384 bytes)'));
-  await api.gateway.write(kvApply, { type: 'kv-set', key, value: Uint8Array.of(), flags: 0n }, {});
+  await api.requester.write(
+    kvApply,
+    { type: 'kv-set', key, value: Uint8Array.of(), flags: 0n },
+    {},
+  );
   expect(await writes()).toEqual(['written', 'written']);
   expect((await api.send('DELETE', `/v1/kv/${key}`)).body).toBe('true');
 });

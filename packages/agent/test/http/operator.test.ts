@@ -12,23 +12,23 @@ afterEach(() => api.stop());
 
 describe('status', () => {
   test('is answered by the servers, also of another datacenter, without an index', async () => {
-    api.gateway.served.set('Status.Leader', () => '10.0.0.1:8300');
-    api.gateway.served.set('Status.Peers', () => ['10.0.0.1:8300', '10.0.0.2:8300']);
+    api.requester.served.set('Status.Leader', () => '10.0.0.1:8300');
+    api.requester.served.set('Status.Peers', () => ['10.0.0.1:8300', '10.0.0.2:8300']);
     const leader = await api.get('/v1/status/leader?dc=dc2');
     expect(leader.body).toBe('"10.0.0.1:8300"');
     expect(leader.headers).not.toHaveProperty('X-Consul-Index');
-    expect(api.gateway.lastOptions.datacenter).toBe('dc2');
+    expect(api.requester.lastOptions.datacenter).toBe('dc2');
     expect(parse(await api.get('/v1/status/peers'))).toEqual(['10.0.0.1:8300', '10.0.0.2:8300']);
   });
 
   test('is an empty text if there is no leader', async () => {
-    api.gateway.served.set('Status.Leader', () => '');
+    api.requester.served.set('Status.Leader', () => '');
     expect(await api.get('/v1/status/leader')).toMatchObject({ status: 200, body: '""' });
   });
 });
 
 test('segments are listed', async () => {
-  api.gateway.served.set('Operator.Segments', () => ['', 'alpha']);
+  api.requester.served.set('Operator.Segments', () => ['', 'alpha']);
   expect(await api.get('/v1/operator/segment')).toMatchObject({ body: '["","alpha"]' });
 });
 
@@ -42,7 +42,7 @@ describe('the Raft group', () => {
       isVoter: true,
       lastIndex: 7,
     };
-    api.gateway.served.set('Operator.RaftConfiguration', () => ({ servers: [server], index: 7 }));
+    api.requester.served.set('Operator.RaftConfiguration', () => ({ servers: [server], index: 7 }));
     expect(parse(await api.get('/v1/operator/raft/configuration'))).toEqual({
       Servers: [
         {
@@ -61,7 +61,7 @@ describe('the Raft group', () => {
 
   test('removes a peer by its id or address, but not by both or neither', async () => {
     const removed: unknown[] = [];
-    api.gateway.served.set('Operator.RaftRemovePeer', (peer: unknown) => {
+    api.requester.served.set('Operator.RaftRemovePeer', (peer: unknown) => {
       removed.push(peer);
       return {};
     });
@@ -85,7 +85,7 @@ describe('the Raft group', () => {
 
   test('names an unknown peer', async () => {
     const detail = 'address "x" was not found in the Raft configuration';
-    api.gateway.served.set('Operator.RaftRemovePeer', () => {
+    api.requester.served.set('Operator.RaftRemovePeer', () => {
       throw new RequestError('INTERNAL', detail);
     });
     expect(await api.send('DELETE', '/v1/operator/raft/peer?address=x')).toMatchObject({
@@ -96,7 +96,7 @@ describe('the Raft group', () => {
 
   test('can transfer its leadership', async () => {
     let chosen: unknown;
-    api.gateway.served.set('Operator.RaftTransferLeader', (peer: unknown) => {
+    api.requester.served.set('Operator.RaftTransferLeader', (peer: unknown) => {
       chosen = peer;
       return {};
     });
@@ -226,13 +226,13 @@ describe('network areas', () => {
   test('the list of areas supports blocking queries', async () => {
     await create({ PeerDatacenter: 'dc2' });
     const waiting = api.get('/v1/operator/area?index=1');
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     await create({ PeerDatacenter: 'dc3' });
     expect(parse(await waiting)).toHaveLength(2);
   });
 
   test('a join reports the result for each address', async () => {
-    api.gateway.served.set('Area.Join', ({ addresses }: { addresses: string[] }) =>
+    api.requester.served.set('Area.Join', ({ addresses }: { addresses: string[] }) =>
       addresses.map((address, at) => ({ address, isJoined: at === 0, error: at === 0 ? '' : 'e' })),
     );
     const answer = await api.put('/v1/operator/area/some-id/join', ['10.0.0.1', 'host:8300']);
@@ -255,7 +255,7 @@ describe('network areas', () => {
       status: 'alive',
       rttSeconds: 0.001,
     };
-    api.gateway.served.set('Area.Members', () => [member, { ...member, rttSeconds: undefined }]);
+    api.requester.served.set('Area.Members', () => [member, { ...member, rttSeconds: undefined }]);
     const [near, unknown] = parse(await api.get('/v1/operator/area/some-id/members')) as object[];
     expect(near).toEqual({
       ID: 'i',

@@ -17,21 +17,21 @@ let api: HttpHarness;
 
 beforeEach(async () => {
   api = await new HttpHarness().start();
-  const { clock, gateway } = api;
+  const { clock, requester } = api;
   const runner = new QueryRunner({
     datacenter: 'dc1',
-    state: () => gateway.holderOf('dc1').state,
+    state: () => requester.holderOf('dc1').state,
     mayLearn: () => true,
     returns: new GradualReturn(0),
     clock,
     rng: seededRng(1),
     logger: { debug() {}, info() {}, warn() {}, error() {} },
   });
-  runner.connect(gateway);
-  gateway.served.set(queryExecute.name, (request: ExecuteRequest, token: string) =>
+  runner.connect(requester);
+  requester.served.set(queryExecute.name, (request: ExecuteRequest, token: string) =>
     runner.run(request, { token }),
   );
-  gateway.served.set(catalogDatacenters.name, () => ['dc1', 'dc3', 'dc2']);
+  requester.served.set(catalogDatacenters.name, () => ['dc1', 'dc3', 'dc2']);
 });
 
 afterEach(() => api.stop());
@@ -167,7 +167,7 @@ describe('a prepared query', () => {
 
   test('is deleted with its session', async () => {
     await register('n', {});
-    const holder = api.gateway.holderOf('dc1');
+    const holder = api.requester.holderOf('dc1');
     const apply = (entry: Uint8Array): unknown => holder.apply(entry, holder.appliedIndex + 1);
     const none = { nodeChecks: [], serviceChecks: [], olderChecks: [], lockDelayNs: 0 };
     const session = { id: 's', name: '', node: 'n', isDeletingKeys: false, ttl: '', ...none };
@@ -283,7 +283,7 @@ describe('running a query', () => {
     await register('a', {});
     await create({ Name: 'q', Service: web, DNS: { TTL: '7s' } });
     const backend = createCatalogBackend({
-      gateway: api.gateway,
+      requester: api.requester,
       clock: api.clock,
       datacenter: 'dc1',
       nodeName: 'node-1',

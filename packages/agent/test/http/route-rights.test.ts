@@ -140,9 +140,9 @@ function samples(): Readonly<Record<string, Sample>> {
 beforeEach(async () => {
   closed = new ClosedDatacenter(() => api.clock);
   api = await new HttpHarness({ ...closed, config: { acl } }).start();
-  const { clock, gateway } = api;
+  const { clock, requester } = api;
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
-  const state = () => gateway.holderOf('dc1').state;
+  const state = () => requester.holderOf('dc1').state;
   const runner = new QueryRunner({
     datacenter: 'dc1',
     state,
@@ -152,12 +152,12 @@ beforeEach(async () => {
     rng: seededRng(1),
     logger,
   });
-  runner.connect(gateway);
-  gateway.served.set(queryExecute.name, (request: ExecuteRequest, token: string) =>
+  runner.connect(requester);
+  requester.served.set(queryExecute.name, (request: ExecuteRequest, token: string) =>
     runner.run(request, { token }),
   );
-  gateway.served.set('Catalog.Datacenters', () => ['dc1']);
-  gateway.served.set(caFound.name, () => ({}));
+  requester.served.set('Catalog.Datacenters', () => ['dc1']);
+  requester.served.set(caFound.name, () => ({}));
   const made = async (method: string, path: string, body: unknown): Promise<string> => {
     const answer = await ask(method, path, 'root', body);
     expect(answer.status, answer.body).toBe(200);

@@ -5,7 +5,7 @@ import { silentLogger } from '@konsul/runtime';
 import { CountingMetrics } from '@konsul/runtime/testing';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { defaultSettings } from '../../src/config/defaults.js';
-import type { AclBearer, AclVerdict } from '../../src/request/access-rule.js';
+import type { AclBearer, AclPermissions } from '../../src/request/access-rule.js';
 import { openAuthorizer } from '../../src/request/authorizer.js';
 import { RequestError, type RequestErrorCode } from '../../src/request/request-error.js';
 import { defaultConfig, HttpHarness, parse, until } from './http-harness.js';
@@ -186,7 +186,7 @@ describe('web pages of other sites', () => {
       anonymous: { isAnonymous: true },
       unverified: { unknownBecause: 'no server answers' },
     };
-    const verdictOf = (token: string): AclVerdict => {
+    const permissionsOf = (token: string): AclPermissions => {
       if (bearers[token] === undefined) throw new RequestError('DENIED', 'ACL not found');
       const bearer = { accessorId: token, isAnonymous: false, ...bearers[token] } as AclBearer;
       return Object.assign(() => true, { bearer });
@@ -194,7 +194,7 @@ describe('web pages of other sites', () => {
     const logged: unknown[] = [];
     const logger = { ...silentLogger, warn: (_: string, fields: unknown) => logged.push(fields) };
     const acl = { ...defaultConfig.acl, isEnabled: true, tokens: { default: 'valid' } };
-    const options = { authorizer: { ...openAuthorizer, verdictOf }, logger, config: { acl } };
+    const options = { authorizer: { ...openAuthorizer, permissionsOf }, logger, config: { acl } };
     const statusWith = async (own: HttpHarness, token: string): Promise<number> => {
       const headers = { Host: 'consul.example.com', 'X-Consul-Token': token };
       return (await own.get('/v1/catalog/nodes', { headers })).status;
@@ -215,9 +215,9 @@ describe('web pages of other sites', () => {
 describe('parameters of every request', () => {
   test('the datacenter has two parameters, and the long one takes precedence', async () => {
     await api.get('/v1/catalog/nodes?dc=dc2');
-    expect(api.gateway.lastOptions.datacenter).toBe('dc2');
+    expect(api.requester.lastOptions.datacenter).toBe('dc2');
     await api.get('/v1/catalog/nodes?dc=dc9&datacenter=dc1');
-    expect(api.gateway.lastOptions.datacenter).toBe('dc1');
+    expect(api.requester.lastOptions.datacenter).toBe('dc1');
     expect(await api.get('/v1/catalog/nodes?dc=dc9')).toMatchObject({
       status: 500,
       body: 'No path to datacenter',
@@ -234,7 +234,7 @@ describe('parameters of every request', () => {
     await withApi({ config: { acl } }, async (own) => {
       const tokenOf = async (path: string, headers: Record<string, string>): Promise<unknown> => {
         await own.get(path, { headers });
-        return own.gateway.lastOptions.token;
+        return own.requester.lastOptions.token;
       };
       const all = { 'X-Consul-Token': 'header', Authorization: 'Bearer bearer' };
       expect(await tokenOf('/v1/catalog/nodes?token=query', all)).toBe('query');
@@ -322,7 +322,7 @@ describe('the form of answers', () => {
 describe('consistency', () => {
   const consistencyOf = async (query: string, path = '/v1/catalog/nodes'): Promise<unknown> => {
     expect(await api.get(`${path}?${query}`)).toMatchObject({ status: 200 });
-    return api.gateway.lastOptions.consistency;
+    return api.requester.lastOptions.consistency;
   };
 
   test('each mode has its own parameter', async () => {
@@ -331,7 +331,7 @@ describe('consistency', () => {
     expect(await consistencyOf('consistent')).toBe('consistent');
     expect(await consistencyOf('leader')).toBe('default');
     expect(await consistencyOf('max_stale=10s')).toBe('stale');
-    expect(api.gateway.lastOptions.maxStaleMs).toBe(10_000);
+    expect(api.requester.lastOptions.maxStaleMs).toBe(10_000);
     const { headers } = await api.get('/v1/health/state/any?stale');
     expect(headers['X-Consul-Effective-Consistency']).toBe('stale');
   });
@@ -351,13 +351,13 @@ describe('consistency', () => {
   test('the configuration can make reads for service discovery stale, and no others', async () => {
     await withApi({ config: { discoveryMaxStaleMs: 5000 } }, async (own) => {
       await own.get('/v1/catalog/nodes');
-      expect(own.gateway.lastOptions).toMatchObject({ consistency: 'stale', maxStaleMs: 5000 });
+      expect(own.requester.lastOptions).toMatchObject({ consistency: 'stale', maxStaleMs: 5000 });
       await own.get('/v1/catalog/nodes?leader');
-      expect(own.gateway.lastOptions).toMatchObject({ consistency: 'default' });
+      expect(own.requester.lastOptions).toMatchObject({ consistency: 'default' });
       await own.get('/v1/catalog/nodes?consistent');
-      expect(own.gateway.lastOptions).toMatchObject({ consistency: 'consistent' });
+      expect(own.requester.lastOptions).toMatchObject({ consistency: 'consistent' });
       await own.get('/v1/kv/a');
-      expect(own.gateway.lastOptions).toMatchObject({ consistency: 'default' });
+      expect(own.requester.lastOptions).toMatchObject({ consistency: 'default' });
     });
   });
 });
@@ -365,9 +365,9 @@ describe('consistency', () => {
 describe('waiting for a change', () => {
   test('only an index above 0 makes a query wait', async () => {
     await api.get('/v1/kv/a?index=0&wait=5m');
-    expect(api.gateway.lastOptions).toMatchObject({ minIndex: 0, waitMs: 300_000 });
+    expect(api.requester.lastOptions).toMatchObject({ minIndex: 0, waitMs: 300_000 });
     await api.get('/v1/kv/a?wait=5m');
-    expect(api.gateway.lastOptions).toMatchObject({ minIndex: 0 });
+    expect(api.requester.lastOptions).toMatchObject({ minIndex: 0 });
   });
 
   test('an invalid index or time is refused', async () => {
@@ -389,9 +389,9 @@ describe('waiting for a change', () => {
   test('the query returns when its data change', async () => {
     await api.put('/v1/kv/a', '1');
     const waiting = api.get('/v1/kv/a?index=1');
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     await api.put('/v1/kv/b', '2');
-    expect(api.gateway.waiterCount).toBe(1);
+    expect(api.requester.waiterCount).toBe(1);
     await api.put('/v1/kv/a', '3');
     const answer = await waiting;
     expect(answer.headers['X-Consul-Index']).toBe('3');
@@ -401,7 +401,7 @@ describe('waiting for a change', () => {
   test('the query returns the present data when its time is over', async () => {
     await api.put('/v1/kv/a', '1');
     const waiting = api.get('/v1/kv/a?index=7&wait=2s');
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     api.clock.advanceBy(2200);
     const answer = await waiting;
     expect(answer.status).toBe(200);
@@ -411,7 +411,7 @@ describe('waiting for a change', () => {
   test('a query for a missing key waits too, and returns 404 with its headers', async () => {
     await api.put('/v1/kv/a', '1');
     const waiting = api.get('/v1/kv/gone?index=1&wait=1s');
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     api.clock.advanceBy(1100);
     const answer = await waiting;
     expect(answer).toMatchObject({ status: 404, body: '' });
@@ -422,10 +422,10 @@ describe('waiting for a change', () => {
   test('the query ends when the client disconnects', async () => {
     const controller = new AbortController();
     const waiting = api.get('/v1/kv/a?index=9', { signal: controller.signal });
-    await until(() => api.gateway.waiterCount === 1);
+    await until(() => api.requester.waiterCount === 1);
     controller.abort();
     await expect(waiting).rejects.toThrow();
-    await until(() => api.gateway.waiterCount === 0);
+    await until(() => api.requester.waiterCount === 0);
   });
 });
 
@@ -441,7 +441,7 @@ describe('failures', () => {
     ['UNKNOWN_OUTCOME', 500],
     ['INTERNAL', 500],
   ])('%s becomes %i, with its text unchanged', async (code, status) => {
-    api.gateway.failure = new RequestError(code, 'rpc error making call: what went wrong');
+    api.requester.failure = new RequestError(code, 'rpc error making call: what went wrong');
     const answer = await api.get('/v1/catalog/nodes');
     expect(answer).toMatchObject({ status, body: 'rpc error making call: what went wrong' });
     expect(answer.headers).toMatchObject({
@@ -454,12 +454,12 @@ describe('failures', () => {
   test('an overload of the leader leads to 503', async () => {
     const detail =
       'rate limit exceeded for operation that can only be performed by the leader, try again later';
-    api.gateway.failure = new RequestError('RATE_LIMITED', detail);
+    api.requester.failure = new RequestError('RATE_LIMITED', detail);
     expect(await api.put('/v1/kv/a', 'x')).toMatchObject({ status: 503, body: detail });
   });
 
   test('an internal error is not described in the answer', async () => {
-    api.gateway.failure = new TypeError('secret of the inside');
+    api.requester.failure = new TypeError('secret of the inside');
     expect(await api.get('/v1/catalog/nodes')).toMatchObject({
       status: 500,
       body: 'internal error',
@@ -526,11 +526,11 @@ describe('limits and the end', () => {
       const controller = new AbortController();
       const { signal } = controller;
       const held = [1, 2].map(() => own.get('/v1/kv/a?index=9', { signal }).catch(() => 'gone'));
-      await until(() => own.gateway.waiterCount === 2);
+      await until(() => own.requester.waiterCount === 2);
       expect(await own.get('/v1/agent/self')).toMatchObject({ status: 429 });
       controller.abort();
       await Promise.all(held);
-      await until(() => own.gateway.waiterCount === 0);
+      await until(() => own.requester.waiterCount === 0);
       expect(await own.get('/v1/agent/self')).toMatchObject({ status: 200 });
     });
   });
@@ -551,7 +551,7 @@ describe('limits and the end', () => {
   test('if too many queries wait, only the newest one is refused', async () => {
     await withApi({ limits: { requestCountMax: 1, waitingCountMax: 2 } }, async (own) => {
       const held = ['a', 'b'].map((key) => own.get(`/v1/kv/${key}?index=9`));
-      await until(() => own.gateway.waiterCount === 2);
+      await until(() => own.requester.waiterCount === 2);
       expect(await own.get('/v1/kv/c?index=9')).toMatchObject({
         status: 429,
         body: expect.stringContaining('2 blocking queries are open'),
@@ -583,7 +583,7 @@ describe('limits and the end', () => {
   test('stopping ends blocking queries', async () => {
     const own = await new HttpHarness().start();
     const waiting = own.get('/v1/kv/a?index=9');
-    await until(() => own.gateway.waiterCount === 1);
+    await until(() => own.requester.waiterCount === 1);
     const [answer] = await Promise.all([waiting, own.stop()]);
     expect(answer).toMatchObject({ status: 500, body: 'the agent is shutting down' });
     expect(answer.headers['Connection']).toBe('close');

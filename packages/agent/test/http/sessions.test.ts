@@ -137,7 +137,7 @@ describe('a session', () => {
 
   test('is renewed by the leader, and leads to 404 after its end', async () => {
     const asked: unknown[] = [];
-    api.gateway.served.set(sessionRenew.name, (request) => {
+    api.requester.served.set(sessionRenew.name, (request) => {
       asked.push(request);
       return [];
     });

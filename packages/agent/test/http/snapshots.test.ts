@@ -42,7 +42,7 @@ test('an agent makes no archive of a state that its server has cut off', async (
   try {
     const [bytes] = encodeSnapshot(stateSchema, emptyState(stateSchema), { chunkBytes: 1 });
     const piece = { datacenter: 'dc1', clusterId: '', index: 1, term: 1, bytes };
-    api.gateway.served.set(snapshotSave.name, () => [piece]);
+    api.requester.served.set(snapshotSave.name, () => [piece]);
     expect(await api.get('/v1/snapshot')).toMatchObject({
       status: 500,
       body: expect.stringContaining('cut off'),

@@ -112,7 +112,7 @@ describe('a transaction of keys', () => {
   test('can take and release locks, with the session that it ends', async () => {
     await run({ Node: { Verb: 'set', Node: { Node: 'n', Address: '10.0.0.1' } } });
     const blank = { name: '', node: 'n', nodeChecks: [], serviceChecks: [], olderChecks: [] };
-    const holder = api.gateway.holderOf('dc1');
+    const holder = api.requester.holderOf('dc1');
     for (const id of ['s1', 's2']) {
       const session = { ...blank, id, lockDelayNs: 1e9, isDeletingKeys: false, ttl: '' };
       holder.apply(entryOf(createSessionCommand, session), holder.appliedIndex + 1);
@@ -145,7 +145,7 @@ describe('a transaction with reads only', () => {
   test('is a read with the usual consistency modes, and without an index to wait for', async () => {
     await run(set('a', '1'));
     const answer = await api.put('/v1/txn?stale', [kv('get', 'a'), kv('get-or-empty', 'none')]);
-    expect(api.gateway.lastOptions).toMatchObject({ consistency: 'stale' });
+    expect(api.requester.lastOptions).toMatchObject({ consistency: 'stale' });
     expect(answer.headers).toMatchObject({
       'X-Consul-Knownleader': 'true',
       'X-Consul-Lastcontact': '0',

@@ -62,8 +62,8 @@ test('a search covers all keys, and its answer stays short', async () => {
 });
 
 test('the state of the cluster is also answered when nobody leads', async () => {
-  api.gateway.served.set('Status.Leader', () => '');
-  api.gateway.served.set(autopilotState.name, () => {
+  api.requester.served.set('Status.Leader', () => '');
+  api.requester.served.set(autopilotState.name, () => {
     throw new RequestError('DENIED', 'lacks permission');
   });
   const answer = await api.get('/v1/internal/ui/now');

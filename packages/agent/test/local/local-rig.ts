@@ -10,7 +10,7 @@ import type {
   LocalServicesRuntime,
 } from '../../src/machine/local-services-options.js';
 import { serviceWith } from '../support/definitions.js';
-import { CatalogGateway } from './catalog-gateway.js';
+import { CatalogRequester } from './catalog-requester.js';
 
 export const localConfig: LocalServicesConfig = {
   ...defaultSettings,
@@ -42,14 +42,14 @@ export async function settle(): Promise<void> {
 /** A machine with virtual time, a virtual disk and its own catalogue. */
 export class LocalRig {
   readonly clock: VirtualClock = new VirtualClock();
-  readonly gateway: CatalogGateway = new CatalogGateway();
+  readonly requester: CatalogRequester = new CatalogRequester();
   readonly disk: VirtualDisk = new VirtualDisk({ rng: seededRng(7) });
 
   create(parts: Partial<LocalServicesOptions> = {}): LocalServicesRuntime {
     return createLocalServices({
       config: localConfig,
       nodeId: 'id-1',
-      gateway: this.gateway,
+      requester: this.requester,
       clusterSize: () => 1,
       clock: this.clock,
       rng: seededRng(1),
@@ -59,7 +59,7 @@ export class LocalRig {
     });
   }
 
-  /** Starts the local services. The first comparison with the catalogue is done, unless the gateway fails. */
+  /** Starts the local services. The first comparison with the catalogue is done, unless the requester fails. */
   async start(parts: Partial<LocalServicesOptions> = {}): Promise<LocalServicesRuntime> {
     const local = this.create(parts);
     await local.start();

@@ -39,7 +39,7 @@ export function probeContext(): AgentRouteContext {
   const pair = { key: 'x', value: new Uint8Array(), flags: 0n, createIndex: 1, modifyIndex: 1 };
   const nothing = new Proxy({}, { get: () => () => new Map() });
   return {
-    gateway: {
+    requester: {
       // Answer a key read with a pair, because some handlers read certain parameters only if there
       // is something to show.
       read: (endpoint: unknown) => Promise.resolve({ value: endpoint === kvGet ? pair : [{}] }),

@@ -136,22 +136,22 @@ test('a new policy and a role that uses it go out in waves', () =>
   }));
 
 test('callers see and steer a rollout by their rights on its keys, or as operators', () =>
-  play(async ({ dc1, dc3, open, level, cut }) => {
+  play(async ({ dc1, dc3, open, inSync, cut }) => {
     const clientWith = async (rules: string): Promise<Datacenter> =>
       dc3.as((await dc3.createToken(rules)).SecretID);
-    const stranger = await clientWith('key "global/other" { policy = "write" }');
+    const foreign = await clientWith('key "global/other" { policy = "write" }');
     const reader = await clientWith('key "global/app" { policy = "read" }');
     const writer = await clientWith('key "global/app" { policy = "write" }');
     const operator = await clientWith('operator = "write"');
     await open(LONG, writer);
-    await level();
+    await inSync();
     const listed = async (client: Datacenter): Promise<unknown> =>
       (await client.get<RolloutJson[]>('/v1/rollouts'))?.length;
     const newValue = async (client: Datacenter): Promise<unknown> =>
       (await client.rollout())?.Changes[0]?.After;
-    expect(await Promise.all([stranger, reader, operator].map(listed))).toEqual([0, 1, 1]);
+    expect(await Promise.all([foreign, reader, operator].map(listed))).toEqual([0, 1, 1]);
     expect(await Promise.all([reader, operator].map(newValue))).toEqual([btoa('new'), undefined]);
-    await expect(newValue(stranger)).rejects.toThrow('operator:read');
+    await expect(newValue(foreign)).rejects.toThrow('operator:read');
     await expect(reader.steer('pause')).rejects.toThrow('key:write');
     await writer.steer('pause');
     // dc3 computes its `abort` on an outdated copy of the record, which dc1 has just changed.
@@ -163,14 +163,14 @@ test('callers see and steer a rollout by their rights on its keys, or as operato
   }));
 
 test('a backup from the time of a rollout does not bring its values back', () =>
-  play(async ({ dc1, dc2, open, level }) => {
+  play(async ({ dc1, dc2, open, inSync }) => {
     await open(LONG);
     const backup = await dc2.request('GET', '/v1/snapshot');
     await dc1.steer('abort');
-    await level();
+    await inSync();
     const seen = await dc2.recordValues();
     expect(await dc2.request('PUT', '/v1/snapshot', backup.bytes)).toMatchObject({ status: 200 });
-    await level();
+    await inSync();
     expect([seen, (await dc2.rollout())?.State]).toEqual([['old'], 'aborted']);
   }, TWO));
 
@@ -189,9 +189,9 @@ test('a paused rollout opens no wave but stays watched, and continues with a new
   }));
 
 test('a promoted datacenter finishes the rollout of the lost primary', () =>
-  play(async ({ dc1, dc2, dc3, open, level, cut, sleep }) => {
+  play(async ({ dc1, dc2, dc3, open, inSync, cut, sleep }) => {
     await open({ Hold: '5s' });
-    await level();
+    await inSync();
     cut(dc1);
     await dc3.act('promote');
     await sleep(1000);

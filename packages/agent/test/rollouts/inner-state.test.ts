@@ -19,9 +19,9 @@ import {
 import { Surveyor } from '../../src/features/governance/rollouts/server/surveyor.js';
 import { shorten } from '../../src/features/governance/rollouts/shorten.js';
 import {
+  localStatusTable,
   PREFIX_KEYS,
   prefixSettingCodec,
-  standingTable,
 } from '../../src/features/governance/rollouts/table.js';
 import type { AclDemand } from '../../src/request/access-rule.js';
 import { type State, treeOf } from '../../src/store/state.js';
@@ -99,8 +99,8 @@ test('a write of items below a prefix becomes a rollout only if its conditions h
 test('the health is compared again only after the catalogue has changed', () => {
   const { dc1, dc2 } = openedLogs();
   const look = (): unknown => {
-    const standing = treeOf(dc2.state, standingTable).get('r');
-    return standing && damageOf(dc2.state, standing);
+    const localStatus = treeOf(dc2.state, localStatusTable).get('r');
+    return localStatus && damageOf(dc2.state, localStatus);
   };
   const register = (id: string): void => {
     const place = { id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} };

@@ -23,8 +23,8 @@ const MIXED = 'this needs servers that read log format 3; upgrade or remove firs
 const writer = { token: '', onPending: (): void => undefined };
 const members = ['dc1', 'dc2', 'dc3', 'dc4'];
 
-function reportOf(datacenter: string, objection?: string): DatacenterReport {
-  const parts = { objectionToFormat: () => objection, federation: { lagMs: 0 } };
+function reportOf(datacenter: string, problem?: string): DatacenterReport {
+  const parts = { formatBlocker: () => problem, federation: { lagMs: 0 } };
   return new Watchdog(partsOf(new DatacenterLog(datacenter), parts)).report();
 }
 
@@ -39,7 +39,7 @@ function start(dc1: DatacenterLog, request: Partial<StartRequest>): Promise<Over
     isDone: dc1.write(...operations).refusal === undefined,
   });
   const parts = partsOf(dc1, {
-    gateway: () => ({ serve }),
+    requester: () => ({ serve }),
     federation: { write },
     wideMembers: () => [serverMember('server.dc4', { datacenter: 'dc4', logFormat: 2 })],
   });
@@ -59,7 +59,7 @@ function start(dc1: DatacenterLog, request: Partial<StartRequest>): Promise<Over
 test('10: a staged value gives way to any other version, and the rollout ends', () => {
   const { dc1, dc2 } = openedLogs();
   expect([dc2.value(), dc2.value('global/b')]).toEqual(['new', 'new']);
-  dc1.kinds = dc1.kinds.map(({ objectionToWrite: _, ...kind }) => kind);
+  dc1.kinds = dc1.kinds.map(({ writeBlocker: _, ...kind }) => kind);
   expect(dc1.write(keyWrite('global/app', 'rival')).refusal).toBeUndefined();
   dc2.follow(dc1);
   for (const log of [dc1, dc2]) {
@@ -89,7 +89,7 @@ test.each([
 test('an unknown rollout is reported as such under an older primary, too', async () => {
   const serve = (): Promise<never> =>
     Promise.reject(errorOfOlderAgent('INVALID', "rpc: can't find method Rollout.Steer"));
-  const parts = partsOf(openedLogs().dc2, { gateway: () => ({ serve }) });
+  const parts = partsOf(openedLogs().dc2, { requester: () => ({ serve }) });
   await expect(
     steer(parts, { id: 'other', action: 'abort', conflictCount: 0 }, writer),
   ).rejects.toThrow('there is no rollout "other"');

@@ -16,7 +16,7 @@ function setPrefix(datacenter: Datacenter, prefix: string): Promise<boolean> {
 function playWithPrefix(test: (scene: Scene) => Promise<void>, play: Play = shared): Promise<void> {
   return play(async (scene) => {
     await setPrefix(scene.dc2, 'global/app');
-    await scene.level();
+    await scene.inSync();
     await test(scene);
   });
 }
@@ -54,7 +54,7 @@ test.each([
   ],
 ] as const)('a plain write %s becomes a rollout', (_, name, play) =>
   playWithPrefix(async (scene) => {
-    const { dc1, dc2, values, level } = scene;
+    const { dc1, dc2, values, inSync } = scene;
     const [answer, id] = await plain(scene[name], 'PUT', APP, 'new');
     expect([answer, await dc1.rollout(id)]).toMatchObject([
       'true',
@@ -64,7 +64,7 @@ test.each([
     expect(await values()).toEqual(['old', 'new', 'old']);
     await expect(dc1.put(APP, 'old')).rejects.toThrow(`rollout "${id}" is changing`);
     await dc1.becomes('done', id);
-    await level();
+    await inSync();
     expect(await values()).toEqual(['new', 'new', 'new']);
   }, play),
 );
@@ -83,7 +83,7 @@ test('cas is checked when the rollout is recorded, and an unchanged value needs 
   }));
 
 test('a transaction or a deletion of a tree below the prefix becomes one rollout', () =>
-  playWithPrefix(async ({ dc1, dc2, dc3, values, level, sleep }) => {
+  playWithPrefix(async ({ dc1, dc2, dc3, values, inSync, sleep }) => {
     await transact(dc3, ['set', 'global/app/a'], ['set', 'global/app/b']);
     await dc2.shows('', 'global/app/a');
     expect(await values('global/app/b')).toEqual([undefined, '', undefined]);
@@ -94,7 +94,7 @@ test('a transaction or a deletion of a tree below the prefix becomes one rollout
       'global/app/b',
     ]);
     await dc1.becomes('done', id);
-    await level();
+    await inSync();
     expect(await values('global/app/b')).toEqual([undefined, undefined, undefined]);
   }));
 

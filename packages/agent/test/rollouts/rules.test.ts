@@ -12,13 +12,13 @@ const playInTwo = sharedFederation(TWO);
 const playInThree = sharedFederation();
 
 test('1: a datacenter shows nothing of a rollout before a wave that names it opens', () =>
-  playInThree(async ({ dc1, dc3, values, open, level }) => {
+  playInThree(async ({ dc1, dc3, values, open, inSync }) => {
     const wavesAtArrival = [dc1, dc3].map(async (datacenter) => {
       await datacenter.shows('new');
       return (await datacenter.rollout())?.Wave;
     });
     await open({ Waves: ['dc2', '*3'] });
-    await level();
+    await inSync();
     expect(await values()).toEqual(['old', 'new', 'old']);
     await dc3.shows('new');
     expect(await values()).toEqual(['old', 'new', 'new']);
@@ -27,7 +27,7 @@ test('1: a datacenter shows nothing of a rollout before a wave that names it ope
   }));
 
 test('2: all changes appear together and disappear together, however large they are', () =>
-  playInThree(async ({ id, all, dc1, open, level, sleep }) => {
+  playInThree(async ({ id, all, dc1, open, inSync, sleep }) => {
     // Use values so large that the rollout's final write does not fit into one replication response.
     const names = ['global/app', 'global/app/b', 'global/app/c', 'global/app/d'];
     const large = (letter: string): object => ({
@@ -42,7 +42,7 @@ test('2: all changes appear together and disappear together, however large they 
       ),
     );
     // The readers need some time for their long answers after the data has arrived.
-    const settle = (): Promise<void> => level().then(() => sleep(200));
+    const settle = (): Promise<void> => inSync().then(() => sleep(200));
     await open(large('x'));
     await dc1.steer('abort');
     await settle();
@@ -163,18 +163,18 @@ test('8: a datacenter that cannot be watched is named, and does not hold a wave 
   }));
 
 test('8: a rollout changes nothing if its first wave is lost between its start and that wave', () =>
-  play(async ({ all, dc1, dc2, cut, level }) => {
+  play(async ({ all, dc1, dc2, cut, inSync }) => {
     const seen = await Promise.all(all.map((datacenter) => datacenter.recordValues()));
     await dc1.start();
     const mend = cut(dc2);
     expect(await dc1.becomes('halted')).toMatch(/^no datacenter of the first wave can be watched/);
     mend();
-    await level();
+    await inSync();
     expect(seen).toEqual([['old'], ['old']]);
   }, TWO));
 
 test('9: other writes of its keys are refused at once with its name; other keys stay free', () =>
-  playInThree(async ({ id, all, dc1, values, open, level, time }) => {
+  playInThree(async ({ id, all, dc1, values, open, inSync, time }) => {
     await open(LONG);
     for (const datacenter of all) {
       const index = await datacenter.modifyIndex();
@@ -192,7 +192,7 @@ test('9: other writes of its keys are refused at once with its name; other keys 
       }
       expect(await datacenter.put('/v1/kv/global/apple', datacenter.name)).toBe(true);
     }
-    await level();
+    await inSync();
     expect([await values(), await dc1.value('global/apple')]).toEqual([
       ['old', 'new', 'old'],
       'dc3',
@@ -200,12 +200,12 @@ test('9: other writes of its keys are refused at once with its name; other keys 
   }));
 
 test('11: abort works from any datacenter, and after the last wave', () =>
-  playInThree(async ({ id, dc1, dc2, dc3, values, open, level }) => {
+  playInThree(async ({ id, dc1, dc2, dc3, values, open, inSync }) => {
     const Changes = keys({ 'global/app': 'new', 'global/b': 'new' });
     await open({ Changes });
     await dc3.becomes('done');
     expect(await dc3.steer('abort')).toMatchObject({ State: 'reverted' });
-    await level();
+    await inSync();
     expect([await values(), await dc2.value('global/b')]).toEqual([
       ['old', 'old', 'old'],
       undefined,
@@ -247,14 +247,14 @@ test('12: a start needs the rights to write each change, in any datacenter', () 
   }));
 
 test('13: tokens cannot be rolled out, and a rollout does not delay their revocation', () =>
-  playInThree(async ({ all, dc1, open, level, time }) => {
+  playInThree(async ({ all, dc1, open, inSync, time }) => {
     const { AccessorID, SecretID } = await dc1.createToken('key_prefix "" { policy = "write" }');
     await expect(dc1.start({ Changes: [{ Token: { AccessorID }, Delete: true }] })).rejects.toThrow(
       '400 tokens cannot be rolled out',
     );
     await open(LONG, dc1.as(SecretID));
     await dc1.delete(`/v1/acl/token/${AccessorID}`);
-    expect(await time(level())).toBeLessThan(1000);
+    expect(await time(inSync())).toBeLessThan(1000);
     for (const datacenter of all) {
       await expect(datacenter.as(SecretID).value()).rejects.toThrow('403 ACL not found');
     }

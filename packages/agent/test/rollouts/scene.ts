@@ -32,7 +32,7 @@ export interface Scene {
   /** Starts a rollout, by default in dc1, and waits until dc2 serves a new `global/app`. */
   open(request?: object, starter?: Datacenter): Promise<void>;
   /** Waits until all datacenters have the primary's data. */
-  level(): Promise<void>;
+  inSync(): Promise<void>;
   /** Cuts a datacenter off from the others. @returns a function that mends the cut. */
   cut(datacenter: Datacenter): () => void;
   /** Stalls a datacenter's disk. It still answers requests, but replication cannot write. */
@@ -77,7 +77,7 @@ export function sharedFederation(options: Partial<FederationOptions> = {}): Play
       if (isUsed) await reset(scene);
       await Promise.all(scene.all.map((datacenter) => datacenter.register()));
       await scene.dc1.put('/v1/kv/global/app', 'old');
-      await scene.level();
+      await scene.inSync();
       await test(scene);
     };
     await federation.run(work, SCENE_MS_MAX).finally(() => ending.abort());
@@ -126,7 +126,7 @@ function sceneOf(caller: Caller): Scene {
         (pairs) => pairs?.[0]?.Value !== btoa('old'),
       );
     },
-    async level() {
+    async inSync() {
       markCount += 1;
       const mark = `${id} ${markCount}`;
       await dc1.put('/v1/kv/global/mark', mark);

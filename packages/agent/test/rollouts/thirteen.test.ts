@@ -17,7 +17,7 @@ test('of thirteen datacenters, a bad value reaches only the first wave, and abor
     { datacenters: names },
   ));
 
-async function rollOutBadValues({ all, dc1: home, level, values, sleep }: Scene): Promise<void> {
+async function rollOutBadValues({ all, dc1: home, inSync, values, sleep }: Scene): Promise<void> {
   const seen = await Promise.all(all.map((datacenter) => datacenter.recordValues()));
   for (let at = 0; at < TRY_COUNT; at += 1) {
     const failure = FAILURES[at % FAILURES.length] ?? 'check';
@@ -34,7 +34,7 @@ async function rollOutBadValues({ all, dc1: home, level, values, sleep }: Scene)
     await sleep(50 * (1 + at));
     await first.put(...failing(ID, failure));
     await home.becomes('halted', ID);
-    await level();
+    await inSync();
     expect(names.filter((_, place) => seen[place]?.includes(ID))).toEqual([first.name]);
     expect(new Set(await values())).toEqual(new Set(['old']));
   }

@@ -28,8 +28,8 @@ async function disturb(
   while (clients.nowMs() < untilMs) {
     await clients.pause(randomBetween(rng, 1000, 20_000));
     const any = names[randomBelow(rng, names.length)] ?? '';
-    const told = (await clients.call('GET', 'status/leader'))?.text;
-    const leader = agents.find(({ address }) => told?.includes(`${address}:`))?.name;
+    const reported = (await clients.call('GET', 'status/leader'))?.text;
+    const leader = agents.find(({ address }) => reported?.includes(`${address}:`))?.name;
     const name = randomBelow(rng, 4) === 0 ? any : (leader ?? any);
     if (randomBelow(rng, 3) === 0) {
       const heal = world.partition([[name], names.filter((other) => other !== name)]);

@@ -45,7 +45,7 @@ describe.each(['chain', 'tree', 'thirteen'] as const)('%s, with measured round t
     const routes = await settle(Promise.all(pairs.map(([from, to]) => read(from, to))));
     const oracle = new RelayOracle(links, mayRelay, 0);
     const reached = pairs.filter((_, at) => routes[at] !== undefined);
-    expect(reached).toEqual(pairs.filter(([from, to]) => oracle.hasWay(from, to)));
+    expect(reached).toEqual(pairs.filter(([from, to]) => oracle.hasRoute(from, to)));
     expect(reached).toContainEqual(['mumbai', 'london']);
     expect(reached).not.toContainEqual(['london', 'mumbai']);
   });

@@ -20,7 +20,7 @@ export class RelayOracle {
     }
   }
 
-  hasWay(from: string, to: string): boolean {
+  hasRoute(from: string, to: string): boolean {
     const key = `${from}>${to}`;
     const known = this.#known.get(key) ?? this.#leads(from, to, []);
     this.#known.set(key, known);

@@ -129,7 +129,7 @@ class Run {
   #hasRelayedPair(): boolean {
     const everyLink = new RelayOracle(this.#links, this.#mayRelay, 0);
     const isRelayed = (from: string, to: string): boolean =>
-      from !== to && !this.#world.network.linkOf(from, to) && everyLink.hasWay(from, to);
+      from !== to && !this.#world.network.linkOf(from, to) && everyLink.hasRoute(from, to);
     return this.#names.some((from) => this.#names.some((to) => isRelayed(from, to)));
   }
 
@@ -158,10 +158,10 @@ class Run {
   }
 
   /** Whether a permitted route existed during the whole time. */
-  #hadWay({ from, to, sinceMs }: Journey): boolean {
+  #hadRoute({ from, to, sinceMs }: Journey): boolean {
     return this.#history.every((oracle, index) => {
       const untilMs = this.#history[index + 1]?.sinceMs ?? Number.POSITIVE_INFINITY;
-      return untilMs <= sinceMs || oracle.hasWay(from, to);
+      return untilMs <= sinceMs || oracle.hasRoute(from, to);
     });
   }
 
@@ -178,16 +178,16 @@ class Run {
     this.#openCalls.add(what);
     try {
       const route = await send(caller, to, isWrite ? key : undefined);
-      if (!isWrite && this.#hadWay(journey)) {
+      if (!isWrite && this.#hadRoute(journey)) {
         this.#slowestReadMs = Math.max(this.#slowestReadMs, this.#clock.nowMs() - startedAtMs);
       }
       if (route.length > 1) this.#relayedCount += 1;
       const everyLink = new RelayOracle(this.#links, this.#mayRelay, 0);
-      if (!everyLink.hasWay(journey.from, to)) this.#violations.push(`1: ${what} by ${route}`);
+      if (!everyLink.hasRoute(journey.from, to)) this.#violations.push(`1: ${what} by ${route}`);
       const times = this.#world.applied.get(`${to} ${key}`) ?? 0;
       if (isWrite && times !== 1) this.#violations.push(`4: ${what} was applied ${times} times`);
     } catch (error) {
-      if (!this.#hadWay(journey)) return;
+      if (!this.#hadRoute(journey)) return;
       const isChanged = (this.#history.at(-1)?.sinceMs ?? 0) > startedAtMs - UNNOTICED_MS;
       const isUnknown = error instanceof RequestError && error.code === 'UNKNOWN_OUTCOME';
       if (isWrite && isChanged && isUnknown) return;

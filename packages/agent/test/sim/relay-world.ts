@@ -128,7 +128,7 @@ export class RelayWorld {
       datacenter,
       endpoints: stateEndpoints as ReadonlyMap<string, Endpoint>,
       router,
-      pool: pool as unknown as ConnectionPool,
+      connections: pool as unknown as ConnectionPool,
       holdTimeoutMs: 7000,
       callTimeoutMs: () => 60_000,
       usesTls: false,

@@ -4,7 +4,7 @@ import type {
 } from '../../src/features/access/acl/bootstrap-commands.js';
 import type { ImportCommand } from '../../src/features/access/acl/import-commands.js';
 import type { PolicyCommand } from '../../src/features/access/acl/policy-commands.js';
-import type { RoleCommand } from '../../src/features/access/acl/role-commands.js';
+import type { AclRoleCommand } from '../../src/features/access/acl/role-commands.js';
 import type { TokenCommand } from '../../src/features/access/acl/token-commands.js';
 import type { loginToken } from '../../src/features/access/auth-methods/login-commands.js';
 import type { MethodCommand } from '../../src/features/access/auth-methods/method-commands.js';
@@ -42,7 +42,7 @@ export type Command =
   | LockCommand
   | Tagged<typeof endLockDelaysCommand>
   | PolicyCommand
-  | RoleCommand
+  | AclRoleCommand
   | TokenCommand
   | ImportCommand
   | Tagged<typeof ensureBuiltIns | typeof bootstrapAcl>

@@ -2,7 +2,7 @@ import type { WriteOperation } from '@konsul/replicator/core';
 import { guardedWrites } from '../../src/features/global/federation/requests/guarded-writes.js';
 import { versionAt } from '../../src/features/global/federation/requests/indexes.js';
 import type { GlobalRequest } from '../../src/features/global/federation/requests/messages.js';
-import { basisOf, planOf } from '../../src/features/global/federation/requests/plan.js';
+import { planInputOf, planOf } from '../../src/features/global/federation/requests/plan.js';
 import { roleOf } from '../../src/features/global/federation/table.js';
 import type { GlobalEndpoint } from '../../src/request/global-rule.js';
 import type { State } from '../../src/store/state.js';
@@ -35,8 +35,8 @@ export function fallbackWrites<Request, Response>(
   request: Request,
   state: State,
 ): readonly WriteOperation[] {
-  const basis = basisOf(rule, request, state);
-  const { after, ...plan } = planOf(rule, request, { ...basis, nowMs: 0 });
+  const input = planInputOf(rule, request, state);
+  const { after, ...plan } = planOf(rule, request, { ...input, nowMs: 0 });
   if (after === undefined) throw new Error(`nothing is sent: ${JSON.stringify(plan.response)}`);
-  return guardedWrites({ ...basis, ...plan, after });
+  return guardedWrites({ ...input, ...plan, after });
 }

@@ -8,7 +8,12 @@ export {
   joinFrames,
   LinkDecoder,
 } from './link-frames.js';
-export type { LinkMonitorOptions, LinkVerdict } from './link-monitor.js';
+export type {
+  LinkAction,
+  /** @deprecated Use `LinkAction`. */
+  LinkAction as LinkVerdict,
+  LinkMonitorOptions,
+} from './link-monitor.js';
 export { LinkMonitor } from './link-monitor.js';
 export type { PacketQueueOptions } from './packet-queue.js';
 export { PacketQueue } from './packet-queue.js';

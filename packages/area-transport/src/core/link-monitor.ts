@@ -9,7 +9,7 @@ export interface LinkMonitorOptions {
 }
 
 /** The action that the caller must take after a tick: send a ping, close the link, or nothing. */
-export type LinkVerdict = 'ping' | 'dead' | 'nothing';
+export type LinkAction = 'ping' | 'dead' | 'nothing';
 
 /**
  * Detects a link that is broken although neither side has closed it. Replies to packets do not come
@@ -45,7 +45,7 @@ export class LinkMonitor {
     this.#askedAtMs = undefined;
   }
 
-  onTick(nowMs: number): LinkVerdict {
+  onTick(nowMs: number): LinkAction {
     const deadlineMs = this.deadlineMs;
     if (deadlineMs === undefined || nowMs < deadlineMs) return 'nothing';
     if (this.#askedAtMs !== undefined) return 'dead';

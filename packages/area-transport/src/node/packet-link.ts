@@ -188,9 +188,9 @@ export class PacketLink {
   }
 
   #onTimer(): void {
-    const verdict = this.#monitor?.onTick(this.#options.clock.nowMs());
-    if (verdict === 'ping') this.#stream?.write(encodePing());
-    if (verdict === 'dead') {
+    const action = this.#monitor?.onTick(this.#options.clock.nowMs());
+    if (action === 'ping') this.#stream?.write(encodePing());
+    if (action === 'dead') {
       this.#stream?.destroy();
       return;
     }

@@ -146,8 +146,8 @@ describe('a neighbour', () => {
       { type: 'heartbeat', adverts: [{ path: ['hub', 'dc4'] }] },
     ]);
     scene.answers.set('hub', [advert('dc4'), advert('dc5')]);
-    const told = scene.tell('hub', [advert('dc4'), advert('dc5')]);
-    expect(told).toMatchObject([
+    const reported = scene.tell('hub', [advert('dc4'), advert('dc5')]);
+    expect(reported).toMatchObject([
       { type: 'route-changed', datacenter: 'dc5', path: ['hub', 'dc5'] },
       { type: 'heartbeat', adverts: [{ path: ['hub', 'dc4'] }, { path: ['hub', 'dc5'] }] },
     ]);

@@ -69,7 +69,7 @@ export interface RouterCoreOptions {
 }
 
 /** Time limit for a server to answer a ping. After it, the server gets no more calls. */
-const PATIENCE_MS = 3000;
+const TIMEOUT_MS = 3000;
 /** Delay before the first ping to a server whose breaker has opened. */
 const PROBE_DELAY_MS_MIN = 1000;
 
@@ -95,7 +95,7 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     this.#options = options;
     const { offlineCheckIntervalMs: probeDelayMsMax } = options.timings;
     this.#table = new AreaTable({
-      patienceMs: PATIENCE_MS,
+      patienceMs: TIMEOUT_MS,
       probeDelayMsMin: Math.min(PROBE_DELAY_MS_MIN, probeDelayMsMax),
       probeDelayMsMax,
     });
@@ -103,7 +103,7 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
 
   step(input: RouterInput, nowMs: number): readonly RouterEffect[] {
     const effects = this.#handle(input, nowMs);
-    return [...effects, ...this.#probe(nowMs), ...this.#tellChanges()];
+    return [...effects, ...this.#probe(nowMs), ...this.#reportChanges()];
   }
 
   #handle(input: RouterInput, nowMs: number): readonly RouterEffect[] {
@@ -243,12 +243,12 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   }
 
   /** Reports each datacenter that went offline or came back since the last report. */
-  #tellChanges(): RouterEffect[] {
+  #reportChanges(): RouterEffect[] {
     const effects: RouterEffect[] = [];
     for (const { area, datacenter, list } of this.#table.all()) {
       const { isOffline } = list;
-      if (isOffline === list.isToldOffline) continue;
-      list.isToldOffline = isOffline;
+      if (isOffline === list.isReportedOffline) continue;
+      list.isReportedOffline = isOffline;
       const type = isOffline ? 'datacenter-offline' : 'datacenter-online';
       effects.push({ type, areaId: area.id, datacenter });
     }

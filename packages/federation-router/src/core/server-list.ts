@@ -29,7 +29,7 @@ export class ServerList {
   readonly #timings: BreakerTimings;
   #listed: ListedServer[] = [];
   /** Whether the datacenter was last reported as offline. */
-  isToldOffline = false;
+  isReportedOffline = false;
   check: Check | undefined;
   nextCheckAtMs: number;
 

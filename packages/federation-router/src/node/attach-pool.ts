@@ -35,7 +35,7 @@ export function attachPool(options: AttachPoolOptions): () => void {
       ? Number.POSITIVE_INFINITY
       : distanceSeconds(own, other);
   });
-  const tell = (member: SerfMember, kind: MemberEvent['type']): void => {
+  const report = (member: SerfMember, kind: MemberEvent['type']): void => {
     const server = toServer(member);
     if (server === undefined) return;
     switch (kind) {
@@ -53,12 +53,12 @@ export function attachPool(options: AttachPoolOptions): () => void {
     }
   };
   const onChanged = (changes: readonly MemberEvent[]): void => {
-    for (const { type, members } of changes) for (const member of members) tell(member, type);
+    for (const { type, members } of changes) for (const member of members) report(member, type);
     router.resizeArea(areaId, pool.memberCount);
   };
   pool.on('members-changed', onChanged);
   for (const member of pool.members()) {
-    if (member.status === 'alive' || member.status === 'leaving') tell(member, 'member-join');
+    if (member.status === 'alive' || member.status === 'leaving') report(member, 'member-join');
   }
   router.resizeArea(areaId, pool.memberCount);
   return () => {

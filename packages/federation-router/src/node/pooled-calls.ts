@@ -3,7 +3,7 @@ import type { Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
 import type { Ping, RouteFinder } from './route.js';
-import { type AttemptVerdict, callDatacenter } from './routed-call.js';
+import { type AttemptOutcome, callDatacenter } from './routed-call.js';
 
 /** The part of a connection pool that the router needs; any `ConnectionPool` of `@konsul/rpc` has it. */
 export type CallPool = Pick<ConnectionPool, 'call'>;
@@ -65,7 +65,7 @@ export async function callOverPool(
       const leftMs = deadlineMs === 0 ? 0 : Math.max(1, Math.ceil(endMs - clock.nowMs()));
       return pool.call(peerOf(server), method, body, { ...attempt, deadlineMs: leftMs });
     },
-    judge: verdictOf,
+    judge: outcomeOf,
     signal,
     clock,
   });
@@ -92,7 +92,7 @@ function peerOf({ endpoint, datacenter, useTls }: RouterServer): Peer {
   return { ...endpoint, datacenter, ...(useTls === undefined ? {} : { useTls }) };
 }
 
-function verdictOf(error: unknown): AttemptVerdict {
+function outcomeOf(error: unknown): AttemptOutcome {
   if (!isRpcError(error) || FINAL.has(error.code)) return 'answered';
   // Do not retry: a method that began and then failed would fail on another server, too.
   if (error.code === 'REMOTE') return error.mayHaveRun ? 'answered' : 'not-run';

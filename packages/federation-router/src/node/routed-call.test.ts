@@ -3,7 +3,7 @@ import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import {
   type Attempt,
-  type AttemptVerdict,
+  type AttemptOutcome,
   callDatacenter,
   createFederationRouter,
   type FederationRouter,
@@ -14,10 +14,10 @@ import {
 type Manner = 'answers' | 'refuses' | 'fails' | 'is silent' | 'thinks';
 
 class Failure extends Error {
-  readonly verdict: AttemptVerdict;
-  constructor(verdict: AttemptVerdict) {
-    super(verdict);
-    this.verdict = verdict;
+  readonly outcome: AttemptOutcome;
+  constructor(outcome: AttemptOutcome) {
+    super(outcome);
+    this.outcome = outcome;
   }
 }
 
@@ -74,7 +74,7 @@ class Datacenter {
       datacenter: 'dc2',
       isRepeatable,
       send: ({ name }, attempt) => this.#serve(name, attempt),
-      judge: (error) => (error instanceof Failure ? error.verdict : 'answered'),
+      judge: (error) => (error instanceof Failure ? error.outcome : 'answered'),
       canTake: this.canTake,
       clock: this.clock,
     }).then(

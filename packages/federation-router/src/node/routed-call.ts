@@ -4,7 +4,7 @@ import type { Route, RouteFinder } from './route.js';
 import { watchServer } from './server-watch.js';
 
 /** Tells what a failed attempt means for the call. */
-export type AttemptVerdict =
+export type AttemptOutcome =
   /**
    * The error is the outcome of the call: the server answered with it, or another server would not
    * help.
@@ -29,7 +29,7 @@ export interface RoutedCallOptions<Answer> {
   /** Whether the call may run twice without harm, as a read may. */
   readonly isRepeatable: boolean;
   readonly send: (server: RouterServer, attempt: Attempt) => Promise<Answer>;
-  readonly judge: (error: unknown) => AttemptVerdict;
+  readonly judge: (error: unknown) => AttemptOutcome;
   /** Whether a server can take this call. Default: every server can. */
   readonly canTake?: ((server: RouterServer) => boolean) | undefined;
   /** Abort it to give up the call. */
@@ -50,7 +50,7 @@ const NEXT_PACE_MS = 300;
  * How long a ping may stay unanswered before the call abandons that server. A call that was sent
  * and must not run twice keeps waiting.
  */
-const PATIENCE_MS = 3000;
+const TIMEOUT_MS = 3000;
 
 /**
  * Calls a datacenter, and fails over to another server when one fails. A server that does not
@@ -146,16 +146,16 @@ class RoutedCall<Answer> {
 
   #askWhetherAlive(attempt: OpenAttempt, paceMs: number): void {
     this.#after(attempt, paceMs, () => {
-      this.#after(attempt, PATIENCE_MS - paceMs, () => this.#giveUp(attempt));
+      this.#after(attempt, TIMEOUT_MS - paceMs, () => this.#giveUp(attempt));
       if (this.#options.isRepeatable) this.#tryNext();
     });
-    const onVerdict = (isAlive: boolean): void => {
+    const onPingResult = (isAlive: boolean): void => {
       if (!this.#open.has(attempt)) return;
       attempt.cancelTimer();
       if (!isAlive) this.#giveUp(attempt);
       else if (this.#options.isRepeatable) this.#watch(attempt);
     };
-    attempt.route.isAlive().then(onVerdict, () => onVerdict(false));
+    attempt.route.isAlive().then(onPingResult, () => onPingResult(false));
   }
 
   /**
@@ -185,14 +185,14 @@ class RoutedCall<Answer> {
   #onFailed(attempt: OpenAttempt, error: unknown): void {
     if (!this.#open.has(attempt)) return;
     this.#close(attempt);
-    const verdict = this.#options.judge(error);
-    if (verdict === 'answered') {
+    const outcome = this.#options.judge(error);
+    if (outcome === 'answered') {
       this.#end(() => this.#settle.reject(error));
       return;
     }
     this.#lastError = error;
     attempt.route.reportFailure();
-    if (verdict === 'not-run' || this.#options.isRepeatable) this.#tryNext();
+    if (outcome === 'not-run' || this.#options.isRepeatable) this.#tryNext();
     else this.#end(() => this.#settle.reject(error));
   }
 

@@ -40,7 +40,7 @@ export interface RequestRules {
  * The decision of the intentions about a caller: true allows all its traffic, false allows none,
  * and rules allow some HTTP requests.
  */
-export type Verdict = boolean | RequestRules;
+export type AccessDecision = boolean | RequestRules;
 
 /** The parts of an HTTP request that permissions look at. */
 export interface RequestHead {
@@ -60,14 +60,14 @@ export interface RequestHead {
  * @throws SyntaxError if the decision depends on a pattern that cannot be compiled; the request
  * must then be denied.
  */
-export function mayRequest(verdict: Verdict, request: RequestHead): boolean {
-  if (typeof verdict === 'boolean') return verdict;
+export function mayRequest(decision: AccessDecision, request: RequestHead): boolean {
+  if (typeof decision === 'boolean') return decision;
   const readings = readingsOf(request.target);
   if (readings === undefined) return false;
   return readings.every((reading) => {
-    const first = verdict.permissions.find((one) => matches(one, reading, request));
+    const first = decision.permissions.find((one) => matches(one, reading, request));
     // Nothing here verifies a JWT, so a permission that demands one allows nobody.
-    return first ? first.Action === 'allow' && !first.JWT : verdict.isAllowedByDefault;
+    return first ? first.Action === 'allow' && !first.JWT : decision.isAllowedByDefault;
   });
 }
 

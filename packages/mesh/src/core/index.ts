@@ -2,7 +2,14 @@
 // identities in certificates, and resolve a service to the sets of instances to try.
 export type { DefaultsEntry, GatewayMode } from './gateway-mode.js';
 export { defaultGatewayMode } from './gateway-mode.js';
-export type { Permission, RequestHead, RequestRules, Verdict } from './http-permissions.js';
+export type {
+  AccessDecision,
+  /** @deprecated Use `AccessDecision`. */
+  AccessDecision as Verdict,
+  Permission,
+  RequestHead,
+  RequestRules,
+} from './http-permissions.js';
 export { mayRequest } from './http-permissions.js';
 export type { Identity } from './identity.js';
 export { identityUri, parseIdentity } from './identity.js';

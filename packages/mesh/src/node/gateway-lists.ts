@@ -16,10 +16,10 @@ export type GatewayList =
 const FRESH_MS = 1000;
 /**
  * If the cached list is older than this, a connection waits for the refresh, but no longer than
- * `PATIENCE_MS`.
+ * `TIMEOUT_MS`.
  */
 const STALE_MS = 5000;
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 /**
  * Once this many reads are in flight, the addresses of an uncached name are only read if the
  * catalogue contains that name.
@@ -66,7 +66,7 @@ export class GatewayLists {
     });
     if (ageMs < STALE_MS) return known.places;
     return await new Promise((resolve) => {
-      const cancel = clock.schedule(clock.nowMs() + PATIENCE_MS, () => resolve(known.places));
+      const cancel = clock.schedule(clock.nowMs() + TIMEOUT_MS, () => resolve(known.places));
       void renewed.then(resolve).then(cancel);
     });
   }

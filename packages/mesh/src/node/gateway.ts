@@ -6,8 +6,8 @@ import type { MeshWorld } from './mesh-world.js';
 import { Newcomers } from './newcomers.js';
 import { PortServer } from './port-server.js';
 import { type Greeting, readGreeting } from './read-greeting.js';
-import { ServerDoor } from './server-door.js';
-import { ServiceDoor } from './service-door.js';
+import { ServerHandler } from './server-handler.js';
+import { ServiceHandler } from './service-handler.js';
 import { splice } from './splice.js';
 import { stopIfFailed } from './stop-if-failed.js';
 import { TrafficMeter } from './traffic-meter.js';
@@ -31,8 +31,8 @@ interface Passage {
  */
 export class Gateway {
   readonly #options: GatewayOptions;
-  readonly #services: ServiceDoor;
-  readonly #servers: ServerDoor;
+  readonly #services: ServiceHandler;
+  readonly #servers: ServerHandler;
   readonly #port: PortServer;
   readonly #newcomers: Newcomers<Socket>;
   readonly #meter: TrafficMeter;
@@ -42,8 +42,8 @@ export class Gateway {
   constructor(options: GatewayOptions) {
     const { world, datacenter } = options;
     this.#options = options;
-    this.#services = new ServiceDoor(world, datacenter);
-    this.#servers = new ServerDoor(world, datacenter);
+    this.#services = new ServiceHandler(world, datacenter);
+    this.#servers = new ServerHandler(world, datacenter);
     this.#meter = new TrafficMeter(world.clock);
     this.#log = limitedLog(world, 'info', 'connection refused');
     this.#newcomers = new Newcomers(world.clock, (socket, reason) => this.#refuse(socket, reason));

@@ -1,5 +1,10 @@
 import type { TLSSocket } from 'node:tls';
-import { type LocalPlace, mayRequest, type RequestHead, type Verdict } from '../core/index.js';
+import {
+  type AccessDecision,
+  type LocalPlace,
+  mayRequest,
+  type RequestHead,
+} from '../core/index.js';
 import type { GuardedCaller } from './guarded-caller.js';
 import { Http1Relay } from './http1-relay.js';
 import { relayHttp2 } from './http2-relay.js';
@@ -10,7 +15,7 @@ import type { MeshWorld } from './mesh-world.js';
 const HTTP2_START = 'PRI ';
 
 interface Guarded {
-  verdict: Verdict;
+  decision: AccessDecision;
   /** The requests whose response is not complete yet, each in all its forms. */
   readonly running: Set<readonly RequestHead[]>;
 }
@@ -35,15 +40,15 @@ export class HttpGuard {
   }
 
   /** Takes over a caller's connection. */
-  serve(socket: TLSSocket, verdict: Verdict): void {
-    const guarded: Guarded = { verdict, running: new Set() };
+  serve(socket: TLSSocket, decision: AccessDecision): void {
+    const guarded: Guarded = { decision, running: new Set() };
     this.#callers.set(socket, guarded);
     const service = this.#service;
     const caller: GuardedCaller = {
       local: this.#local,
       warn: (error) => this.#warn({ service, error }),
       admit: (forms, running) => {
-        const isAllowed = this.#allows(guarded.verdict, forms);
+        const isAllowed = this.#allows(guarded.decision, forms);
         const result = isAllowed ? 'accepted' : 'refused';
         this.#world.metrics.increment('connect.requests', 1, { service, result });
         if (!isAllowed) return false;
@@ -63,16 +68,16 @@ export class HttpGuard {
    * @returns whether the connection may stay open: false if this guard does not serve it, or if a
    * running request violates the new rules.
    */
-  revise(socket: TLSSocket, verdict: Verdict): boolean {
+  revise(socket: TLSSocket, decision: AccessDecision): boolean {
     const caller = this.#callers.get(socket);
     if (caller === undefined) return false;
-    caller.verdict = verdict;
-    return [...caller.running].every((forms) => this.#allows(verdict, forms));
+    caller.decision = decision;
+    return [...caller.running].every((forms) => this.#allows(decision, forms));
   }
 
-  #allows(verdict: Verdict, forms: readonly RequestHead[]): boolean {
+  #allows(decision: AccessDecision, forms: readonly RequestHead[]): boolean {
     try {
-      return forms.every((form) => mayRequest(verdict, form));
+      return forms.every((form) => mayRequest(decision, form));
     } catch (error) {
       this.#warn({ service: this.#service, reason: 'a permission cannot be read', error });
       return false;

@@ -38,10 +38,10 @@ export function inboundPort(options: InboundPortOptions): ServiceListener {
       const end = measure(splice(caller, service, () => end()));
     },
     guard: {
-      revise: (caller, verdict) => http.revise(caller, verdict),
-      serve(caller, verdict) {
+      revise: (caller, decision) => http.revise(caller, decision),
+      serve(caller, decision) {
         caller.once('close', measure(bytesOf(caller)));
-        http.serve(caller, verdict);
+        http.serve(caller, decision);
       },
     },
   });

@@ -45,7 +45,7 @@ export function proveService(
     socket.once('close', onClose);
     socket.once('secureConnect', () => {
       Reflect.deleteProperty(socket, 'getPeerCertificate');
-      const problem = objectionTo(peerUri(socket), target);
+      const problem = problemOf(peerUri(socket), target);
       if (problem !== undefined) return fail(new Error(problem));
       cancelLate();
       socket.off('close', onClose);
@@ -54,7 +54,7 @@ export function proveService(
   });
 }
 
-function objectionTo(uri: string, { service, datacenter }: Target): string | undefined {
+function problemOf(uri: string, { service, datacenter }: Target): string | undefined {
   const peer = parseIdentity(uri);
   if (peer?.type !== 'service') return 'the other end showed the certificate of no service';
   const isTarget =

@@ -1,9 +1,9 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
-import { type Place, parseIdentity, type Verdict } from '../core/index.js';
-import { GateKeeper, TokenRefusedError } from './gate-keeper.js';
+import { type AccessDecision, type Place, parseIdentity } from '../core/index.js';
 import type { HttpGuard } from './http-guard.js';
+import { IntentionAuthorizer, TokenRefusedError } from './intention-authorizer.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
 import { Newcomers } from './newcomers.js';
@@ -44,7 +44,7 @@ const TOKEN_REFUSED = 'the token of this service is refused';
  */
 export class ServiceListener {
   readonly #options: ServiceListenerOptions;
-  readonly #gate: GateKeeper;
+  readonly #gate: IntentionAuthorizer;
   readonly #port: PortServer;
   /** This server never listens. It gets the sockets of callers that have sent something. */
   readonly #handshakes: Server;
@@ -62,7 +62,7 @@ export class ServiceListener {
     const { world, identity } = options;
     this.#options = options;
     this.#log = limitedLog(world, 'info', 'connection refused');
-    this.#gate = new GateKeeper(world, identity.service, () => {
+    this.#gate = new IntentionAuthorizer(world, identity.service, () => {
       for (const [socket, uri] of this.#inside) this.#judgeAgain(socket, uri);
     });
     this.#newcomers = new Newcomers(world.clock, (socket, reason) => this.#refuse(socket, reason));
@@ -137,19 +137,19 @@ export class ServiceListener {
     if (raw !== undefined) this.#newcomers.remove(raw);
     const uri = peerUri(socket);
     const peer = parseIdentity(uri);
-    const verdict = await this.#gate.judge(uri).catch((error: unknown) => {
+    const decision = await this.#gate.judge(uri).catch((error: unknown) => {
       const reason = error instanceof TokenRefusedError ? TOKEN_REFUSED : 'no answer of the agent';
       this.#refuse(socket, reason, { caller: uri, error });
     });
-    if (verdict === undefined || socket.destroyed) return;
-    if (verdict === false || peer?.type !== 'service') {
+    if (decision === undefined || socket.destroyed) return;
+    if (decision === false || peer?.type !== 'service') {
       this.#refuse(socket, 'intention', { caller: uri });
-    } else if (verdict === true) {
+    } else if (decision === true) {
       this.#enter(socket, uri);
       onConnection(socket, { uri, service: peer.service, datacenter: peer.datacenter });
     } else if (guard !== undefined) {
       this.#enter(socket, uri);
-      guard.serve(socket, verdict);
+      guard.serve(socket, decision);
     } else {
       this.#refuse(socket, 'an intention with HTTP permissions needs a proxy', { caller: uri });
     }
@@ -174,9 +174,9 @@ export class ServiceListener {
    */
   #judgeAgain(socket: TLSSocket, uri: string): void {
     const { world, guard } = this.#options;
-    const apply = (verdict: Verdict): void => {
-      const isGuarded = verdict !== false && guard?.revise(socket, verdict) === true;
-      if (verdict === true || isGuarded || socket.destroyed) return;
+    const apply = (decision: AccessDecision): void => {
+      const isGuarded = decision !== false && guard?.revise(socket, decision) === true;
+      if (decision === true || isGuarded || socket.destroyed) return;
       this.#refuse(socket, 'intention', { caller: uri, wasConnected: true });
     };
     const again = (): void => {

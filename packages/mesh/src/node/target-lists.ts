@@ -10,7 +10,7 @@ import { keyOf, type PlaceSource, type TargetPlace, targetPlace } from './target
  * One path to a target (directly or through a gateway), given as the API query that returns its
  * addresses.
  */
-interface Way {
+interface Path {
   readonly read: 'GET /v1/health/connect/*name' | 'GET /v1/health/service/*name';
   readonly name: string;
   readonly query: { readonly dc?: string; readonly filter?: string };
@@ -36,7 +36,7 @@ interface List {
   problem?: unknown;
 }
 
-/** A target and its address lists: one list for each `Way` to reach it, the preferred one first. */
+/** A target and its address lists: one list for each `Path` to reach it, the preferred one first. */
 interface Route {
   readonly target: Target;
   readonly lists: readonly List[];
@@ -151,7 +151,7 @@ export class TargetLists implements PlaceSource {
     await Promise.all(routes.map(({ started }) => started));
     if (round !== this.#round) return;
     this.#keepOnly(routes);
-    this.#tell();
+    this.#notify();
   }
 
   #targets(): readonly Target[] {
@@ -182,17 +182,17 @@ export class TargetLists implements PlaceSource {
     const key = `${mode} ${keyOf(target)}`;
     const known = this.#routes.get(key);
     if (known !== undefined) return known;
-    const lists = this.#waysTo(target, mode).map((way) => this.#listOf(way, target));
+    const lists = this.#pathsTo(target, mode).map((path) => this.#listOf(path, target));
     const route = { target, lists, started: Promise.all(lists.map((list) => this.#start(list))) };
     this.#routes.set(key, route);
     return route;
   }
 
-  #listOf({ read, name, query, isFar }: Way, target: Target): List {
+  #listOf({ read, name, query, isFar }: Path, target: Target): List {
     const onValue = (entries: readonly ServiceEntry[] = []): void => {
       list.problem = undefined;
       list.places = entries.map((entry) => targetPlace(placeOf(entry, isFar), target));
-      if (this.#inUse.some(({ lists }) => lists.includes(list))) this.#tell();
+      if (this.#inUse.some(({ lists }) => lists.includes(list))) this.#notify();
     };
     const call = { params: { name }, query: { passing: true, ...query }, onValue };
     const list: List = { places: [], followed: followAgent(this.#caller.world, read, call) };
@@ -212,11 +212,11 @@ export class TargetLists implements PlaceSource {
     });
   }
 
-  #waysTo(target: Target, mode: GatewayMode): readonly Way[] {
+  #pathsTo(target: Target, mode: GatewayMode): readonly Path[] {
     const { service, datacenter, filter } = target;
     const isFar = this.#isFar(target);
     const dc = isFar ? { dc: datacenter } : undefined;
-    const direct: Way = {
+    const direct: Path = {
       read: 'GET /v1/health/connect/*name',
       name: service,
       query: { ...dc, ...(filter && { filter }) },
@@ -229,7 +229,7 @@ export class TargetLists implements PlaceSource {
     return mode === 'remote' ? [gateways] : [gateways, direct];
   }
 
-  #tell(): void {
+  #notify(): void {
     this.#onChange(
       this.#inUse.flatMap(
         ({ lists }) => lists.find(({ places }) => places.length > 0)?.places ?? [],

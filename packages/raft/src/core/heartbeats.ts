@@ -10,7 +10,7 @@ import type { LeaderRole } from './roles.js';
  */
 export function sendHeartbeat(state: RaftState, leader: LeaderRole, progress: Progress): void {
   const commitIndex = Math.min(progress.matchIndex, state.commitIndex);
-  progress.toldCommitIndex = Math.max(progress.toldCommitIndex, commitIndex);
+  progress.sentCommitIndex = Math.max(progress.sentCommitIndex, commitIndex);
   state.outbox.sendNow({
     type: 'heartbeat',
     from: state.id,
@@ -41,6 +41,6 @@ export function sendCommitNotices(state: RaftState, leader: LeaderRole): void {
   leader.commitNoticeDueAtMs = undefined;
   for (const progress of leader.progress.values()) {
     const knowable = Math.min(progress.matchIndex, state.commitIndex);
-    if (progress.toldCommitIndex < knowable) sendHeartbeat(state, leader, progress);
+    if (progress.sentCommitIndex < knowable) sendHeartbeat(state, leader, progress);
   }
 }

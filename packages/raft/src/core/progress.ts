@@ -62,7 +62,7 @@ export class Progress {
    */
   contactAtMs: number;
   /** The highest commit index that the follower has been told. */
-  toldCommitIndex = 0;
+  sentCommitIndex = 0;
   /** The id of the pending `load` effect that reads entries from disk for this follower. */
   loadId: number | undefined;
   /**

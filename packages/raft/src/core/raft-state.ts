@@ -13,7 +13,7 @@ import type {
   ForwardedRead,
   IncomingSnapshot,
   OpenLoad,
-  RoleState,
+  RaftRole,
 } from './roles.js';
 import { TermRuns } from './term-runs.js';
 
@@ -58,7 +58,7 @@ export class RaftState {
   term: number;
   votedFor: string | undefined;
   commitIndex: number;
-  role: RoleState = { type: 'follower', leader: undefined };
+  role: RaftRole = { type: 'follower', leader: undefined };
   /** The leader and term that users were last notified of. */
   announcedLeader: { readonly leader: string | undefined; readonly term: number } = {
     leader: undefined,

@@ -76,8 +76,8 @@ export function sendAppend(
     progress.isProbeSent = true;
     return true;
   }
-  progress.toldCommitIndex = Math.max(
-    progress.toldCommitIndex,
+  progress.sentCommitIndex = Math.max(
+    progress.sentCommitIndex,
     Math.min(state.commitIndex, lastIndex),
   );
   if (entries.length > 0) {

@@ -48,7 +48,7 @@ export interface LeadershipTransfer {
   readonly target: string;
   readonly deadlineMs: number;
   /** The target has been told to campaign, at least once. */
-  isTold: boolean;
+  isNotified: boolean;
 }
 
 /** Bytes of proposals that wait for commit. */
@@ -88,7 +88,7 @@ export interface LeaderRole {
 }
 
 /** A server's role, with the state that exists only in that role. */
-export type RoleState = FollowerRole | PreCandidateRole | CandidateRole | LeaderRole;
+export type RaftRole = FollowerRole | PreCandidateRole | CandidateRole | LeaderRole;
 
 /** Reads that a follower has sent to its leader and that are not answered. */
 export interface ForwardedRead {

@@ -19,37 +19,37 @@ export function failTransfer(state: RaftState, id: number, reason: TransferFailu
 export function startTransfer(
   state: RaftState,
   leader: LeaderRole,
-  wish: { id: number; to: string | undefined },
+  request: { id: number; to: string | undefined },
 ): void {
   if (leader.transfer !== undefined) {
-    failTransfer(state, wish.id, 'transfer-in-progress');
+    failTransfer(state, request.id, 'transfer-in-progress');
     return;
   }
-  const target = wish.to ?? bestSuccessor(state, leader)?.id;
+  const target = request.to ?? bestSuccessor(state, leader)?.id;
   if (target === undefined) {
-    failTransfer(state, wish.id, 'no-target');
+    failTransfer(state, request.id, 'no-target');
     return;
   }
   if (target === state.id) {
-    failTransfer(state, wish.id, 'target-is-self');
+    failTransfer(state, request.id, 'target-is-self');
     return;
   }
   const progress = leader.progress.get(target);
   if (progress === undefined || !isIncomingVoter(state.configuration, target)) {
-    failTransfer(state, wish.id, 'target-not-voter');
+    failTransfer(state, request.id, 'target-not-voter');
     return;
   }
   const lag = state.log.lastIndex - progress.matchIndex;
   const isFarBehind = lag > state.config.catchUpLagEntriesMax || progress.state === 'snapshot';
   if (isFarBehind || !isInContact(state, progress)) {
-    failTransfer(state, wish.id, 'target-unreachable');
+    failTransfer(state, request.id, 'target-unreachable');
     return;
   }
   leader.transfer = {
-    id: wish.id,
+    id: request.id,
     target,
     deadlineMs: state.nowMs + state.config.transferTimeoutMs,
-    isTold: false,
+    isNotified: false,
   };
   pursueTransfer(state, leader);
 }
@@ -68,7 +68,7 @@ export function pursueTransfer(state: RaftState, leader: LeaderRole): void {
     return;
   }
   if (progress.matchIndex < state.log.lastIndex) return;
-  transfer.isTold = true;
+  transfer.isNotified = true;
   leader.hasInvitedSuccessor = true;
   sendTimeoutNow(state, transfer.target);
 }

@@ -4,7 +4,7 @@ import { alignProgress, appendAsLeader } from './leader-log.js';
 import { quorumContactAtMs } from './quorum-contact.js';
 import type { RaftState } from './raft-state.js';
 import { failForwardedReads, failLeaderReads } from './reads.js';
-import type { LeaderRole, RoleState } from './roles.js';
+import type { LeaderRole, RaftRole } from './roles.js';
 import { RoundClock } from './round-clock.js';
 
 const noPayload = new Uint8Array(0);
@@ -13,7 +13,7 @@ const noPayload = new Uint8Array(0);
  * Switches to a role and notifies users. A leader first fails its pending reads and ends its
  * transfer. No other function changes the role.
  */
-function enterRole(state: RaftState, role: RoleState, reason: RoleChangeReason): void {
+function enterRole(state: RaftState, role: RaftRole, reason: RoleChangeReason): void {
   const earlier = state.role;
   if (earlier.type === 'leader') abandonLeadership(state, earlier);
   state.role = role;
@@ -42,7 +42,7 @@ function abandonLeadership(state: RaftState, leader: LeaderRole): void {
   state.outbox.emit({
     type: 'transfer-outcome',
     id: transfer.id,
-    outcome: transfer.isTold
+    outcome: transfer.isNotified
       ? { type: 'stepped-down' }
       : { type: 'failed', reason: 'target-unreachable' },
   });

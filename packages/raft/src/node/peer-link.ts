@@ -54,7 +54,7 @@ export class PeerLink {
   #failureCount = 0;
   #retryTimer: Cancel | undefined;
   #unansweredSinceMs: number | undefined;
-  #saidAtMs = 0;
+  #loggedAtMs = 0;
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
@@ -107,9 +107,9 @@ export class PeerLink {
    */
   #noteSaid(): void {
     const nowMs = this.#options.clock.nowMs();
-    const wasSilent = nowMs - this.#saidAtMs > this.#options.unansweredMs;
+    const wasSilent = nowMs - this.#loggedAtMs > this.#options.unansweredMs;
     if (wasSilent) this.#unansweredSinceMs = undefined;
-    this.#saidAtMs = nowMs;
+    this.#loggedAtMs = nowMs;
     this.#unansweredSinceMs ??= nowMs;
   }
 

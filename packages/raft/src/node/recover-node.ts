@@ -47,12 +47,12 @@ export async function recoverNode(options: RecoverNodeOptions): Promise<Recovere
   }
   if (log.baseIndex > 0) {
     throw unrecoverable(
-      `the log begins at ${log.baseIndex + 1}, and no sound snapshot reaches that far${told(damage)}`,
+      `the log begins at ${log.baseIndex + 1}, and no sound snapshot reaches that far${describe(damage)}`,
     );
   }
   // Fail instead of replaying the log: the state machine has read part of a damaged snapshot and
   // cannot be emptied again.
-  if (damage.length > 0) throw unrecoverable(`no snapshot is sound${told(damage)}`);
+  if (damage.length > 0) throw unrecoverable(`no snapshot is sound${describe(damage)}`);
   return appliedIndex === 0 ? recovered : { ...recovered, appliedIndex };
 }
 
@@ -89,7 +89,7 @@ function unrecoverable(problem: string): RaftError {
   return new RaftError('STORAGE_CORRUPT', `${problem}. ${advice}`);
 }
 
-function told(damage: readonly string[]): string {
+function describe(damage: readonly string[]): string {
   return damage.length === 0 ? '' : `: ${damage.join('; ')}`;
 }
 

@@ -59,9 +59,9 @@ async function run(seed: number): Promise<number> {
   }
   for (const { id } of servers) cluster.network.connect(id);
   await settle(cluster);
-  const isLevel = (): boolean =>
+  const isInSync = (): boolean =>
     new Set(servers.map(({ raft }) => raft.status().appliedIndex)).size === 1;
-  await cluster.eventually(isLevel);
+  await cluster.eventually(isInSync);
   for (const { machine } of servers) {
     for (const key of acknowledged) expect(machine.values.has(key), `SEED=${seed}`).toBe(true);
     expect([...machine.values.keys()]).toEqual([...(servers[0]?.machine.values.keys() ?? [])]);

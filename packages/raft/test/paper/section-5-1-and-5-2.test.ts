@@ -179,8 +179,8 @@ describe('5.2 Leader election', () => {
       group.tick('a');
       if (!group.inflight.some((message) => message.type === 'heartbeat')) group.tick('a');
       expect(group.nowMs - before).toBeLessThanOrEqual(defaultCoreConfig.heartbeatIntervalMs + 1);
-      const told = group.inflight.filter((message) => message.type === 'heartbeat');
-      expect(new Set(told.map((message) => message.to))).toEqual(new Set(['b', 'c']));
+      const reported = group.inflight.filter((message) => message.type === 'heartbeat');
+      expect(new Set(reported.map((message) => message.to))).toEqual(new Set(['b', 'c']));
     }
   });
 
@@ -403,16 +403,16 @@ describe('5.2 Leader election', () => {
     const group = three();
     group.elect('a');
     group.propose('a', 'x');
-    let isTold = false;
+    let isNotified = false;
     for (let beat = 0; beat < 60 && group.leaders.length > 0; beat += 1) {
       group.tick('a');
-      isTold = group.inflight.some((message) => message.type === 'timeout-now');
-      if (isTold) break;
+      isNotified = group.inflight.some((message) => message.type === 'timeout-now');
+      if (isNotified) break;
       group.deliver();
       for (const id of ['b', 'c']) group.sync(id);
       group.deliver();
     }
     expect(group.status('a').role).toBe('follower');
-    expect(isTold).toBe(true);
+    expect(isNotified).toBe(true);
   });
 });

@@ -15,6 +15,6 @@ export function outcomeText(script: Script, violation: Violation | undefined): s
 export function recordScript(text: string, plantedBug?: PlantedBug): string {
   const script = parseScript(text);
   const { violation } = runScript(script, plantedBug);
-  const [told = ''] = text.split(`\n${rule}\n`);
-  return `${told.trimEnd()}\n${rule}\n${outcomeText(script, violation)}\n`;
+  const [reported = ''] = text.split(`\n${rule}\n`);
+  return `${reported.trimEnd()}\n${rule}\n${outcomeText(script, violation)}\n`;
 }

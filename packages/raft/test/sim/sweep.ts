@@ -32,7 +32,7 @@ export interface SweepOptions {
 const sayEverySeeds = 50;
 const shrinkTriesMax = 600;
 const shrinkSecondsMax = 60;
-const toldLengthMax = 110;
+const messageLengthMax = 110;
 /** Shrink only the first few failures, since failures with the same cause look alike. */
 const shrunkMax = 3;
 
@@ -107,8 +107,8 @@ async function explain(
  */
 export function scenarioOf(shrunk: ShrunkScript, where: string): string {
   const { script, outcome, tryCount } = shrunk;
-  const told = outcome.violation?.message.split('\n')[0]?.slice(0, toldLengthMax);
-  const head = `# ${told}\n# From ${where}, made smaller in ${tryCount} runs.\n`;
+  const text = outcome.violation?.message.split('\n')[0]?.slice(0, messageLengthMax);
+  const head = `# ${text}\n# From ${where}, made smaller in ${tryCount} runs.\n`;
   const sound = outcomeText(script, undefined);
   return `${head}${formatScript(script)}${rule}\n${sound}\n`;
 }

@@ -53,11 +53,11 @@ export class MixedGroup extends VirtualTime {
     const transport = createStreamRaftTransport({ ...identity, streams, clock, rng });
     if (release === 'careless') transport.peerProtocol = () => ownProtocol;
     const machine = new KeyValueMachine();
-    const kept = this.#stores.get(id) ?? stores();
-    this.#stores.set(id, kept);
+    const persisted = this.#stores.get(id) ?? stores();
+    this.#stores.set(id, persisted);
     const config = { snapshotThresholdEntries: 20, trailingEntries: 2, laggingEntriesMax: 4 };
     const options = { id, address, transport, stateMachine: machine, config, clock, rng };
-    const raft = createRaft<number>({ ...kept, ...options });
+    const raft = createRaft<number>({ ...persisted, ...options });
     const server = { raft, machine, transport };
     this.servers.set(id, server);
     if (founding !== undefined) await this.until(raft.bootstrap(founding));

@@ -1,10 +1,10 @@
 import { claimOf } from './claim.js';
 import { BUCKETS_PER_NODE, DIGEST_BYTES, NODE_COUNT } from './digest.js';
+import { compareVersions, covers, placeOf, type Run, syncedVersionOf } from './history.js';
 import type { Item, ItemReader } from './item.js';
 import { headIn } from './item-head.js';
 import { type ItemIndex, isEmptyDigest, isSameDigest } from './item-index.js';
 import { KnownItems } from './known-items.js';
-import { compareVersions, covers, levelOf, placeOf, type Run } from './line.js';
 import type { Answer, AnswerContent, NodeDigests, Pull } from './messages.js';
 import { isPrimary, type RoleState } from './role-state.js';
 import { isSameVersion, type Position, type Version } from './version.js';
@@ -61,10 +61,10 @@ export function answerPull(
   const { record, line } = view.state;
   const last = line.at(-1);
   if (record === undefined || last === undefined) return undefined;
-  const top = levelOf(line) ?? { run: last.run, index: last.end };
+  const top = syncedVersionOf(line) ?? { run: last.run, index: last.end };
   const parts: Parts = { parcel: new Parcel(bytesMax), last, top };
-  const told = tell(view, pull, parts);
-  if (!isLate && isIdle(pull, told, parts)) return undefined;
+  const body = answerBody(view, pull, parts);
+  if (!isLate && isIdle(pull, body, parts)) return undefined;
   return {
     type: 'answer',
     number: pull.number,
@@ -73,9 +73,9 @@ export function answerPull(
     members: record.members,
     gone: record.gone,
     line,
-    ...told,
+    ...body,
     items: [...parts.parcel.items.values()],
-    digest: told.isDone ? view.index.rootDigest() : undefined,
+    digest: body.isDone ? view.index.rootDigest() : undefined,
   };
 }
 
@@ -85,12 +85,12 @@ interface Parts {
   readonly top: Version;
 }
 
-type Told = Pick<Answer, 'content' | 'upTo' | 'isDone'>;
+type AnswerBody = Pick<Answer, 'content' | 'upTo' | 'isDone'>;
 
-function tell(view: CommittedData, pull: Pull, parts: Parts): Told {
+function answerBody(view: CommittedData, pull: Pull, parts: Parts): AnswerBody {
   const { wish, position } = pull;
   const { top } = parts;
-  const compare = (nodes: Uint8Array | undefined): Told => {
+  const compare = (nodes: Uint8Array | undefined): AnswerBody => {
     const content: AnswerContent =
       nodes === undefined
         ? { type: 'compare' }
@@ -104,13 +104,13 @@ function tell(view: CommittedData, pull: Pull, parts: Parts): Told {
   if (isOther || position === undefined || !isKnown(view, pull, position)) {
     return compare(wish.type === 'changes' ? wish.nodes : undefined);
   }
-  if (wish.type === 'buckets') return tellBuckets(view, { ...pull, wish, position }, parts);
+  if (wish.type === 'buckets') return answerBuckets(view, { ...pull, wish, position }, parts);
   const stopped = addChanges(view, position, parts.parcel);
   return { content: { type: 'changes' }, upTo: stopped ?? top, isDone: stopped === undefined };
 }
 
 /** Whether the answer contains nothing new, because the requester has everything already. */
-function isIdle(pull: Pull, { content }: Told, { parcel, last, top }: Parts): boolean {
+function isIdle(pull: Pull, { content }: AnswerBody, { parcel, last, top }: Parts): boolean {
   return (
     content.type === 'changes' &&
     parcel.items.size === 0 &&
@@ -195,11 +195,11 @@ type BucketPull = Pull & {
  * Adds the current items of the requested buckets to the answer. The last answer of a comparison
  * also contains everything that has changed since the first one.
  */
-function tellBuckets(
+function answerBuckets(
   view: CommittedData,
   { wish, position }: BucketPull,
   { parcel, top }: Parts,
-): Told {
+): AnswerBody {
   const buckets: number[] = [];
   const known = new KnownItems(wish.known);
   let until: string | undefined;

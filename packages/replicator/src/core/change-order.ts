@@ -1,5 +1,5 @@
 import { compareTexts } from './claim.js';
-import { type Line, placeOf } from './line.js';
+import { placeOf, type RunHistory } from './history.js';
 import type { Position, RunId, Version } from './version.js';
 
 /** One change, with its version. */
@@ -54,18 +54,22 @@ export class ChangeOrder {
    * The changes after a position, in the order of the runs in `line` (the state's history). Changes
    * of other runs are left out.
    */
-  *after(line: Line, position: Position): Iterable<ChangeEntry> {
-    for (let place = Math.max(0, placeOf(line, position.run)); place < line.length; place += 1) {
-      const run = line[place]?.run ?? '';
+  *after(history: RunHistory, position: Position): Iterable<ChangeEntry> {
+    for (
+      let place = Math.max(0, placeOf(history, position.run));
+      place < history.length;
+      place += 1
+    ) {
+      const run = history[place]?.run ?? '';
       const entries = this.#sorted(run);
       let at = run === position.run ? firstAfter(entries, position) : 0;
-      for (let told: ChangeEntry | undefined; at < entries.length; at += 1) {
+      for (let reported: ChangeEntry | undefined; at < entries.length; at += 1) {
         const entry = entries[at];
         if (entry === undefined || !this.#isCurrent(entry.key, entry)) continue;
         // Skip a second entry of the same change: a key that returned to an earlier version is in
         // the list twice.
-        if (told === undefined || compareEntries(told, entry) !== 0) yield entry;
-        told = entry;
+        if (reported === undefined || compareEntries(reported, entry) !== 0) yield entry;
+        reported = entry;
       }
     }
   }
@@ -74,10 +78,10 @@ export class ChangeOrder {
    * Up to `countMax` keys whose present version belongs to a run that is not in `line` (the state's
    * history).
    */
-  outside(line: Line, countMax: number): readonly string[] {
+  outside(history: RunHistory, countMax: number): readonly string[] {
     const keys = new Set<string>();
     for (const [run, { entries }] of this.#runs) {
-      if (placeOf(line, run) >= 0) continue;
+      if (placeOf(history, run) >= 0) continue;
       for (const entry of entries) {
         if (keys.size >= countMax) return [...keys];
         if (this.#isCurrent(entry.key, entry)) keys.add(entry.key);

@@ -1,5 +1,5 @@
 import type { CoreParts } from './core-parts.js';
-import { levelOf } from './line.js';
+import { syncedVersionOf } from './history.js';
 import type { Pull } from './messages.js';
 import { isPrimary } from './role-state.js';
 import { isSameVersion, type Position } from './version.js';
@@ -22,7 +22,7 @@ export class Followers {
   readonly #parts: CoreParts;
   /** The last position up to which each secondary said that it has everything. */
   readonly #positions: Map<string, Position> = new Map();
-  readonly #levelAtMs: Map<string, number> = new Map();
+  readonly #inSyncAtMs: Map<string, number> = new Map();
   #sinceMs: number | undefined;
 
   constructor(parts: CoreParts) {
@@ -46,8 +46,8 @@ export class Followers {
     const { line } = this.#parts.state;
     const last = line.at(-1);
     if (position === undefined || position.key !== undefined || last === undefined) return;
-    const top = levelOf(line) ?? { run: last.run, index: last.end };
-    if (isSameVersion(position, top)) this.#levelAtMs.set(datacenter, nowMs);
+    const top = syncedVersionOf(line) ?? { run: last.run, index: last.end };
+    if (isSameVersion(position, top)) this.#inSyncAtMs.set(datacenter, nowMs);
   }
 
   /** Records the time from which lag is counted for secondaries that have not pulled yet. */
@@ -64,8 +64,8 @@ export class Followers {
     if (!isPrimary(state, own)) return [];
     const others = (state.record?.members ?? []).filter((datacenter) => datacenter !== own);
     return others.map((datacenter) => {
-      const levelAtMs = this.#levelAtMs.get(datacenter) ?? this.#sinceMs ?? nowMs;
-      return { datacenter, lagMs: nowMs - levelAtMs };
+      const inSyncAtMs = this.#inSyncAtMs.get(datacenter) ?? this.#sinceMs ?? nowMs;
+      return { datacenter, lagMs: nowMs - inSyncAtMs };
     });
   }
 

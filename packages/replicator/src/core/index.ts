@@ -10,12 +10,29 @@ export type { ReplicatorCoreOptions, ReplicatorStore } from './core-parts.js';
 export { drawId, drawSecret } from './core-parts.js';
 export type { Digest } from './digest.js';
 export { digestOf } from './digest.js';
+export type {
+  Run,
+  RunHistory,
+  /** @deprecated Use `RunHistory`. */
+  RunHistory as Line,
+} from './history.js';
+export {
+  compareVersions,
+  covers,
+  HISTORY_LENGTH_MAX,
+  /** @deprecated Use `HISTORY_LENGTH_MAX`. */
+  HISTORY_LENGTH_MAX as LINE_LENGTH_MAX,
+  mergeHistories,
+  /** @deprecated Use `mergeHistories`. */
+  mergeHistories as uniteLines,
+  syncedVersionOf,
+  /** @deprecated Use `syncedVersionOf`. */
+  syncedVersionOf as levelOf,
+} from './history.js';
 export type { Item, ItemHead, ItemKind, ItemReader } from './item.js';
 export { isSameItem, isSameValue, itemKinds } from './item.js';
 export { headIn, headOf, headsIn } from './item-head.js';
 export { ItemIndex } from './item-index.js';
-export type { Line, Run } from './line.js';
-export { compareVersions, covers, LINE_LENGTH_MAX, levelOf, uniteLines } from './line.js';
 export { hasForeignCopy, newestLostWrite } from './lost-deletions.js';
 export type { PullStep } from './make-pull.js';
 export { makePull } from './make-pull.js';
@@ -31,7 +48,9 @@ export type {
   Proof,
   Prove,
   Pull,
-  PullWish,
+  PullQuery,
+  /** @deprecated Use `PullQuery`. */
+  PullQuery as PullWish,
   RequestMessage,
   ResponseMessage,
   Stranger,
@@ -72,7 +91,20 @@ export type {
   RoleState,
 } from './role-state.js';
 export { emptyRoleState, holdsVersion, isOpen, isPrimary, seenBy } from './role-state.js';
-export type { Reader, Standing } from './secrecy.js';
-export { heardAs, isByGuest, sealingSecrets, standingOf, withoutSecrets } from './secrecy.js';
+export type {
+  Membership,
+  /** @deprecated Use `Membership`. */
+  Membership as Standing,
+  Reader,
+} from './secrecy.js';
+export {
+  heardAs,
+  isByGuest,
+  membershipOf,
+  /** @deprecated Use `membershipOf`. */
+  membershipOf as standingOf,
+  sealingSecrets,
+  withoutSecrets,
+} from './secrecy.js';
 export type { Position, RunId, Version } from './version.js';
 export { isSameVersion } from './version.js';

@@ -2,11 +2,11 @@ import { fc, test } from '@fast-check/vitest';
 import { describe, expect } from 'vitest';
 import { compareTexts } from './claim.js';
 import { BUCKET_COUNT, bucketOf } from './digest.js';
+import { compareVersions, type RunHistory } from './history.js';
 import type { Item } from './item.js';
 import { ItemIndex } from './item-index.js';
-import { compareVersions, type Line } from './line.js';
 
-const line: Line = ['aa', 'bb', 'cc'].map((run, place) => ({
+const history: RunHistory = ['aa', 'bb', 'cc'].map((run, place) => ({
   run,
   cuts: 0,
   epoch: place + 1,
@@ -71,13 +71,15 @@ describe('the index of items', () => {
     (changes, after) => {
       const { index, items } = play(changes);
       const expected = [...items.values()]
-        .filter(({ version }) => line.some(({ run }) => run === version.run))
+        .filter(({ version }) => history.some(({ run }) => run === version.run))
         .filter(({ key, version }) => {
-          const order = compareVersions(line, version, after);
+          const order = compareVersions(history, version, after);
           return order > 0 || (order === 0 && after.key !== undefined && key > after.key);
         })
-        .sort((a, b) => compareVersions(line, a.version, b.version) || compareTexts(a.key, b.key));
-      expect([...index.changesAfter(line, after)].map(({ key }) => key)).toEqual(
+        .sort(
+          (a, b) => compareVersions(history, a.version, b.version) || compareTexts(a.key, b.key),
+        );
+      expect([...index.changesAfter(history, after)].map(({ key }) => key)).toEqual(
         expected.map(({ key }) => key),
       );
     },

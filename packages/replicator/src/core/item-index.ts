@@ -1,8 +1,8 @@
 import { type ChangeEntry, ChangeOrder } from './change-order.js';
 import { BUCKETS_PER_NODE, bucketOf, DIGEST_BYTES, type Digest, NODE_COUNT } from './digest.js';
+import type { RunHistory } from './history.js';
 import type { Item, ItemHead } from './item.js';
 import { headOf } from './item-head.js';
-import type { Line } from './line.js';
 import type { Position, Version } from './version.js';
 
 interface Node {
@@ -100,16 +100,16 @@ export class ItemIndex {
   }
 
   /** The keys of all changes after a position, oldest first, including deletions. */
-  changesAfter(line: Line, position: Position): Iterable<ChangeEntry> {
-    return this.#order.after(line, position);
+  changesAfter(history: RunHistory, position: Position): Iterable<ChangeEntry> {
+    return this.#order.after(history, position);
   }
 
   /**
    * Up to `countMax` keys of items and tombstones whose version names a run that is not in the
    * history `line`.
    */
-  keysOutside(line: Line, countMax: number): readonly string[] {
-    return this.#order.outside(line, countMax);
+  keysOutside(history: RunHistory, countMax: number): readonly string[] {
+    return this.#order.outside(history, countMax);
   }
 
   /** The digest of all items, without deleted ones. */

@@ -1,18 +1,18 @@
+import { covers, placeOf, type RunHistory } from './history.js';
 import type { Item, ItemReader } from './item.js';
 import { headIn } from './item-head.js';
-import { covers, type Line, placeOf } from './line.js';
 import type { Version } from './version.js';
 
 /**
  * Whether a datacenter has begun to copy a history that its present source does not know. A key
  * that it lacks may then have been removed by that copy, and not by a write.
  */
-export function hasForeignCopy(own: Line, source: Line): boolean {
+export function hasForeignCopy(own: RunHistory, source: RunHistory): boolean {
   return own.some(({ run, end }) => end === 0 && placeOf(source, run) < 0);
 }
 
 /** The newest write in a datacenter's history that its source never received, if there is one. */
-export function newestLostWrite(own: Line, source: Line): Version | undefined {
+export function newestLostWrite(own: RunHistory, source: RunHistory): Version | undefined {
   const ends = own.map(({ run, end }) => ({ run, index: end }));
   return ends.filter((end) => end.index > 0 && !covers(source, end)).at(-1);
 }
@@ -27,8 +27,8 @@ export function newestLostWrite(own: Line, source: Line): Version | undefined {
  */
 export function withLostDeletions(
   items: readonly Item[],
-  source: Line,
-  own: { readonly line: Line; readonly items: ItemReader },
+  source: RunHistory,
+  own: { readonly line: RunHistory; readonly items: ItemReader },
 ): readonly Item[] {
   const version = newestLostWrite(own.line, source);
   if (version === undefined || hasForeignCopy(own.line, source)) return items;

@@ -1,8 +1,8 @@
 import type { CommittedData } from './answer-pull.js';
 import { claimOf } from './claim.js';
+import { syncedVersionOf } from './history.js';
 import type { ItemIndex } from './item-index.js';
-import { levelOf } from './line.js';
-import type { PullWish } from './messages.js';
+import type { PullQuery } from './messages.js';
 import type { SentPull } from './read-answer.js';
 import { type CatchUp, seenBy } from './role-state.js';
 import type { Version } from './version.js';
@@ -49,11 +49,11 @@ export function makePull(data: CommittedData, step: PullStep): SentPull | undefi
   const { record, line } = state;
   if (record === undefined) return undefined;
   const { progress, merge } = step;
-  const position = progress?.position ?? (merge === undefined ? levelOf(line) : undefined);
+  const position = progress?.position ?? (merge === undefined ? syncedVersionOf(line) : undefined);
   const isComparing = step.mustCompare || position === undefined;
-  const wish: PullWish = isComparing
+  const query: PullQuery = isComparing
     ? { type: 'digests', nodes: index.nodeDigests() }
-    : wishFor(index, step);
+    : queryFor(index, step);
   return {
     pull: {
       type: 'pull',
@@ -66,14 +66,14 @@ export function makePull(data: CommittedData, step: PullStep): SentPull | undefi
       last: line.at(-1),
       seen: merge?.seen ?? seenBy(state),
       revision: merge?.revision,
-      wish,
+      wish: query,
       waitMs: step.waitMs,
     },
     todo: progress?.todo ?? [],
   };
 }
 
-function wishFor(index: ItemIndex, { progress, isDoubtful }: PullStep): PullWish {
+function queryFor(index: ItemIndex, { progress, isDoubtful }: PullStep): PullQuery {
   if (progress === undefined || progress.todo.length === 0) {
     return { type: 'changes', nodes: isDoubtful ? index.nodeDigests() : undefined };
   }

@@ -1,6 +1,6 @@
 import type { Claim } from './claim.js';
+import type { Run, RunHistory } from './history.js';
 import type { Item } from './item.js';
-import type { Line, Run } from './line.js';
 import type { FederationRecord } from './record.js';
 import type { Position, RunId, Version } from './version.js';
 
@@ -52,7 +52,7 @@ export interface Joined {
 }
 
 /** The data that a pull requests. */
-export type PullWish =
+export type PullQuery =
   /**
    * Requests all changes after the position. If the source cannot list them, it answers with the
    * buckets that differ from these digests.
@@ -103,7 +103,7 @@ export interface Pull {
   readonly seen: readonly Version[];
   /** In a merge: the revision of the source's state when it sent the first part. */
   readonly revision: number | undefined;
-  readonly wish: PullWish;
+  readonly wish: PullQuery;
   /** How long the source may wait for changes before it answers. */
   readonly waitMs: number;
   /**
@@ -156,7 +156,7 @@ export interface Answer {
   readonly claim: Claim;
   readonly members: readonly string[];
   readonly gone: readonly string[];
-  readonly line: Line;
+  readonly line: RunHistory;
   /** The position from which the next pull must continue. */
   readonly upTo: Position;
   /** Whether the requester has all data after this answer. */

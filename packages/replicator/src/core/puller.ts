@@ -1,8 +1,8 @@
 import { isSameClaim } from './claim.js';
 import type { CoreParts } from './core-parts.js';
 import { countForEntry } from './entry-share.js';
+import { covers } from './history.js';
 import { isSameDigest } from './item-index.js';
-import { covers } from './line.js';
 import { makePull } from './make-pull.js';
 import type { Answer, ResponseMessage } from './messages.js';
 import { readAnswer, type SentPull } from './read-answer.js';
@@ -145,8 +145,8 @@ export class Puller {
   hearOf(datacenter: string, seen: readonly Version[] | undefined, nowMs: number): void {
     if (datacenter !== this.#source()) return;
     const { line, closed } = this.#parts.state;
-    const isLevel = seen?.every((version) => covers(line, version));
-    if (closed === undefined && isLevel === true) this.#levelAtMs = nowMs;
+    const isInSync = seen?.every((version) => covers(line, version));
+    if (closed === undefined && isInSync === true) this.#levelAtMs = nowMs;
     if (this.#pull !== undefined || !this.#isLinkLost) return;
     this.#isLinkLost = false;
     this.#backoffCount = 0;

@@ -1,11 +1,11 @@
 import type { CommittedData } from './answer-pull.js';
 import { isSameClaim } from './claim.js';
 import { BUCKETS_PER_NODE, DIGEST_BYTES } from './digest.js';
+import { covers } from './history.js';
 import type { Item } from './item.js';
 import { hasItem } from './item-head.js';
 import { isSameDigest } from './item-index.js';
 import { isMarked } from './known-items.js';
-import { covers } from './line.js';
 import { withLostDeletions } from './lost-deletions.js';
 import type { Answer, AnswerContent, NodeDigests, Pull } from './messages.js';
 import type { TakeOver } from './role-command.js';
@@ -145,18 +145,18 @@ function missingKeys(
   { items, content }: BucketAnswer,
 ): readonly string[] {
   const { buckets, after, until, kept } = content;
-  const told = new Set(items.map(({ key }) => key));
+  const received = new Set(items.map(({ key }) => key));
   const asked = wish.type === 'buckets' ? wish.buckets : [];
   const known = asked.flatMap((bucket) => index.liveKeys(bucket));
   known.forEach((key, place) => {
-    if (isMarked(kept, place)) told.add(key);
+    if (isMarked(kept, place)) received.add(key);
   });
   const last = buckets.length - 1;
   return buckets.flatMap((bucket, at) =>
     index.liveKeys(bucket).filter((key) => {
       const isBefore = at === 0 && after !== undefined && key <= after;
       const isBehind = at === last && until !== undefined && key > until;
-      return !isBefore && !isBehind && !told.has(key);
+      return !isBefore && !isBehind && !received.has(key);
     }),
   );
 }
@@ -171,7 +171,7 @@ function isNews(
 ): boolean {
   const own = state.line.at(-1);
   const last = line.at(-1);
-  const isLevel =
+  const isInSync =
     items.length === 0 &&
     absent.length === 0 &&
     rest === undefined &&
@@ -185,5 +185,5 @@ function isNews(
     record !== undefined &&
     record.members.join('\n') === members.join('\n') &&
     record.gone.join('\n') === gone.join('\n');
-  return !isLevel || !isListed;
+  return !isInSync || !isListed;
 }

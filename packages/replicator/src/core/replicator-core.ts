@@ -1,10 +1,10 @@
 import { type ProtocolCore, unreachable } from '@konsul/runtime/core';
 import { CoreParts, type ReplicatorCoreOptions } from './core-parts.js';
-import { Desk } from './desk.js';
 import { type FollowerStatus, Followers } from './followers.js';
-import { Herald } from './herald.js';
+import { HeartbeatSender } from './heartbeat-sender.js';
 import type { Ask, Beat, Pull, RequestMessage, ResponseMessage, Stranger } from './messages.js';
 import { Neighbours } from './neighbours.js';
+import { PullHandler } from './pull-handler.js';
 import { Puller } from './puller.js';
 import type { FederationRecord } from './record.js';
 import type { CommitResult, ReplicatorEffect, ReplicatorInput } from './replicator-io.js';
@@ -63,8 +63,8 @@ const OPEN_COMMANDS_MAX = 1_024;
  */
 export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorEffect> {
   readonly #parts: CoreParts;
-  readonly #herald: Herald;
-  readonly #desk: Desk;
+  readonly #heartbeats: HeartbeatSender;
+  readonly #pullHandler: PullHandler;
   readonly #puller: Puller;
   readonly #settler: Settler;
   readonly #commands: Map<number, OpenCommand> = new Map();
@@ -75,8 +75,8 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#parts = new CoreParts(options);
     this.#neighbours = new Neighbours(this.#parts);
     this.#followers = new Followers(this.#parts);
-    this.#herald = new Herald(this.#parts);
-    this.#desk = new Desk(this.#parts);
+    this.#heartbeats = new HeartbeatSender(this.#parts);
+    this.#pullHandler = new PullHandler(this.#parts);
     this.#puller = new Puller(this.#parts);
     this.#settler = new Settler(this.#parts);
   }
@@ -101,7 +101,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         break;
       case 'committed':
         for (const key of input.keys) this.#parts.index.refresh(key, this.#parts.items.get(key));
-        this.#desk.noteCommit();
+        this.#pullHandler.noteCommit();
         break;
       case 'request':
         this.#onRequest(input, nowMs);
@@ -110,7 +110,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         this.#onResponse(input.callId, input.message, nowMs);
         break;
       case 'call-failed':
-        this.#herald.finish(input.callId);
+        this.#heartbeats.finish(input.callId);
         this.#puller.onFailure(input.callId, input.reason, nowMs);
         break;
       case 'committed-command':
@@ -131,17 +131,17 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   flush(nowMs: number): readonly ReplicatorEffect[] {
     this.#neighbours.begin(nowMs);
     this.#followers.begin(nowMs);
-    this.#herald.go(nowMs);
+    this.#heartbeats.go(nowMs);
     // Once all items have versions from the state's history, the requests that waited for that can
     // be answered.
-    if (this.#settler.go(nowMs)) this.#desk.noteCommit();
-    this.#desk.go(nowMs);
+    if (this.#settler.go(nowMs)) this.#pullHandler.noteCommit();
+    this.#pullHandler.go(nowMs);
     this.#puller.go(nowMs);
     return this.#parts.takeEffects();
   }
 
   nextDeadlineMs(): number | undefined {
-    const deadlines = [this.#herald, this.#settler, this.#desk, this.#puller]
+    const deadlines = [this.#heartbeats, this.#settler, this.#pullHandler, this.#puller]
       .map((part) => part.nextDeadlineMs())
       .filter((deadlineMs) => deadlineMs !== undefined);
     return deadlines.length === 0 ? undefined : Math.min(...deadlines);
@@ -175,7 +175,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         return;
       case 'pull':
         if (message.isPreview === true) {
-          this.#desk.serve(from, requestId, { ...message, isRecovery: false }, nowMs);
+          this.#pullHandler.serve(from, requestId, { ...message, isRecovery: false }, nowMs);
           return;
         }
         this.#hear({ from, message, requestId }, nowMs);
@@ -224,11 +224,11 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     } else if (requestId === undefined) return;
     else if (pull === undefined || outcome.reply !== undefined || outcome.refusal !== undefined) {
       this.#parts.respond(requestId, outcome.reply);
-    } else this.#desk.serve(from, requestId, pull.message, nowMs);
+    } else this.#pullHandler.serve(from, requestId, pull.message, nowMs);
   }
 
   #onResponse(callId: number, message: ResponseMessage | undefined, nowMs: number): void {
-    const from = this.#herald.finish(callId) ?? this.#puller.onResponse(callId, message, nowMs);
+    const from = this.#heartbeats.finish(callId) ?? this.#puller.onResponse(callId, message, nowMs);
     if (from === undefined) return;
     this.#noteSign(from, message, nowMs);
     if (message === undefined) return;
@@ -262,7 +262,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     const reply = typeof result === 'string' ? undefined : result.reply;
     // If a pull caused the command and the command produced no reply, serve the pull now.
     if (open.pull !== undefined && reply === undefined) {
-      this.#desk.serve(open.pull.from, open.requestId, open.pull.message, nowMs);
+      this.#pullHandler.serve(open.pull.from, open.requestId, open.pull.message, nowMs);
     } else this.#parts.respond(open.requestId, reply);
   }
 }

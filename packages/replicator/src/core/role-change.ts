@@ -1,6 +1,6 @@
+import type { Run } from './history.js';
 import type { Item, ItemHead, ItemReader } from './item.js';
 import { headIn, headOf, headsIn } from './item-head.js';
-import type { Run } from './line.js';
 import type { ResponseMessage } from './messages.js';
 import type { RoleCommand, RoleRefusal } from './role-command.js';
 import type { RoleState } from './role-state.js';

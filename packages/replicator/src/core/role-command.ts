@@ -1,6 +1,6 @@
 import type { Claim } from './claim.js';
+import type { RunHistory } from './history.js';
 import type { Item, ItemKind } from './item.js';
-import type { Line } from './line.js';
 import type { Ask, Beat, Proof, Pull, Stranger } from './messages.js';
 import type { FederationRecord } from './record.js';
 import type { CatchUp, Patience } from './role-state.js';
@@ -41,7 +41,7 @@ export interface GlobalWrite {
 export interface TakeOver {
   readonly revision: number;
   readonly claim: Claim;
-  readonly line: Line;
+  readonly line: RunHistory;
   readonly members: readonly string[];
   readonly gone: readonly string[];
   /** The items that differ, with the source's newest values. */

@@ -1,5 +1,5 @@
 import { type Claim, compareClaims } from './claim.js';
-import { covers, type Line, levelOf } from './line.js';
+import { covers, type RunHistory, syncedVersionOf } from './history.js';
 import type { FederationRecord } from './record.js';
 import type { Position, RunId, Version } from './version.js';
 
@@ -58,7 +58,7 @@ export interface Closed {
    * This datacenter's history when it entered this state. Comparing it with the others' answers
    * shows which of them have versions that it lacks.
    */
-  readonly line: Line;
+  readonly line: RunHistory;
   readonly heard: readonly Heard[];
   readonly without: Patience;
   /**
@@ -82,7 +82,7 @@ export interface Removal extends Claim {
 /** The role of a datacenter in its federation, as part of its replicated state. Immutable. */
 export interface RoleState {
   readonly record: FederationRecord | undefined;
-  readonly line: Line;
+  readonly line: RunHistory;
   /** The progress of copying from another datacenter; undefined when no copy is unfinished. */
   readonly catchUp: CatchUp | undefined;
   /**
@@ -163,7 +163,7 @@ export function seenBy(state: RoleState): readonly Version[] {
  */
 export function abandonMerge({ closed, catchUp, line }: RoleState): CatchUp | undefined {
   if (closed?.hasMerged !== true) return catchUp;
-  const top = levelOf(line) ?? { run: '', index: 0 };
+  const top = syncedVersionOf(line) ?? { run: '', index: 0 };
   return { position: top, by: '', top, todo: [], after: undefined };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Ask, Beat, Pull } from './messages.js';
 import type { FederationRecord } from './record.js';
-import { heardAs, type Reader, standingOf, withoutSecrets } from './secrecy.js';
+import { heardAs, membershipOf, type Reader, withoutSecrets } from './secrecy.js';
 
 const record: FederationRecord = {
   id: 'f1',
@@ -43,8 +43,8 @@ describe('the secrets of a federation', () => {
     ['stranger', ['new', 'old'], ['other', 'old']],
     ['stranger', ['new', 'old'], ['guessed']],
     ['stranger', ['new', 'old'], []],
-  ])('show how a sender stands: %s', (standing, own, its) => {
-    expect(standingOf(own, sealedBy(...its))).toBe(standing);
+  ])('show how a sender stands: %s', (membership, own, its) => {
+    expect(membershipOf(own, sealedBy(...its))).toBe(membership);
   });
 });
 
@@ -69,9 +69,9 @@ describe('a message', () => {
   });
 
   it('readmits a member that lost its data, unless its operators must decide that', () => {
-    const told = (isJoinExplicit: boolean): readonly string[] | undefined =>
+    const reported = (isJoinExplicit: boolean): readonly string[] | undefined =>
       heardAs(beat, readerWith(undefined, isJoinExplicit), sealedBy('new', 'old'))?.record.secrets;
-    expect(told(false)).toEqual(record.secrets);
-    expect(told(true)).toEqual([]);
+    expect(reported(false)).toEqual(record.secrets);
+    expect(reported(true)).toEqual([]);
   });
 });

@@ -44,7 +44,7 @@ export function sealingSecrets(
  * - `behind`: it has not learned of a removal, or is the removed datacenter itself.
  * - `stranger`: it shares no secret, or its federation was divided from the reader's.
  */
-export type Standing = 'member' | 'ahead' | 'behind' | 'stranger';
+export type Membership = 'member' | 'ahead' | 'behind' | 'stranger';
 
 /**
  * Classifies the sender of a message by checking the message's seals (HMACs) against the reader's
@@ -53,10 +53,10 @@ export type Standing = 'member' | 'ahead' | 'behind' | 'stranger';
  * @param placeOfSeal Returns the position, among the message's seals, of the one made with a
  * secret; negative if there is none.
  */
-export function standingOf(
+export function membershipOf(
   secrets: readonly string[],
   placeOfSeal: (secret: string) => number,
-): Standing {
+): Membership {
   for (const [at, secret] of secrets.entries()) {
     const place = placeOfSeal(secret);
     if (place < 0) continue;
@@ -95,14 +95,14 @@ export function heardAs<Heard extends Message>(
     const isBelieved = !isJoinExplicit && placeOfSeal(message.record.secrets[0] ?? '') === 0;
     return isBelieved ? message : withoutSecrets(message);
   }
-  const standing = standingOf(record.secrets, placeOfSeal);
-  if (standing === 'behind') return undefined;
-  const isStranger = standing === 'stranger';
+  const membership = membershipOf(record.secrets, placeOfSeal);
+  if (membership === 'behind') return undefined;
+  const isStranger = membership === 'stranger';
   switch (message.type) {
     case 'beat':
     case 'ask': {
       if (isStranger) return { ...message, record: { ...message.record, id: '', secrets: [] } };
-      if (standing === 'ahead') return message;
+      if (membership === 'ahead') return message;
       return { ...message, record: { ...message.record, secrets: record.secrets } };
     }
     case 'pull':

@@ -21,8 +21,8 @@ const takeOver: TakeOver = {
   rest: undefined,
 };
 const position = { run: 'a', index: 3 };
-const wish = { type: 'changes', nodes: undefined } as const;
-const open = { pull: { position, wish } as Pull, todo: [7] };
+const query = { type: 'changes', nodes: undefined } as const;
+const open = { pull: { position, wish: query } as Pull, todo: [7] };
 
 test('an answer with many items becomes several small log entries, and only the last one marks the data as up to date', () => {
   const taken: string[] = [];

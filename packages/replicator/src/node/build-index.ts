@@ -1,7 +1,7 @@
 import type { Clock } from '@konsul/runtime';
 import type { ItemIndex } from '../core/index.js';
 import type { ReplicationSource } from '../store.js';
-import { IndexKeeper } from './index-keeper.js';
+import { IndexUpdater } from './index-updater.js';
 
 /**
  * Builds an index of all items in a store in small steps, and includes the changes made meanwhile.
@@ -14,11 +14,11 @@ export async function buildIndex(
   clock: Clock,
   isWanted: () => boolean,
 ): Promise<ItemIndex> {
-  let keeper: IndexKeeper | undefined;
+  let indexUpdater: IndexUpdater | undefined;
   let unwatch = (): void => undefined;
   try {
     return await new Promise<ItemIndex>((resolve, reject) => {
-      const begun = new IndexKeeper({
+      const begun = new IndexUpdater({
         store,
         clock: {
           nowMs: () => clock.nowMs(),
@@ -27,12 +27,12 @@ export async function buildIndex(
         onComplete: () => resolve(begun.index),
         onFault: reject,
       });
-      keeper = begun;
+      indexUpdater = begun;
       unwatch = store.watch((keys, many) => begun.take(keys, many));
       begun.rebuild();
     });
   } finally {
     unwatch();
-    keeper?.stop();
+    indexUpdater?.stop();
   }
 }

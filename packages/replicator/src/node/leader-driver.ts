@@ -26,7 +26,7 @@ import {
 import type { ReplicatorEvents } from '../events.js';
 import type { Peers, ReplicationTarget } from '../store.js';
 import { isMalformed } from '../wire/malformed.js';
-import { IndexKeeper } from './index-keeper.js';
+import { IndexUpdater } from './index-updater.js';
 import { NOTHING, readLetter, writeLetter } from './letters.js';
 import type { Route } from './seal.js';
 import { StatusReport } from './status-report.js';
@@ -64,7 +64,7 @@ export class LeaderDriver {
   readonly #requests: Map<number, OpenRequest> = new Map();
   readonly #calls: Map<number, AbortController> = new Map();
   #lastRequestId = 0;
-  readonly #keeper: IndexKeeper;
+  readonly #indexUpdater: IndexUpdater;
   readonly #core: ReplicatorCore;
   readonly #driver: Driver<ReplicatorInput, ReplicatorEffect>;
   readonly #unwatch: Cancel;
@@ -80,13 +80,13 @@ export class LeaderDriver {
     this.#record = options.store.state.record;
     this.#known = options.store.state;
     const { datacenter, store, config, rng, clock, logger } = options;
-    this.#keeper = new IndexKeeper({
+    this.#indexUpdater = new IndexUpdater({
       store,
       clock,
       onComplete: () => this.#driver.input({ type: 'committed', keys: [] }),
       onFault: (error) => logger.error('replicator cannot read its data', { error }),
     });
-    const { index } = this.#keeper;
+    const { index } = this.#indexUpdater;
     this.#core = new ReplicatorCore({ datacenter, store, index, config, rng });
     this.#driver = new Driver<ReplicatorInput, ReplicatorEffect>({
       core: this.#core,
@@ -104,7 +104,7 @@ export class LeaderDriver {
 
   status(): ReplicatorStatus {
     const status = this.#core.status(this.#options.clock.nowMs());
-    if (this.#keeper.index.isComplete) return status;
+    if (this.#indexUpdater.index.isComplete) return status;
     return { ...status, lastError: status.lastError ?? 'the data is still being read' };
   }
 
@@ -143,7 +143,7 @@ export class LeaderDriver {
   }
 
   stop(): void {
-    this.#keeper.stop();
+    this.#indexUpdater.stop();
     this.#driver.stop();
     this.#statusReport.stop();
     this.#unwatch();
@@ -165,7 +165,7 @@ export class LeaderDriver {
     if (isOtherData) this.#readAll();
     // Index the changed keys before the core runs. The core reads the store's current state, and
     // with an outdated index it would miss changes.
-    else if (record !== undefined) this.#keeper.take(keys, many);
+    else if (record !== undefined) this.#indexUpdater.take(keys, many);
     this.#driver.input({ type: 'committed', keys: [] });
   }
 
@@ -174,8 +174,8 @@ export class LeaderDriver {
    * nothing to compare then.
    */
   #readAll(): void {
-    if (this.#known.record === undefined) this.#keeper.clear();
-    else this.#keeper.rebuild();
+    if (this.#known.record === undefined) this.#indexUpdater.clear();
+    else this.#indexUpdater.rebuild();
   }
 
   #execute(effect: ReplicatorEffect): void {

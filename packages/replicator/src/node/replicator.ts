@@ -220,12 +220,12 @@ class RunningReplicator implements Replicator {
    * Asks the primary to add this datacenter to the members, and returns the federation's record. A
    * preview adds nothing. Repeating the request changes nothing.
    */
-  async #admission(datacenter: string, wish: Join): Promise<FederationRecord> {
+  async #admission(datacenter: string, request: Join): Promise<FederationRecord> {
     let asked = datacenter;
     // The datacenter asked first may only reply with the name of the primary. The second attempt
     // then asks that primary.
     for (let attempt = 0; attempt < 2; attempt += 1) {
-      const answer = await this.#call(asked, wish);
+      const answer = await this.#call(asked, request);
       if (answer?.type === 'joined') return answer.record;
       if (answer?.type === 'stranger') {
         const refusal = 'not-federated';

@@ -51,8 +51,8 @@ export class StatusReport {
    * Sets all gauges of the current source to a final value and forgets the source. The gauges would
    * otherwise keep their last value.
    */
-  #forget(level: number): void {
-    for (const name of ['lag_seconds', 'proof_age_seconds', 'failures']) this.#gauge(name, level);
+  #forget(synced: number): void {
+    for (const name of ['lag_seconds', 'proof_age_seconds', 'failures']) this.#gauge(name, synced);
     this.#source = undefined;
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { digestOf, headIn, headsIn, isSameItem, levelOf } from '../core/index.js';
+import { digestOf, headIn, headsIn, isSameItem, syncedVersionOf } from '../core/index.js';
 import { type ContractCase, commit, found, set, textOf, write } from './contract.js';
 
 /** The rules of `ReplicationSource` for reading. */
@@ -14,7 +14,11 @@ export const replicationSourceContract: readonly ContractCase[] = [
       assert.equal(textOf(store, 'a'), 'one');
       assert.deepEqual(store.get('a')?.version, version);
       assert.equal(store.get('a')?.kind, 3);
-      assert.deepEqual(levelOf(store.state.line), version, 'the state covers its newest write');
+      assert.deepEqual(
+        syncedVersionOf(store.state.line),
+        version,
+        'the state covers its newest write',
+      );
     },
   },
   {
@@ -54,8 +58,8 @@ export const replicationSourceContract: readonly ContractCase[] = [
       for (const head of heads) {
         const item = store.get(head.key);
         assert.ok(item !== undefined, head.key);
-        const told = [head.kind, head.version, head.isDeleted];
-        assert.deepEqual(told, [item.kind, item.version, item.value === undefined]);
+        const reported = [head.kind, head.version, head.isDeleted];
+        assert.deepEqual(reported, [item.kind, item.version, item.value === undefined]);
         assert.deepEqual(headIn(store, head.key)?.version, item.version);
         if (!head.isDeleted) assert.deepEqual(head.digest(), digestOf(item), head.key);
       }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   emptyRoleState,
   type Item,
-  levelOf,
+  syncedVersionOf,
   type TakeOver,
   type WriteOperation,
 } from '../core/index.js';
@@ -58,7 +58,7 @@ export const replicationTargetContract: readonly ContractCase[] = [
       assert.equal(result.refusal, undefined);
       assert.deepEqual(store.get('a'), items[0]);
       assert.deepEqual(store.get('b'), items[1]);
-      assert.deepEqual(levelOf(store.state.line), { run: run.run, index: 9 });
+      assert.deepEqual(syncedVersionOf(store.state.line), { run: run.run, index: 9 });
     },
   },
   {

@@ -15,9 +15,9 @@ import {
   type Raw,
   readCatchUp,
   readClaim,
+  readHistory,
   readItems,
   readKey,
-  readLine,
   readName,
   readNames,
   readRecord,
@@ -231,14 +231,14 @@ function writeTakeOver(takeOver: TakeOver): Raw<'TakeOver'> {
 }
 
 function readTakeOver(raw: NonNullable<Part<'TakeOver'>>): TakeOver {
-  const line = readLine(raw.line);
+  const history = readHistory(raw.line);
   return {
     revision: raw.revision ?? 0,
     claim: readClaim(raw.claim),
-    line,
+    line: history,
     members: readNames(raw.members),
     gone: readNames(raw.gone),
-    items: readItems(raw.entries, line),
+    items: readItems(raw.entries, history),
     absent: readList(raw.absent, Number.POSITIVE_INFINITY, readKey),
     isCompared: raw.isCompared ?? false,
     rest: readCatchUp(raw.rest),

@@ -1,4 +1,4 @@
-import type { Answer, AnswerContent, Message, Pull, PullWish } from '../core/index.js';
+import type { Answer, AnswerContent, Message, Pull, PullQuery } from '../core/index.js';
 import { konsul } from './gen/replication.js';
 import { checkSize, readList, readText } from './limits.js';
 import { type Codec, codecOf, reject } from './malformed.js';
@@ -7,8 +7,8 @@ import {
   type Raw,
   readBuckets,
   readClaim,
+  readHistory,
   readItems,
-  readLine,
   readNames,
   readOptionalKey,
   readRecord,
@@ -148,13 +148,13 @@ function readPull(raw: Raw<'ReplicationRequest'>): Pull {
     last: last == null ? undefined : readRun(last),
     seen: readSeen(raw.seen),
     revision: revision ?? undefined,
-    wish: readWish(raw),
+    wish: readQuery(raw),
     waitMs: raw.waitMs ?? 0,
     ...(raw.isPreview ? { isPreview: true } : {}),
   };
 }
 
-function readWish(raw: Raw<'ReplicationRequest'>): PullWish {
+function readQuery(raw: Raw<'ReplicationRequest'>): PullQuery {
   const { digests, isChangesFirst, buckets, after, isLast } = raw;
   if (digests != null && digests.length !== NODES_BYTES) {
     reject(`digests of ${digests.length} bytes`);
@@ -213,7 +213,7 @@ function writeAnswer(answer: Answer): Raw<'ReplicationResponse'> {
 }
 
 function readAnswer(raw: Raw<'ReplicationResponse'>): Answer {
-  const line = readLine(raw.line);
+  const history = readHistory(raw.line);
   const { digest } = raw;
   if (digest != null && digest.length !== DIGEST_BYTES)
     reject(`a digest of ${digest.length} bytes`);
@@ -224,11 +224,11 @@ function readAnswer(raw: Raw<'ReplicationResponse'>): Answer {
     claim: readClaim(raw.claim),
     members: readNames(raw.members),
     gone: readNames(raw.gone),
-    line,
+    line: history,
     upTo: { run: readRunId(raw.run), index: raw.currentIndex ?? 0, key: readOptionalKey(raw.key) },
     isDone: raw.isDone ?? false,
     content: readContent(raw),
-    items: readItems(raw.entries, line),
+    items: readItems(raw.entries, history),
     digest: digest ?? undefined,
   };
 }

@@ -2,11 +2,11 @@ import {
   type CatchUp,
   type Claim,
   type FederationRecord,
+  HISTORY_LENGTH_MAX,
   type Item,
-  LINE_LENGTH_MAX,
-  type Line,
   type Position,
   type Run,
+  type RunHistory,
   type RunId,
   SECRETS_MAX,
   type Version,
@@ -102,10 +102,10 @@ export function readRun(raw: Part<'Run'>): Run {
   return { ...readClaim(raw.claim), run: readRunId(raw.run), start: start ?? 0, end: end ?? 0 };
 }
 
-export function readLine(raw: readonly Raw<'Run'>[] | null | undefined): Run[] {
+export function readHistory(raw: readonly Raw<'Run'>[] | null | undefined): Run[] {
   // Allow more runs than a primary's history can have: a datacenter that is about to become the
   // primary may have merged several histories.
-  return readList(raw, 4 * LINE_LENGTH_MAX, readRun);
+  return readList(raw, 4 * HISTORY_LENGTH_MAX, readRun);
 }
 
 export function writeRecord(record: FederationRecord): Raw<'FederationRecord'> {
@@ -135,8 +135,8 @@ export function readRecord(raw: Part<'FederationRecord'>): FederationRecord {
  * Encodes items. Each refers to its run by a position in the accompanying history (`line`), which
  * takes one byte instead of ten.
  */
-export function writeItems(items: readonly Item[], line: Line): Raw<'ReplicatedEntry'>[] {
-  const places = new Map(line.map(({ run }, place) => [run, place + 1]));
+export function writeItems(items: readonly Item[], history: RunHistory): Raw<'ReplicatedEntry'>[] {
+  const places = new Map(history.map(({ run }, place) => [run, place + 1]));
   return items.map(({ key, kind, value, version }) => {
     const place = places.get(version.run);
     return {
@@ -153,12 +153,12 @@ export function writeItems(items: readonly Item[], line: Line): Raw<'ReplicatedE
 
 export function readItems(
   raw: readonly Raw<'ReplicatedEntry'>[] | null | undefined,
-  line: Line,
+  history: RunHistory,
 ): Item[] {
   return readList(raw, Number.POSITIVE_INFINITY, (entry) => {
     const place = entry.runPlace ?? 0;
-    const run = place === 0 ? readRunId(entry.run) : line[place - 1]?.run;
-    if (run === undefined) return reject(`an entry of run ${place} in a line of ${line.length}`);
+    const run = place === 0 ? readRunId(entry.run) : history[place - 1]?.run;
+    if (run === undefined) return reject(`an entry of run ${place} in a line of ${history.length}`);
     return {
       key: readKey(entry.key),
       kind: entry.type ?? 0,

@@ -14,7 +14,7 @@ import {
   type Raw,
   readCatchUp,
   readClaim,
-  readLine,
+  readHistory,
   readName,
   readOptionalVersion,
   readRecord,
@@ -48,7 +48,7 @@ export const roleCodec: Codec<RoleState> = codecOf({
     const { record, freeze, closed } = raw;
     return {
       record: record == null ? undefined : readRecord(record),
-      line: readLine(raw.line),
+      line: readHistory(raw.line),
       catchUp: readCatchUp(raw.catchUp),
       horizon: readOptionalVersion(raw.horizon),
       freeze:
@@ -89,7 +89,7 @@ function readClosed(raw: Raw<'Closed'>): Closed {
   return {
     question: readText(raw.question),
     reason: reasons[raw.reason ?? 0] ?? reject('an unknown reason'),
-    line: readLine(raw.line),
+    line: readHistory(raw.line),
     heard: readList(raw.heard, DATACENTER_COUNT_MAX, ({ datacenter, seen, isMerged }) => ({
       datacenter: readName(datacenter),
       seen: readSeen(seen),

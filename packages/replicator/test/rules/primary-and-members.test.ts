@@ -32,11 +32,11 @@ describe('the choice of the primary', () => {
 
   it('3. a message of another federation, or of none, changes nothing', () => {
     const [dc1, dc2] = federate('dc2');
-    const stranger = new Site('dc3');
-    stranger.do({ type: 'found', secret: draw() });
-    for (let count = 0; count < 3; count += 1) promote(stranger);
+    const foreign = new Site('dc3');
+    foreign.do({ type: 'found', secret: draw() });
+    for (let count = 0; count < 3; count += 1) promote(foreign);
     const before = dc2.state;
-    dc2.hear(stranger);
+    dc2.hear(foreign);
     expect(dc2.state).toBe(before);
     expect(new Site('dc4').hear(dc1).state.record).toBeUndefined();
   });

@@ -70,12 +70,12 @@ describe('replication', () => {
 
   it('14. the level changes only with the last part of an answer', () => {
     const [dc1, dc2] = federate('dc2');
-    const level = dc2.state.line.at(-1)?.end;
+    const synced = dc2.state.line.at(-1)?.end;
     dc1.set('a', '1');
     dc1.set('b', '2');
     expect(takeOne(dc2, dc1)).toBe(false);
     expect(dc2.data).toEqual(['a=1']);
-    expect(dc2.state.line.at(-1)?.end).toBe(level);
+    expect(dc2.state.line.at(-1)?.end).toBe(synced);
     expect(takeOne(dc2, dc1)).toBe(true);
     expect(dc2.state.line).toEqual(dc1.state.line);
   });
@@ -105,8 +105,8 @@ describe('replication', () => {
     dc1.delete('a');
     dc1.set('d', 'new');
     const known = new Uint8Array();
-    const wish = { type: 'buckets', buckets, after: undefined, known, isLast: true } as const;
-    const pull = dc2.pullFrom(wish, { position, by });
+    const query = { type: 'buckets', buckets, after: undefined, known, isLast: true } as const;
+    const pull = dc2.pullFrom(query, { position, by });
     expect(dc2.take(pull, dc1.answer(pull))).toBe(true);
     expect(dc2.data).toEqual(['b=1', 'c=1', 'd=new']);
   });

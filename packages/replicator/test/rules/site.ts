@@ -7,9 +7,8 @@ import {
   emptyRoleState,
   type Item,
   ItemIndex,
-  levelOf,
   type Pull,
-  type PullWish,
+  type PullQuery,
   type RoleAction,
   type RoleOutcome,
   type RoleRefusal,
@@ -17,6 +16,7 @@ import {
   readAnswer,
   reduceRole,
   seenBy,
+  syncedVersionOf,
 } from '../../src/core/index.js';
 
 let drawn = 0;
@@ -110,7 +110,7 @@ export class Site {
     this.do({ type: 'hear', from: other.datacenter, message: reply });
   }
 
-  pullFrom(wish: PullWish, parts: Partial<Pull> = {}): Pull {
+  pullFrom(query: PullQuery, parts: Partial<Pull> = {}): Pull {
     const { record, line, catchUp } = this.state;
     if (record === undefined) throw new Error(`${this.datacenter} belongs to no federation`);
     return {
@@ -119,12 +119,12 @@ export class Site {
       claim: claimOf(record),
       number: 1,
       isRecovery: false,
-      position: catchUp?.position ?? levelOf(line),
+      position: catchUp?.position ?? syncedVersionOf(line),
       by: catchUp?.by,
       last: line.at(-1),
       seen: seenBy(this.state),
       revision: undefined,
-      wish,
+      wish: query,
       waitMs: 0,
       ...parts,
     };
@@ -167,7 +167,7 @@ export class Site {
   follow(source: Site): void {
     const isRecovery = this.state.closed !== undefined;
     const from = isRecovery ? source : undefined;
-    if (!isRecovery && levelOf(this.state.line) !== undefined) {
+    if (!isRecovery && syncedVersionOf(this.state.line) !== undefined) {
       const pull = this.pullFrom({ type: 'changes', nodes: undefined });
       const answer = source.answer(pull);
       if (answer.content.type === 'changes') {
@@ -189,8 +189,14 @@ export class Site {
     }
     const { position, by, todo } = reading.progress;
     const known = this.index.itemDigests(todo);
-    const wish = { type: 'buckets', buckets: todo, after: undefined, known, isLast: true } as const;
-    const pull = this.pullFrom(wish, { ...parts, position, by, revision: answer.revision });
+    const query = {
+      type: 'buckets',
+      buckets: todo,
+      after: undefined,
+      known,
+      isLast: true,
+    } as const;
+    const pull = this.pullFrom(query, { ...parts, position, by, revision: answer.revision });
     if (!this.take(pull, source.answer(pull), from)) throw new Error('one answer must do');
   }
 }

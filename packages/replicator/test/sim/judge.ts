@@ -93,7 +93,7 @@ export class Judge {
     const isDone = action.rest === undefined;
     this.#checkChanges(datacenter, committed, truth);
     if (action.type === 'apply' && isDone) {
-      this.#checkLevel(datacenter, after, truth);
+      this.#checkInSync(datacenter, after, truth);
       return truth.data;
     }
     return {
@@ -126,8 +126,8 @@ export class Judge {
   /** Checks that the new primary of a handover has every write of the old one. */
   #checkSuccessor(name: string, { known }: Data): void {
     const successor = this.datacenters.find((datacenter) => datacenter.name === name);
-    const isLevel = [...known].every((write) => successor?.data.known.has(write));
-    if (!isLevel && !this.isHurt) fail(`handed over to ${name}, which is not level`);
+    const isInSync = [...known].every((write) => successor?.data.known.has(write));
+    if (!isInSync && !this.isHurt) fail(`handed over to ${name}, which is not level`);
   }
 
   onSetBack(data: Data): void {
@@ -242,7 +242,7 @@ export class Judge {
     }
   }
 
-  #checkLevel(datacenter: Datacenter, after: Data, truth: Truth): void {
+  #checkInSync(datacenter: Datacenter, after: Data, truth: Truth): void {
     for (const key of KEYS) {
       const [here, there] = [after, truth.data].map(({ items }) => numberOf(items.get(key)));
       if (here !== there) {

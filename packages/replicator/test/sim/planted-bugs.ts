@@ -296,8 +296,8 @@ export const plantedBugs: readonly PlantedBug[] = [
     parts: before((action, { freeze, line }) => {
       const last = line.at(-1);
       if (action.type !== 'hand-over' || freeze === undefined || last === undefined) return action;
-      const level = { run: last.run, index: last.end };
-      return { ...action, proof: { ...action.proof, token: freeze.token, level } };
+      const synced = { run: last.run, index: last.end };
+      return { ...action, proof: { ...action.proof, token: freeze.token, level: synced } };
     }),
   },
 ];

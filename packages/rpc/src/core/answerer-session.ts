@@ -302,9 +302,9 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
       if (deadline === undefined) break;
       this.#abort(deadline.value, 'deadline');
     }
-    const verdict = this.#keepAlive.onTick(nowMs);
-    if (verdict === 'ping') this.#send({ type: 'ping', nonce: ++this.#pingNonce });
-    if (verdict === 'dead') this.#close('peer-silent', 'the peer is silent');
+    const action = this.#keepAlive.onTick(nowMs);
+    if (action === 'ping') this.#send({ type: 'ping', nonce: ++this.#pingNonce });
+    if (action === 'dead') this.#close('peer-silent', 'the peer is silent');
   }
 
   #onClosed(): void {

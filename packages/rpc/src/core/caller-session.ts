@@ -261,9 +261,9 @@ export class CallerSession implements ProtocolCore<CallerInput, CallerEffect> {
       if (deadline === undefined) break;
       this.#giveUp(deadline.value, 'DEADLINE_EXCEEDED', 'no answer within the deadline');
     }
-    const verdict = this.#keepAlive.onTick(nowMs);
-    if (verdict === 'ping') this.#ping();
-    if (verdict === 'dead') this.#close('peer-silent', 'the peer is silent');
+    const action = this.#keepAlive.onTick(nowMs);
+    if (action === 'ping') this.#ping();
+    if (action === 'dead') this.#close('peer-silent', 'the peer is silent');
   }
 
   #ping(): void {

@@ -52,7 +52,12 @@ export {
   PROTOCOL_VERSION_MAX,
   PROTOCOL_VERSION_MIN,
 } from './hello.js';
-export type { KeepAliveOptions, KeepAliveVerdict } from './keep-alive.js';
+export type {
+  KeepAliveAction,
+  /** @deprecated Use `KeepAliveAction`. */
+  KeepAliveAction as KeepAliveVerdict,
+  KeepAliveOptions,
+} from './keep-alive.js';
 export { KeepAlive } from './keep-alive.js';
 export type { ReconnectPolicyOptions } from './reconnect-policy.js';
 export { ReconnectPolicy } from './reconnect-policy.js';

@@ -6,7 +6,7 @@ export interface KeepAliveOptions {
 }
 
 /** The result of a tick: send a ping, treat the peer as dead, or do nothing. */
-export type KeepAliveVerdict = 'ping' | 'dead' | 'nothing';
+export type KeepAliveAction = 'ping' | 'dead' | 'nothing';
 
 /**
  * The most times that the ping's timeout is extended while the ping is stuck in the write buffer.
@@ -58,7 +58,7 @@ export class KeepAlive {
   }
 
   /** Checks the silence. Call it when the deadline has come; earlier calls do nothing. */
-  onTick(nowMs: number): KeepAliveVerdict {
+  onTick(nowMs: number): KeepAliveAction {
     if (nowMs < this.#deadlineMs) return 'nothing';
     if (this.#askedAtMs !== undefined) return this.#extend(nowMs) ? 'nothing' : 'dead';
     const quietUntilMs = this.#heardAtMs + this.#options.intervalMs;

@@ -27,7 +27,7 @@ import {
   resolvePoolLimits,
 } from './pool-options.js';
 import { type PooledStream, RawConnection } from './pooled-stream.js';
-import type { ReturnWays } from './return-ways.js';
+import type { ReverseConnections } from './reverse-connections.js';
 import { peerKey, SlotMap } from './slot-map.js';
 import { waitFor } from './wait-for.js';
 
@@ -88,7 +88,7 @@ export interface ConnectionPool {
    */
   onRenewed(listener: (peer: Peer) => void): () => void;
   /** Idle connections that dial-only peers have opened to us, so that we can call those peers. */
-  readonly returnWays: ReturnWays;
+  readonly returnWays: ReverseConnections;
   /** The gateways in front of peers. */
   readonly gateways: Gateways;
   /** The number of open connections, both pooled ones and those opened for a single message. */
@@ -158,8 +158,8 @@ class Pool implements ConnectionPool {
     this.#rawSlots = new SlotMap(slotOptions);
   }
 
-  get returnWays(): ReturnWays {
-    return this.#paths.ways;
+  get returnWays(): ReverseConnections {
+    return this.#paths.reverse;
   }
 
   get gateways(): Gateways {
@@ -315,7 +315,7 @@ class Pool implements ConnectionPool {
   close(): Promise<void> {
     this.#isClosed = true;
     for (const dialUnderWay of this.#dials) dialUnderWay.abort();
-    this.#paths.ways.close();
+    this.#paths.reverse.close();
     this.#callSlots.close();
     this.#rawSlots.close();
     for (const connection of this.#connections) connection.destroy();

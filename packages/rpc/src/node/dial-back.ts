@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
 import type { Cancel } from '@konsul/runtime';
 import { type DialledConnection, type DialOptions, dialOver } from './dialer.js';
-import type { KeptWays } from './return-ways.js';
+import type { ReversePool } from './reverse-connections.js';
 
 /**
  * How long to wait for an answer before another of the peer's idle connections is tried in
  * parallel.
  */
-const NEXT_WAY_MS = 500;
+const NEXT_CONNECTION_MS = 500;
 
 /**
  * Opens a connection to a dial-only peer (one that accepts no incoming connections), over an idle
@@ -17,7 +17,7 @@ const NEXT_WAY_MS = 500;
  * is tried in parallel when no answer comes, and the first answer counts.
  */
 export function dialBack(
-  ways: KeptWays,
+  reverse: ReversePool,
   name: string,
   options: DialOptions,
 ): Promise<DialledConnection> {
@@ -35,33 +35,37 @@ export function dialBack(
      */
     let earlierError: unknown;
 
-    const settle = (tell: () => void): void => {
+    const settle = (finish: () => void): void => {
       cancelNext();
       signal?.removeEventListener('abort', endAll);
-      tell();
+      finish();
       endAll();
     };
     const attempt = async (): Promise<void> => {
       const wait = { untilMs, isPatient: openCount > 0, signal: attempts.signal };
       openCount += 1;
-      let way: Socket | undefined;
+      let connection: Socket | undefined;
       let silentBytes = 0;
       try {
-        way = await ways.take(name, wait);
-        silentBytes = way.bytesRead;
-        cancelNext = clock.schedule(clock.nowMs() + NEXT_WAY_MS, () => void attempt());
+        connection = await reverse.take(name, wait);
+        silentBytes = connection.bytesRead;
+        cancelNext = clock.schedule(clock.nowMs() + NEXT_CONNECTION_MS, () => void attempt());
         const leftMs = Math.max(1, untilMs - clock.nowMs());
         const { signal: ended } = attempts;
-        const dialled = await dialOver(way, { ...options, timeoutMs: leftMs, signal: ended });
+        const dialled = await dialOver(connection, {
+          ...options,
+          timeoutMs: leftMs,
+          signal: ended,
+        });
         if (ended.aborted) dialled.stream.destroy();
         else settle(() => resolve(dialled));
       } catch (error) {
         openCount -= 1;
         const isOver = attempts.signal.aborted || clock.nowMs() >= untilMs;
-        const isAnswered = way !== undefined && way.bytesRead > silentBytes;
-        if (isOver || isAnswered || (way === undefined && openCount === 0)) {
-          settle(() => reject(way === undefined ? (earlierError ?? error) : error));
-        } else if (way !== undefined) {
+        const isAnswered = connection !== undefined && connection.bytesRead > silentBytes;
+        if (isOver || isAnswered || (connection === undefined && openCount === 0)) {
+          settle(() => reject(connection === undefined ? (earlierError ?? error) : error));
+        } else if (connection !== undefined) {
           // This connection was dead. Try the next one at once, without the usual delay.
           earlierError = error;
           cancelNext();

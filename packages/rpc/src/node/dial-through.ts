@@ -45,10 +45,10 @@ export function dialThrough(
     const endAll = (): void => attempts.abort();
     const failures: (readonly [Endpoint, unknown])[] = [];
     let cancelNext: Cancel = () => undefined;
-    const settle = (tell: () => void): void => {
+    const settle = (finish: () => void): void => {
       cancelNext();
       signal?.removeEventListener('abort', endAll);
-      tell();
+      finish();
       endAll();
     };
     const attempt = async (): Promise<void> => {

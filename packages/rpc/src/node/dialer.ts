@@ -29,13 +29,13 @@ import {
   helloRefused,
 } from './dial-error.js';
 import { prepareSocket, stopReading } from './handover.js';
-import { isStranger } from './strangers.js';
 import { streamOf } from './stream-socket.js';
 import type { TlsCredentials } from './tls-options.js';
+import { isUnauthenticated } from './unauthenticated-peers.js';
 
 /**
  * The address of a peer, and the identity that it must have. If the peer cannot be dialled, a pool
- * uses its `name` to find a connection that the peer opened; see {@link ReturnWays}.
+ * uses its `name` to find a connection that the peer opened; see {@link ReverseConnections}.
  */
 export interface Peer extends Endpoint {
   /**
@@ -256,7 +256,7 @@ class Dial {
     const isOwnHandshake = this.#socket !== this.#raw;
     // If the peer opened this connection, our listener may have accepted the peer without a
     // certificate. A peer that we call must have one, so check it here.
-    if (!isOwnHandshake && isStranger(this.#socket))
+    if (!isOwnHandshake && isUnauthenticated(this.#socket))
       return 'a certificate of our authorities is required';
     // If we made the TLS handshake and a datacenter was requested, the handshake has already
     // checked the certificate against that datacenter. Otherwise check the certificate against the

@@ -3,7 +3,7 @@ import { shuffle } from '@konsul/runtime/core';
 import { dialBack } from './dial-back.js';
 import { dialThrough } from './dial-through.js';
 import { type DialledConnection, type DialOptions, dial, type Peer } from './dialer.js';
-import { KeptWays } from './return-ways.js';
+import { ReversePool } from './reverse-connections.js';
 
 /**
  * Returns the gateways through which the peer with this name is reached; none if it is dialled
@@ -31,7 +31,7 @@ const AVOID_MS = 10_000;
  * that the peer has opened to us.
  */
 export class PeerPaths implements Gateways {
-  readonly ways: KeptWays;
+  readonly reverse: ReversePool;
   readonly #clock: Clock;
   readonly #rng: Rng;
   readonly #finders = new Set<GatewayFinder>();
@@ -41,7 +41,7 @@ export class PeerPaths implements Gateways {
   constructor(clock: Clock, rng: Rng, metrics: Metrics) {
     this.#clock = clock;
     this.#rng = rng;
-    this.ways = new KeptWays(clock, metrics);
+    this.reverse = new ReversePool(clock, metrics);
   }
 
   use(find: GatewayFinder): () => void {
@@ -65,14 +65,14 @@ export class PeerPaths implements Gateways {
   addressed(peer: Peer): Peer {
     if (peer.gateways !== undefined && peer.gateways.length > 0) return peer;
     const gateways = peer.name === undefined ? [] : this.of(peer.name);
-    return gateways.length > 0 ? { ...peer, gateways } : this.ways.addressed(peer);
+    return gateways.length > 0 ? { ...peer, gateways } : this.reverse.addressed(peer);
   }
 
   /** Opens a connection to a peer that {@link addressed} has returned. */
   dial(options: DialOptions): Promise<DialledConnection> {
     const { name, gateways = [] } = options.peer;
     if (gateways.length === 0)
-      return name === undefined ? dial(options) : dialBack(this.ways, name, options);
+      return name === undefined ? dial(options) : dialBack(this.reverse, name, options);
     return dialThrough(this.#inOrder(gateways), options, (gateway, hasPassed) => {
       if (hasPassed) this.#failedAtMs.delete(formatEndpoint(gateway));
       else this.#failedAtMs.set(formatEndpoint(gateway), this.#clock.nowMs());

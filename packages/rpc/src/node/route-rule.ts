@@ -6,8 +6,8 @@ import {
   TLS_REFUSAL,
 } from '../core/index.js';
 import type { Greeting } from './arrival.js';
-import { certificatesOf, isStranger } from './strangers.js';
 import type { TlsCredentials } from './tls-options.js';
+import { certificatesOf, isUnauthenticated } from './unauthenticated-peers.js';
 
 /**
  * The refusal of a well-formed hello: the reason to count in metrics, and the answer for the peer.
@@ -64,9 +64,9 @@ export function refusalOf(
   own: OwnSide,
 ): Refusal | undefined {
   const secured = socket instanceof TLSSocket ? socket : undefined;
-  if (own.areStrangersHeard && secured !== undefined && isStranger(secured)) {
-    const objection = strangerObjection(secured, route);
-    if (objection !== undefined) return objection;
+  if (own.areStrangersHeard && secured !== undefined && isUnauthenticated(secured)) {
+    const refusal = strangerObjection(secured, route);
+    if (refusal !== undefined) return refusal;
   }
   if (route === undefined) return undefined;
   const { fromDatacenters, isEncrypted } = route;
@@ -82,16 +82,14 @@ export function refusalOf(
     return refusal('wrong-datacenter', 'WRONG_DATACENTER', message);
   }
   const wrongCertificate =
-    secured === undefined ? undefined : certificateObjection(secured, datacenter, route, own);
+    secured === undefined ? undefined : certificateProblem(secured, datacenter, route, own);
   if (wrongCertificate !== undefined)
     return refusal('wrong-certificate', 'WRONG_CERTIFICATE', wrongCertificate);
-  const objection = judged(() => route.peerObjection?.(hello), 'the peer cannot be judged');
-  return objection === undefined
-    ? undefined
-    : refusal('unexpected-peer', 'UNEXPECTED_PEER', objection);
+  const reason = judged(() => route.peerObjection?.(hello), 'the peer cannot be judged');
+  return reason === undefined ? undefined : refusal('unexpected-peer', 'UNEXPECTED_PEER', reason);
 }
 
-function certificateObjection(
+function certificateProblem(
   socket: TLSSocket,
   datacenter: string,
   { fromDatacenters }: RouteRule,
@@ -112,10 +110,10 @@ function strangerObjection(
   socket: TLSSocket,
   { strangerObjection: judge = () => NO_CERTIFICATE }: RouteRule = {},
 ): Refusal | undefined {
-  const objection = judged(() => judge(certificatesOf(socket)), UNREADABLE);
-  return objection === undefined
+  const reason = judged(() => judge(certificatesOf(socket)), UNREADABLE);
+  return reason === undefined
     ? undefined
-    : refusal('no-certificate', 'CERTIFICATE_REQUIRED', objection);
+    : refusal('no-certificate', 'CERTIFICATE_REQUIRED', reason);
 }
 
 /**

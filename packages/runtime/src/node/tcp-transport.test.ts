@@ -47,14 +47,14 @@ interface Told {
 function listenTo(stream: ByteStream): Told {
   const words: string[] = [];
   const waiting: { word: string; resolve: () => void }[] = [];
-  const tell = (word: string): void => {
+  const report = (word: string): void => {
     words.push(word);
     for (const wait of waiting) if (words.includes(wait.word)) wait.resolve();
   };
   stream.setHandlers({
-    data: (bytes) => tell(`data ${[...bytes].join(' ')}`),
-    end: () => tell('end'),
-    close: (error) => tell(error === undefined ? 'close' : 'close with error'),
+    data: (bytes) => report(`data ${[...bytes].join(' ')}`),
+    end: () => report('end'),
+    close: (error) => report(error === undefined ? 'close' : 'close with error'),
   });
   const until = (word: string): Promise<void> =>
     words.includes(word)
@@ -120,10 +120,10 @@ describe('a TCP stream', () => {
     await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
     const address = server.address();
     const port = typeof address === 'object' ? (address?.port ?? 0) : 0;
-    const told = listenTo(await create().connect({ host: HOST, port }, DIAL));
-    told.stream.write(Uint8Array.of(1));
-    await told.until('close with error');
-    expect(told.words).toEqual(['close with error']);
+    const reported = listenTo(await create().connect({ host: HOST, port }, DIAL));
+    reported.stream.write(Uint8Array.of(1));
+    await reported.until('close with error');
+    expect(reported.words).toEqual(['close with error']);
     await new Promise((resolve) => server.close(resolve));
   });
 });

@@ -59,14 +59,14 @@ export function createUdpTransport(options: UdpTransportOptions): DatagramTransp
   let isClosed = false;
   let queuedBytes = 0;
   let isWritable = true;
-  let tellWritable: ((isWritable: boolean) => void) | undefined;
+  let reportWritable: ((isWritable: boolean) => void) | undefined;
 
   const queue = (lengthBytes: number): void => {
     queuedBytes += lengthBytes;
     const limitBytes = isWritable ? sendQueueBytesMax : sendQueueBytesMax / 2;
     if (isWritable !== queuedBytes > limitBytes) return;
     isWritable = !isWritable;
-    if (isOpen) tellWritable?.(isWritable);
+    if (isOpen) reportWritable?.(isWritable);
   };
 
   return {
@@ -105,7 +105,7 @@ export function createUdpTransport(options: UdpTransportOptions): DatagramTransp
       }
     },
     watchWritable(listener) {
-      tellWritable = listener;
+      reportWritable = listener;
     },
     async close(): Promise<void> {
       if (isClosed) return;

@@ -66,8 +66,8 @@ export async function hears(
   { told }: StreamProbe,
   word: 'end' | 'drain' | 'close',
 ): Promise<void> {
-  const wasTold = (): boolean => told.some((said) => said.startsWith(word));
-  await happens(subject, `${word} is told`, wasTold);
+  const wasReported = (): boolean => told.some((said) => said.startsWith(word));
+  await happens(subject, `${word} is told`, wasReported);
 }
 
 /** All bytes that a probe has received, joined. */

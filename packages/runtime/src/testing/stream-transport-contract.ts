@@ -12,8 +12,8 @@ import {
   type StreamSubject,
 } from './stream-probe.js';
 
-const hasClosed = (told: readonly string[]): boolean =>
-  told.some((word) => word.startsWith('close'));
+const hasClosed = (reported: readonly string[]): boolean =>
+  reported.some((word) => word.startsWith('close'));
 
 const carrying: ContractCase<StreamPairSubject>[] = [
   contractCase('bytes arrive in order and once, both ways', async (subject) => {
@@ -201,13 +201,13 @@ const connecting: ContractCase<StreamSubject>[] = [
     await rejects(settled(subject, dialler.connect(endpoint, DIAL)));
     await settled(subject, listener.close());
     ok(hasClosed(server.told));
-    const told = [...server.told];
+    const reported = [...server.told];
     const refused = settled(subject, (await openDialler(subject)).connect(endpoint, DIAL));
     await rejects(refused);
     await settled(subject, dialler.close());
     await settled(subject, listener.close());
     deepEqual(client.told, ['close']);
-    deepEqual(server.told, told);
+    deepEqual(server.told, reported);
   }),
 ];
 

@@ -107,7 +107,7 @@ export class Commands {
     this.#context.state = 'running';
     if (recovered !== undefined) this.#recover(recovered);
     const meta = this.#context.codec.encodeTags(tags);
-    this.#context.tellSwim({ type: 'start', address, port, meta });
+    this.#context.stepSwim({ type: 'start', address, port, meta });
     this.#parts.maintenance.start();
     if (recovered !== undefined) this.#parts.rejoin.start(recovered.alive);
   }

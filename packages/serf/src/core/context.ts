@@ -101,7 +101,7 @@ export class SerfContext {
     });
   }
 
-  /** The SWIM core, for reading. Use {@link tellSwim} to give it an input. */
+  /** The SWIM core, for reading. Use {@link stepSwim} to give it an input. */
   get swim(): SwimCore {
     invariant(this.#swim !== undefined, 'the layer below is asked before it is there');
     return this.#swim;
@@ -131,7 +131,7 @@ export class SerfContext {
   }
 
   /** Queues an input for SWIM. The input is delivered as soon as no call into SWIM is running. */
-  tellSwim(input: SwimInput): void {
+  stepSwim(input: SwimInput): void {
     this.#swimInputs.push(input);
   }
 
@@ -142,7 +142,7 @@ export class SerfContext {
   ): void {
     this.#swimCommandId += 1;
     this.#swimCommands.set(this.#swimCommandId, onOutcome);
-    this.tellSwim(command(this.#swimCommandId));
+    this.stepSwim(command(this.#swimCommandId));
   }
 
   onSwimOutcome(commandId: CommandId, outcome: SwimOutcome): void {
@@ -194,7 +194,7 @@ export class SerfContext {
   /** Sends one datagram with a Serf message. It may be lost. */
   send(to: Endpoint, payload: Uint8Array): void {
     this.measure('sample', 'msgs.sent', payload.length);
-    this.tellSwim({ type: 'send-user', to, payload });
+    this.stepSwim({ type: 'send-user', to, payload });
   }
 
   complete(commandId: CommandId, outcome: SerfOutcome): void {

@@ -188,14 +188,14 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
     else if (input.type === 'keyring-saved') this.#internal.onKeyringSaved(input);
     else if (isCommand(input)) this.#commands.run(input);
     else this.#pass(this.#swim.step(input, nowMs));
-    this.#tellSwim();
+    this.#stepSwim();
     return this.#context.takeEffects();
   }
 
   flush(nowMs: number): readonly SerfEffect[] {
     this.#context.nowMs = nowMs;
     this.#pass(this.#swim.flush(nowMs));
-    this.#tellSwim();
+    this.#stepSwim();
     this.#snapshot.onTurnEnd();
     return this.#context.takeEffects();
   }
@@ -217,7 +217,7 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
   }
 
   /** Delivers the queued inputs to SWIM. Called only when no call into SWIM is running. */
-  #tellSwim(): void {
+  #stepSwim(): void {
     const { nowMs } = this.#context;
     for (let input = this.#nextSwimInput(); input !== undefined; input = this.#nextSwimInput()) {
       this.#pass(this.#swim.step(input, nowMs));

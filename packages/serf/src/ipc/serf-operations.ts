@@ -139,8 +139,8 @@ async function sendEvent(
   event: Extract<IpcOperation, { readonly type: 'event' }>,
 ): Promise<IpcOutcome> {
   const { name, payload, canCoalesce } = event;
-  const told = `${name}. Coalesced: ${canCoalesce}. Payload: ${quoted(payload)}`;
-  logBook.write('DEBUG', `agent: Requesting user event send: ${told}`);
+  const text = `${name}. Coalesced: ${canCoalesce}. Payload: ${quoted(payload)}`;
+  logBook.write('DEBUG', `agent: Requesting user event send: ${text}`);
   const bytesMax = serf.config.userEventBytesMax;
   const isTooLarge = Buffer.byteLength(name) + payload.length > bytesMax;
   const work = isTooLarge

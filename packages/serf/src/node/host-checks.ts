@@ -27,10 +27,12 @@ export function guardedChecks(options: SerfOptions, logger: Logger): HostChecks 
       return answerOf(question, () => check(subject));
     };
   const guardedTimeoutMs =
-    (tell: NonNullable<SerfOptions['reapTimeoutMs']>): NonNullable<SerfOptions['reapTimeoutMs']> =>
+    (
+      callback: NonNullable<SerfOptions['reapTimeoutMs']>,
+    ): NonNullable<SerfOptions['reapTimeoutMs']> =>
     (member, timeoutMs) => {
       const question = { name: 'reapTimeoutMs', rule: TIME, otherwise: timeoutMs, logger };
-      return answerOf(question, () => tell(member, timeoutMs));
+      return answerOf(question, () => callback(member, timeoutMs));
     };
   return {
     ...(validateMember && { validateMember: guarded('validateMember', validateMember) }),

@@ -90,9 +90,9 @@ describe('a member', () => {
     await cluster.settle(Promise.all(joins));
     await cluster.until(() => cluster.isWhole(), 20_000);
     await cluster.run(5_000);
-    const told = cluster.node('n0').seen.filter(({ type }) => type === 'member-join');
-    expect(told.length).toBeLessThan(6);
-    expect(new Set(told.flatMap(({ text: names }) => names.split(','))).size).toBe(20);
+    const reported = cluster.node('n0').seen.filter(({ type }) => type === 'member-join');
+    expect(reported.length).toBeLessThan(6);
+    expect(new Set(reported.flatMap(({ text: names }) => names.split(','))).size).toBe(20);
   });
 });
 

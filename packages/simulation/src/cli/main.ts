@@ -229,7 +229,7 @@ async function run(
 ): Promise<void> {
   const results: SimulationResult[] = [];
   const { durationMs } = description;
-  const tell = (line: string): void => console.error(line);
+  const report = (line: string): void => console.error(line);
   for (let index = 0; index < call.seedCount; index += 1) {
     const seed = description.seed + index;
     const startedAtMs = systemClock.nowMs();
@@ -238,7 +238,7 @@ async function run(
       {
         protocol,
         ...(console.isTerminal === true
-          ? { progress: progressLines({ seed, durationMs, tell }) }
+          ? { progress: progressLines({ seed, durationMs, tell: report }) }
           : {}),
       },
     );

@@ -6,8 +6,8 @@ test('progress is printed every two seconds, and distinguishes equal views from 
   let machineMs = 0;
   const lines: string[] = [];
   const nowMs = (): number => machineMs;
-  const tell = (line: string): void => void lines.push(line);
-  const progress = progressLines({ seed: 3, durationMs: 60_000, tell, nowMs });
+  const report = (line: string): void => void lines.push(line);
+  const progress = progressLines({ seed: 3, durationMs: 60_000, tell: report, nowMs });
   const views = new ViewTracker();
   for (const name of ['a', 'b', 'c']) {
     views.start(name, 0);

@@ -16,11 +16,11 @@ export function progressLines(
   options: ProgressOptions,
 ): (atMs: number, sample: ViewSample) => void {
   const { seed, durationMs, tell, nowMs = () => systemClock.nowMs() } = options;
-  let toldAtMs = nowMs();
+  let reportedAtMs = nowMs();
   return (atMs, { runningCount, joiningCount, seenMin, agreeingRatio, correctRatio }) => {
     const now = nowMs();
-    if (now - toldAtMs < INTERVAL_MS) return;
-    toldAtMs = now;
+    if (now - reportedAtMs < INTERVAL_MS) return;
+    reportedAtMs = now;
     const percent = (ratio: number): string => `${(100 * ratio).toFixed(0)} %`;
     const joining = joiningCount === 0 ? '' : `, ${joiningCount} of them joining`;
     tell(

@@ -101,12 +101,12 @@ export function falsePositivePlot(result: SimulationResult): string {
   const endS = result.description.durationMs / 1000;
   const points = result.falsePositives.map(({ atMs }, index): Point => [atMs / 1000, index + 1]);
   const count = points.length;
-  const tell = (who: 'observer' | 'member'): number =>
+  const countOf = (who: 'observer' | 'member'): number =>
     new Set(result.falsePositives.map((one) => one[who])).size;
-  const verdicts = `${count} verdicts of ${tell('observer')} members about ${tell('member')}`;
+  const accusations = `${count} verdicts of ${countOf('observer')} members about ${countOf('member')}`;
   return linePlot({
     title: 'Members declared failed while they ran',
-    subtitle: `${clusterTitle([result])}\n${seedOf(result)} alone; ${verdicts}`,
+    subtitle: `${clusterTitle([result])}\n${seedOf(result)} alone; ${accusations}`,
     ...timeAxis(result),
     y: { title: 'verdicts so far', min: 0, ...(count === 0 ? { max: 1 } : {}) },
     series: [

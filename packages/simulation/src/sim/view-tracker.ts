@@ -152,14 +152,14 @@ export class ViewTracker {
    * @throws SimulationError `PROTOCOL_VIEWS`.
    */
   verify(observer: string, member: SimulatedMember): void {
-    const told = this.#views[this.#id(observer)]?.seen ?? new Set<number>();
+    const reported = this.#views[this.#id(observer)]?.seen ?? new Set<number>();
     const asked = new Set(member.members().map((name) => this.#id(name)));
-    const differing = [...new Set([...told, ...asked])].find(
-      (id) => told.has(id) !== asked.has(id),
+    const differing = [...new Set([...reported, ...asked])].find(
+      (id) => reported.has(id) !== asked.has(id),
     );
     if (differing === undefined) return;
     const name = this.#names[differing];
-    const how = told.has(differing)
+    const how = reported.has(differing)
       ? `observe was told that ${name} joined, but members() lacks it`
       : `members() has ${name}, but observe was not told that it joined`;
     throw new SimulationError('PROTOCOL_VIEWS', `${observer}: ${how}`);

@@ -11,7 +11,7 @@ const RECORDED_COUNT_MAX = 64;
  */
 export class Audience {
   #heard: object[] | undefined;
-  #told: object[] | undefined;
+  #receivers: object[] | undefined;
 
   /** @param heardFrom - the member that we received the update from. */
   constructor(heardFrom?: object) {
@@ -19,7 +19,7 @@ export class Audience {
   }
 
   has(receiver: object): boolean {
-    return this.#told?.includes(receiver) === true || this.#heard?.includes(receiver) === true;
+    return this.#receivers?.includes(receiver) === true || this.#heard?.includes(receiver) === true;
   }
 
   /** Records that we received the update from this member. */
@@ -31,11 +31,11 @@ export class Audience {
   }
 
   /** Records that we sent the update to this receiver. */
-  tell(receiver: object): void {
+  add(receiver: object): void {
     // Create the array with its first element: that takes less memory than an empty array that
     // grows.
-    if (this.#told === undefined) this.#told = [receiver];
-    else if (this.#told.length < RECORDED_COUNT_MAX) this.#told.push(receiver);
+    if (this.#receivers === undefined) this.#receivers = [receiver];
+    else if (this.#receivers.length < RECORDED_COUNT_MAX) this.#receivers.push(receiver);
   }
 
   /**
@@ -43,8 +43,8 @@ export class Audience {
    * @returns false when there were none.
    */
   startOver(): boolean {
-    if (this.#told === undefined) return false;
-    this.#told = undefined;
+    if (this.#receivers === undefined) return false;
+    this.#receivers = undefined;
     return true;
   }
 }

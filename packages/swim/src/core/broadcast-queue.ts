@@ -175,7 +175,7 @@ export class BroadcastQueue {
     const limit = this.#transmitLimit();
     const finished: Queued[] = [];
     for (const queued of taken) {
-      if (receiver !== undefined) queued.audience.tell(receiver);
+      if (receiver !== undefined) queued.audience.add(receiver);
       queued.transmitCount += 1;
       if (queued.transmitCount >= Math.min(limit, queued.transmitCountMax)) finished.push(queued);
       else this.#insert(queued);

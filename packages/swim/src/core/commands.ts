@@ -43,7 +43,7 @@ export class Commands {
   readonly #context: SwimContext;
   readonly #waiting = new Map<CommandId, Waiting>();
   /** Commands that wait until an announcement of ours was sent often enough. */
-  readonly #telling = new Set<CommandId>();
+  readonly #broadcasting = new Set<CommandId>();
 
   constructor(parts: CommandParts) {
     this.#parts = parts;
@@ -82,7 +82,7 @@ export class Commands {
     const { local } = this.#context;
     if (!this.#isReady(commandId) || local === undefined) return;
     this.#context.isLeaving = true;
-    this.#waitForTelling(commandId, timeoutMs);
+    this.#waitForBroadcast(commandId, timeoutMs);
     applyDead(
       this.#context,
       { type: 'dead', incarnation: local.incarnation, node: local.name, from: local.name },
@@ -98,7 +98,7 @@ export class Commands {
       this.#context.complete(commandId, { type: 'failed', reason: 'too-large', detail });
       return;
     }
-    this.#waitForTelling(commandId, timeoutMs);
+    this.#waitForBroadcast(commandId, timeoutMs);
     applyAlive(
       this.#context,
       {
@@ -179,11 +179,11 @@ export class Commands {
    * it. Called after each step.
    */
   settleUnheard(): void {
-    if (this.#telling.size === 0) return;
+    if (this.#broadcasting.size === 0) return;
     const { local, table } = this.#context;
     const ownCount = local !== undefined && isLive(local.state) ? 1 : 0;
     if (table.liveCount > ownCount) return;
-    for (const commandId of this.#telling) this.#settle(commandId);
+    for (const commandId of this.#broadcasting) this.#settle(commandId);
   }
 
   /** Ends a command whose time is over. */
@@ -227,9 +227,9 @@ export class Commands {
     this.#waiting.set(commandId, onTimeout === undefined ? { deadline } : { deadline, onTimeout });
   }
 
-  #waitForTelling(commandId: CommandId, timeoutMs: number): void {
+  #waitForBroadcast(commandId: CommandId, timeoutMs: number): void {
     this.#wait(commandId, timeoutMs);
-    this.#telling.add(commandId);
+    this.#broadcasting.add(commandId);
   }
 
   /** Completes a command successfully, unless it has ended already. */
@@ -239,7 +239,7 @@ export class Commands {
 
   #forget(commandId: CommandId): boolean {
     this.#context.deadlines.cancel(this.#waiting.get(commandId)?.deadline);
-    this.#telling.delete(commandId);
+    this.#broadcasting.delete(commandId);
     return this.#waiting.delete(commandId);
   }
 }

@@ -34,7 +34,7 @@ export class ProbeSchedule {
   }
 
   /** Whether a small cluster has members that we have not probed yet. */
-  hasStrangers(): boolean {
+  hasUnprobed(): boolean {
     const { table, local } = this.#context;
     if (table.size > SMALL_CLUSTER_COUNT_MAX) return false;
     return table.order.some(

@@ -71,7 +71,7 @@ export class Prober {
     const { config } = this.#context;
     const { probeIntervalMs, gossipIntervalMs } = config;
     const isEager = config.isFirstProbeEager && gossipIntervalMs > 0;
-    if (!isEager || !this.#schedule.hasStrangers()) return probeIntervalMs;
+    if (!isEager || !this.#schedule.hasUnprobed()) return probeIntervalMs;
     return Math.min(probeIntervalMs, gossipIntervalMs);
   }
 

@@ -24,20 +24,20 @@ export function findIncompatibility(
   remote: readonly NodeStateRecord[],
 ): string | undefined {
   const known = table.order.filter(hasVersions);
-  const told = remote.filter(hasVersions);
+  const reported = remote.filter(hasVersions);
   const common: CommonRange = {
     protocolMin: 0,
     protocolMax: 255,
     delegateMin: 0,
     delegateMax: 255,
   };
-  for (const node of told) {
+  for (const node of reported) {
     if (node.state === 'alive') narrow(common, node.versions);
   }
   for (const record of known) {
     if (record.state === 'alive') narrow(common, record.versions);
   }
-  for (const node of told) {
+  for (const node of reported) {
     const flaw = findFlaw(common, node.versions);
     if (flaw !== undefined) return `remote member ${node.name}: ${flaw}`;
   }

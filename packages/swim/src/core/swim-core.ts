@@ -18,7 +18,7 @@ import { Prober } from './probe.js';
 import { PushPull } from './push-pull.js';
 import { Relays } from './relay.js';
 import { Streams } from './streams.js';
-import { isProbeStep, isVerdict, type SwimTimer } from './timer.js';
+import { isFailureTimer, isProbeStep, type SwimTimer } from './timer.js';
 
 /** Inputs that are not commands. */
 type WorldInput = Exclude<SwimInput, SwimCommand>;
@@ -47,7 +47,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   readonly #inbox: Inbox;
   readonly #held: HeldTimers;
   /** After a stall of our own process, no member is accused or declared dead before this instant. */
-  #verdictsWaitUntilMs: number = Number.NEGATIVE_INFINITY;
+  #failureTimersWaitUntilMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(options: SwimCoreOptions) {
     const context = new SwimContext(options);
@@ -242,8 +242,8 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
       const deadline = deadlines.takeDue(nowMs);
       if (deadline === undefined) return;
       const timer = deadline.value;
-      if (nowMs < this.#verdictsWaitUntilMs && isVerdict(timer)) {
-        deadlines.reschedule(deadline, this.#verdictsWaitUntilMs);
+      if (nowMs < this.#failureTimersWaitUntilMs && isFailureTimer(timer)) {
+        deadlines.reschedule(deadline, this.#failureTimersWaitUntilMs);
       } else if (areDatagramsBlocked && (isProbeStep(timer) || timer.type === 'gossip')) {
         this.#held.hold(deadline);
       } else {
@@ -282,7 +282,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     // Drivers deliberately delay timers by up to `SHARED_WAKE_LATE_MS_MAX`, which does not count as
     // a stall.
     if (lateMs <= config.stallThresholdMs + SHARED_WAKE_LATE_MS_MAX) return;
-    this.#verdictsWaitUntilMs = nowMs + config.stallThresholdMs;
+    this.#failureTimersWaitUntilMs = nowMs + config.stallThresholdMs;
     this.#context.measure('sample', 'stall', lateMs);
     this.#context.applyHealth(1);
   }

@@ -28,7 +28,7 @@ export function isProbeStep(timer: SwimTimer): boolean {
  * Whether the timer treats a peer's silence as a failure: a probe's timeout or deadline, or the end
  * of a suspicion.
  */
-export function isVerdict(timer: SwimTimer): boolean {
+export function isFailureTimer(timer: SwimTimer): boolean {
   return (
     timer.type === 'probe-timeout' || timer.type === 'probe-deadline' || timer.type === 'suspicion'
   );

@@ -48,7 +48,7 @@ export function createNetworkTransport(options: NetworkTransportOptions): SwimTr
   checkOptions(options, RULES, refuseOption);
   let receive: DatagramHandler | undefined;
   let accept: Parameters<StreamTransport['listen']>[0] | undefined;
-  let tellWritable: ((isWritable: boolean) => void) | undefined;
+  let reportWritable: ((isWritable: boolean) => void) | undefined;
   let bound: Binding | undefined;
   let binding: Promise<Binding> | undefined;
   /** Waits for the running attempt to bind, and returns its result; undefined if it failed. */
@@ -59,7 +59,7 @@ export function createNetworkTransport(options: NetworkTransportOptions): SwimTr
     binding ??= bind(options, {
       receive: (from, bytes) => receive?.(from, bytes),
       accept: (stream) => (accept === undefined ? stream.destroy() : accept(stream)),
-      tellWritable: (isWritable) => tellWritable?.(isWritable),
+      reportWritable: (isWritable) => reportWritable?.(isWritable),
     });
     bound = await binding;
     return bound.endpoint;
@@ -73,7 +73,7 @@ export function createNetworkTransport(options: NetworkTransportOptions): SwimTr
       },
       send: (to, bytes) => bound?.datagrams.send(to, bytes),
       watchWritable: (listener) => {
-        tellWritable = listener;
+        reportWritable = listener;
       },
       close: async () => (await settled())?.datagrams.close(),
     },
@@ -94,7 +94,7 @@ export function createNetworkTransport(options: NetworkTransportOptions): SwimTr
 interface Handlers {
   readonly receive: DatagramHandler;
   readonly accept: Parameters<StreamTransport['listen']>[0];
-  readonly tellWritable: (isWritable: boolean) => void;
+  readonly reportWritable: (isWritable: boolean) => void;
 }
 
 async function bind(options: NetworkTransportOptions, handlers: Handlers): Promise<Binding> {
@@ -105,7 +105,7 @@ async function bind(options: NetworkTransportOptions, handlers: Handlers): Promi
     // Bind UDP to the IP address that TCP got, because a host name may resolve to several
     // addresses.
     const datagrams = createUdpTransport({ ...options, ...endpoint });
-    datagrams.watchWritable?.(handlers.tellWritable);
+    datagrams.watchWritable?.(handlers.reportWritable);
     try {
       await datagrams.listen(handlers.receive);
       return { endpoint, datagrams, streams };

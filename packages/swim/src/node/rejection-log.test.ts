@@ -19,10 +19,10 @@ test('each reason is logged once a minute for all peers, with one peer and advic
   log('too-old', peer);
   clock.advanceBy(60_000);
   log('decrypt-failed', peer);
-  const told = {
+  const reported = {
     reason: 'decrypt-failed',
     from: '10.0.0.1:7946',
     hint: 'have both sides the same key?',
   };
-  expect(lines).toEqual([told, { reason: 'malformed' }, { ...told, omittedCount: 3 }]);
+  expect(lines).toEqual([reported, { reason: 'malformed' }, { ...reported, omittedCount: 3 }]);
 });

@@ -13,7 +13,7 @@ function bench(datagramCountPerTurnMax: number) {
   const listening: string[] = [];
   const warnings: unknown[] = [];
   let receive: DatagramHandler = () => undefined;
-  let tellWritable: (isWritable: boolean) => void = () => undefined;
+  let reportWritable: (isWritable: boolean) => void = () => undefined;
   const transport: SwimTransport = {
     datagrams: {
       listen: (handler) => {
@@ -23,7 +23,7 @@ function bench(datagramCountPerTurnMax: number) {
       },
       send: () => undefined,
       watchWritable: (listener) => {
-        tellWritable = listener;
+        reportWritable = listener;
       },
       close: () => Promise.resolve(),
     },
@@ -49,7 +49,7 @@ function bench(datagramCountPerTurnMax: number) {
     datagramCountPerTurnMax,
   });
   const hear = (): void => receive(HERE, Uint8Array.of(1));
-  const say = (isWritable: boolean): void => tellWritable(isWritable);
+  const say = (isWritable: boolean): void => reportWritable(isWritable);
   return { io, inputs, counted, listening, warnings, hear, say };
 }
 

@@ -100,9 +100,9 @@ function isCompoundWithin(input: Uint8Array): boolean {
 
 function outcomesOf(decoding: PacketDecoding, firstByte: number | undefined): readonly string[] {
   const type = TYPE_NAMES[firstByte ?? -1] ?? 'other';
-  const verdict = decoding.rejects.length === 0 ? 'read' : 'refused';
+  const result = decoding.rejects.length === 0 ? 'read' : 'refused';
   return [
-    `${type} ${verdict}`,
+    `${type} ${result}`,
     ...decoding.rejects.map((reason) => `refused as ${reason}`),
     ...decoding.messages.map((message) => `holds ${message.type}`),
   ];

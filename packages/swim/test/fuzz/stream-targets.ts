@@ -50,19 +50,19 @@ function read(codec: SwimCodec, side: StreamSide, input: Uint8Array): () => stri
     offset += length;
   }
   return () => {
-    const verdict = verdictOf(whole);
-    if (verdict !== verdictOf(piecewise)) {
-      throw new Error(`at once: ${verdict}, in pieces: ${verdictOf(piecewise)}`);
+    const result = resultOf(whole);
+    if (result !== resultOf(piecewise)) {
+      throw new Error(`at once: ${result}, in pieces: ${resultOf(piecewise)}`);
     }
     if (whole.type === 'message') {
       examine(whole.message, input);
       expectStreamSayableAgain(whole.message);
     }
-    return verdict;
+    return result;
   };
 }
 
-function verdictOf(decoding: StreamDecoding): string {
+function resultOf(decoding: StreamDecoding): string {
   if (decoding.type === 'reject') return `refused as ${decoding.reason}`;
   return decoding.type === 'message' ? `read ${decoding.message.type}` : 'incomplete';
 }
@@ -130,9 +130,9 @@ export const streamTarget: FuzzTarget = {
   },
   read(input) {
     const type = TYPE_NAMES[input[0] ?? -1] ?? 'other';
-    const verdicts = SIDES.map((side) => [side, read(plainCodec, side, input)] as const);
+    const results = SIDES.map((side) => [side, read(plainCodec, side, input)] as const);
     return () =>
-      verdicts.map(([side, verdict]) => `${side} ${type} ${verdict().split(' ', 1).join()}`);
+      results.map(([side, result]) => `${side} ${type} ${result().split(' ', 1).join()}`);
   },
 };
 
@@ -169,10 +169,10 @@ export const sealedStreamTarget: FuzzTarget = {
     return drawWrapped(rng, codecs);
   },
   read(input) {
-    const verdicts = Object.entries(sealedReaders).map(
+    const results = Object.entries(sealedReaders).map(
       ([name, codec]) => [name, read(codec, 'accepted', input)] as const,
     );
-    return () => verdicts.map(([name, verdict]) => `${name} ${verdict()}`);
+    return () => results.map(([name, result]) => `${name} ${result()}`);
   },
 };
 
@@ -197,8 +197,8 @@ export const sealedContentTarget: FuzzTarget = {
   ],
   draw: (rng) => drawnBytes(rng, contents),
   read(input) {
-    const verdict = read(sealingCodec(1), 'accepted', sealedForm(input));
-    return () => [verdict()];
+    const result = read(sealingCodec(1), 'accepted', sealedForm(input));
+    return () => [result()];
   },
 };
 

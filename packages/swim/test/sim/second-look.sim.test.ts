@@ -54,7 +54,7 @@ class Deafness {
   }
 }
 
-interface Verdicts {
+interface Accusations {
   /** Number of times that a member suspected a live member after its own probe. */
   readonly suspicionCount: number;
   /**
@@ -65,11 +65,11 @@ interface Verdicts {
 }
 
 /** Runs half a minute of network faults in which no member dies. */
-async function falseVerdicts(
+async function falseAccusations(
   seed: number,
   probeAttemptCount: number,
   { link, deafCount = 0 }: Trouble,
-): Promise<Verdicts> {
+): Promise<Accusations> {
   const cluster = new SimCluster({ seed, tuning: { probeAttemptCount } });
   await cluster.grow(MEMBER_COUNT, 5_000);
   if (link !== undefined) cluster.network.override(link);
@@ -139,9 +139,9 @@ describe('a second probe before an accusation', () => {
     const twice = { suspicionCount: 0, deadCount: 0 };
     for (const seed of isSweep ? [1, 2, 3, 4] : [1, 2]) {
       for (const [probeAttemptCount, sum] of [once, twice].entries()) {
-        const verdicts = await falseVerdicts(seed, probeAttemptCount + 1, trouble);
-        sum.suspicionCount += verdicts.suspicionCount;
-        sum.deadCount += verdicts.deadCount;
+        const accusations = await falseAccusations(seed, probeAttemptCount + 1, trouble);
+        sum.suspicionCount += accusations.suspicionCount;
+        sum.deadCount += accusations.deadCount;
       }
     }
     expect(once.suspicionCount).toBeGreaterThan(10);

@@ -44,8 +44,8 @@ export const lock: CliCommand = {
     }),
   ],
   async run(context) {
-    const wish = readWish(context);
-    const warning = letterCaseWarning([wish.key]);
+    const options = readLockOptions(context);
+    const warning = letterCaseWarning([options.key]);
     if (warning !== undefined) context.complain(warning);
     const ending = new AbortController();
     const world: LockWorld = { ...context, signal: ending.signal };
@@ -62,9 +62,9 @@ export const lock: CliCommand = {
       interruption.signal.addEventListener('abort', () => resolve());
     });
     try {
-      const held = await acquire(context, wish, { world, interrupted });
+      const held = await acquire(context, options, { world, interrupted });
       if (held === undefined) return 1;
-      child = context.host.runProgram(wish.child);
+      child = context.host.runProgram(options.child);
       const isFine = await endWith(child, Promise.race([held.lost, interrupted]), context);
       await attempt('Lock release failed', held.release());
       return isFine || !context.flags.isOn('child-exit-code') ? 0 : CHILD_FAILED;
@@ -76,7 +76,7 @@ export const lock: CliCommand = {
 };
 
 /** The settings from the command line. */
-interface Wish {
+interface LockOptions {
   readonly key: string;
   readonly name: string;
   readonly limit: number;
@@ -85,7 +85,7 @@ interface Wish {
   readonly child: ProgramCall;
 }
 
-function readWish({ flags, positionals }: CommandContext): Wish {
+function readLockOptions({ flags, positionals }: CommandContext): LockOptions {
   const [prefix = '', ...words] = positionals;
   if (prefix === '' || words.length === 0) {
     throw new AgentError('INVALID_USAGE', 'Key prefix and child command must be specified');
@@ -142,7 +142,7 @@ interface HeldLock {
  */
 async function acquire(
   { flags, say, complain, host }: CommandContext,
-  { key, name, limit, retryCountMax, timeoutMs }: Wish,
+  { key, name, limit, retryCountMax, timeoutMs }: LockOptions,
   { world, interrupted }: { readonly world: LockWorld; readonly interrupted: Promise<void> },
 ): Promise<HeldLock | undefined> {
   const words = 'Lock acquisition failed';

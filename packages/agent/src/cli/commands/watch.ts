@@ -1,5 +1,5 @@
 import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
-import { type WatchSubject, watchObjection } from '../../config/watch-subject.js';
+import { type WatchSubject, watchProblem } from '../../config/watch-subject.js';
 import { AgentError } from '../../errors.js';
 import { runWatch, type WatchChange } from '../../watch/run-watch.js';
 import { type CheckedSubject, readWatch } from '../../watch/watch-read.js';
@@ -60,8 +60,8 @@ function subjectOf(flags: FlagValues): CheckedSubject {
     tags: flags.list('tag'),
     isPassingOnly: flags.isOn('passingonly'),
   };
-  const objection = watchObjection(subject);
-  if (objection !== undefined) throw new AgentError('INVALID_USAGE', objection);
+  const problem = watchProblem(subject);
+  if (problem !== undefined) throw new AgentError('INVALID_USAGE', problem);
   return subject as CheckedSubject;
 }
 

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import {
   ClusterIdentity,
   type ClusterIdStore,
+  clusterConflict,
   clusterIdOf,
-  clusterObjection,
-  namesakeObjection,
+  namesakeConflict,
 } from './cluster-identity.js';
 import type { PoolMember, PoolMemberStatus } from './pool-member.js';
 
@@ -102,10 +102,10 @@ test.each([
     { datacenter: 'dc1', clusterId: undefined },
     "Member 'b' is a server of another",
   ],
-])('against %s: the objection is right', (_, members, to, objection) => {
-  const told = clusterObjection(members, to);
-  if (objection === undefined) expect(told).toBeUndefined();
-  else expect(told).toContain(objection);
+])('against %s: the objection is right', (_, members, to, refusal) => {
+  const reported = clusterConflict(members, to);
+  if (refusal === undefined) expect(reported).toBeUndefined();
+  else expect(reported).toContain(refusal);
 });
 
 describe('in a pool of several datacenters', () => {
@@ -113,13 +113,13 @@ describe('in a pool of several datacenters', () => {
   const known = [server('a.dc1', 'ours'), server('z.dc2', 'far', { dc: 'dc2' })];
 
   test('a server is accepted even if others remember the cluster id that it had before it lost its data', () => {
-    expect(namesakeObjection([server('a.dc1', 'former'), ...known.slice(1)], known, self)).toBe(
+    expect(namesakeConflict([server('a.dc1', 'former'), ...known.slice(1)], known, self)).toBe(
       undefined,
     );
   });
 
   test('another machine with the same name is refused', () => {
     const other = { ...server('a.dc1', 'theirs'), endpoint: { host: '10.0.0.2', port: 8301 } };
-    expect(namesakeObjection([other], known, self)).toContain('is a server of another cluster');
+    expect(namesakeConflict([other], known, self)).toContain('is a server of another cluster');
   });
 });

@@ -104,7 +104,7 @@ export function announcedClusterId(
  * Checks that the servers among these members announce the same cluster id as each other and as
  * this server. Returns the reason if they do not, and otherwise undefined.
  */
-export function clusterObjection(
+export function clusterConflict(
   members: readonly PoolMember[],
   own: { readonly datacenter: string; readonly clusterId: string | undefined },
 ): string | undefined {
@@ -125,7 +125,7 @@ export function clusterObjection(
  * datacenter name. Returns the reason to refuse them if so, and otherwise undefined. Two clusters
  * must not share a datacenter name, since they would receive each other's calls.
  */
-export function namesakeObjection(
+export function namesakeConflict(
   members: readonly PoolMember[],
   known: readonly PoolMember[],
   own: {
@@ -135,17 +135,17 @@ export function namesakeObjection(
   },
 ): string | undefined {
   const self = known.find(({ name }) => name === own.name);
-  const told = members.filter((member) => !isSamePlace(member, self));
+  const others = members.filter((member) => !isSamePlace(member, self));
   const names = new Set(members.map(({ name }) => name));
   // If a known member is among the new ones, ignore its old tags. This also applies to this
   // server's own entry.
-  const all = [...known.filter(({ name }) => !names.has(name)), ...told];
-  const datacenters = new Set(told.map(({ tags }) => decodeServerTags(tags)?.datacenter));
+  const all = [...known.filter(({ name }) => !names.has(name)), ...others];
+  const datacenters = new Set(others.map(({ tags }) => decodeServerTags(tags)?.datacenter));
   for (const datacenter of datacenters) {
     if (datacenter === undefined) continue;
     const clusterId = datacenter === own.datacenter ? own.clusterId : undefined;
-    const objection = clusterObjection(all, { datacenter, clusterId });
-    if (objection !== undefined) return objection;
+    const refusal = clusterConflict(all, { datacenter, clusterId });
+    if (refusal !== undefined) return refusal;
   }
   return undefined;
 }

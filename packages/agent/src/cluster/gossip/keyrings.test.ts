@@ -1,7 +1,7 @@
 import { type Disk, type Logger, seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { type KeptKeyring, type KeyringOptions, openKeyrings } from './keyrings.js';
+import { type KeyringOptions, openKeyrings, type PersistedKeyring } from './keyrings.js';
 
 const [FIRST, SECOND] = [1, 2].map((byte) => Buffer.alloc(32, byte)) as [Buffer, Buffer];
 
@@ -21,7 +21,7 @@ function open(
   });
 }
 
-const keysOf = ({ keyring }: KeptKeyring): string[] =>
+const keysOf = ({ keyring }: PersistedKeyring): string[] =>
   keyring?.list().map((key) => Buffer.from(key).toString('base64')) ?? [];
 
 const encryptKey = FIRST.toString('base64');

@@ -7,7 +7,7 @@ import { AgentError } from '../../errors.js';
  * The gossip keys of the LAN pool or of the WAN pool. `keep` writes changed keys to the data
  * directory, unless there is none or `disable_keyring_file` is set.
  */
-export interface KeptKeyring {
+export interface PersistedKeyring {
   /** The keys; undefined if gossip in the pool is not encrypted. */
   readonly keyring: Keyring | undefined;
   keep(changed: Keyring): Promise<void>;
@@ -20,8 +20,8 @@ export interface KeptKeyring {
 
 /** The gossip keys of all pools of an agent. The pools of segments use the keys of the LAN pool. */
 export interface Keyrings {
-  readonly lan: KeptKeyring;
-  readonly wan: KeptKeyring;
+  readonly lan: PersistedKeyring;
+  readonly wan: PersistedKeyring;
 }
 
 export interface KeyringOptions {
@@ -55,7 +55,7 @@ export async function openKeyrings(options: KeyringOptions): Promise<Keyrings> {
 async function openKeyring(
   { config, dataDirectory, logger }: KeyringOptions,
   pool: keyof typeof FILES,
-): Promise<KeptKeyring> {
+): Promise<PersistedKeyring> {
   const { encryptKey, disableKeyringFile } = config;
   const configured = encryptKey === undefined ? undefined : Buffer.from(encryptKey, 'base64');
   if (disableKeyringFile || dataDirectory === undefined) {
@@ -66,19 +66,19 @@ async function openKeyring(
   const name = FILES[pool];
   const write = (file: string, keyring: Keyring): Promise<void> =>
     writeFileAtomically(disk, directory, file, bytesOf(keyring), { isSecret: true });
-  const writeKept = async (keyring: Keyring): Promise<void> => {
+  const persist = async (keyring: Keyring): Promise<void> => {
     await write(name, keyring);
     await disk.remove(`${directory}/${name}${UNTRIED}`);
   };
-  let kept: Promise<void> = Promise.resolve();
+  let persisted: Promise<void> = Promise.resolve();
   // Write one change after the other: the pools of segments share these keys, and may change them
   // at the same time.
   const keep = (keyring: Keyring): Promise<void> => {
-    kept = kept.then(
-      () => writeKept(keyring),
-      () => writeKept(keyring),
+    persisted = persisted.then(
+      () => persist(keyring),
+      () => persist(keyring),
     );
-    return kept;
+    return persisted;
   };
   await disk.makeDirectory(directory);
   const names = await disk.list(directory);
@@ -112,7 +112,7 @@ async function openKeyring(
   return { keyring, keep, confirm: () => Promise.resolve() };
 }
 
-function unkept(keyring: Keyring | undefined): KeptKeyring {
+function unkept(keyring: Keyring | undefined): PersistedKeyring {
   const nothing = (): Promise<void> => Promise.resolve();
   return { keyring, keep: nothing, confirm: nothing };
 }

@@ -49,7 +49,7 @@ export const POOL_TAG = 'pool';
  * a dial-only server in reverse, over connections that the dial-only server has opened.
  */
 const DIAL_ONLY_TAGS = { dial: 'out' } as const;
-const TAKES_WAYS_TAGS = { ways: '1' } as const;
+const ACCEPTS_REVERSE_TAGS = { ways: '1' } as const;
 
 /** Tag in the LAN pool: gateways pass connections on only to servers that have it. */
 export const BEHIND_GATEWAY_TAGS = { wan_gateway: '1' } as const;
@@ -81,7 +81,7 @@ export function encodeServerTags(tags: ServerTags): Record<string, string> {
 
 /** The tags that tell other datacenters whether they can dial a server. */
 export function encodeDialTags(isDialOnly: boolean): Readonly<Record<string, string>> {
-  return isDialOnly ? DIAL_ONLY_TAGS : TAKES_WAYS_TAGS;
+  return isDialOnly ? DIAL_ONLY_TAGS : ACCEPTS_REVERSE_TAGS;
 }
 
 /** Whether a server can dial other datacenters and cannot be dialled by them. */
@@ -93,8 +93,8 @@ export function isDialOnly(tags: Readonly<Record<string, string>>): boolean {
  * Whether a server can call dial-only servers in reverse, over connections that those servers have
  * opened. Servers of older releases cannot.
  */
-export function takesWays(tags: Readonly<Record<string, string>>): boolean {
-  return tags['ways'] === TAKES_WAYS_TAGS.ways;
+export function acceptsReverseConnections(tags: Readonly<Record<string, string>>): boolean {
+  return tags['ways'] === ACCEPTS_REVERSE_TAGS.ways;
 }
 
 /** The tag that tells other datacenters through which gateways they reach a server. */

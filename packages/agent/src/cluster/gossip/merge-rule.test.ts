@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lanObjection } from './merge-rule.js';
+import { lanRefusal } from './merge-rule.js';
 import type { PoolMember } from './pool-member.js';
 
 function member(tags: Record<string, string>, port: number): PoolMember {
@@ -26,8 +26,8 @@ test.each([
     'its port here is 8303',
   ],
   ['a client of another', { role: 'node', segment: 'beta' }, 8301, "wrong segment 'beta'"],
-])("in a segment's pool, %s", (_, tags, port, objection) => {
-  const told = lanObjection(member(tags, port), pool);
-  if (objection === undefined) expect(told).toBeUndefined();
-  else expect(told).toContain(objection);
+])("in a segment's pool, %s", (_, tags, port, refusal) => {
+  const reported = lanRefusal(member(tags, port), pool);
+  if (refusal === undefined) expect(reported).toBeUndefined();
+  else expect(reported).toContain(refusal);
 });

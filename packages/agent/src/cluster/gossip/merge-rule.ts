@@ -6,7 +6,7 @@ import type { PoolMember } from './pool-member.js';
  * undefined if it belongs there. The texts are Consul's, because operators and their scripts look
  * for them.
  */
-export function lanObjection(
+export function lanRefusal(
   member: PoolMember,
   pool: { readonly datacenter: string; readonly segment: string },
 ): string | undefined {
@@ -19,21 +19,21 @@ export function lanObjection(
   }
   const segment = member.tags['segment'] ?? '';
   if (segment === pool.segment) return undefined;
-  const objection = `Member '${member.name}' part of wrong segment '${segment}' (expected '${pool.segment}')`;
-  if (decodeServerTags(member.tags) === undefined) return objection;
+  const refusal = `Member '${member.name}' part of wrong segment '${segment}' (expected '${pool.segment}')`;
+  if (decodeServerTags(member.tags) === undefined) return refusal;
   // A server belongs to the default segment, but may also be in the pools of other segments. Its
   // tags then contain an address for each of these pools.
   const listener = segmentEndpoint(member.tags, pool.segment);
-  if (listener === undefined) return `${objection}: this server does not bridge it`;
+  if (listener === undefined) return `${refusal}: this server does not bridge it`;
   const isOther = listener.port > 0 && listener.port !== member.endpoint.port;
-  return isOther ? `${objection}: its port here is ${listener.port}` : undefined;
+  return isOther ? `${refusal}: its port here is ${listener.port}` : undefined;
 }
 
 /**
  * Checks that no two of the joining members, or one of them and this agent, have the same node id.
  * Returns the reason if they do, and otherwise undefined.
  */
-export function idObjection(
+export function idConflict(
   members: readonly PoolMember[],
   own: { readonly name: string; readonly id: string },
 ): string | undefined {
@@ -54,7 +54,7 @@ export function idObjection(
  * Returns the reason why a member does not belong in a pool of servers, or undefined if it belongs
  * there.
  */
-export function serverPoolObjection(
+export function serverPoolRefusal(
   member: PoolMember,
   datacenters: ReadonlySet<string> | undefined,
 ): string | undefined {

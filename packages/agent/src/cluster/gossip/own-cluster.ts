@@ -1,10 +1,10 @@
 import type { DataDirectory } from '../../config/data-directory.js';
 import { ClusterIdentity, clusterIdOf } from './cluster-identity.js';
-import type { PoolContext } from './pools.js';
+import type { AgentContext } from './pools.js';
 
 /** Creates this server's {@link ClusterIdentity} from its configuration and data directory. */
 export function ownCluster(
-  { config, nodeId, logger }: PoolContext,
+  { config, nodeId, logger }: AgentContext,
   dataDirectory: DataDirectory | undefined,
   announce: (clusterId: string) => Promise<void>,
 ): ClusterIdentity {

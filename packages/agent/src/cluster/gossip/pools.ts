@@ -8,14 +8,14 @@ import { listenHost } from '../../kit/listen-host.js';
 import type { Tracer } from '../../request/tracer.js';
 import type { Turns } from '../../request/turns.js';
 import { lanTags, wideTags } from './agent-tags.js';
-import { clusterObjection, namesakeObjection } from './cluster-identity.js';
-import type { KeptKeyring, Keyrings } from './keyrings.js';
+import { clusterConflict, namesakeConflict } from './cluster-identity.js';
+import type { Keyrings, PersistedKeyring } from './keyrings.js';
 import { decodeServerTags, gatewaysOf, isDialOnly } from './member-tags.js';
-import { idObjection, lanObjection, serverPoolObjection } from './merge-rule.js';
+import { idConflict, lanRefusal, serverPoolRefusal } from './merge-rule.js';
 import { createReportedPool } from './reported-pool.js';
 
 /** The objects that are needed to create any gossip pool of an agent. */
-export interface PoolContext {
+export interface AgentContext {
   readonly config: AgentConfig;
   readonly nodeId: string;
   readonly keyrings: Keyrings;
@@ -53,7 +53,7 @@ export interface LanPoolOptions {
 }
 
 /** Creates the LAN pool of this datacenter or, on a client agent, of its segment. */
-export function createLanPool(context: PoolContext, { wanPort, clusterId }: LanPoolOptions): Serf {
+export function createLanPool(context: AgentContext, { wanPort, clusterId }: LanPoolOptions): Serf {
   const { config } = context;
   const segment = config.segments.length > 0 || config.isServer ? '' : config.segment;
   const labels = { network: 'lan', ...(segment === '' ? {} : { segment }) };
@@ -73,7 +73,7 @@ export function createLanPool(context: PoolContext, { wanPort, clusterId }: LanP
 
 /** Creates the pool of one segment on a server. Its other members are the segment's clients. */
 export function createSegmentPool(
-  context: PoolContext,
+  context: AgentContext,
   segment: SegmentConfig,
   clusterId: ClusterIdSource,
 ): Serf {
@@ -97,7 +97,7 @@ export function createSegmentPool(
 }
 
 /** Creates the WAN pool, which contains the servers of all datacenters. */
-export function createWanPool(context: PoolContext, clusterId: ClusterIdSource): Serf {
+export function createWanPool(context: AgentContext, clusterId: ClusterIdSource): Serf {
   const { config, keyrings } = context;
   const pool = createWidePool(
     context,
@@ -114,7 +114,7 @@ export function createWanPool(context: PoolContext, clusterId: ClusterIdSource):
 }
 
 /** Confirms a pool's keys as soon as another member with the same keys has joined. */
-function confirming({ confirm }: KeptKeyring, pool: Serf): Serf {
+function confirming({ confirm }: PersistedKeyring, pool: Serf): Serf {
   pool.on('member-join', (members) => {
     const own = pool.localMember().name;
     if (members.some(({ name }) => name !== own)) void confirm();
@@ -127,7 +127,7 @@ function confirming({ confirm }: KeptKeyring, pool: Serf): Serf {
  * use the server port.
  */
 export function createAreaPool(
-  context: PoolContext,
+  context: AgentContext,
   area: Omit<AreaTransportOptions, 'clock' | 'logger' | 'metrics'>,
   clusterId: ClusterIdSource,
 ): Serf {
@@ -157,20 +157,19 @@ interface WidePool {
 }
 
 function createWidePool(
-  context: PoolContext,
+  context: AgentContext,
   place: Partial<SerfOptions>,
   { poolName, labels, datacenters, clusterId }: WidePool,
 ): Serf {
   const { datacenter } = context.config;
   const name = wideNameOf(context.config);
   const namesakeAmong = (members: readonly SerfMember[]): string | undefined =>
-    namesakeObjection(members, pool.members(), { name, datacenter, clusterId: clusterId() });
+    namesakeConflict(members, pool.members(), { name, datacenter, clusterId: clusterId() });
   const pool: Serf = createReportedPool(
     {
       ...widePoolOptions(context, clusterId()),
       ...place,
-      validateMember: (member) =>
-        serverPoolObjection(member, datacenters) ?? namesakeAmong([member]),
+      validateMember: (member) => serverPoolRefusal(member, datacenters) ?? namesakeAmong([member]),
       validateMerge: namesakeAmong,
     },
     { ...context, poolName, labels },
@@ -228,15 +227,15 @@ function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | un
 }
 
 function lanPoolOptions(
-  context: PoolContext,
+  context: AgentContext,
   segment: string,
   clusterId: ClusterIdSource,
 ): SerfOptions {
   const { config, nodeId, keyrings, clock, rng, logger, metrics } = context;
   const own = { name: config.nodeName, id: nodeId };
   const { datacenter } = config;
-  const strangerAmong = (members: readonly SerfMember[]): string | undefined =>
-    clusterObjection(
+  const foreignMemberAmong = (members: readonly SerfMember[]): string | undefined =>
+    clusterConflict(
       members.filter(({ name }) => name !== own.name),
       { datacenter, clusterId: clusterId() },
     );
@@ -246,8 +245,8 @@ function lanPoolOptions(
     tuning: tuningOf(config.reconnectTimeoutMs, config),
     swim: swimTuningOf(config.gossipLan, config.serfLanAllowedCidrs),
     validateMember: (member) =>
-      lanObjection(member, { datacenter, segment }) ?? strangerAmong([member]),
-    validateMerge: (members) => idObjection(members, own) ?? strangerAmong(members),
+      lanRefusal(member, { datacenter, segment }) ?? foreignMemberAmong([member]),
+    validateMerge: (members) => idConflict(members, own) ?? foreignMemberAmong(members),
     ...encryptionOf(config, keyrings.lan),
     clock,
     rng,
@@ -261,7 +260,7 @@ function wideNameOf({ nodeName, datacenter }: AgentConfig): string {
   return `${nodeName}.${datacenter}`;
 }
 
-function widePoolOptions(context: PoolContext, clusterId: string | undefined): SerfOptions {
+function widePoolOptions(context: AgentContext, clusterId: string | undefined): SerfOptions {
   const { config, clock, rng, logger, metrics } = context;
   return {
     name: wideNameOf(config),
@@ -306,7 +305,7 @@ function swimTuningOf(
 
 function encryptionOf(
   config: AgentConfig,
-  { keyring, keep }: KeptKeyring,
+  { keyring, keep }: PersistedKeyring,
 ): Pick<SerfOptions, 'keyring' | 'onKeyringChange' | 'wire'> {
   if (keyring === undefined) return {};
   return {

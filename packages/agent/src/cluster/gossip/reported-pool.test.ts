@@ -1,7 +1,7 @@
 import { type Metrics, silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { afterEach, expect, test } from 'vitest';
-import { lanObjection } from './merge-rule.js';
+import { lanRefusal } from './merge-rule.js';
 import { createReportedPool } from './reported-pool.js';
 
 const HOST = '127.0.6.1';
@@ -34,7 +34,7 @@ async function startPool(
       profile: 'lan',
       bind: { host: HOST, port: 0 },
       tuning: { isConflictResolutionEnabled: false },
-      validateMember: (member) => lanObjection(member, { datacenter: 'dc1', segment }),
+      validateMember: (member) => lanRefusal(member, { datacenter: 'dc1', segment }),
     },
     { poolName: 'LAN', labels: { network: 'lan' }, logger, metrics, clock: systemClock },
   );

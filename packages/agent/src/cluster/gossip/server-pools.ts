@@ -8,11 +8,11 @@ import { withoutFormerSegments } from './former-names.js';
 import { decodeServerTags } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 import {
+  type AgentContext,
   createLanPool,
   createSegmentPool,
   createWanPool,
   LAN_AREA_ID,
-  type PoolContext,
   routeThrough,
   WAN_AREA_ID,
 } from './pools.js';
@@ -32,10 +32,10 @@ export class ServerPools {
    * minutes.
    */
   readonly pruned: PrunedMembers;
-  readonly #context: PoolContext;
+  readonly #context: AgentContext;
 
   /** @param clusterId the id of this server's cluster; undefined until the server belongs to one. */
-  constructor(context: PoolContext, clusterId: () => string | undefined) {
+  constructor(context: AgentContext, clusterId: () => string | undefined) {
     this.#context = context;
     const wanPort = wanPortOf(context);
     this.wan = wanPort === undefined ? undefined : createWanPool(context, clusterId);
@@ -130,6 +130,6 @@ export class ServerPools {
   }
 }
 
-function wanPortOf({ config }: PoolContext): number | undefined {
+function wanPortOf({ config }: AgentContext): number | undefined {
   return config.ports.serfWan > 0 ? config.ports.serfWan : undefined;
 }

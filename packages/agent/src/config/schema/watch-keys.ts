@@ -1,6 +1,6 @@
 import {
   type ConfiguredWatch,
-  configuredWatchObjection,
+  configuredWatchProblem,
   type WatchHttpHandler,
 } from '../watch-subject.js';
 import { section } from './section.js';
@@ -80,7 +80,7 @@ const watchFields = section<ConfiguredWatch>({
 
 const watch: ValueKind<ConfiguredWatch> = refined(watchFields, (schema) =>
   schema.superRefine((fields, context) => {
-    const message = configuredWatchObjection(fields);
+    const message = configuredWatchProblem(fields);
     if (message !== undefined) context.addIssue({ code: 'custom', message });
   }),
 );

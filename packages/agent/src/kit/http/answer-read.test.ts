@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { catalogListNodes } from '../../features/data/catalog/endpoints.js';
-import type { ReadAnswer } from '../../request/gateway.js';
+import type { ReadAnswer } from '../../request/requester.js';
 import { answerRead } from './answer-read.js';
 import { ApiRequest, type ApiRequestParts } from './api-request.js';
 import { json } from './api-response.js';
@@ -23,7 +23,7 @@ test('the sender of a long answer does not wait for a reader that has stopped', 
     isLeaderKnown: true,
     consistency: 'leader',
   };
-  const context = { gateway: { read: async () => answer }, config: { maxQueryTimeMs: 1 } };
+  const context = { requester: { read: async () => answer }, config: { maxQueryTimeMs: 1 } };
   const message = { headers: {} };
   const parts = { message, query: new URLSearchParams('peer=x'), parameters: {}, defaultToken: '' };
   const response = await answerRead(

@@ -1,7 +1,7 @@
-import type { AgeBounds, CachedAnswer } from '../../request/cached-reads.js';
+import type { AgeBounds, CachedAnswer } from '../../request/agent-cache.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
-import type { ReadAnswer } from '../../request/gateway.js';
 import { forgoRest } from '../../request/long-answer.js';
+import type { ReadAnswer } from '../../request/requester.js';
 import type { ApiRequest } from './api-request.js';
 import { type ApiResponse, json, withHeaders } from './api-response.js';
 import { freshnessHeaders } from './freshness-headers.js';
@@ -105,15 +105,15 @@ async function answerWith<Request, Response, Body>(
   const maxStaleMs = isDiscovery ? context.config.discoveryMaxStaleMs : 0;
   const options = {
     ...readOptionsOf(request, { ...context.config, maxStaleMs }),
-    ...request.keeping,
+    ...request.caching,
     inParts: true,
   };
-  const cache = isDiscovery && request.isOn('cached') ? context.cachedReads : undefined;
+  const cache = isDiscovery && request.isOn('cached') ? context.agentCache : undefined;
   const isWaiting = (options.minIndex ?? 0) > 0;
   const reading =
     cache && !isWaiting
       ? cache.read(endpoint, query, options, ageBoundsOf(request))
-      : context.gateway
+      : context.requester
           .read(endpoint, query, options)
           // If there is a cache, only blocking queries bypass it and get here. Report them as cache
           // misses: they wait for a newer result, which only the servers have.

@@ -2,19 +2,19 @@ import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import {
   type AclDemand,
+  type AclPermissions,
   type AclRight,
-  type AclVerdict,
   denial,
   refusalFor,
   unknownRights,
 } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
 import type {
+  CacheOptions,
   Freshness,
-  KeepOptions,
   RequestOptions,
   ServeOptions,
-} from '../../request/gateway.js';
+} from '../../request/requester.js';
 import { type ByteString, fromByteString } from '../../store/byte-string.js';
 import { freshnessHeaders } from './freshness-headers.js';
 import { HttpError, type HttpHeaders } from './http-error.js';
@@ -32,7 +32,7 @@ export interface ApiRequestParts {
   /** Aborted when the client no longer waits for the answer. */
   readonly signal: AbortSignal;
   /** Extra options for this request's read, set if the HTTP listener caches responses. */
-  readonly keeping?: KeepOptions | undefined;
+  readonly caching?: CacheOptions | undefined;
   /** The token to use if the caller sends none. */
   readonly defaultToken: string;
   /** The address that the connection comes from. */
@@ -141,10 +141,10 @@ export class ApiRequest {
    *
    * @throws RequestError DENIED for a token that does not exist.
    */
-  async verdict(): Promise<AclVerdict> {
+  async permissions(): Promise<AclPermissions> {
     const { authorizer, rights } = this.#parts;
-    const may = await authorizer.verdictOf(this.token);
-    const declared: AclVerdict = (demand) => {
+    const may = await authorizer.permissionsOf(this.token);
+    const declared: AclPermissions = (demand) => {
       const right: AclRight = `${demand.resource}:${demand.access}`;
       if (rights.includes(right)) return may(demand);
       throw new TypeError(`the route does not say that it asks for ${right}`);
@@ -154,7 +154,7 @@ export class ApiRequest {
 
   /** Checks the caller's rights. @throws RequestError DENIED if the caller lacks one of them. */
   async demand(...demands: readonly AclDemand[]): Promise<void> {
-    const may = await this.verdict();
+    const may = await this.permissions();
     const refusal = refusalFor(demands, may);
     if (refusal !== undefined) throw denial(refusal, may);
   }
@@ -169,7 +169,7 @@ export class ApiRequest {
     items: readonly Item[],
     demandOf: (item: Item) => AclDemand,
   ): Promise<readonly Item[]> {
-    const may = await this.verdict();
+    const may = await this.permissions();
     const seen = items.filter((item) => may(demandOf(item)));
     const isTrimmed = seen.length < items.length;
     const { unknownBecause } = may.bearer ?? {};
@@ -204,8 +204,8 @@ export class ApiRequest {
    * Extra read options that let the listener cache the response. Use them only if the response
    * depends on nothing but the read's result.
    */
-  get keeping(): KeepOptions | undefined {
-    return this.#parts.keeping;
+  get caching(): CacheOptions | undefined {
+    return this.#parts.caching;
   }
 
   /**

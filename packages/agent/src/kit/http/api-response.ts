@@ -1,7 +1,7 @@
 import { ListParts } from '../../request/long-answer.js';
 import type { Turns } from '../../request/turns.js';
 import { PART_WEIGHT_MAX } from '../../request/weight.js';
-import type { Sifted } from '../../store/sifted.js';
+import type { Filtered } from '../../store/filtered.js';
 import type { HttpHeaders } from './http-error.js';
 
 /** Receives the text of a streamed answer. */
@@ -91,7 +91,7 @@ export function framed(
  * remaining parts.
  */
 export function jsonList<Item, View>(
-  items: Sifted<Item>,
+  items: Filtered<Item>,
   view: (item: Item) => View,
   rest: AsyncIterable<readonly Item[]> | readonly (readonly Item[])[] = [],
 ): ApiResponse<readonly View[]> {

@@ -1,4 +1,4 @@
-import type { Freshness } from '../../request/gateway.js';
+import type { Freshness } from '../../request/requester.js';
 import type { HttpHeaders } from './http-error.js';
 
 /** The headers of Consul's API that say how old the data in an answer is. */

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import type { ReadAnswer } from '../../request/gateway.js';
+import type { ReadAnswer } from '../../request/requester.js';
 
 /**
  * The metadata of a read, in the form in which some of Consul's responses repeat it in their body

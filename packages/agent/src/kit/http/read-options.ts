@@ -1,6 +1,6 @@
 import { parseGoDurationMs } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
-import type { Consistency, ReadOptions } from '../../request/gateway.js';
+import type { Consistency, ReadOptions } from '../../request/requester.js';
 import type { ApiRequest } from './api-request.js';
 import { HttpError } from './http-error.js';
 

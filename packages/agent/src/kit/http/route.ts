@@ -8,8 +8,8 @@ import type { AgentConfig } from '../../config/agent-config.js';
 import type { HttpSettings, UiSettings } from '../../config/network-settings.js';
 import type { LimitSettings } from '../../config/server-settings.js';
 import type { AclRight } from '../../request/access-rule.js';
-import type { CachedReads } from '../../request/cached-reads.js';
-import type { RequestGateway } from '../../request/gateway.js';
+import type { AgentCache } from '../../request/agent-cache.js';
+import type { Requester } from '../../request/requester.js';
 import type { ApiRequest } from './api-request.js';
 import type { ApiResponse } from './api-response.js';
 
@@ -43,9 +43,9 @@ export interface HttpConfig
 
 /** The parts of the agent with which routes answer requests. */
 export interface AnswerContext {
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   /** Answers requests with `?cached` from the agent's cache; absent: `?cached` has no effect. */
-  readonly cachedReads?: CachedReads;
+  readonly agentCache?: AgentCache;
   readonly config: HttpConfig;
   readonly clock: Clock;
   readonly rng: Rng;

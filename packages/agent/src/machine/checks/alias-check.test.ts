@@ -20,7 +20,7 @@ beforeEach(() => {
     node: 'n2',
     serviceId: 'web',
     token: () => 'secret',
-    gateway: rig.gateway,
+    requester: rig.requester,
     clock: rig.clock,
     rng: seededRng(1),
     report: (result) => reports.push(result),
@@ -32,7 +32,7 @@ function putWeb(status: CheckStatus): void {
     { id: 'c', name: 'c', serviceId: 'web', status, ttlMs: 1 },
     { nodeName: 'n2', token: '', origin: 'api' },
   );
-  rig.gateway.apply(catalogRegister, {
+  rig.requester.apply(catalogRegister, {
     type: 'register',
     node: {
       node: 'n2',
@@ -59,26 +59,26 @@ describe('an alias check of a service on another node', () => {
     putWeb('warning');
     await rig.pass(2000);
     expect(reports.at(-1)?.status).toBe('warning');
-    expect(rig.gateway.reads.length / 2).toBeLessThan(10);
-    expect(rig.gateway.reads[0]?.options).toMatchObject({ token: 'secret' });
+    expect(rig.requester.reads.length / 2).toBeLessThan(10);
+    expect(rig.requester.reads[0]?.options).toMatchObject({ token: 'secret' });
   });
 
   test('is critical while the catalogue does not answer, asks less often, and recovers', async () => {
     putWeb('passing');
-    rig.gateway.failure = () => new RequestError('NO_LEADER', 'No cluster leader');
+    rig.requester.failure = () => new RequestError('NO_LEADER', 'No cluster leader');
     alias.start();
     await rig.pass(600_000);
     expect(reports.at(-1)).toMatchObject({
       status: 'critical',
       output: expect.stringContaining('No cluster leader'),
     });
-    expect(rig.gateway.reads.length).toBeLessThan(30);
-    rig.gateway.failure = () => undefined;
+    expect(rig.requester.reads.length).toBeLessThan(30);
+    rig.requester.failure = () => undefined;
     await rig.pass(60_000);
     expect(reports.at(-1)?.status).toBe('passing');
     alias.stop();
-    const readCount = rig.gateway.reads.length;
+    const readCount = rig.requester.reads.length;
     await rig.pass(60_000);
-    expect(rig.gateway.reads.length).toBe(readCount);
+    expect(rig.requester.reads.length).toBe(readCount);
   });
 });

@@ -2,7 +2,7 @@ import { type Cancel, type Clock, type Rng, randomRatio } from '@konsul/runtime'
 import { catalogNodeServices } from '../../features/data/catalog/endpoints.js';
 import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { healthNodeChecks } from '../../features/data/health/endpoints.js';
-import type { RequestGateway } from '../../request/gateway.js';
+import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { aliasResult, isAliased } from './alias-rule.js';
 import type { CheckRunner, ReportResult } from './probe.js';
@@ -86,7 +86,7 @@ export interface RemoteAliasOptions {
   readonly node: string;
   readonly serviceId: string;
   readonly token: () => string;
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly report: ReportResult;
@@ -138,7 +138,7 @@ export class RemoteAliasCheck implements CheckRunner {
    * @returns the index of the checks.
    */
   async #look(minIndex: number): Promise<number> {
-    const { node, serviceId, token, gateway, report } = this.#options;
+    const { node, serviceId, token, requester, report } = this.#options;
     const options = {
       token: token(),
       signal: this.#stopping.signal,
@@ -146,8 +146,8 @@ export class RemoteAliasCheck implements CheckRunner {
     };
     const request = { name: node };
     const waiting = { ...options, minIndex, waitMs: WAIT_MS };
-    const checks = await gateway.read(healthNodeChecks, request, waiting);
-    const found = await gateway.read(catalogNodeServices, request, options);
+    const checks = await requester.read(healthNodeChecks, request, waiting);
+    const found = await requester.read(catalogNodeServices, request, options);
     if (this.#stopping.signal.aborted) return checks.index;
     const isServiceKnown = found.value.some(
       (part) => part.type === 'service' && tableKey(part.service.id) === tableKey(serviceId),

@@ -1,7 +1,7 @@
 import type { Clock, Rng } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
-import type { RequestGateway } from '../../request/gateway.js';
+import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { SIDECAR_LISTENING } from '../sidecar.js';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias-check.js';
@@ -19,7 +19,7 @@ export interface RunnerContext {
   readonly clock: Clock;
   readonly rng: Rng;
   /** Reads the checks of other nodes, for alias checks. */
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly token: () => string;
   readonly nodeName: string;
   /** The services and checks of this machine, for alias checks. */

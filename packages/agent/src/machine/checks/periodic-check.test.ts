@@ -136,7 +136,7 @@ describe('the runs of a check', () => {
 });
 
 describe('the thresholds of a check', () => {
-  const told = (): CheckStatus[] => reports.map(({ status }) => status);
+  const reported = (): CheckStatus[] => reports.map(({ status }) => status);
 
   const strict = { successBeforePassing: 2, failuresBeforeWarning: 2, failuresBeforeCritical: 3 };
 
@@ -146,7 +146,7 @@ describe('the thresholds of a check', () => {
       strict,
     ).start();
     await pass(80_000);
-    expect(told()).toEqual(['passing', 'warning', 'critical', 'passing']);
+    expect(reported()).toEqual(['passing', 'warning', 'critical', 'passing']);
   });
 
   test.each(['passing', 'critical'] as const)(
@@ -154,7 +154,7 @@ describe('the thresholds of a check', () => {
     async (first) => {
       createScripted([first], strict).start();
       await pass(10_000);
-      expect(told()).toEqual([first]);
+      expect(reported()).toEqual([first]);
     },
   );
 
@@ -164,6 +164,6 @@ describe('the thresholds of a check', () => {
       failuresBeforeCritical: 1,
     }).start();
     await pass(20_000);
-    expect(told()).toEqual(['critical', 'passing']);
+    expect(reported()).toEqual(['critical', 'passing']);
   });
 });

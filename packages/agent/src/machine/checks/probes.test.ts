@@ -215,8 +215,8 @@ describe('TLS', () => {
   });
 
   test('an unknown authority is refused unless tls_skip_verify is set', async () => {
-    const stranger = await (await createAuthority('Stranger')).issue({ dnsName: 'localhost' });
-    const { certificatePem: cert, privateKeyPem: key } = stranger;
+    const foreign = await (await createAuthority('Stranger')).issue({ dnsName: 'localhost' });
+    const { certificatePem: cert, privateKeyPem: key } = foreign;
     const port = await listen(createHttp2SecureServer({ cert, key }));
     const h2ping = `localhost:${port}`;
     expect((await look({ h2ping })).output).toContain('certificate');

@@ -17,9 +17,9 @@ import { SERVER_SERVICE } from '../../features/data/catalog/reserved-names.js';
 import { type ServiceHealth, worstOf } from '../../features/data/catalog/service-health.js';
 import { healthServiceNodes } from '../../features/data/health/endpoints.js';
 import { queryExecute } from '../../features/data/queries/endpoints.js';
-import type { ReadOptions, RequestGateway } from '../../request/gateway.js';
 import { forgoRest } from '../../request/long-answer.js';
 import { RequestError, type RequestErrorCode } from '../../request/request-error.js';
+import type { ReadOptions, Requester } from '../../request/requester.js';
 import type {
   AddressFamily,
   DnsBackend,
@@ -32,7 +32,7 @@ import { NodeBranches } from './node-branches.js';
 import { followResolvers, type ResolverParts, type SubsetLookup } from './service-resolvers.js';
 
 export interface CatalogBackendOptions {
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly clock: Clock;
   readonly datacenter: string;
   /** The agent's own node, for queries that sort by distance from it. */
@@ -55,21 +55,21 @@ const noFilter = { nodeMeta: {}, near: '' } as const;
 
 /**
  * Creates a DNS backend that looks names up in the catalogue. It sends its requests through
- * `options.gateway`.
+ * `options.requester`.
  */
 export function createCatalogBackend(options: CatalogBackendOptions): DnsBackend {
   return new CatalogBackend(options);
 }
 
 /**
- * Returns a function that creates a backend for a given request gateway. All these backends share
+ * Returns a function that creates a backend for a given requester. All these backends share
  * one cached list of node names.
  */
 export function catalogBackends(
   options: CatalogBackendOptions,
-): (gateway: RequestGateway) => DnsBackend {
+): (requester: Requester) => DnsBackend {
   const { branches } = new CatalogBackend(options);
-  return (gateway) => new CatalogBackend({ ...options, gateway }, branches);
+  return (requester) => new CatalogBackend({ ...options, requester }, branches);
 }
 
 class CatalogBackend implements DnsBackend {
@@ -84,7 +84,7 @@ class CatalogBackend implements DnsBackend {
         clock: options.clock,
         listNodes: async (datacenter) => {
           const read = this.#reading(datacenter);
-          const { value } = await options.gateway.read(catalogListNodes, noFilter, read);
+          const { value } = await options.requester.read(catalogListNodes, noFilter, read);
           return value.map(({ node }) => node);
         },
       });
@@ -96,7 +96,7 @@ class CatalogBackend implements DnsBackend {
     family,
   }: Parameters<DnsBackend['node']>[0]): ReturnType<DnsBackend['node']> {
     return outcome(async () => {
-      const answer = await this.#options.gateway.read(
+      const answer = await this.#options.requester.read(
         catalogNodeServices,
         { name: node },
         { ...this.#reading(datacenter), inParts: true },
@@ -111,9 +111,9 @@ class CatalogBackend implements DnsBackend {
   }
 
   serviceInstances(lookup: ServiceLookup): ReturnType<DnsBackend['serviceInstances']> {
-    const { gateway, datacenter: ownDatacenter, onlyPassing } = this.#options;
+    const { requester, datacenter: ownDatacenter, onlyPassing } = this.#options;
     const parts: ResolverParts = {
-      ...{ gateway, ownDatacenter, onlyPassing },
+      ...{ requester, ownDatacenter, onlyPassing },
       reading: (datacenter) => this.#reading(datacenter),
       find: (narrowed) => this.#find(narrowed),
     };
@@ -159,8 +159,15 @@ class CatalogBackend implements DnsBackend {
     family,
   }: Parameters<DnsBackend['preparedQuery']>[0]): ReturnType<DnsBackend['preparedQuery']> {
     return outcome(async () => {
-      const { gateway, datacenter: own, nodeName, segment, allowStale, maxStaleMs } = this.#options;
-      const pieces = await gateway.serve(
+      const {
+        requester,
+        datacenter: own,
+        nodeName,
+        segment,
+        allowStale,
+        maxStaleMs,
+      } = this.#options;
+      const pieces = await requester.serve(
         queryExecute,
         {
           idOrName: query,
@@ -189,32 +196,36 @@ class CatalogBackend implements DnsBackend {
 
   pointer({ address }: Parameters<DnsBackend['pointer']>[0]): ReturnType<DnsBackend['pointer']> {
     return outcome(async () => {
-      const { gateway, datacenter } = this.#options;
+      const { requester, datacenter } = this.#options;
       const request = { name: address };
-      const { value } = await gateway.read(catalogAddressOwner, request, this.#reading(undefined));
+      const { value } = await requester.read(
+        catalogAddressOwner,
+        request,
+        this.#reading(undefined),
+      );
       return value === undefined ? MISSING : found({ ...value, datacenter });
     });
   }
 
   servers(): ReturnType<DnsBackend['servers']> {
     return outcome(async () => {
-      const { gateway } = this.#options;
+      const { requester } = this.#options;
       const lookup = { service: SERVER_SERVICE, tag: undefined, datacenter: undefined };
       const all = await this.#instances(lookup, (health) => this.#instanceOf(health));
       const healthy = all.filter(({ status }) => status !== 'critical');
       // A zone needs a name server, so critical ones are named if there is no other.
       const servers = healthy.length > 0 ? healthy : all;
       if (servers.length > 0) return found(servers.map(({ node }) => node));
-      const { value } = await gateway.read(catalogListNodes, noFilter, this.#reading(undefined));
+      const { value } = await requester.read(catalogListNodes, noFilter, this.#reading(undefined));
       return found(value.map((node) => this.#nodeOf(node)));
     });
   }
 
   datacenter(name: string): ReturnType<DnsBackend['datacenter']> {
     return outcome(async () => {
-      const { gateway, datacenter } = this.#options;
+      const { requester, datacenter } = this.#options;
       if (name === datacenter || name === GLOBAL_NAME) return found(name);
-      const known = await gateway.serve(catalogDatacenters, {}, { token: this.#options.token() });
+      const known = await requester.serve(catalogDatacenters, {}, { token: this.#options.token() });
       return known.includes(name) ? found(name) : MISSING;
     });
   }
@@ -231,7 +242,7 @@ class CatalogBackend implements DnsBackend {
     { service, tag, port, family, isConnect, isInSubset }: SubsetLookup,
     scope: 'global-name' | 'own-failover',
   ): Promise<readonly DnsInstance[] | undefined> {
-    const { gateway, datacenter: own, onlyPassing, token } = this.#options;
+    const { requester, datacenter: own, onlyPassing, token } = this.#options;
     if (own === GLOBAL_NAME && scope === 'global-name') return undefined;
     // Proxies in other datacenters are reached through gateways, not by name.
     if (isConnect === true) return [];
@@ -239,7 +250,7 @@ class CatalogBackend implements DnsBackend {
     const { consistency = 'default', maxStaleMs = 0 } = this.#reading(undefined);
     const lookup = { service, tags, passingOnly: onlyPassing, scope, targets: [] };
     const request = { ...lookup, consistency, maxStaleMs };
-    const pieces = await gateway
+    const pieces = await requester
       .serve(summaryInstances, request, { token: token() })
       .catch((error: unknown) => {
         if (error instanceof RequestError && error.code === 'NOT_FOUND') return undefined;
@@ -284,11 +295,11 @@ class CatalogBackend implements DnsBackend {
     { service, tag, isConnect, datacenter }: Omit<ServiceLookup, 'family' | 'port'>,
     viewOf: (health: ServiceHealth) => View,
   ): Promise<readonly View[]> {
-    const { gateway, onlyPassing: passingOnly } = this.#options;
+    const { requester, onlyPassing: passingOnly } = this.#options;
     const query = { ...noFilter, service, tags: tag === undefined ? [] : [tag], passingOnly };
     const endpoint = isConnect === true ? healthConnectNodes : healthServiceNodes;
     const reading = { ...this.#reading(datacenter), inParts: true };
-    const { value, rest } = await gateway.read(endpoint, query, reading);
+    const { value, rest } = await requester.read(endpoint, query, reading);
     const views = value.map(viewOf);
     if (rest !== undefined) {
       for await (const part of rest) for (const health of part) views.push(viewOf(health));

@@ -14,9 +14,9 @@ import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { listenHost } from '../../kit/listen-host.js';
 import { openListener } from '../../kit/open-listener.js';
-import type { RequestGateway } from '../../request/gateway.js';
+import type { Requester } from '../../request/requester.js';
 import { catalogBackends } from './catalog-backend.js';
-import { ReadyQuestions } from './ready-questions.js';
+import { DnsCache } from './dns-cache.js';
 import { DnsRecursor } from './recursor.js';
 import { DnsResolver } from './resolver.js';
 import { DnsServer } from './server.js';
@@ -35,7 +35,7 @@ export interface DnsListeners {
 
 export interface DnsListenersOptions {
   readonly config: AgentConfig;
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly context: {
     readonly clock: Clock;
     readonly rng: Rng;
@@ -47,13 +47,13 @@ export interface DnsListenersOptions {
 
 export function createDnsListeners({
   config,
-  gateway,
+  requester,
   context,
 }: DnsListenersOptions): DnsListeners {
   const { clock, rng, network, logger, metrics } = context;
   const recursor = createRecursor(config, context);
   const backendOver = catalogBackends({
-    gateway,
+    requester,
     clock,
     datacenter: config.datacenter,
     nodeName: config.nodeName,
@@ -64,7 +64,7 @@ export function createDnsListeners({
     maxStaleMs: config.dns.maxStaleMs,
     onlyPassing: config.dns.onlyPassing,
   });
-  const resolverOver = (through: RequestGateway, onForeignHost?: () => void): DnsResolver =>
+  const resolverOver = (through: Requester, onForeignHost?: () => void): DnsResolver =>
     new DnsResolver({
       backend: backendOver(through),
       settings: config.dns,
@@ -81,11 +81,11 @@ export function createDnsListeners({
             },
           }),
     });
-  const resolver = resolverOver(gateway);
+  const resolver = resolverOver(requester);
   // Use the settings object as the version of the configuration: every reload and every change of a
   // token creates a new object.
   const configVersion = (): unknown => config.settings;
-  const ready = new ReadyQuestions({ gateway, resolverOver, configVersion, clock, rng });
+  const cache = new DnsCache({ requester, resolverOver, configVersion, clock, rng });
   const servers = config.listeners.dns.map((endpoint) => ({
     endpoint,
     server: new DnsServer({
@@ -101,7 +101,7 @@ export function createDnsListeners({
         network?.stream(endpoint.port) ??
         createTcpTransport({ ...endpoint, host: listenHost(endpoint.host), metrics }),
       resolver,
-      ready,
+      cache,
       settings: config.dns,
       clock,
       logger,
@@ -112,7 +112,7 @@ export function createDnsListeners({
 
   const stop = async (): Promise<void> => {
     await Promise.all(servers.map(({ server }) => server.stop()));
-    ready.stop();
+    cache.stop();
   };
   return {
     async start(): Promise<void> {

@@ -1,7 +1,7 @@
 import type { Clock } from '@konsul/runtime';
 
 /** How long the list of node names is reused. Clients often ask repeatedly for missing names. */
-const KEPT_MS = 10_000;
+const CACHED_MS = 10_000;
 
 /** The functions that are needed to look up the names of nodes. */
 export interface NodeBranchesOptions {
@@ -37,7 +37,7 @@ export class NodeBranches {
     const known = this.#entries.get(datacenter);
     if (known !== undefined && clock.nowMs() < known.expiresAtMs) return known.names;
     const names = listNodes(datacenter).then(branchesOf);
-    this.#entries.set(datacenter, { names, expiresAtMs: clock.nowMs() + KEPT_MS });
+    this.#entries.set(datacenter, { names, expiresAtMs: clock.nowMs() + CACHED_MS });
     // Do not store the list if the request fails, for example for a datacenter that does not exist.
     names.catch(() => this.#entries.delete(datacenter));
     return names;

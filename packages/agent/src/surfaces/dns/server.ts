@@ -9,9 +9,9 @@ import {
   type StreamTransport,
 } from '@konsul/runtime';
 import type { DnsSettings } from '../../config/network-settings.js';
+import type { DnsCache } from './dns-cache.js';
 import { encodeResponse } from './message.js';
 import { type DecodedQuery, type DnsQuery, decodeQuery } from './query.js';
-import type { ReadyQuestions } from './ready-questions.js';
 import type { DnsRecursor } from './recursor.js';
 import type { DnsResolver } from './resolver.js';
 import { emptyResponse, RCODE } from './response.js';
@@ -24,7 +24,7 @@ export interface DnsServerOptions {
   readonly streams: StreamTransport;
   readonly resolver: DnsResolver;
   /** A cache that answers repeated questions. If absent, the resolver answers every question. */
-  readonly ready?: ReadyQuestions;
+  readonly cache?: DnsCache;
   /** Answers queries for names outside the agent's domains, through other servers. */
   readonly recursor?: DnsRecursor;
   readonly settings: Pick<DnsSettings, 'udpAnswerLimit' | 'enableTruncate' | 'disableCompression'>;
@@ -108,9 +108,9 @@ export class DnsServer {
   }
 
   #onDatagram(from: Endpoint, bytes: Uint8Array): void {
-    const ready = this.#readyAnswer(bytes);
-    if (ready !== undefined) {
-      this.#options.datagrams.send(from, ready);
+    const cache = this.#cachedResponse(bytes);
+    if (cache !== undefined) {
+      this.#options.datagrams.send(from, cache);
       return;
     }
     void this.#answer(bytes, 'udp', from).then((answer) => {
@@ -118,10 +118,10 @@ export class DnsServer {
     });
   }
 
-  #readyAnswer(bytes: Uint8Array): Uint8Array | undefined {
-    const { ready, clock } = this.#options;
+  #cachedResponse(bytes: Uint8Array): Uint8Array | undefined {
+    const { cache, clock } = this.#options;
     const startedAtMs = clock.nowMs();
-    const answer = ready?.find(bytes, startedAtMs);
+    const answer = cache?.find(bytes, startedAtMs);
     if (answer === undefined) return undefined;
     this.#metrics.increment('dns.queries', 1, OVER_UDP);
     this.#metrics.sample('dns.query_time', clock.nowMs() - startedAtMs, OVER_UDP);
@@ -210,10 +210,10 @@ export class DnsServer {
     query: DnsQuery,
     asked: { readonly bytes: Uint8Array; readonly transport: Transport; readonly from: Endpoint },
   ): Promise<Uint8Array> {
-    const { recursor, ready } = this.#options;
+    const { recursor, cache } = this.#options;
     const { transport, from } = asked;
     this.#metrics.increment('dns.queries', 1, { transport });
-    const lookup = ready?.begin();
+    const lookup = cache?.begin();
     const { resolver } = lookup ?? this.#options;
     const resolution = await resolver.resolve(query, from.host);
     if (resolution.type === 'answered') {

@@ -5,8 +5,8 @@ import { type ServiceHealth, worstOf } from '../../features/data/catalog/service
 import { configGet } from '../../features/mesh/config-entries/endpoints.js';
 import { canonicalContent } from '../../features/mesh/config-entries/read-entry.js';
 import { compileFilter } from '../../kit/filter/filter-expression.js';
-import type { ReadOptions, RequestGateway } from '../../request/gateway.js';
 import { RequestError } from '../../request/request-error.js';
+import type { ReadOptions, Requester } from '../../request/requester.js';
 import type { DnsInstance, DnsOutcome, ServiceLookup } from './backend.js';
 
 const KIND = 'service-resolver';
@@ -28,7 +28,7 @@ export interface SubsetLookup extends ServiceLookup {
 
 /** The dependencies for reading config entries and instances. */
 export interface ResolverParts {
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly reading: (datacenter: string | undefined) => ReadOptions;
   readonly ownDatacenter: string;
   readonly onlyPassing: boolean;
@@ -69,12 +69,12 @@ export async function followResolvers(
 }
 
 async function readEntry(
-  { gateway, reading }: ResolverParts,
+  { requester, reading }: ResolverParts,
   name: string,
   datacenter?: string,
 ): Promise<ResolverEntry | undefined> {
   try {
-    const { value } = await gateway.read(configGet, { kind: KIND, name }, reading(datacenter));
+    const { value } = await requester.read(configGet, { kind: KIND, name }, reading(datacenter));
     return value[0] && (canonicalContent(KIND, value[0].content) as ResolverEntry);
   } catch (error) {
     // Treat both errors as "no entry". Servers of the first release answer INVALID, because they

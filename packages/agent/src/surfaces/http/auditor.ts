@@ -55,7 +55,7 @@ export function createAuditor({ trail, authorizer, config, clock, rng }: Auditor
 /** The accessor id of a token; empty if the token is unknown or cannot be looked up. */
 async function accessorOf(authorizer: AgentAuthorizer, token: string): Promise<string> {
   try {
-    return (await authorizer.verdictOf(token)).bearer?.accessorId ?? '';
+    return (await authorizer.permissionsOf(token)).bearer?.accessorId ?? '';
   } catch {
     return '';
   }

@@ -156,7 +156,7 @@ export class Dispatcher {
   async #isValid(token: string): Promise<boolean> {
     if (token === '') return false;
     try {
-      const { bearer } = await this.#context.local.authorizer.verdictOf(token);
+      const { bearer } = await this.#context.local.authorizer.permissionsOf(token);
       return bearer !== undefined && !bearer.isAnonymous && bearer.unknownBecause === undefined;
     } catch (error) {
       if (error instanceof RequestError && error.code === 'DENIED') return false;
@@ -166,7 +166,7 @@ export class Dispatcher {
 
   async #call(
     { route, parameters }: FoundRoute,
-    { message, target, callerAddress, signal, keeping, isShared = false, isOwn }: Incoming,
+    { message, target, callerAddress, signal, caching, isShared = false, isOwn }: Incoming,
   ): Promise<ApiResponse> {
     const { config, clock, local } = this.#context;
     const method = message.method ?? '';
@@ -183,7 +183,7 @@ export class Dispatcher {
       parameters,
       callerAddress,
       signal,
-      keeping,
+      caching,
       defaultToken: defaultTokenOf(config),
       authorizer: local.authorizer,
       rights: route.rights?.[method as HttpMethod] ?? [],

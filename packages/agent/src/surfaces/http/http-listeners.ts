@@ -3,7 +3,7 @@ import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
 import { AgentError } from '../../errors.js';
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
-import type { RequestGateway } from '../../request/gateway.js';
+import type { Requester } from '../../request/requester.js';
 import { createAuditTrail } from '../../telemetry/audit-trail.js';
 import { createAuditor } from './auditor.js';
 import type { HttpServerOptions } from './http-options.js';
@@ -33,7 +33,7 @@ export interface HttpListeners {
 /** The objects that the listeners need. */
 export interface HttpListenersOptions {
   readonly config: AgentConfig;
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly local: LocalAgent;
   readonly context: Required<
     Pick<HttpServerOptions, 'clock' | 'rng' | 'logger' | 'metrics' | 'turns'>
@@ -43,7 +43,7 @@ export interface HttpListenersOptions {
 
 /** Creates the listeners, without starting them. */
 export function createHttpListeners(options: HttpListenersOptions): HttpListeners {
-  const { config, gateway, local, context } = options;
+  const { config, requester, local, context } = options;
   const started: HttpServer[] = [];
   const trail = config.audit.isEnabled ? createAuditTrail(config.audit, context) : undefined;
   const audit = trail && createAuditor({ ...context, trail, config, authorizer: local.authorizer });
@@ -52,7 +52,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   const configVersion = (): unknown => config.settings;
   let reason: (() => string) | undefined;
   const whyUnavailable = (): string | undefined => reason?.();
-  const shared = { ...context, config, configVersion, gateway, local, audit, whyUnavailable };
+  const shared = { ...context, config, configVersion, requester, local, audit, whyUnavailable };
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));
     await trail?.settled();

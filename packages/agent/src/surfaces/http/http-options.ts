@@ -2,7 +2,7 @@ import type { ServerOptions as TlsServerOptions } from 'node:https';
 import type { Clock, Logger, Metrics, Network, Rng } from '@konsul/runtime';
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
 import type { HttpConfig } from '../../kit/http/route.js';
-import type { RequestGateway } from '../../request/gateway.js';
+import type { Requester } from '../../request/requester.js';
 import type { Tracer } from '../../request/tracer.js';
 import type { Turns } from '../../request/turns.js';
 import { WAITING_COUNT_MAX } from '../../request/waiting-room.js';
@@ -37,7 +37,7 @@ export interface HttpLimits {
    */
   readonly stallTimeoutMs?: number;
   /** Memory limit of the cache of finished responses; 0 turns the cache off. Default 32 MiB. */
-  readonly readyBytesMax?: number;
+  readonly responseCacheBytesMax?: number;
   /** The time that running requests have to finish when the server stops. Default 5 s. */
   readonly stopTimeoutMs?: number;
 }
@@ -53,7 +53,7 @@ export interface HttpServerOptions {
   >;
   /** Default: the machine's TCP. A Unix socket is always the machine's. */
   readonly network?: Network | undefined;
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly local: LocalAgent;
   readonly config: HttpConfig;
   /**
@@ -86,6 +86,6 @@ export const DEFAULT_LIMITS: Required<HttpLimits> = {
   requestCountMax: 16_384,
   waitingCountMax: WAITING_COUNT_MAX,
   stallTimeoutMs: 300_000,
-  readyBytesMax: 33_554_432,
+  responseCacheBytesMax: 33_554_432,
   stopTimeoutMs: 5000,
 };

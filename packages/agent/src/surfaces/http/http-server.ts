@@ -13,7 +13,7 @@ import { allRoutes } from '../../features/registry.js';
 import { text } from '../../kit/http/api-response.js';
 import type { UrlTarget } from '../../kit/http/url-path.js';
 import { openListener } from '../../kit/open-listener.js';
-import { CachedReads } from '../../request/cached-reads.js';
+import { AgentCache } from '../../request/agent-cache.js';
 import { Turns } from '../../request/turns.js';
 import { waitingRefusal } from '../../request/waiting-room.js';
 import { pathWithoutSecret, queryWithoutSecret } from '../../telemetry/audit-line.js';
@@ -82,7 +82,7 @@ class NodeHttpServer implements HttpServer {
   readonly #metrics: Metrics;
   readonly #server: Server;
   readonly #responder: Responder;
-  readonly #cachedReads: CachedReads;
+  readonly #agentCache: AgentCache;
   readonly #connections: OpenConnections;
   readonly #exchanges = new Set<Exchange>();
   #open: OpenPlace | undefined;
@@ -96,13 +96,13 @@ class NodeHttpServer implements HttpServer {
     const { logger, metrics } = hostOutputs(options);
     this.#logger = logger;
     this.#metrics = metrics;
-    const { gateway, local, config, clock, rng } = options;
+    const { requester, local, config, clock, rng } = options;
     this.#occasionalLog = createOccasionalLog({ logger, clock });
-    this.#cachedReads = new CachedReads(gateway, clock);
+    this.#agentCache = new AgentCache(requester, clock);
     const { turns = new Turns(), audit, configVersion = () => config } = options;
     const context = {
-      ...{ gateway, local, config, clock, rng },
-      cachedReads: this.#cachedReads,
+      ...{ requester, local, config, clock, rng },
+      agentCache: this.#agentCache,
       turns,
       logger: this.#logger,
     };
@@ -117,14 +117,15 @@ class NodeHttpServer implements HttpServer {
     );
     // Turn the response cache off while tracing, so that each request's trace shows its full path
     // through the cluster.
-    const readyBytesMax = options.tracer === undefined ? this.#limits.readyBytesMax : 0;
+    const responseCacheBytesMax =
+      options.tracer === undefined ? this.#limits.responseCacheBytesMax : 0;
     this.#responder = new Responder({
       ...context,
       dispatcher,
       metrics,
       audit,
       configVersion,
-      readyBytesMax,
+      responseCacheBytesMax,
     });
     this.#server = this.#createServer();
   }
@@ -147,7 +148,7 @@ class NodeHttpServer implements HttpServer {
   }
 
   async stop(): Promise<void> {
-    this.#cachedReads.stop();
+    this.#agentCache.stop();
     this.#responder.stop();
     if (this.#open === undefined || this.#isStopping) return;
     this.#isStopping = true;

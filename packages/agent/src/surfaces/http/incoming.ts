@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { UrlTarget } from '../../kit/http/url-path.js';
-import type { KeepOptions } from '../../request/gateway.js';
+import type { CacheOptions } from '../../request/requester.js';
 
 /** An incoming request. */
 export interface Incoming {
@@ -18,7 +18,7 @@ export interface Incoming {
   /**
    * Caching options for the read that produces the answer. Only set if the listener caches answers.
    */
-  readonly keeping?: KeepOptions;
+  readonly caching?: CacheOptions;
   /**
    * True if the listener makes this request on behalf of several blocking queries. It is left out
    * of the audit log and the metrics, which record the individual queries instead.

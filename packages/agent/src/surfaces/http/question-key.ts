@@ -5,7 +5,7 @@ import { acceptsGzip } from './response-writer.js';
  * The routes whose answers are cached. Each answer comes from one read of the state, and depends
  * only on those parts of the request that are in the cache key.
  */
-const KEPT_PATHS = /^\/v1\/(?:kv|catalog|health)\//;
+const CACHED_PATHS = /^\/v1\/(?:kv|catalog|health)\//;
 /**
  * Parameters that prevent caching. Distances for `near` change without firing a watch, `cached` has
  * its own cache with different rules, and `consistent` needs a quorum for every read.
@@ -31,7 +31,7 @@ export function takesGzip({ headers }: IncomingMessage): boolean {
  * @returns undefined if the answer is not cached.
  */
 export function keyOf(message: IncomingMessage, url: string): string | undefined {
-  if (message.method !== 'GET' || !KEPT_PATHS.test(url)) return undefined;
+  if (message.method !== 'GET' || !CACHED_PATHS.test(url)) return undefined;
   const { headers } = message;
   const { host = '', authorization = '', 'x-consul-token': token = '' } = headers;
   const { 'x-consul-namespace': namespace = '', 'x-consul-partition': partition = '' } = headers;
@@ -42,7 +42,7 @@ export function keyOf(message: IncomingMessage, url: string): string | undefined
 }
 
 /** Whether the answer to a request with this query string may be cached. */
-export function isKeptQuery(query: URLSearchParams, datacenter: string): boolean {
+export function isCacheableQuery(query: URLSearchParams, datacenter: string): boolean {
   const asked = (query.get('datacenter') || query.get('dc') || datacenter).toLowerCase();
   return asked === datacenter && !UNKEPT_PARAMETERS.some((name) => query.has(name));
 }

@@ -8,12 +8,12 @@ import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
 import type { Turns } from '../../request/turns.js';
 import { jitteredWaitMs } from '../../request/wait-time.js';
 import type { Auditor } from './auditor.js';
+import type { CachedHttpResponse } from './cached-response.js';
 import type { Dispatcher } from './dispatcher.js';
 import { type Exchange, mayWait } from './exchange.js';
+import { HttpCache } from './http-cache.js';
 import type { Incoming } from './incoming.js';
-import { isKeptQuery, keyOf, takesGzip, withoutWaiting } from './question-key.js';
-import type { ReadyAnswer } from './ready-answer.js';
-import { ReadyAnswers } from './ready-answers.js';
+import { isCacheableQuery, keyOf, takesGzip, withoutWaiting } from './question-key.js';
 import {
   type RenderedResponse,
   type RenderOptions,
@@ -27,7 +27,7 @@ export interface ResponderOptions {
   readonly config: HttpConfig;
   readonly configVersion: () => unknown;
   /** Memory limit for cached answers; 0 turns the cache off. */
-  readonly readyBytesMax: number;
+  readonly responseCacheBytesMax: number;
   readonly audit: Auditor | undefined;
   readonly turns: Turns;
   readonly metrics: Metrics;
@@ -54,7 +54,7 @@ export type Plan =
 export class Responder {
   readonly #options: ResponderOptions;
   readonly #headers: HttpHeaders;
-  readonly #ready: ReadyAnswers;
+  readonly #httpCache: HttpCache;
   readonly #waits: SharedWaits;
   /** Cancels the reads that are made for groups of blocking queries. */
   readonly #sharedReads = new Set<AbortController>();
@@ -64,35 +64,35 @@ export class Responder {
     const { config, clock } = options;
     this.#options = options;
     this.#headers = commonHeaders(config);
-    this.#ready = new ReadyAnswers({
+    this.#httpCache = new HttpCache({
       ...options,
-      bytesMax: options.readyBytesMax,
+      bytesMax: options.responseCacheBytesMax,
       onChanged: (key, answer) => this.#waits.onChanged(key, answer),
     });
-    const find = (key: string): ReadyAnswer | undefined => this.#ready.find(key);
-    this.#waits = new SharedWaits({ find, kept: this.#ready.kept, clock });
+    const find = (key: string): CachedHttpResponse | undefined => this.#httpCache.find(key);
+    this.#waits = new SharedWaits({ find, cache: this.#httpCache.cache, clock });
   }
 
   plan(exchange: Exchange): Plan {
     const key = this.#keyOf(exchange, exchange.message.url ?? '');
-    const ready = key === undefined ? undefined : this.#ready.find(key);
-    const checked = ready?.basis.check();
-    if (ready === undefined || checked === undefined) {
+    const cached = key === undefined ? undefined : this.#httpCache.find(key);
+    const checked = cached?.validator.check();
+    if (cached === undefined || checked === undefined) {
       const isWaiting = mayWait(exchange.target);
       const run = (): Promise<RenderedResponse> =>
         isWaiting ? this.#wait(exchange) : this.#byRoute(exchange, key);
       return { type: 'work', isWaiting, run };
     }
     try {
-      ready.basis.admit();
+      cached.validator.admit();
     } catch (error) {
       return { type: 'work', isWaiting: false, run: () => this.#refuse(exchange, error) };
     }
     if (checked === 'unconfirmed') {
-      return { type: 'work', isWaiting: false, run: () => this.#confirm(exchange, ready, key) };
+      return { type: 'work', isWaiting: false, run: () => this.#confirm(exchange, cached, key) };
     }
-    ready.stamp(checked);
-    return this.#use(exchange, ready);
+    cached.stamp(checked);
+    return this.#use(exchange, cached);
   }
 
   /** Renders an answer that does not come from a route, such as a refusal. */
@@ -102,26 +102,32 @@ export class Responder {
 
   stop(): void {
     this.#isStopping = true;
-    this.#ready.stop();
+    this.#httpCache.stop();
     for (const read of this.#sharedReads) read.abort();
   }
 
   #keyOf({ message }: Exchange, url: string): string | undefined {
-    return this.#isStopping || this.#options.readyBytesMax === 0 ? undefined : keyOf(message, url);
+    return this.#isStopping || this.#options.responseCacheBytesMax === 0
+      ? undefined
+      : keyOf(message, url);
   }
 
-  async #confirm(exchange: Exchange, ready: ReadyAnswer, key?: string): Promise<RenderedResponse> {
-    const freshness = await ready.basis.confirm();
+  async #confirm(
+    exchange: Exchange,
+    cached: CachedHttpResponse,
+    key?: string,
+  ): Promise<RenderedResponse> {
+    const freshness = await cached.validator.confirm();
     if (freshness === undefined) return await this.#byRoute(exchange, key, { isAdmitted: true });
-    ready.stamp(freshness);
-    return this.#use(exchange, ready);
+    cached.stamp(freshness);
+    return this.#use(exchange, cached);
   }
 
   /**
    * Returns a cached response, and records the request in the metrics and the audit log as its
    * route would have.
    */
-  #use(exchange: Exchange, { response, labels }: ReadyAnswer): WholeResponse {
+  #use(exchange: Exchange, { response, labels }: CachedHttpResponse): WholeResponse {
     const { metrics, clock } = this.#options;
     metrics.sample('api.http', clock.nowMs() - exchange.startedAtMs, labels);
     metrics.increment('http.ready_answers');
@@ -146,12 +152,12 @@ export class Responder {
     { isAdmitted = false, target = exchange.target } = {},
   ): Promise<RenderedResponse> {
     const { dispatcher, config } = this.#options;
-    const incoming: Incoming = { ...exchange.incoming, target, keeping: { isAdmitted } };
-    const isKept = key !== undefined && isKeptQuery(target.query, config.datacenter);
+    const incoming: Incoming = { ...exchange.incoming, target, caching: { isAdmitted } };
+    const isCacheable = key !== undefined && isCacheableQuery(target.query, config.datacenter);
     const form = this.#formOf(exchange);
     const response =
-      isKept && this.#ready.kept.isRepeated(key)
-        ? (await this.#ready.make(key, incoming, form)).response
+      isCacheable && this.#httpCache.cache.isRepeated(key)
+        ? (await this.#httpCache.make(key, incoming, form)).response
         : await render(await dispatcher.answer(incoming), form);
     const isCut = this.#isStopping && exchange.isCancelled && response.status === 500;
     if (!isCut) return response;
@@ -166,8 +172,8 @@ export class Responder {
       request.wake?.(undefined);
     };
     try {
-      const ready = await this.#waits.wait(request);
-      if (ready !== undefined) return this.#use(exchange, ready);
+      const cached = await this.#waits.wait(request);
+      if (cached !== undefined) return this.#use(exchange, cached);
     } catch (error) {
       return await this.#refuse(exchange, error);
     }
@@ -186,7 +192,7 @@ export class Responder {
     const wait = query.get('wait') ?? '';
     const isValid =
       /^\d{1,15}$/.test(index) && (wait === '' || parseGoDurationMs(wait) !== undefined);
-    if (!isValid || !isKeptQuery(query, config.datacenter)) return undefined;
+    if (!isValid || !isCacheableQuery(query, config.datacenter)) return undefined;
     const url = withoutWaiting(exchange.message.url ?? '');
     const key = this.#keyOf(exchange, url);
     // `withoutWaiting` does not remove a parameter whose name is percent-encoded, so check that the
@@ -217,20 +223,20 @@ export class Responder {
         target: splitTarget(url),
         callerAddress: '',
         signal: abort.signal,
-        keeping: { isAdmitted },
+        caching: { isAdmitted },
         isShared: true,
       };
       this.#sharedReads.add(abort);
       // Ignore a failure of the shared read: each request then repeats the read and reports the
       // error itself.
-      const made = await this.#ready
+      const made = await this.#httpCache
         .make(key, incoming, this.#formOf(exchange))
         .catch(() => undefined);
       this.#sharedReads.delete(abort);
       // Abort the read unless its response is complete. A streamed response cannot be shared, so
       // the rest of it is not needed.
       if (made?.response.type !== 'whole') abort.abort();
-      return made?.ready;
+      return made?.cached;
     };
   }
 

@@ -1,7 +1,7 @@
 import type { Clock } from '@konsul/runtime';
+import type { AnswerCache } from '../../request/cache/answer-cache.js';
 import { Crowd } from '../../request/crowd.js';
-import type { KeptAnswers } from '../../request/kept/kept-answers.js';
-import type { ReadyAnswer } from './ready-answer.js';
+import type { CachedHttpResponse } from './cached-response.js';
 
 /**
  * After this many shared reads in a row that woke no request, the group is dissolved and its
@@ -17,7 +17,7 @@ const UNKEPT_COUNT_MAX = 4096;
  * answer cannot be cached. `isAdmitted` says that the read was already counted against the rate
  * limit.
  */
-export type SharedRead = (isAdmitted: boolean) => Promise<ReadyAnswer | undefined>;
+export type SharedRead = (isAdmitted: boolean) => Promise<CachedHttpResponse | undefined>;
 
 /** A blocking query. */
 export interface WaitingRequest {
@@ -38,22 +38,22 @@ export interface WaitingRequest {
  * How a shared wait ends: with a newer answer, with `timeout`, or with undefined if the request
  * must continue individually.
  */
-type Outcome = ReadyAnswer | 'timeout' | undefined;
+type Outcome = CachedHttpResponse | 'timeout' | undefined;
 
 /** The requests that wait for the same question. */
 interface Group {
   readonly requests: Set<WaitingRequest>;
   readonly read: SharedRead;
   /** The answer that the waiting requests already have. When it changes, the group is woken. */
-  answer: ReadyAnswer;
+  answer: CachedHttpResponse;
   /** Releases the answer, which the group keeps pinned in the cache and watched for changes. */
   letGo: () => void;
   isReading: boolean;
 }
 
 export interface SharedWaitsOptions {
-  readonly find: (key: string) => ReadyAnswer | undefined;
-  readonly kept: KeptAnswers<ReadyAnswer>;
+  readonly find: (key: string) => CachedHttpResponse | undefined;
+  readonly cache: AnswerCache<CachedHttpResponse>;
   readonly clock: Clock;
 }
 
@@ -65,7 +65,7 @@ export class SharedWaits {
   readonly #options: SharedWaitsOptions;
   readonly #groups = new Map<string, Group>();
   /** The read that is under way for each question. */
-  readonly #reads = new Map<string, Promise<ReadyAnswer | undefined>>();
+  readonly #reads = new Map<string, Promise<CachedHttpResponse | undefined>>();
   /**
    * Questions whose answer could not be cached, each with the time until which its requests are
    * handled individually.
@@ -86,7 +86,7 @@ export class SharedWaits {
    * after a failure, so that the route reports the error.
    * @throws RequestError RATE_LIMITED
    */
-  async wait(request: WaitingRequest): Promise<ReadyAnswer | undefined> {
+  async wait(request: WaitingRequest): Promise<CachedHttpResponse | undefined> {
     const known = await this.#present(request, request.minIndex);
     if (known === undefined || known.index > request.minIndex) return known;
     // Leave the request to its route if it waits for an index above the current one: the route can
@@ -102,7 +102,7 @@ export class SharedWaits {
    * Reports that the data of an answer has changed. If a group waits on that answer, its read is
    * repeated.
    */
-  onChanged(key: string, answer: ReadyAnswer): void {
+  onChanged(key: string, answer: CachedHttpResponse): void {
     const group = this.#groups.get(key);
     if (group?.answer === answer && !group.isReading) void this.#refresh(key, group);
   }
@@ -113,7 +113,10 @@ export class SharedWaits {
    * is skipped if its index is `waitedIndex`: the request will not send this answer but wait for it
    * to change, and the watch reports any change that was missed.
    */
-  async #present(request: WaitingRequest, waitedIndex: number): Promise<ReadyAnswer | undefined> {
+  async #present(
+    request: WaitingRequest,
+    waitedIndex: number,
+  ): Promise<CachedHttpResponse | undefined> {
     const { key } = request;
     for (let attempt = 0; attempt < 2; attempt += 1) {
       // Wait for a running read, but then validate its answer like any cached one. That read began
@@ -121,7 +124,7 @@ export class SharedWaits {
       if (this.#reads.has(key)) await this.#reads.get(key);
       const answer = this.#options.find(key);
       if (answer !== undefined && (await isPresent(answer, waitedIndex))) {
-        if (!request.isAdmitted) answer.basis.admit();
+        if (!request.isAdmitted) answer.validator.admit();
         request.isAdmitted = true;
         return answer;
       }
@@ -138,7 +141,11 @@ export class SharedWaits {
     return (this.#unkept.get(key) ?? 0) > this.#options.clock.nowMs();
   }
 
-  #read(key: string, read: SharedRead, isAdmitted: boolean): Promise<ReadyAnswer | undefined> {
+  #read(
+    key: string,
+    read: SharedRead,
+    isAdmitted: boolean,
+  ): Promise<CachedHttpResponse | undefined> {
     const reading =
       this.#reads.get(key) ??
       read(isAdmitted).then((answer) => {
@@ -152,7 +159,7 @@ export class SharedWaits {
     return reading;
   }
 
-  #join(request: WaitingRequest, answer: ReadyAnswer): Promise<Outcome> {
+  #join(request: WaitingRequest, answer: CachedHttpResponse): Promise<Outcome> {
     const { key, read } = request;
     const known = this.#groups.get(key);
     const group = known ?? {
@@ -182,13 +189,13 @@ export class SharedWaits {
     group.letGo();
   }
 
-  #hold(answer: ReadyAnswer): () => void {
-    const { kept } = this.#options;
-    kept.hold(answer);
-    const stopFollowing = answer.basis.follow();
+  #hold(answer: CachedHttpResponse): () => void {
+    const { cache } = this.#options;
+    cache.hold(answer);
+    const stopFollowing = answer.validator.follow();
     return () => {
       stopFollowing();
-      kept.letGo(answer);
+      cache.letGo(answer);
     };
   }
 
@@ -219,14 +226,14 @@ export class SharedWaits {
   }
 }
 
-function hasChanged({ basis }: ReadyAnswer): boolean {
-  return basis.validity.standing === 'changed';
+function hasChanged({ validator }: CachedHttpResponse): boolean {
+  return validator.validity.status === 'changed';
 }
 
-async function isPresent(answer: ReadyAnswer, waitedIndex: number): Promise<boolean> {
-  const checked = answer.basis.check();
+async function isPresent(answer: CachedHttpResponse, waitedIndex: number): Promise<boolean> {
+  const checked = answer.validator.check();
   if (checked === 'unconfirmed' && answer.index === waitedIndex) return true;
-  const freshness = checked === 'unconfirmed' ? await answer.basis.confirm() : checked;
+  const freshness = checked === 'unconfirmed' ? await answer.validator.confirm() : checked;
   if (freshness !== undefined) answer.stamp(freshness);
   return freshness !== undefined;
 }

@@ -18,11 +18,15 @@ export function createMetricsRelay(
   const receiver = (
     key: string,
     address: string | undefined,
-    way: { readonly format: LineFormat; readonly openLink: OpenLink; readonly knowsHost: boolean },
+    transport: {
+      readonly format: LineFormat;
+      readonly openLink: OpenLink;
+      readonly knowsHost: boolean;
+    },
   ): readonly Receiver[] => {
     const to = address === undefined ? undefined : receiverEndpoint(address);
     if (to === undefined) return [];
-    const { format, knowsHost, openLink } = way;
+    const { format, knowsHost, openLink } = transport;
     return [{ format, knowsHost, sender: new LineSender({ ...host, key, to, openLink }) }];
   };
   const plain = { format: statsdLine, knowsHost: false };

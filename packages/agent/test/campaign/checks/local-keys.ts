@@ -75,13 +75,13 @@ const model: SequentialModel<KeyState, KeyOperation, Call> = {
 
 /** Checks that each key, with its locks and their sessions, behaves like a single copy. */
 export function checkLocalKeys(operations: readonly KeyOperation[]): readonly Violation[] {
-  const verdict = checkLinearizability(operations.flatMap(historyOf), model);
-  if (verdict.type === 'linearizable') return [];
+  const result = checkLinearizability(operations.flatMap(historyOf), model);
+  if (result.type === 'linearizable') return [];
   const promise = 'local keys, sessions and locks are linearizable';
-  if (verdict.type === 'unknown') {
-    return [{ promise, detail: `the history of ${verdict.key} is too hard to check`, calls: [] }];
+  if (result.type === 'unknown') {
+    return [{ promise, detail: `the history of ${result.key} is too hard to check`, calls: [] }];
   }
-  const { key, longestOrder, stuckOn } = verdict;
+  const { key, longestOrder, stuckOn } = result;
   const shown = [
     ...longestOrder.slice(-3),
     ...stuckOn.filter(({ output }) => output !== undefined),

@@ -2,12 +2,12 @@ const edit = (file, text, replacement) => ({ file: `features/${file}`, text, rep
 
 const NO_CLAIMS_ON_SUBJECTS = edit(
   'global/federation/requests/decide.ts',
-  'rollouts?.conflict(basis)',
+  'rollouts?.conflict(input)',
   'undefined',
 );
 const NO_CLAIMS_IN_THE_LOG = edit(
   'governance/rollouts/global-rollouts.ts',
-  '  objectionToWrite,\n',
+  '  writeBlocker,\n',
   '',
 );
 
@@ -47,8 +47,8 @@ export const rolloutMistakes = [
     name: 'a new critical check does not delay the next wave',
     ...edit(
       'governance/rollouts/wave-core.ts',
-      "suspect = '' } = standings[at] ?? {}",
-      "suspect = '' } = { watchedForMs: standings[at]?.watchedForMs }",
+      "suspect = '' } = statuses[at] ?? {}",
+      "suspect = '' } = { watchedForMs: statuses[at]?.watchedForMs }",
     ),
     breaks: 'rollouts, rule 4:',
   },

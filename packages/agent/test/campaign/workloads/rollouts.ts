@@ -11,7 +11,7 @@ import type { Workload, WorkloadContext } from '../workload.js';
 /** The number of operators. Each starts one rollout after the other. */
 const OPERATOR_COUNT = 2;
 /** An operator starts the next rollout after this time, even if the last one has not ended. */
-const PATIENCE_MS = 4000;
+const TIMEOUT_MS = 4000;
 /** Three waves, each of which may wait for a new critical check and for a silent datacenter. */
 const END_MS = 45_000;
 
@@ -46,7 +46,7 @@ export const rollouts: Workload = {
         context.count(`starts ${outcomeOf(trial.start)}`);
         if (!isDone(trial.start) || idOf(trial) === undefined) continue;
         meddling.push(meddle(context, trial));
-        await within(context, PATIENCE_MS, async () => hasEnded(observers, trial));
+        await within(context, TIMEOUT_MS, async () => hasEnded(observers, trial));
       }
     };
     await Promise.all(Array.from({ length: OPERATOR_COUNT }, operate));

@@ -85,7 +85,7 @@ function onRegression(state: RaftState, contact: Contact, response: AppendRespon
   const { id: peer, matchIndex } = progress;
   state.outbox.notify({ type: 'peer-regressed', peer, matchIndex });
   progress.matchIndex = 0;
-  progress.toldCommitIndex = 0;
+  progress.sentCommitIndex = 0;
   progress.becomeProbe(Math.max(1, Math.min(response.index, nextAfterHint(state, response))));
   notifyState(state, progress);
 }

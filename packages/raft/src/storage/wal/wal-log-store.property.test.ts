@@ -73,21 +73,21 @@ class Run {
     });
   }
 
-  async batchFor(wish: Operation): Promise<LogBatch | undefined> {
+  async batchFor(request: Operation): Promise<LogBatch | undefined> {
     const { lastIndex, baseIndex } = await reopen(this.model);
     this.term += 1;
     const hardState: HardState = { term: this.term, votedFor: undefined, commitIndex: baseIndex };
-    if (wish.type === 'vote') {
-      const voted = { ...hardState, votedFor: wish.votedFor };
+    if (request.type === 'vote') {
+      const voted = { ...hardState, votedFor: request.votedFor };
       return { hardState: voted, entries: [], mustSync: true };
     }
-    if (wish.type === 'reset') {
-      const index = lastIndex + wish.ahead;
+    if (request.type === 'reset') {
+      const index = lastIndex + request.ahead;
       return { hardState, entries: [], mustSync: true, reset: { index, term: this.term } };
     }
-    if (wish.type !== 'append') return undefined;
-    const from = Math.max(baseIndex + 1, lastIndex + 1 - wish.back);
-    const entries = wish.sizes.map(
+    if (request.type !== 'append') return undefined;
+    const from = Math.max(baseIndex + 1, lastIndex + 1 - request.back);
+    const entries = request.sizes.map(
       (size, offset): Entry => ({
         index: from + offset,
         term: this.term,
@@ -98,19 +98,19 @@ class Run {
     return { hardState, entries, mustSync: true };
   }
 
-  async perform(wish: Operation): Promise<void> {
-    if (wish.type === 'reopen') {
+  async perform(request: Operation): Promise<void> {
+    if (request.type === 'reopen') {
       await this.store.close();
       this.store = this.connect();
       expect(await content(this.store)).toEqual(await contentAgain(this.model));
-    } else if (wish.type === 'compact') {
-      const through = (await reopen(this.model)).lastIndex - wish.keep;
+    } else if (request.type === 'compact') {
+      const through = (await reopen(this.model)).lastIndex - request.keep;
       await this.store.compact(through);
       await this.model.compact(through);
-    } else if (wish.type === 'crash' || wish.type === 'kill') {
-      await this.die(wish);
+    } else if (request.type === 'crash' || request.type === 'kill') {
+      await this.die(request);
     } else {
-      const batch = await this.batchFor(wish);
+      const batch = await this.batchFor(request);
       if (batch === undefined) return;
       await this.store.append(batch);
       await this.model.append(batch);
@@ -188,10 +188,10 @@ describe('write-ahead log', () => {
       fc.asyncProperty(
         fc.nat(),
         fc.array(operation, { minLength: 1, maxLength: 40 }),
-        async (seed, wishes) => {
+        async (seed, operations) => {
           const run = new Run(seed);
           await run.store.open();
-          for (const wish of wishes) await run.perform(wish);
+          for (const request of operations) await run.perform(request);
           await run.store.close();
           run.store = run.connect();
           expect(await content(run.store)).toEqual(await contentAgain(run.model));

@@ -1,5 +1,5 @@
 import { claimOf, compareClaims, isSameClaim } from '../claim.js';
-import type { Run } from '../line.js';
+import type { Run } from '../history.js';
 import type { Ask, Beat, Pull, Stranger } from '../messages.js';
 import { enlist, type FederationRecord } from '../record.js';
 import type { RoleChange } from '../role-change.js';
@@ -112,11 +112,11 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   const { record, removal, revision } = change.state;
   if (record === undefined || record.id !== heard.id) return false;
   if (compareClaims(heard, record) <= 0) return true;
-  const isTold = heard.secrets.length > 0;
+  const carriesSecrets = heard.secrets.length > 0;
   // After a removal, a claim may arrive without the new secret. If it still lists this datacenter
   // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
   // heartbeat.
-  if (!isTold && heard.members.includes(datacenter)) return false;
+  if (!carriesSecrets && heard.members.includes(datacenter)) return false;
   // Check whether this datacenter has already left because of the removal in this claim. Each
   // removal raises `cuts`, so a claim whose `cuts` is not above that of our last removal contains
   // no new one. In that case we left, and then rejoined through a primary that informed no other
@@ -125,7 +125,7 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   // Leave the federation if the claim comes without secrets, or lists this datacenter as newly
   // removed. Perhaps the sender just does not know that this datacenter has joined; in that case
   // this datacenter can join again.
-  if (!isTold || (heard.gone.includes(datacenter) && !isObeyed)) {
+  if (!carriesSecrets || (heard.gone.includes(datacenter) && !isObeyed)) {
     // This datacenter was removed. It keeps its items as ordinary keys.
     const { id } = heard;
     change.state = {

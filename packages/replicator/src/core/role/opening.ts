@@ -1,5 +1,12 @@
 import { claimOf } from '../claim.js';
-import { covers, LINE_LENGTH_MAX, type Line, levelOf, placeOf, type Run } from '../line.js';
+import {
+  covers,
+  HISTORY_LENGTH_MAX,
+  placeOf,
+  type Run,
+  type RunHistory,
+  syncedVersionOf,
+} from '../history.js';
 import { uniteNames } from '../record.js';
 import type { RoleChange } from '../role-change.js';
 import { type Closed, type ClosedReason, isPrimary, nextToMerge } from '../role-state.js';
@@ -18,8 +25,8 @@ export function openRun(change: RoleChange): void {
   // Items whose run is not in the history need a new version. With `namedMax`, the leader assigns
   // these versions later, in batches. Assign them here only without `namedMax`, or if the history
   // has grown too long because no leader finished those batches.
-  const isSettledLater = namedMax !== undefined && line.length < 2 * LINE_LENGTH_MAX;
-  const kept = isSettledLater ? line : line.slice(1 - LINE_LENGTH_MAX);
+  const isSettledLater = namedMax !== undefined && line.length < 2 * HISTORY_LENGTH_MAX;
+  const kept = isSettledLater ? line : line.slice(1 - HISTORY_LENGTH_MAX);
   if (!isSettledLater) adoptAll(change, kept, version);
   const run: Run = {
     ...claimOf({ ...record, primary: datacenter }),
@@ -36,13 +43,13 @@ export function openRun(change: RoleChange): void {
     freeze: undefined,
     closed: undefined,
     horizon: isTorn ? version : change.state.horizon,
-    origin: isSettledLater && levelOf(line) === undefined ? (origin ?? version) : origin,
+    origin: isSettledLater && syncedVersionOf(line) === undefined ? (origin ?? version) : origin,
     revision: change.state.revision + 1,
   });
   change.opened = run;
 }
 
-function adoptAll(change: RoleChange, kept: Line, version: Version): void {
+function adoptAll(change: RoleChange, kept: RunHistory, version: Version): void {
   for (const item of change.items()) {
     if (placeOf(kept, item.version.run) >= 0) continue;
     if (item.value === undefined) change.drop(item.key);

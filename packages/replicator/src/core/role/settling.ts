@@ -1,4 +1,10 @@
-import { compareVersions, LINE_LENGTH_MAX, type Line, levelOf, placeOf } from '../line.js';
+import {
+  compareVersions,
+  HISTORY_LENGTH_MAX,
+  placeOf,
+  type RunHistory,
+  syncedVersionOf,
+} from '../history.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleAction, RoleRefusal } from '../role-command.js';
 import { isOpen, nextToMerge, type RoleState } from '../role-state.js';
@@ -34,7 +40,7 @@ function reapOne(change: RoleChange, key: string): void {
 export function mustSettle(state: RoleState, datacenter: string): boolean {
   const { closed, line } = state;
   if (closed === undefined) return isOpen(state, datacenter);
-  const isBlank = levelOf(line) === undefined && !closed.hasMerged && !closed.isSettled;
+  const isBlank = syncedVersionOf(line) === undefined && !closed.hasMerged && !closed.isSettled;
   return isBlank && nextToMerge(closed) !== undefined;
 }
 
@@ -42,8 +48,8 @@ export function mustSettle(state: RoleState, datacenter: string): boolean {
  * The runs that stay in a primary's history. When the history is too long, its older half is
  * dropped at once, so that trimming is rare.
  */
-export function lastingRuns(line: Line): Line {
-  return line.length > LINE_LENGTH_MAX ? line.slice(-LINE_LENGTH_MAX / 2) : line;
+export function lastingRuns(history: RunHistory): RunHistory {
+  return history.length > HISTORY_LENGTH_MAX ? history.slice(-HISTORY_LENGTH_MAX / 2) : history;
 }
 
 /**

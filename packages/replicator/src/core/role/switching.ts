@@ -1,5 +1,5 @@
 import { claimOf, isSameClaim } from '../claim.js';
-import { levelOf } from '../line.js';
+import { syncedVersionOf } from '../history.js';
 import type { Proof, Prove } from '../messages.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleAction, RoleRefusal } from '../role-command.js';
@@ -39,10 +39,10 @@ export function thaw(change: RoleChange, { token }: Action<'thaw'>): void {
  */
 export function prove(state: RoleState, { federation, claim, token }: Prove): Proof | undefined {
   const { record, catchUp, closed } = state;
-  const level = levelOf(state.line);
+  const synced = syncedVersionOf(state.line);
   if (record?.id !== federation || !isSameClaim(record, claim)) return undefined;
-  if (catchUp !== undefined || closed !== undefined || level === undefined) return undefined;
-  return { type: 'proof', claim: claimOf(claim), token, level };
+  if (catchUp !== undefined || closed !== undefined || synced === undefined) return undefined;
+  return { type: 'proof', claim: claimOf(claim), token, level: synced };
 }
 
 /**
@@ -56,14 +56,14 @@ export function handOver(
   const { record, freeze: frozen, closed, line, revision } = change.state;
   if (record === undefined) return 'not-federated';
   if (!isPrimary(change.state, change.context.datacenter)) return 'not-primary';
-  const level = levelOf(line);
+  const synced = syncedVersionOf(line);
   const isProven =
     closed === undefined &&
     frozen?.token === proof.token &&
     frozen.to === from &&
     isSameClaim(record, proof.claim) &&
-    level !== undefined &&
-    isSameVersion(level, proof.level);
+    synced !== undefined &&
+    isSameVersion(synced, proof.level);
   if (!isProven) return 'outdated';
   change.update({
     record: { ...record, primary: from, epoch: record.epoch + 1 },
@@ -88,7 +88,7 @@ export function promote(
   if (record === undefined) return 'not-federated';
   if (epoch !== record.epoch) return 'other-claim';
   if (isOpen(change.state, change.context.datacenter)) return undefined;
-  if (levelOf(line) === undefined) return 'never-level';
+  if (syncedVersionOf(line) === undefined) return 'never-level';
   if (closed === undefined) {
     // The first promotion request must wait for all datacenters. Only a later request may skip some
     // of them, after they have been asked.

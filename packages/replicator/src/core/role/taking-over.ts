@@ -1,15 +1,15 @@
 import { isSameClaim } from '../claim.js';
-import { type Item, isSameItem, isSameValue } from '../item.js';
-import { hasItem } from '../item-head.js';
 import {
   compareVersions,
   covers,
-  foreseeLine,
-  type Line,
-  levelOf,
+  mergeHistories,
+  partialHistory,
   placeOf,
-  uniteLines,
-} from '../line.js';
+  type RunHistory,
+  syncedVersionOf,
+} from '../history.js';
+import { type Item, isSameItem, isSameValue } from '../item.js';
+import { hasItem } from '../item-head.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleAction, RoleRefusal, TakeOver } from '../role-command.js';
 import { type Closed, isPrimary } from '../role-state.js';
@@ -41,7 +41,7 @@ export function applyAnswer(change: RoleChange, action: Action<'apply'>): RoleRe
     record: { ...record, members, gone },
     // The history only advances with the last part. Until then the state is a mixture of old and
     // new data.
-    line: rest === undefined ? action.line : foreseeLine(line, action.line),
+    line: rest === undefined ? action.line : partialHistory(line, action.line),
     catchUp: rest,
     revision: change.state.revision + 1,
   });
@@ -58,10 +58,10 @@ function isCurrent(change: RoleChange, { revision, claim }: TakeOver): boolean {
 }
 
 /** Replaces an item by that of the source. The old item is set aside if the source never had it. */
-function replace(change: RoleChange, item: Item, line: Line): void {
+function replace(change: RoleChange, item: Item, history: RunHistory): void {
   if (hasItem(change, item)) return;
   const held = change.head(item.key);
-  if (held !== undefined && !covers(line, held.version) && !isSuccessor(item, held)) {
+  if (held !== undefined && !covers(history, held.version) && !isSuccessor(item, held)) {
     const mine = change.get(item.key);
     if (mine?.value === undefined) {
       if (mine !== undefined && item.value !== undefined) change.giveUp(mine, 'deleted-here');
@@ -92,7 +92,7 @@ export function mergeAnswer(change: RoleChange, action: Action<'merge'>): RoleRe
   }
   const isDone = action.rest === undefined;
   change.update({
-    line: isDone ? uniteLines(line, action.line) : line,
+    line: isDone ? mergeHistories(line, action.line) : line,
     closed: {
       ...closed,
       hasMerged: true,
@@ -113,27 +113,30 @@ function markMerged(closed: Closed, from: string): Closed['heard'] {
  * not be scanned. With `namedMax`, that holds for any datacenter that once had a complete copy.
  */
 function isSettled({ state, context }: RoleChange, closed: Closed): boolean {
-  return closed.isSettled || (context.namedMax !== undefined && levelOf(state.line) !== undefined);
+  return (
+    closed.isSettled ||
+    (context.namedMax !== undefined && syncedVersionOf(state.line) !== undefined)
+  );
 }
 
 /**
  * Merges one item: the later version wins. The losing value is set aside if the datacenter with the
  * winning version never had it.
  */
-function mergeItem(change: RoleChange, theirs: Item, theirLine: Line): void {
-  if (placeOf(theirLine, theirs.version.run) < 0) return;
+function mergeItem(change: RoleChange, theirs: Item, theirHistory: RunHistory): void {
+  if (placeOf(theirHistory, theirs.version.run) < 0) return;
   const { line } = change.state;
   const mine = change.get(theirs.key);
   if (isSameItem(mine, theirs)) return;
   const isNews = !covers(line, theirs.version);
-  const both = uniteLines(line, theirLine);
+  const both = mergeHistories(line, theirHistory);
   const isLater = mine === undefined || compareVersions(both, theirs.version, mine.version) > 0;
   const isSameContent = isSameValue(mine?.value, theirs.value);
   if (!isNews || !isLater) {
     if (isNews && theirs.value !== undefined && !isSameContent) change.giveUp(theirs, 'replaced');
     return;
   }
-  if (mine?.value !== undefined && !covers(theirLine, mine.version) && !isSameContent) {
+  if (mine?.value !== undefined && !covers(theirHistory, mine.version) && !isSameContent) {
     change.giveUp(mine, 'replaced');
   }
   change.put(theirs);

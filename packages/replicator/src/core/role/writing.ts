@@ -1,5 +1,5 @@
 import { isSameClaim } from '../claim.js';
-import { extendLine } from '../line.js';
+import { extendHistory } from '../history.js';
 import type { RoleChange } from '../role-change.js';
 import type { GlobalWrite, RoleRefusal, WriteOperation } from '../role-command.js';
 import { isPrimary, type RoleState } from '../role-state.js';
@@ -32,7 +32,7 @@ export function nextVersion(state: RoleState, index: number): Version {
 
 /** Returns the role state after a global write at this log index. */
 export function noteWrite(state: RoleState, index: number): RoleState {
-  return { ...state, line: extendLine(state.line, index) };
+  return { ...state, line: extendHistory(state.line, index) };
 }
 
 /**

@@ -27,7 +27,7 @@ interface Note {
  * One thread of the matcher: a path through the pattern. Threads are ordered by preference, the
  * best first.
  */
-interface Way {
+interface Thread {
   readonly step: number;
   readonly notes: Note | undefined;
 }
@@ -52,19 +52,19 @@ export function compileCapturingPattern(source: string): CapturingPattern {
 
 function firstMatch(steps: readonly Step[], text: string): readonly string[] | undefined {
   const reachedAt = new Int32Array(steps.length).fill(-1);
-  let ways: readonly Way[] = [];
+  let threads: readonly Thread[] = [];
   let best: { readonly notes: Note | undefined; readonly end: number } | undefined;
   let before: number | undefined;
   for (let at = 0; ; ) {
     // Start a new thread here only while there is no match yet: a match that begins earlier always
     // wins.
     if (best === undefined)
-      ways = [...ways, { step: 0, notes: { slot: 0, at, before: undefined } }];
+      threads = [...threads, { step: 0, notes: { slot: 0, at, before: undefined } }];
     const after = text.codePointAt(at);
-    const { waiting, accepted } = follow(steps, ways, { at, before, after, reachedAt });
+    const { waiting, accepted } = follow(steps, threads, { at, before, after, reachedAt });
     if (accepted !== undefined) best = { notes: accepted.notes, end: at };
     if (after === undefined || (waiting.length === 0 && best !== undefined)) break;
-    ways = waiting
+    threads = waiting
       .filter(({ step }) => takes(steps[step], after))
       .map(({ step, notes }) => ({ step: step + 1, notes }));
     before = after;
@@ -84,24 +84,24 @@ function takes(step: Step | undefined, point: number): boolean {
  */
 function follow(
   steps: readonly Step[],
-  ways: readonly Way[],
+  threads: readonly Thread[],
   place: {
     readonly at: number;
     readonly before: number | undefined;
     readonly after: number | undefined;
     readonly reachedAt: Int32Array;
   },
-): { readonly waiting: readonly Way[]; readonly accepted: Way | undefined } {
+): { readonly waiting: readonly Thread[]; readonly accepted: Thread | undefined } {
   const { at, before, after, reachedAt } = place;
-  const waiting: Way[] = [];
-  const pending = [...ways].reverse();
-  for (let way = pending.pop(); way !== undefined; way = pending.pop()) {
-    const { step: index, notes } = way;
+  const waiting: Thread[] = [];
+  const pending = [...threads].reverse();
+  for (let thread = pending.pop(); thread !== undefined; thread = pending.pop()) {
+    const { step: index, notes } = thread;
     const step = steps[index];
     if (step === undefined || reachedAt[index] === at) continue;
     reachedAt[index] = at;
-    if (step.type === 'accept') return { waiting, accepted: way };
-    if (step.type === 'one') waiting.push(way);
+    if (step.type === 'accept') return { waiting, accepted: thread };
+    if (step.type === 'one') waiting.push(thread);
     else if (step.type === 'fork') {
       for (const target of [...step.targets].reverse()) pending.push({ step: target, notes });
     } else if (step.type === 'note') {

@@ -31,11 +31,11 @@ export class AgentEvents {
         for (const member of members) {
           logBook.write('INFO', `serf: ${title}: ${placeOf(type, member)}`);
         }
-        this.#tell({ type, members });
+        this.#notify({ type, members });
       });
     }
-    serf.on('user-event', (event) => this.#tell(event));
-    serf.on('query', (query) => this.#tell({ type: 'query', query }));
+    serf.on('user-event', (event) => this.#notify(event));
+    serf.on('query', (query) => this.#notify({ type: 'query', query }));
     serf.on('name-conflict', (existing, other) => {
       const [one, two] = [existing, other].map(({ endpoint }) => formatEndpoint(endpoint));
       logBook.write('WARN', `serf: Name conflict for '${existing.name}' both ${one} and ${two}`);
@@ -48,7 +48,7 @@ export class AgentEvents {
     return () => this.#listeners.delete(listener);
   }
 
-  #tell(event: AgentEvent): void {
+  #notify(event: AgentEvent): void {
     this.#logBook.write('INFO', `agent: Received event: ${titleOf(event)}`);
     for (const listener of this.#listeners) listener(event);
   }

@@ -65,7 +65,7 @@ test('if a file cannot be replaced, it stays unchanged and no other file is left
 });
 
 /** Runs the function without the rights of the superuser. */
-async function asStranger(act: () => Promise<void>): Promise<void> {
+async function asOtherUser(act: () => Promise<void>): Promise<void> {
   const isSuperuser = process.geteuid?.() === 0;
   if (isSuperuser) process.seteuid?.(65_534);
   try {
@@ -88,7 +88,7 @@ test.runIf(process.platform !== 'win32')(
   'a file in a read-only directory is overwritten in place',
   async () => {
     const path = await fixedFile(0o660);
-    await asStranger(() => replacePrivateFile(path, 'new'));
+    await asOtherUser(() => replacePrivateFile(path, 'new'));
     expect(await readFile(path, 'utf8')).toBe('new');
     expect(await readdir(directory)).toEqual(['keys']);
   },
@@ -98,7 +98,7 @@ test.runIf(process.geteuid?.() === 0)(
   "nothing is written to another user's file that everybody can read",
   async () => {
     const path = await fixedFile(0o666);
-    await asStranger(() =>
+    await asOtherUser(() =>
       expect(replacePrivateFile(path, 'new')).rejects.toMatchObject({ code: 'EPERM' }),
     );
     expect(await readFile(path, 'utf8')).toBe('a longer old text');

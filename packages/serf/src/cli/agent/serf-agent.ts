@@ -314,9 +314,9 @@ async function tagsOf({ settings, host, logBook }: SerfAgentOptions): Promise<Ta
   if (Object.keys(tags).length > 0) {
     throw new SerfError('INVALID_CONFIG', 'Tags config not allowed while using tag files');
   }
-  const kept = await loadTagsFile(settings.tagsFile, host);
-  if (kept === undefined) return tags;
-  const count = Object.keys(kept).length;
+  const persisted = await loadTagsFile(settings.tagsFile, host);
+  if (persisted === undefined) return tags;
+  const count = Object.keys(persisted).length;
   logBook.write('INFO', `agent: Restored ${count} tag(s) from ${settings.tagsFile}`);
-  return kept;
+  return persisted;
 }

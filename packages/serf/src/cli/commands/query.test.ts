@@ -5,7 +5,7 @@ import type { IpcRecord } from '../../ipc/ipc-response.js';
 import { runQuery } from './query.js';
 
 test('answers without a name, which an agent may send at the end of a query, are left out', async () => {
-  const told: readonly IpcRecord[] = [
+  const reported: readonly IpcRecord[] = [
     { type: 'ack', from: 'a' },
     { type: 'ack', from: '' },
     { type: 'response', from: '', payload: new Uint8Array(0) },
@@ -14,7 +14,7 @@ test('answers without a name, which an agent may send at the end of a query, are
   const client = {
     closed: new Promise<void>(() => undefined),
     open: async (_request: unknown, onRecord: (record: IpcRecord) => void) => {
-      for (const record of told) onRecord(record);
+      for (const record of reported) onRecord(record);
     },
   };
   const seen: IpcRecord[] = [];

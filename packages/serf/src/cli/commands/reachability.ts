@@ -49,7 +49,7 @@ export const reachability: CliCommand = {
       const [total, last] = [clock.nowMs(), lastAtMs].map((at) => seconds(at - startedAtMs));
       say(`Query time: ${total} sec, time to last response: ${last} sec`);
     }
-    return verdict(context, live, acks);
+    return conclusion(context, live, acks);
   },
 };
 
@@ -57,7 +57,7 @@ function seconds(durationMs: number): string {
   return (durationMs / 1000).toFixed(2);
 }
 
-function verdict(
+function conclusion(
   { say }: CommandContext,
   live: readonly string[],
   acks: readonly string[],

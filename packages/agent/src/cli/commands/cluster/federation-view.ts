@@ -47,14 +47,14 @@ function compareMembers(one: Member, other: Member): number {
 
 /** Whether all datacenters that answer belong to one federation and have the same global data. */
 export function isReconciled(view: FederationView): boolean {
-  return isLevel(view) && view.foreign.length === 0;
+  return isInSync(view) && view.foreign.length === 0;
 }
 
 /**
  * Whether all reachable members follow the same primary, that primary accepts writes, and the
  * members have proven that their global data is the same.
  */
-export function isLevel({ members, leading, dissenting }: FederationView): boolean {
+export function isInSync({ members, leading, dissenting }: FederationView): boolean {
   return (
     dissenting.length === 0 &&
     members.some(({ name, state }) => name === leading.primary && state === 'open') &&

@@ -4,13 +4,13 @@ import { attempt, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
-import { change, changeFlags, silentState, standingOf } from '../datacenter/standing.js';
+import { change, changeFlags, silentState, statusOf } from '../datacenter/federation-status.js';
 import {
   adviceOf,
   type FederationView,
   foreignWordsOf,
   isDeserted,
-  isLevel,
+  isInSync,
   isReconciled,
   viewFederation,
   waitingMember,
@@ -42,14 +42,14 @@ export const clusterReconcile: CliCommand = {
     if (!(await isConfirmed(context, wordsOf(before), isForced))) return 2;
     if (isForced) await goOn(client, before);
     const { after, uncompared } = await untilReconciled(context, before);
-    tell(context, after, uncompared);
+    report(context, after, uncompared);
     return isReconciled(after) && after.silent.length + uncompared.length === 0 ? 0 : 1;
   },
 };
 
 async function lookAround(client: CommandClient): Promise<FederationView> {
-  const standing = await standingOf(client);
-  const own = memberOf(standing);
+  const status = await statusOf(client);
+  const own = memberOf(status);
   if (own.primary === '') {
     const detail = `${own.name} belongs to no federation; see "datacenter federate"`;
     throw new AgentError('INVALID_USAGE', detail);
@@ -58,7 +58,7 @@ async function lookAround(client: CommandClient): Promise<FederationView> {
     'Error listing datacenters',
     client.call('GET /v1/catalog/datacenters'),
   );
-  const names = [...standing.Members, ...known];
+  const names = [...status.Members, ...known];
   const others = [...new Set(names)].filter((name) => name !== own.name);
   return viewFederation(own, [
     own,
@@ -68,7 +68,7 @@ async function lookAround(client: CommandClient): Promise<FederationView> {
 
 async function askMember(client: CommandClient, name: string): Promise<Member> {
   try {
-    return memberOf(await standingOf(client, name));
+    return memberOf(await statusOf(client, name));
   } catch (error) {
     const reason = ignoreRefusal(error);
     const state = error instanceof AgentError ? silentState(error) : silentMember.state;
@@ -137,7 +137,7 @@ async function untilReconciled(
   for (let after = before, waitedMs = 0; ; waitedMs += LOOK_INTERVAL_MS) {
     await Promise.all(missing(after).map(compare));
     after = await lookAround(client);
-    const isDone = isLevel(after) && missing(after).length === 0;
+    const isDone = isInSync(after) && missing(after).length === 0;
     if (isDone || isDeserted(after) || waitedMs >= COMPARE_WAIT_MS) {
       const failed = missing(after).filter((name) => errors.has(name));
       return {
@@ -149,7 +149,7 @@ async function untilReconciled(
   }
 }
 
-function tell(
+function report(
   { flags, say }: CommandContext,
   after: FederationView,
   uncompared: readonly string[],
@@ -191,7 +191,7 @@ function outcomeOf(after: FederationView): string {
   if (isReconciled(after)) return `All that answer hold the same as ${primary}.`;
   if (isDeserted(after))
     return `This federation has no primary: ${primary} belongs to another one.`;
-  return isLevel(after)
+  return isInSync(after)
     ? `The members of this federation hold the same as ${primary}, but there is another federation.`
     : 'They do not agree yet; "datacenter list" shows the last error of each.';
 }

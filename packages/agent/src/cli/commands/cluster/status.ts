@@ -8,7 +8,7 @@ import type { CommandClient } from '../../http-client.js';
 const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fail', 'Federation'];
 
 /** A datacenter's row in the status table, and the warnings that fit in no column. */
-interface Standing {
+interface DatacenterStatus {
   readonly row: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -25,21 +25,21 @@ export const clusterStatus: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
     const names = flags.isOn('all-datacenters') ? await allDatacenters(client) : [undefined];
-    const standings = await Promise.all(names.map((name) => standingOf(client, name)));
+    const statuses = await Promise.all(names.map((name) => statusOf(client, name)));
     if (flags.text('format') === 'json') {
       const keys = COLUMNS.map((column) => column.replaceAll(' ', ''));
-      const objects = standings.map(({ row, warnings }) => ({
+      const objects = statuses.map(({ row, warnings }) => ({
         ...Object.fromEntries(keys.map((key, at) => [key, row[at]])),
         Warnings: warnings,
       }));
       say(JSON.stringify(objects, undefined, 2));
     } else {
-      say(formatTable([COLUMNS, ...standings.map(({ row }) => row)]));
-      for (const { row, warnings } of standings) {
+      say(formatTable([COLUMNS, ...statuses.map(({ row }) => row)]));
+      for (const { row, warnings } of statuses) {
         for (const warning of warnings) say(`Warning: ${row[0]}: ${warning}`);
       }
     }
-    return standings.every(({ row }) => row[4] === 'yes') ? 0 : 1;
+    return statuses.every(({ row }) => row[4] === 'yes') ? 0 : 1;
   },
 };
 
@@ -47,7 +47,10 @@ function allDatacenters(client: CommandClient): Promise<readonly string[]> {
   return attempt('Error listing datacenters', client.call('GET /v1/catalog/datacenters'));
 }
 
-async function standingOf(client: CommandClient, name: string | undefined): Promise<Standing> {
+async function statusOf(
+  client: CommandClient,
+  name: string | undefined,
+): Promise<DatacenterStatus> {
   const query = { dc: name };
   try {
     const [health, federation] = await Promise.all([

@@ -34,7 +34,7 @@ export const proxyFlags: readonly FlagSpec[] = [
  * The proxy that a command line asks for: one registered under an id, the sidecar of a registered
  * service, or one that the flags describe.
  */
-export type ProxyWish =
+export type ProxyChoice =
   | { readonly type: 'proxy' | 'sidecar'; readonly id: string }
   | { readonly type: 'flags'; readonly plan: ProxyPlan; readonly registerId: string | undefined };
 
@@ -43,12 +43,12 @@ export type ProxyWish =
  * @throws AgentError INVALID_USAGE if they contradict each other, or if one of them would have no
  * effect.
  */
-export function wishOf({ flags, host: { env } }: CommandContext): ProxyWish {
+export function choiceOf({ flags, host: { env } }: CommandContext): ProxyChoice {
   const isGiven = (name: string): boolean => Boolean(flags.text(name));
   const [chosen, second] = ['service', 'proxy-id', 'sidecar-for'].filter(isGiven);
   if (second !== undefined) refuse(`Give either -${chosen} or -${second}`);
   const service = flags.text('service');
-  if (service) return wishOfService(flags, service);
+  if (service) return choiceOfService(flags, service);
   const [needless] = [
     ...['listen', 'service-addr', 'register-id'].filter(isGiven),
     ...(flags.list('upstream').length > 0 ? ['upstream'] : []),
@@ -62,7 +62,7 @@ export function wishOf({ flags, host: { env } }: CommandContext): ProxyWish {
   return refuse('Give -sidecar-for, -proxy-id or -service');
 }
 
-function wishOfService(flags: FlagValues, service: string): ProxyWish {
+function choiceOfService(flags: FlagValues, service: string): ProxyChoice {
   const inbound = inboundOf(flags);
   const upstreams = flags.list('upstream').map(upstreamOf);
   const suffix = flags.text('register-id');

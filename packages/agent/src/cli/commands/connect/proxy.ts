@@ -8,7 +8,7 @@ import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
 import { proxyFlagOf, proxySettingOf, withPortAdvice } from './port-advice.js';
-import { proxyFlags, wishOf } from './proxy-flags.js';
+import { choiceOf, proxyFlags } from './proxy-flags.js';
 import { startProxy, waitForRights } from './start-proxy.js';
 
 /** Time limit for deregistering, so that the proxy can exit even if the agent does not answer. */
@@ -23,15 +23,16 @@ export const connectProxy: CliCommand = {
   flags: [...clientFlags, ...meshFlags, ...proxyFlags],
   async run(context) {
     refuseMore(context.positionals, 0);
-    const wish = wishOf(context);
+    const choice = choiceOf(context);
     const world = meshWorldOf(context);
     await context.client.checkToken();
     if (context.flags.text('pprof-addr') !== undefined) {
       context.host.stderr('Warning: -pprof-addr has no effect; use node --cpu-prof instead\n');
     }
     if (!(await waitForRights(context, world))) return 0;
-    if (wish.type === 'flags') return await runPlan(context, world, wish.plan, wish.registerId);
-    const id = wish.type === 'proxy' ? wish.id : await sidecarOf(context, wish.id);
+    if (choice.type === 'flags')
+      return await runPlan(context, world, choice.plan, choice.registerId);
+    const id = choice.type === 'proxy' ? choice.id : await sidecarOf(context, choice.id);
     return await runRegistered(context, world, id);
   },
 };

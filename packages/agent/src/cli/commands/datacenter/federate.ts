@@ -4,7 +4,7 @@ import { apiErrorOf, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import { type Member, memberOf } from '../cluster/member.js';
-import { changeFlags, standingOf, tell } from './standing.js';
+import { changeFlags, report, statusOf } from './federation-status.js';
 import { planUnion, type UnionStep } from './union-plan.js';
 import { carryOut, checkSteps, wordsOfSteps } from './union-steps.js';
 
@@ -36,35 +36,35 @@ async function federate(context: CommandContext): Promise<number> {
   refuseMore(positionals, 0);
   const primary = flags.text('primary')?.toLowerCase();
   if (primary === undefined) throw new AgentError('INVALID_USAGE', '-primary is missing');
-  const own = await standingOf(client);
+  const own = await statusOf(client);
   const ownName = own.Datacenter;
   const named = flags.text('secondary')?.toLowerCase();
   const secondary = named ?? ownName;
   const placeOf = (name: string): string | undefined => (name === ownName ? undefined : name);
-  const before = secondary === ownName ? own : await standingOf(client, secondary);
+  const before = secondary === ownName ? own : await statusOf(client, secondary);
   if (before.Primary === primary) {
-    tell(context, before);
+    report(context, before);
     return 0;
   }
   const steps = await stepsTo(context, { primary, follower: memberOf(before), placeOf });
   await checkSteps(context, steps, placeOf);
   if (!(await isConfirmed(context, await wordsOfSteps(context, steps, placeOf)))) return 2;
   await carryOut(context, steps, placeOf);
-  tell(context, await standingOf(client, placeOf(secondary)));
+  report(context, await statusOf(client, placeOf(secondary)));
   return 0;
 }
 
 async function stepsTo(
   { client, flags }: CommandContext,
-  wish: {
+  request: {
     readonly primary: string;
     readonly follower: Member;
     readonly placeOf: (name: string) => string | undefined;
   },
 ): Promise<readonly UnionStep[]> {
-  const { primary, follower, placeOf } = wish;
+  const { primary, follower, placeOf } = request;
   const ask = async (name: string): Promise<Member> =>
-    memberOf(await standingOf(client, placeOf(name)));
+    memberOf(await statusOf(client, placeOf(name)));
   const leader = primary === follower.name ? follower : await ask(primary);
   const answering = new Set([leader.name, follower.name]);
   for (const name of new Set([leader.primary, follower.primary])) {

@@ -7,7 +7,7 @@ import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
 import { memberOf } from '../cluster/member.js';
 import { type Union, unionsOf } from '../cluster/rival-federations.js';
-import { lastKnownStandingOf, silentState } from './standing.js';
+import { lastKnownStatusOf, silentState } from './federation-status.js';
 
 const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last error'];
 
@@ -25,8 +25,8 @@ export const datacenterList: CliCommand = {
     const federation = await federationOf(client);
     const known = new Set([...names, ...federation.members]);
     const answers = await Promise.all([...known].map((name) => ask(client, name)));
-    const standings = answers.flatMap(({ standing }) => standing ?? []);
-    const unions = unionsOf(standings.map(memberOf));
+    const statuses = answers.flatMap(({ status }) => status ?? []);
+    const unions = unionsOf(statuses.map(memberOf));
     const rows = answers.map((answer) => rowOf(answer, federation, unions));
     if (flags.text('format') === 'json') {
       const objects = rows.map((row) =>
@@ -49,8 +49,8 @@ interface Federation {
  */
 async function federationOf(client: CommandClient): Promise<Federation> {
   try {
-    const standing = await lastKnownStandingOf(client);
-    return { primary: standing.Primary, members: standing.Members };
+    const status = await lastKnownStatusOf(client);
+    return { primary: status.Primary, members: status.Members };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     return { primary: '', members: [] };
@@ -59,12 +59,12 @@ async function federationOf(client: CommandClient): Promise<Federation> {
 
 /** The state that a datacenter reports, or the reason why there is none. */
 type Answer =
-  | { readonly name: string; readonly standing: api.FederationStatus }
-  | { readonly name: string; readonly standing?: undefined; readonly error: AgentError };
+  | { readonly name: string; readonly status: api.FederationStatus }
+  | { readonly name: string; readonly status?: undefined; readonly error: AgentError };
 
 async function ask(client: CommandClient, name: string): Promise<Answer> {
   try {
-    return { name, standing: await lastKnownStandingOf(client, name) };
+    return { name, status: await lastKnownStatusOf(client, name) };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     return { name, error };
@@ -76,20 +76,20 @@ function rowOf(
   { primary, members }: Federation,
   unions: readonly Union[],
 ): readonly string[] {
-  const { name, standing } = answer;
-  if (standing === undefined) {
+  const { name, status } = answer;
+  if (status === undefined) {
     const role = name === primary ? 'primary' : members.includes(name) ? 'secondary' : 'unknown';
     return [name, role, silentState(answer.error), '-', '-', '-', answer.error.detail];
   }
-  const ago = standing.ProofAge ?? '';
+  const ago = status.ProofAge ?? '';
   const rivals = unions.filter(({ yielding }) => yielding.includes(name));
-  const errors = [standing.LastError, ...rivals.map(({ advice }) => advice)];
+  const errors = [status.LastError, ...rivals.map(({ advice }) => advice)];
   return [
     name,
-    standing.Role,
-    standing.State,
-    String(standing.Epoch),
-    standing.Lag || '-',
+    status.Role,
+    status.State,
+    String(status.Epoch),
+    status.Lag || '-',
     ago === '' ? '-' : `${ago} ago`,
     errors.filter((error) => error !== '').join('; ') || '-',
   ];

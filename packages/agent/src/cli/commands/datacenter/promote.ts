@@ -5,7 +5,14 @@ import { unchecked } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import { warnOfCutOff } from './cut-off.js';
-import { change, changeFlags, checkChange, standingOf, tell, tellAlready } from './standing.js';
+import {
+  change,
+  changeFlags,
+  checkChange,
+  report,
+  reportAlreadyPrimary,
+  statusOf,
+} from './federation-status.js';
 
 /**
  * The time that the members have to answer. After that, the promotion continues without those that
@@ -32,20 +39,20 @@ export const datacenterPromote: CliCommand = {
   async run(context) {
     const { client, flags, positionals } = context;
     const dc = otherThanAsked(positionals, flags.text('datacenter'));
-    const before = await standingOf(client, dc);
+    const before = await statusOf(client, dc);
     const own = before.Datacenter;
     const primary = before.Primary;
     if (primary === '') throw new AgentError('INVALID_USAGE', `${own} belongs to no federation`);
     if (primary === own && isOpen(before)) {
-      tellAlready(context, before);
+      reportAlreadyPrimary(context, before);
       return 0;
     }
     const without = unchecked<Without>(flags.text('without') ?? 'silent');
     await checkChange(client, 'promote', { dc, epoch: before.Epoch, without });
     if (!(await isConfirmed(context, await planOfPromotion(context, before)))) return 2;
-    const standing = await promote(context, before, { dc, without });
-    tell(context, standing);
-    return isOpen(standing) ? 0 : 1;
+    const status = await promote(context, before, { dc, without });
+    report(context, status);
+    return isOpen(status) ? 0 : 1;
   },
 };
 
@@ -75,35 +82,35 @@ export async function promote(
 ): Promise<api.FederationStatus> {
   const { client } = context;
   const epoch = before.Epoch;
-  let standing = await change(client, 'promote', { dc, epoch, without: 'nobody' });
-  standing = await untilOpen(context, { dc, standing }, ANSWER_WAIT_MS);
-  if (isOpen(standing) || without === 'nobody') return standing;
-  standing = await change(client, 'promote', { dc, epoch, without });
-  return await untilOpen(context, { dc, standing }, OPEN_WAIT_MS);
+  let status = await change(client, 'promote', { dc, epoch, without: 'nobody' });
+  status = await untilOpen(context, { dc, status }, ANSWER_WAIT_MS);
+  if (isOpen(status) || without === 'nobody') return status;
+  status = await change(client, 'promote', { dc, epoch, without });
+  return await untilOpen(context, { dc, status }, OPEN_WAIT_MS);
 }
 
 /** Describes a promotion, and the data that it may lose, for the operator to confirm. */
 export async function planOfPromotion(
   { client }: Pick<CommandContext, 'client'>,
-  standing: api.FederationStatus,
+  status: api.FederationStatus,
 ): Promise<readonly string[]> {
-  const own = standing.Datacenter;
-  const primary = standing.Primary;
+  const own = status.Datacenter;
+  const primary = status.Primary;
   if (primary === own) {
     return [
       `${own} is the primary already, but takes no global writes: it goes on without datacenters that are silent.`,
       'What they alone hold is merged when they return, or set aside there.',
     ];
   }
-  const proof = standing.ProofAge ?? '';
+  const proof = status.ProofAge ?? '';
   // Check that the old primary is still in this federation. If it lost its data and created a new
   // federation, it has nothing to hand over.
-  const mark = standing.Federation;
-  const isThere = await standingOf(client, primary).then(
+  const mark = status.Federation;
+  const isThere = await statusOf(client, primary).then(
     (other) => other.Federation === mark,
     () => false,
   );
-  const others = standing.Members.filter((name) => name !== own && name !== primary);
+  const others = status.Members.filter((name) => name !== own && name !== primary);
   return [
     `${own} becomes the primary datacenter in place of ${primary}.`,
     ...(await warnOfCutOff(client, { primary: own, others })),
@@ -119,20 +126,20 @@ export async function planOfPromotion(
 }
 
 /** Whether a primary accepts global writes, by its reported state. */
-export function isOpen(standing: api.FederationStatus): boolean {
-  return standing.State === 'open';
+export function isOpen(status: api.FederationStatus): boolean {
+  return status.State === 'open';
 }
 
 async function untilOpen(
   { client, host }: CommandContext,
-  first: { readonly dc: string | undefined; readonly standing: api.FederationStatus },
+  first: { readonly dc: string | undefined; readonly status: api.FederationStatus },
   waitMs: number,
 ): Promise<api.FederationStatus> {
   host.progress?.describe('Waiting until the new primary accepts global writes');
-  let { standing } = first;
-  for (let waitedMs = 0; !isOpen(standing) && waitedMs < waitMs; waitedMs += LOOK_INTERVAL_MS) {
+  let { status } = first;
+  for (let waitedMs = 0; !isOpen(status) && waitedMs < waitMs; waitedMs += LOOK_INTERVAL_MS) {
     await host.pause(LOOK_INTERVAL_MS);
-    standing = await standingOf(client, first.dc);
+    status = await statusOf(client, first.dc);
   }
-  return standing;
+  return status;
 }

@@ -6,10 +6,10 @@ import {
   changeFlags,
   checkChange,
   namedDatacenter,
+  report,
   requireMember,
-  standingOf,
-  tell,
-} from './standing.js';
+  statusOf,
+} from './federation-status.js';
 
 /** `datacenter remove`. */
 export const datacenterRemove: CliCommand = {
@@ -19,16 +19,16 @@ export const datacenterRemove: CliCommand = {
   async run(context) {
     const { client, positionals } = context;
     const name = namedDatacenter(positionals, 'who is to go');
-    const { dc, standing } = await askPrimary(client, await standingOf(client));
-    requireMember(standing, name);
-    const query = { dc, name, epoch: standing.Epoch };
+    const { dc, status } = await askPrimary(client, await statusOf(client));
+    requireMember(status, name);
+    const query = { dc, name, epoch: status.Epoch };
     await checkChange(client, 'remove', query);
     const plan = [
       `${name} leaves the federation for good; nobody waits for its answers any more.`,
       `It keeps its global keys as ordinary ones once it hears of this.`,
     ];
     if (!(await isConfirmed(context, plan))) return 2;
-    tell(context, await change(client, 'remove', query));
+    report(context, await change(client, 'remove', query));
     return 0;
   },
 };

@@ -5,8 +5,8 @@ import { attempt, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import { jsonText } from '../../json-output.js';
+import { changeFlags } from './federation-status.js';
 import { itemName } from './item-name.js';
-import { changeFlags } from './standing.js';
 import { type Fates, newestOf, previewWriteBack, writeBack } from './write-back.js';
 
 const COLUMNS = ['Index', 'Key', 'Value', 'Reason', 'Set aside'];

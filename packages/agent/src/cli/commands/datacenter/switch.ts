@@ -8,12 +8,12 @@ import {
   changeFlags,
   checkChange,
   namedDatacenter,
-  type PrimaryStanding,
+  type PrimaryStatus,
+  report,
+  reportAlreadyPrimary,
   requireMember,
-  standingOf,
-  tell,
-  tellAlready,
-} from './standing.js';
+  statusOf,
+} from './federation-status.js';
 
 /**
  * Maximum time for a planned switch of the primary. If the new primary has not proven within 10 s
@@ -30,22 +30,22 @@ export const datacenterSwitch: CliCommand = {
   async run(context) {
     const { client, positionals } = context;
     const to = namedDatacenter(positionals, 'the next primary');
-    const own = await standingOf(client);
+    const own = await statusOf(client);
     if (own.Primary === to) {
-      tellAlready(context, own);
+      reportAlreadyPrimary(context, own);
       return 0;
     }
-    const { dc, standing } = await askPrimary(client, own);
-    requireMember(standing, to);
-    await checkChange(client, 'switch', { dc, name: to, epoch: standing.Epoch });
-    const others = standing.Members.filter((name) => name !== to);
+    const { dc, status } = await askPrimary(client, own);
+    requireMember(status, to);
+    await checkChange(client, 'switch', { dc, name: to, epoch: status.Epoch });
+    const others = status.Members.filter((name) => name !== to);
     const plan = [
-      ...planOfSwitch(standing.Primary, to),
+      ...planOfSwitch(status.Primary, to),
       ...(await warnOfCutOff(client, { primary: to, others })),
     ];
     if (!(await isConfirmed(context, plan))) return 2;
-    const after = await switchPrimary(context, { dc, standing }, to);
-    tell(context, after);
+    const after = await switchPrimary(context, { dc, status }, to);
+    report(context, after);
     return after.Primary === to ? 0 : 1;
   },
 };
@@ -64,16 +64,16 @@ export function planOfSwitch(from: string, to: string): readonly string[] {
  */
 export async function switchPrimary(
   { client, host }: Pick<CommandContext, 'client' | 'host'>,
-  { dc, standing: before }: PrimaryStanding,
+  { dc, status: before }: PrimaryStatus,
   to: string,
 ): Promise<api.FederationStatus> {
   const epoch = before.Epoch;
   host.progress?.describe(`Waiting until ${to} holds all global data`);
-  let standing = await change(client, 'switch', { dc, name: to, epoch });
+  let status = await change(client, 'switch', { dc, name: to, epoch });
   for (let waitedMs = 0; waitedMs < SWITCH_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
-    if (standing.State !== 'frozen') break;
+    if (status.State !== 'frozen') break;
     await host.pause(LOOK_INTERVAL_MS);
-    standing = await standingOf(client, dc);
+    status = await statusOf(client, dc);
   }
-  return standing;
+  return status;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Member } from '../cluster/member.js';
-import { planUnion, type UnionWish } from './union-plan.js';
+import { planUnion, type UnionRequest } from './union-plan.js';
 
 /**
  * Builds the state that a datacenter reports. If `primary` is omitted, the datacenter belongs to no
@@ -10,9 +10,11 @@ function member(name: string, primary = '', listed: readonly string[] = []): Mem
   return { name, primary, listed, federation: primary && `of ${listed.join()}` } as Member;
 }
 
-function plan(wish: Partial<UnionWish> & Pick<UnionWish, 'primary' | 'secondary'>): string {
-  const answering = new Set([wish.primary.name, wish.secondary.name]);
-  const steps = planUnion({ answering, mustLead: true, ...wish });
+function plan(
+  request: Partial<UnionRequest> & Pick<UnionRequest, 'primary' | 'secondary'>,
+): string {
+  const answering = new Set([request.primary.name, request.secondary.name]);
+  const steps = planUnion({ answering, mustLead: true, ...request });
   if (typeof steps === 'string') return steps;
   return steps.map((step) => [step.type, ...Object.values(step).slice(1)].join(' ')).join(', ');
 }
@@ -70,8 +72,8 @@ describe('joining two datacenters in one federation', () => {
       { primary: member('new', 'new', ['new']), secondary: west },
       'join new west, switch west new',
     ],
-  ])('%s', (_case, wish, steps) => {
-    expect(plan(wish)).toBe(steps);
+  ])('%s', (_case, request, steps) => {
+    expect(plan(request)).toBe(steps);
   });
 
   test('is refused if both belong to federations with several members', () => {

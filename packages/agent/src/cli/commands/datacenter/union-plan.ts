@@ -11,7 +11,7 @@ export type UnionStep =
   | { readonly type: 'switch'; readonly at: string; readonly name: string };
 
 /** The request to bring two datacenters into one federation. */
-export interface UnionWish {
+export interface UnionRequest {
   /** The datacenter that should be the primary. */
   readonly primary: Member;
   /**
@@ -35,8 +35,8 @@ export interface UnionWish {
  *
  * @returns the steps, or the reason why it is impossible.
  */
-export function planUnion(wish: UnionWish): readonly UnionStep[] | string {
-  const { primary, secondary } = wish;
+export function planUnion(request: UnionRequest): readonly UnionStep[] | string {
+  const { primary, secondary } = request;
   if (primary.name === secondary.name) return planFounding(primary);
   if (primary.federation === secondary.federation) {
     if (primary.federation === '') {
@@ -46,11 +46,11 @@ export function planUnion(wish: UnionWish): readonly UnionStep[] | string {
         { type: 'join', at: secondary.name, name: at },
       ];
     }
-    return wish.mustLead ? leadSteps(wish, primary) : [];
+    return request.mustLead ? leadSteps(request, primary) : [];
   }
-  if (primary.federation !== '' && isFree(secondary)) return planJoin(wish, primary, secondary);
+  if (primary.federation !== '' && isFree(secondary)) return planJoin(request, primary, secondary);
   if (isFree(primary)) {
-    const steps = planJoin(wish, secondary, primary);
+    const steps = planJoin(request, secondary, primary);
     const leader = steps.find(({ type }) => type === 'promote')?.at ?? secondary.primary;
     return [...steps, { type: 'switch', at: leader, name: primary.name }];
   }
@@ -74,11 +74,11 @@ function isFree({ federation, listed }: Member): boolean {
  * Plans the steps by which `guest` joins the federation of `host`. If the primary of `host` does
  * not answer, `host` becomes the primary first.
  */
-function planJoin(wish: UnionWish, host: Member, guest: Member): readonly UnionStep[] {
-  const isLed = wish.answering.has(host.primary);
+function planJoin(request: UnionRequest, host: Member, guest: Member): readonly UnionStep[] {
+  const isLed = request.answering.has(host.primary);
   const promotion: readonly UnionStep[] = isLed ? [] : [{ type: 'promote', at: host.name }];
   const name = isLed ? host.primary : host.name;
-  const isWanted = wish.mustLead && host === wish.primary && isLed && name !== host.name;
+  const isWanted = request.mustLead && host === request.primary && isLed && name !== host.name;
   return [
     ...promotion,
     { type: 'join', at: guest.name, name },
@@ -86,7 +86,7 @@ function planJoin(wish: UnionWish, host: Member, guest: Member): readonly UnionS
   ];
 }
 
-function leadSteps({ answering }: UnionWish, { name, primary }: Member): readonly UnionStep[] {
+function leadSteps({ answering }: UnionRequest, { name, primary }: Member): readonly UnionStep[] {
   if (primary === name) return [];
   return answering.has(primary)
     ? [{ type: 'switch', at: primary, name }]

@@ -3,9 +3,9 @@ import { AgentError } from '../../../errors.js';
 import { apiErrorOf, attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { warnOfCutOff } from './cut-off.js';
+import { change, checkChange, statusOf } from './federation-status.js';
 import { itemName } from './item-name.js';
 import { isOpen, planOfPromotion, promote } from './promote.js';
-import { change, checkChange, standingOf } from './standing.js';
 import { planOfSwitch, switchPrimary } from './switch.js';
 import { commandOf, type UnionStep } from './union-plan.js';
 
@@ -16,7 +16,7 @@ import { commandOf, type UnionStep } from './union-plan.js';
 type PlaceOf = (name: string) => string | undefined;
 
 /** Maximum time that a new member has to copy all global data. */
-const LEVEL_WAIT_MS = 120_000;
+const SYNC_WAIT_MS = 120_000;
 const LOOK_INTERVAL_MS = 500;
 const ITEMS = 'keys, queries, tokens, policies and the like';
 /** Maximum number of items that the printed plan lists. */
@@ -37,7 +37,7 @@ export async function checkSteps(
       // Only the first step can be checked fully, because later steps depend on the results of
       // earlier ones. For later steps, check only the caller's rights.
       const action = number === 0 ? step.type : 'found';
-      const epoch = (await standingOf(client, dc)).Epoch;
+      const epoch = (await statusOf(client, dc)).Epoch;
       const name = 'name' in step ? step.name : undefined;
       await checkChange(client, action, { dc, name, epoch }, number > 0);
     } catch (error) {
@@ -70,17 +70,17 @@ async function wordsOf(
   placeOf: PlaceOf,
 ): Promise<readonly string[]> {
   const { client } = context;
-  const standing = await standingOf(client, placeOf(step.at));
-  const count = standing.OwnGlobalItems;
+  const status = await statusOf(client, placeOf(step.at));
+  const count = status.OwnGlobalItems;
   switch (step.type) {
     case 'found':
       return [
         `${step.at} founds a federation; its global data (${ITEMS}) stays as it is. Items: ${count}.`,
       ];
     case 'promote':
-      return await planOfPromotion(context, standing);
+      return await planOfPromotion(context, status);
     case 'switch': {
-      const others = standing.Members.filter((name) => name !== step.name);
+      const others = status.Members.filter((name) => name !== step.name);
       const warning = await warnOfCutOff(client, { primary: step.name, others });
       return [...planOfSwitch(step.at, step.name), ...warning];
     }
@@ -138,12 +138,12 @@ export async function carryOut(
     if (step.type === 'found') await change(context.client, 'found', { dc });
     else if (step.type === 'join') await change(context.client, 'join', { dc, name: step.name });
     else {
-      const standing = await standingOf(context.client, dc);
+      const status = await statusOf(context.client, dc);
       if (step.type === 'promote') {
-        requireDone(isOpen(await promote(context, standing, { dc, without: 'silent' })), step);
+        requireDone(isOpen(await promote(context, status, { dc, without: 'silent' })), step);
       } else {
-        await untilLevel(context, placeOf(step.name));
-        const after = await switchPrimary(context, { dc, standing }, step.name);
+        await untilInSync(context, placeOf(step.name));
+        const after = await switchPrimary(context, { dc, status }, step.name);
         requireDone(after.Primary === step.name, step);
       }
     }
@@ -160,12 +160,15 @@ function requireDone(isDone: boolean, step: UnionStep): void {
  * Waits until a datacenter has all global data. After the time limit it returns anyway; the next
  * step then fails and reports why.
  */
-async function untilLevel({ client, host }: CommandContext, dc: string | undefined): Promise<void> {
+async function untilInSync(
+  { client, host }: CommandContext,
+  dc: string | undefined,
+): Promise<void> {
   host.progress?.describe(`Waiting until ${dc ?? 'this datacenter'} holds all global data`);
-  for (let waitedMs = 0; waitedMs < LEVEL_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
-    const standing = await standingOf(client, dc);
-    const isProven = standing.ProofAge !== null;
-    if (standing.State === 'level' && isProven) return;
+  for (let waitedMs = 0; waitedMs < SYNC_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
+    const status = await statusOf(client, dc);
+    const isProven = status.ProofAge !== null;
+    if (status.State === 'level' && isProven) return;
     await host.pause(LOOK_INTERVAL_MS);
   }
 }

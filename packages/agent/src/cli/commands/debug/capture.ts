@@ -54,7 +54,7 @@ export class Capture {
   }
 
   async #ask({ file, read }: CapturedAnswer): Promise<void> {
-    await this.#orTell(file, async () => {
+    await this.#orReport(file, async () => {
       this.#files.set(file, jsonFile(await read(this.#context.client)));
     });
   }
@@ -64,7 +64,7 @@ export class Capture {
     const { targets, durationMs, intervalMs } = this.#options;
     for (let leftMs = durationMs; leftMs > 0 && !this.#ended.signal.aborted; leftMs -= intervalMs) {
       if (targets.includes('metrics')) {
-        await this.#orTell('metrics.json', async () => {
+        await this.#orReport('metrics.json', async () => {
           const measured = await this.#context.client.call('GET /v1/agent/metrics');
           const before = this.#files.get('metrics.json') ?? '';
           this.#files.set('metrics.json', `${before}${JSON.stringify(measured)}\n`);
@@ -97,7 +97,7 @@ export class Capture {
       keptBytes += bytes.length;
       chunks.push(bytes);
     };
-    await this.#orTell('konsul.log', async () => {
+    await this.#orReport('konsul.log', async () => {
       const query = { loglevel: 'trace' };
       await this.#context.client.request('GET /v1/agent/monitor', { query, onData, signal });
     });
@@ -105,7 +105,7 @@ export class Capture {
     this.#files.set('konsul.log', Buffer.concat(chunks).toString() + rest);
   }
 
-  async #orTell(file: string, work: () => Promise<void>): Promise<void> {
+  async #orReport(file: string, work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {

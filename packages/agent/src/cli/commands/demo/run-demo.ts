@@ -111,7 +111,7 @@ async function walkThrough(
     logTail: (node) => cluster.logTail(node),
   });
   screen.line();
-  screen.line(verdict(report, clock.nowMs() - startedAtMs, screen));
+  screen.line(conclusion(report, clock.nowMs() - startedAtMs, screen));
   return report.heldCount === report.stepCount ? 0 : 1;
 }
 
@@ -137,7 +137,7 @@ function startStep({ opening, topology }: DemoModel): DemoStep<DemoStage> {
   };
 }
 
-function verdict({ heldCount, stepCount }: StepsReport, tookMs: number, screen: Screen): string {
+function conclusion({ heldCount, stepCount }: StepsReport, tookMs: number, screen: Screen): string {
   const { colors } = screen;
   const took = formatSeconds(tookMs);
   return heldCount === stepCount

@@ -45,7 +45,7 @@ async function writeAll(
       await attempt(`Error! Failed writing data for key ${key}`, outcomes.next());
     } catch (error) {
       if (!isAgentError(error)) throw error;
-      const rest = standing({ doneCount, openCount: writer.openCount, count: writes.length });
+      const rest = progressText({ doneCount, openCount: writer.openCount, count: writes.length });
       throw new AgentError(error.code, [error.detail, ...rest].join('\n'), { cause: error });
     }
     say(`Imported: ${key}`);
@@ -56,7 +56,7 @@ async function writeAll(
  * Returns the lines that report how many keys were imported before a failure, or no lines if there
  * is nothing to report.
  */
-function standing(counts: {
+function progressText(counts: {
   readonly doneCount: number;
   readonly openCount: number;
   readonly count: number;
@@ -94,12 +94,12 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text.replace(/"flags":(\s*)(\d{16,})/g, '"flags":$1"$2"'));
   } catch (cause) {
-    throw unusable(`it is not JSON: ${jsonObjection(text)}`, cause);
+    throw unusable(`it is not JSON: ${jsonProblem(text)}`, cause);
   }
 }
 
 /** Why a text is not valid JSON, with the line of the error. */
-function jsonObjection(text: string): string {
+function jsonProblem(text: string): string {
   try {
     parseJsonDocument(text);
     return 'it cannot be read';

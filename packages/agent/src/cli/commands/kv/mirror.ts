@@ -6,7 +6,7 @@ import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { CommandClient } from '../../http-client.js';
 import { Mirror, type MirrorRound } from './mirror/mirror.js';
-import { STATUS_ROOT, StatusKeeper } from './mirror/mirror-status.js';
+import { STATUS_ROOT, StatusStore } from './mirror/mirror-status.js';
 
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 30_000;
@@ -47,7 +47,7 @@ export const kvMirror: CliCommand = {
     let exitCode = 0;
     for (const { name, mirror } of mirrors) {
       const round = await attempt(`Error mirroring "${name}"`, mirror.round());
-      tell(context, name, round);
+      report(context, name, round);
       if (round.doubt !== undefined) exitCode = 1;
     }
     return exitCode;
@@ -139,7 +139,7 @@ function createMirror({ client, flags }: CommandContext, source: Source, pair: P
     target: client,
     fromPrefix,
     toPrefix,
-    status: new StatusKeeper(client, `${root ?? STATUS_ROOT.slice(0, -1)}/${id}`),
+    status: new StatusStore(client, `${root ?? STATUS_ROOT.slice(0, -1)}/${id}`),
     allowsEmpty: flags.isOn('allow-empty'),
   });
 }
@@ -154,7 +154,7 @@ async function goOn(context: CommandContext, name: string, mirror: Mirror): Prom
     try {
       for (;;) {
         const round = await mirror.round();
-        tell(context, name, round);
+        report(context, name, round);
         if (round.doubt !== undefined) break;
         retryMs = RETRY_MS_MIN;
       }
@@ -166,7 +166,7 @@ async function goOn(context: CommandContext, name: string, mirror: Mirror): Prom
   }
 }
 
-function tell({ flags, say, complain }: CommandContext, name: string, round: MirrorRound): void {
+function report({ flags, say, complain }: CommandContext, name: string, round: MirrorRound): void {
   const { doubt, putCount, deleteCount, kept } = round;
   if (doubt !== undefined) {
     complain(`${name}: nothing was changed, because ${doubt}`);

@@ -19,11 +19,11 @@ const ROLLED_BACK =
 export async function follow(
   context: CommandContext,
   id: string,
-  tell: (line: string) => void,
+  report: (line: string) => void,
 ): Promise<number> {
   context.host.progress?.describe('Waiting for the next step of the rollout');
   let index: number | undefined;
-  let told = '';
+  let reported = '';
   for (;;) {
     const answer = await attempt('Error following the rollout', nextList(context, index));
     index = answer.index || 1;
@@ -34,9 +34,9 @@ export async function follow(
     }
     const state = rollout.State;
     const line = [`Rollout ${id} is ${state} at wave ${progressOf(rollout)}`, ...notesOf(rollout)];
-    if (line.join('; ') !== told) tell(line.join('; '));
-    told = line.join('; ');
-    if (state === 'halted') tell(ROLLED_BACK);
+    if (line.join('; ') !== reported) report(line.join('; '));
+    reported = line.join('; ');
+    if (state === 'halted') report(ROLLED_BACK);
     if (state !== 'open' && state !== 'paused') return state === 'done' ? 0 : 1;
   }
 }

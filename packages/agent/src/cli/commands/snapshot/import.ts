@@ -67,7 +67,7 @@ export const snapshotImport: CliCommand = {
     if (rights !== '') say(`${verb} ${rights}`);
     const others = countedAll(leftOut);
     if (others !== '') say(`Left out ${others}`);
-    const problems = [...refused, ...queries.problems, ...tellAccess(context, access)];
+    const problems = [...refused, ...queries.problems, ...reportAccess(context, access)];
     for (const problem of problems) context.complain(problem);
     return problems.length > 0 ? 1 : 0;
   },
@@ -78,7 +78,7 @@ export const snapshotImport: CliCommand = {
  * @returns the problems that an operator must solve. Objects that were left out because access
  * control is off are only a note.
  */
-function tellAccess(
+function reportAccess(
   { say }: CommandContext,
   { untried, refusal, isOff, notes, problems }: WrittenAccess,
 ): readonly string[] {

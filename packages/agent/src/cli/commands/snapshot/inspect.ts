@@ -9,7 +9,7 @@ import { countConsulRecords } from '../../../features/operations/snapshots/consu
 import { stateSchema } from '../../../features/state-machine.js';
 import { countRecords } from '../../../store/snapshot-contents.js';
 import type { CliCommand } from '../../command.js';
-import { keysOfConsuls, keysOfOurs, readUsageWish, usageOfKeys } from './key-usage.js';
+import { keysOfConsuls, keysOfOurs, readUsageOptions, usageOfKeys } from './key-usage.js';
 import { readArchive, readImage, restorableState } from './read-image.js';
 
 /** `snapshot inspect`. Source: Consul's command of that name. */
@@ -29,14 +29,14 @@ export const snapshotInspect: CliCommand = {
     if (path === undefined || more.length > 0) {
       throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
     }
-    const wish = readUsageWish(flags);
+    const options = readUsageOptions(flags);
     const archive = await readArchive(host, path);
     const { origin, contents, rows } = isOurs(archive)
       ? describeOurs(path, (await readImage(host, path)).image)
       : describeConsuls(path, archive);
     const sizeBytes = archive.state.length;
     const keysOf = isOurs(archive) ? keysOfOurs : keysOfConsuls;
-    const keys = wish && usageOfKeys(keysOf(archive.state), wish);
+    const keys = options && usageOfKeys(keysOf(archive.state), options);
     if (flags.text('format') === 'json') {
       say(JSON.stringify({ ...origin, sizeBytes, contents, keys }, undefined, 2));
       return 0;

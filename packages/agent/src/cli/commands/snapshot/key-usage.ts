@@ -23,7 +23,7 @@ export interface KeyUsage {
 }
 
 /** Which keys to sum up, and in which groups. */
-export interface UsageWish {
+export interface UsageOptions {
   /** How many parts of a key, separated by slashes, form the prefix of its group. */
   readonly depth: number;
   /** Only count keys that begin with this text. */
@@ -34,7 +34,7 @@ export interface UsageWish {
  * Reads the flags of `snapshot inspect` that ask for statistics on keys. Returns undefined if none
  * of them is given.
  */
-export function readUsageWish(flags: FlagValues): UsageWish | undefined {
+export function readUsageOptions(flags: FlagValues): UsageOptions | undefined {
   const depth = flags.text('kvdepth');
   const filter = flags.text('kvfilter');
   if (!flags.isOn('kvdetails')) {
@@ -52,7 +52,7 @@ export function readUsageWish(flags: FlagValues): UsageWish | undefined {
 /** Sums up the sizes of keys by prefix, the largest first. */
 export function usageOfKeys(
   keys: Iterable<SizedKey>,
-  { depth, filter }: UsageWish,
+  { depth, filter }: UsageOptions,
 ): readonly KeyUsage[] {
   const sums = new Map<string, KeyUsage>();
   for (const { key, bytes } of keys) {

@@ -2,9 +2,9 @@ import {
   ACL_DISABLED,
   type AccessRule,
   type AclDemand,
-  type AclVerdict,
+  type AclPermissions,
   demandAll,
-  globalVerdict,
+  globalPermissions,
 } from '../../../request/access-rule.js';
 import { HIDDEN } from './built-in.js';
 import type { AclToken } from './model.js';
@@ -49,8 +49,8 @@ export const tokenReader: AccessRule<unknown, readonly AclToken[]> = {
  * change ACLs in this datacenter, and secrets of global tokens need that right for all datacenters.
  * Otherwise an administrator of one datacenter could gain the rights of a global administrator.
  */
-function hideSecrets(tokens: readonly AclToken[], may: AclVerdict): readonly AclToken[] {
-  const isManager = { here: may(aclWrite), everywhere: globalVerdict(may)(aclWrite) };
+function hideSecrets(tokens: readonly AclToken[], may: AclPermissions): readonly AclToken[] {
+  const isManager = { here: may(aclWrite), everywhere: globalPermissions(may)(aclWrite) };
   return tokens.map((token) =>
     (token.isLocal ? isManager.here : isManager.everywhere)
       ? token

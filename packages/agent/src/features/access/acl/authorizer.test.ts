@@ -45,7 +45,7 @@ function may(right: string, name = '', defaultPolicy: 'allow' | 'deny' = 'deny')
   const options = { datacenter: 'dc1', defaultPolicy, wallMs: () => wallMs };
   const authorizer = aclAuthorizer({ ...options, state: () => holder.state });
   const [resource, access] = right.split(':') as [AclDemand['resource'], AclDemand['access']];
-  return authorizer.verdictOf(secretId)({ resource, access, name });
+  return authorizer.permissionsOf(secretId)({ resource, access, name });
 }
 
 beforeEach(() => {
@@ -123,8 +123,8 @@ describe('what a token may do', () => {
 it('is an error with the reason if access control is not set up yet', () => {
   const { state } = new StateHolder(stateSchema);
   const options = { datacenter: 'dc1', defaultPolicy: 'deny', wallMs: () => 0 } as const;
-  const ask = (hindrance: string | undefined) => () =>
-    aclAuthorizer({ ...options, state: () => state, hindrance: () => hindrance }).verdictOf('x');
+  const ask = (blocker: string | undefined) => () =>
+    aclAuthorizer({ ...options, state: () => state, blocker: () => blocker }).permissionsOf('x');
   expect(ask('no way')).toThrow('the leader has yet to set up access control: no way');
   expect(ask(undefined)).toThrow(/access control$/);
 });
@@ -137,7 +137,7 @@ describe('a list of keys', () => {
       const options = { datacenter: 'dc1', defaultPolicy: 'deny' as const, wallMs: () => 0 };
       const authorizer = aclAuthorizer({ ...options, isListingGuarded, state: () => holder.state });
       const request = { prefix, separator: '' };
-      return kvList.rule.authorise(request, holder.state, authorizer.verdictOf(secretId));
+      return kvList.rule.authorise(request, holder.state, authorizer.permissionsOf(secretId));
     };
     expect(refusalOf('a/', false)).toBeUndefined();
     expect(refusalOf('a/', true)).toContain('key:list');
@@ -181,7 +181,7 @@ describe('requests under access control', () => {
         clock,
         rng,
       }),
-      pool: {} as ConnectionPool,
+      connections: {} as ConnectionPool,
       holdTimeoutMs: 0,
       callTimeoutMs: () => 1000,
       usesTls: false,

@@ -1,10 +1,10 @@
-import { levelOf } from '@konsul/replicator/core';
-import type { AclDemand, AclResource, AclVerdict } from '../../../request/access-rule.js';
+import { syncedVersionOf } from '@konsul/replicator/core';
+import type { AclDemand, AclPermissions, AclResource } from '../../../request/access-rule.js';
 import type { Authorizer } from '../../../request/authorizer.js';
 import { RequestError } from '../../../request/request-error.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { otherPrimary, roleOf } from '../../global/federation/table.js';
-import { bearerOf, verdictFrom } from './bearer-verdict.js';
+import { bearerOf, permissionsFrom } from './bearer-permissions.js';
 import { anonymousToken } from './built-in.js';
 import { hasAllLinks, rulesOfToken, watchRulesOf } from './caller-rules.js';
 import { tokensOf } from './lookup.js';
@@ -29,7 +29,7 @@ export interface AclAuthorizerOptions {
    * Returns the reason why global tokens cannot reach this datacenter yet, for use in an error
    * message, or undefined if no reason is known.
    */
-  hindrance?(): string | undefined;
+  blocker?(): string | undefined;
   /**
    * Whether a secret is that of the token which may set up a secondary datacenter until the primary's
    * tokens have arrived. They come over a link, and creating that link needs a token.
@@ -57,18 +57,18 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
       watchRulesOf(state, token, watch);
       return token.expirationTimeMs || Infinity;
     },
-    verdictOf(secretId) {
-      if (isSetupToken(options, secretId)) return setupVerdict(notReady(options));
+    permissionsOf(secretId) {
+      if (isSetupToken(options, secretId)) return setupPermissions(notReady(options));
       const state = options.state();
       const token = findToken(options, secretId);
       const { datacenter, defaultPolicy } = options;
       const bearer = bearerOf(token);
-      const verdictIn = (place: string, shown: AclToken): AclVerdict =>
-        verdictFrom({ rules: rulesOfToken(state, shown, place), defaultPolicy, bearer });
-      const may = Object.assign(verdictIn(datacenter, token), { isListingGuarded });
+      const permissionsIn = (place: string, shown: AclToken): AclPermissions =>
+        permissionsFrom({ rules: rulesOfToken(state, shown, place), defaultPolicy, bearer });
+      const may = Object.assign(permissionsIn(datacenter, token), { isListingGuarded });
       const primary = otherPrimary(state, datacenter);
       if (primary === undefined) return may;
-      const globally = (): AclVerdict => {
+      const globally = (): AclPermissions => {
         // The primary datacenter does not know local tokens, so it treats their callers as
         // anonymous.
         const shown = token.isLocal ? findToken(options, '') : token;
@@ -77,7 +77,7 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
           : `For global data only those rights count that the token has in "${primary}", the primary datacenter`;
         const reasonAgainst = (demand: AclDemand): string | undefined =>
           may(demand) ? reason : undefined;
-        return Object.assign(verdictIn(primary, shown), { isListingGuarded, reasonAgainst });
+        return Object.assign(permissionsIn(primary, shown), { isListingGuarded, reasonAgainst });
       };
       return Object.assign(may, { globally });
     },
@@ -114,7 +114,10 @@ function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
  */
 export function isAwaitingTokens(state: State, datacenter: string): boolean {
   if (treeOf(state, policyTable).size === 0) return true;
-  return otherPrimary(state, datacenter) !== undefined && levelOf(roleOf(state).line) === undefined;
+  return (
+    otherPrimary(state, datacenter) !== undefined &&
+    syncedVersionOf(roleOf(state).line) === undefined
+  );
 }
 
 /**
@@ -128,8 +131,8 @@ function wholeToken(options: AclAuthorizerOptions, secretId: string): AclToken |
   return hasAllLinks(state, token) ? token : undefined;
 }
 
-function notReady({ hindrance }: AclAuthorizerOptions): RequestError {
-  const reason = hindrance?.();
+function notReady({ blocker }: AclAuthorizerOptions): RequestError {
+  const reason = blocker?.();
   const text = 'the leader has yet to set up access control';
   return new RequestError('NOT_READY', reason === undefined ? text : `${text}: ${reason}`);
 }
@@ -157,7 +160,7 @@ const SETUP_ACCESS: Readonly<Partial<Record<AclResource, 'read' | 'write'>>> = {
  * later: a read would miss the global data, and a write of global data would keep the datacenter
  * from joining its federation.
  */
-function setupVerdict(error: RequestError): AclVerdict {
+function setupPermissions(error: RequestError): AclPermissions {
   const requireTokens = (): never => {
     throw error;
   };

@@ -1,8 +1,8 @@
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
+import { type Filtered, filterMap } from '../../../store/filtered.js';
 import { listCodec, messageCodec, text } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
-import { type Sifted, sift } from '../../../store/sifted.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { anybody, reader, tokenReader } from './access-rules.js';
@@ -40,7 +40,7 @@ export const policyGet: ReadEndpoint<AclQuery, readonly AclPolicy[]> = {
 };
 
 /** Lists all policies, sorted by id. The request's fields are ignored. */
-export const policyList: ReadEndpoint<AclQuery, readonly AclPolicy[], Sifted<AclPolicy>> = {
+export const policyList: ReadEndpoint<AclQuery, readonly AclPolicy[], Filtered<AclPolicy>> = {
   name: 'ACL.PolicyList',
   kind: 'read',
   rule: reader,
@@ -68,7 +68,7 @@ export const roleGet: ReadEndpoint<AclQuery, readonly AclRole[]> = {
 };
 
 /** Lists all roles, sorted by id. The request's fields are ignored. */
-export const roleList: ReadEndpoint<AclQuery, readonly AclRole[], Sifted<AclRole>> = {
+export const roleList: ReadEndpoint<AclQuery, readonly AclRole[], Filtered<AclRole>> = {
   name: 'ACL.RoleList',
   kind: 'read',
   rule: reader,
@@ -76,7 +76,7 @@ export const roleList: ReadEndpoint<AclQuery, readonly AclRole[], Sifted<AclRole
   response: rolesCodec,
   read(state, _request, watch) {
     const roles = listValues(state, roleTable, watch).value;
-    const value = sift(roles, namesOf(state, watch).role);
+    const value = filterMap(roles, namesOf(state, watch).role);
     return { index: tablesIndex(state, roleTable, policyTable), value };
   },
 };
@@ -114,7 +114,7 @@ export const tokenSelf: ReadEndpoint<SecretInput, readonly AclToken[]> = {
 };
 
 /** Lists all local and global tokens. The request's fields are ignored. */
-export const tokenList: ReadEndpoint<AclQuery, readonly AclToken[], Sifted<AclToken>> = {
+export const tokenList: ReadEndpoint<AclQuery, readonly AclToken[], Filtered<AclToken>> = {
   name: 'ACL.TokenList',
   kind: 'read',
   rule: tokenReader,
@@ -122,7 +122,7 @@ export const tokenList: ReadEndpoint<AclQuery, readonly AclToken[], Sifted<AclTo
   response: tokensCodec,
   read(state, _request, watch) {
     const tokens = listValues(state, tokenTable, watch).value;
-    const value = sift(tokens, namesOf(state, watch).token);
+    const value = filterMap(tokens, namesOf(state, watch).token);
     return { index: tablesIndex(state, tokenTable, roleTable, policyTable), value };
   },
 };

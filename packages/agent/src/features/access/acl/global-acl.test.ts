@@ -156,9 +156,9 @@ test('a datacenter that joins needs the right to write tokens; members need no r
 test('a token without its secret is not accepted from another datacenter, and no secret is shown', () => {
   const bytes = (one: TokenDefinition): Uint8Array => tokenDefinitionCodec.encode(one);
   const key = `acl-token/${token.accessorId}\0`;
-  expect(globalTokens.objectionTo(key, bytes(token))).toBeUndefined();
-  expect(globalTokens.objectionTo(key, bytes({ ...token, secretId: '<hidden>' }))).toBeDefined();
-  expect(globalTokens.objectionTo(key, bytes({ ...token, isLocal: true }))).toBeDefined();
+  expect(globalTokens.problemOf(key, bytes(token))).toBeUndefined();
+  expect(globalTokens.problemOf(key, bytes({ ...token, secretId: '<hidden>' }))).toBeDefined();
+  expect(globalTokens.problemOf(key, bytes({ ...token, isLocal: true }))).toBeDefined();
   const shown = new TextDecoder().decode(globalTokens.contentOf(bytes(token)).value);
   expect(shown).not.toContain(token.secretId);
 });

@@ -1,5 +1,5 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { recordKind } from '../../global/federation/record-kind.js';
@@ -34,7 +34,7 @@ export const globalPolicies: GlobalKind<AclPolicy> = {
   }),
   commonKeys: builtInPolicies.map(({ id }) => policyKey(id)),
   // These three cover roles and tokens, too.
-  objectionToWrite: checkDuplicates,
+  writeBlocker: checkDuplicates,
   duplicateKeys: (transaction, operations) => duplicatesIn(transaction, operations).keys(),
   resolveConflicts: withoutMergedDuplicates,
 };
@@ -57,7 +57,7 @@ const tokens: GlobalKind<AclToken> = recordKind<TokenDefinition, 'secret' | 'exp
   prefix: GLOBAL_TOKENS,
   table: tokenTable,
   content: tokenDefinitionCodec,
-  objectionTo: ({ secretId }) => (secretId === HIDDEN ? 'its secret is hidden' : undefined),
+  problemOf: ({ secretId }) => (secretId === HIDDEN ? 'its secret is hidden' : undefined),
   view: (token) => ({ ...token, secretId: HIDDEN }),
 });
 
@@ -74,7 +74,7 @@ export const globalTokens: GlobalKind<AclToken> = {
 };
 
 /** Whether the caller wants to delete the token of its own login, which is a logout. */
-function isOwnLogin(key: string, state: State, { bearer }: AclVerdict): boolean {
+function isOwnLogin(key: string, state: State, { bearer }: AclPermissions): boolean {
   if (bearer === undefined || key !== globalTokenKey(bearer.accessorId)) return false;
   return (treeOf(state, tokenTable).get(key)?.authMethod ?? '') !== '';
 }

@@ -110,8 +110,8 @@ function newIdsProblem(
   const problem = idProblem(accessorId);
   if (problem !== undefined) return `AccessorID - ${problem}`;
   if (secretId === HIDDEN || !/^[\x21-\x7e]+$/.test(secretId)) return 'SecretID is no secret';
-  const isTold =
+  const isRevealed =
     tableKey(accessorId) === tableKey(secretId) ||
     tokensIn(transaction).byAccessor(secretId) !== undefined;
-  return isTold ? 'SecretID must not be an AccessorID' : undefined;
+  return isRevealed ? 'SecretID must not be an AccessorID' : undefined;
 }

@@ -60,7 +60,7 @@ export function importRoutes(context: RouteContext): readonly TypedRoute[] {
 
 /** The route that imports one object. Importing the same object again changes nothing. */
 export function importRoute<const Word extends string, Definition, Value, View>(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   { word, title, body, endpoint, view }: ImportKind<Word, Definition, Value, View>,
 ): ImportRoute<Word, View> {
   return {
@@ -70,7 +70,7 @@ export function importRoute<const Word extends string, Definition, Value, View>(
       PUT: async (request) => {
         const definition = await bodyOf(request, body, title);
         try {
-          return json(view(await gateway.write(endpoint, definition, request.options)));
+          return json(view(await requester.write(endpoint, definition, request.options)));
         } catch (error) {
           // Answer 400 when the object was refused, so that a client that imports many can tell a
           // bad object from a failing cluster.

@@ -96,7 +96,7 @@ function methodsOf<Definition extends Named, Value extends Definition, View, Lis
   context: RouteContext,
   kind: Kind<Definition, Value, View, Listed>,
 ) {
-  const { gateway } = context;
+  const { requester } = context;
   const { word } = kind;
   const title = titleOf(word);
   const missing = `Missing ${word} ID`;
@@ -113,8 +113,8 @@ function methodsOf<Definition extends Named, Value extends Definition, View, Lis
     endpoint: WriteEndpoint<Definition, Value>,
     definition: Definition,
   ): Promise<ApiResponse<View>> => {
-    const written = await gateway.write(endpoint, definition, options);
-    const { value } = await gateway.read(kind.get, { id: written.id, name: '' }, options);
+    const written = await requester.write(endpoint, definition, options);
+    const { value } = await requester.read(kind.get, { id: written.id, name: '' }, options);
     return json(kind.view(value[0] ?? written));
   };
   return {
@@ -157,7 +157,7 @@ function methodsOf<Definition extends Named, Value extends Definition, View, Lis
       },
       DELETE: async (request: ApiRequest) => {
         const id = request.requiredTail(missing);
-        const isFound = await gateway.write(kind.remove, { id }, request.options);
+        const isFound = await requester.write(kind.remove, { id }, request.options);
         return isFound ? json(true) : nothingDeleted(word, id);
       },
     },

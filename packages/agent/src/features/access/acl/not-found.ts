@@ -1,5 +1,5 @@
 import { type ApiResponse, text } from '../../../kit/http/api-response.js';
-import { uuidObjection } from '../../../kit/http/uuid.js';
+import { uuidProblem } from '../../../kit/http/uuid.js';
 
 /**
  * The answer to a read of an object that does not exist. Clients search it for `ACL not found`.
@@ -17,7 +17,7 @@ export function nothingDeleted(word: string, id: string): ApiResponse<never> {
 
 /** Clients take a 404 to mean that the object is gone, so a mistyped id gets an error instead. */
 function malformed(word: string, id: string): ApiResponse<never> | undefined {
-  const problem = id === '' ? undefined : uuidObjection(id);
+  const problem = id === '' ? undefined : uuidProblem(id);
   if (problem === undefined) return undefined;
   return text(500, `failed acl ${word} lookup: index error: ${problem}`);
 }

@@ -47,7 +47,7 @@ export function otherRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function authorize(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'POST /v1/internal/acl/authorize'>> {
   const asked = await request.json(questions);
@@ -63,7 +63,7 @@ async function authorize(
   if (strange !== undefined) {
     throw new HttpError(400, `Invalid access level: ${JSON.stringify(strange.Access)}`);
   }
-  const { value } = await gateway.read(
+  const { value } = await requester.read(
     aclAuthorize,
     asked.map((one) => ({
       resource: one.Resource,

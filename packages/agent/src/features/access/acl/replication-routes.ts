@@ -7,7 +7,7 @@ import type { RouteContext } from '../../route-context.js';
 const NEVER = '0001-01-01T00:00:00Z';
 
 /** The route that reports replication from the primary datacenter. */
-export function replicationRoutes({ gateway, clock }: RouteContext): readonly TypedRoute[] {
+export function replicationRoutes({ requester, clock }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/acl/replication',
@@ -15,7 +15,7 @@ export function replicationRoutes({ gateway, clock }: RouteContext): readonly Ty
         'Reports the state of the replication of policies, roles and tokens from the primary datacenter.',
       methods: {
         GET: async ({ options }) => {
-          const status = await gateway.serve(aclReplication, {}, options);
+          const status = await requester.serve(aclReplication, {}, options);
           const { primary, datacenter, proofAgeSeconds, lagSeconds, lastError } = status;
           const isSecondary = primary !== '' && primary !== datacenter;
           const isRunning = isSecondary && lagSeconds !== undefined;

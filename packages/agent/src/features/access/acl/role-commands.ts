@@ -77,4 +77,4 @@ export const deleteRole: Command<'acl-role-delete', IdInput, boolean> = defineCo
 });
 
 /** A change to the roles. */
-export type RoleCommand = Tagged<typeof createRole | typeof updateRole | typeof deleteRole>;
+export type AclRoleCommand = Tagged<typeof createRole | typeof updateRole | typeof deleteRole>;

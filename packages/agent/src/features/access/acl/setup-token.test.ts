@@ -31,18 +31,20 @@ function secondaryUpTo(end: number): Authorizer {
 }
 
 test('no token counts as unknown while the first copy of the global data is incomplete', () => {
-  const { verdictOf } = secondaryUpTo(0);
-  expect(verdictOf('first')({ resource: 'operator', name: '', access: 'write' })).toBe(true);
-  expect(() => verdictOf('other')).toThrow('[NOT_READY]');
-  expect(() => verdictOf('early')).toThrow('[NOT_READY]');
-  expect(verdictOf('root')({ resource: 'key', name: 'a', access: 'read' })).toBe(true);
+  const { permissionsOf } = secondaryUpTo(0);
+  expect(permissionsOf('first')({ resource: 'operator', name: '', access: 'write' })).toBe(true);
+  expect(() => permissionsOf('other')).toThrow('[NOT_READY]');
+  expect(() => permissionsOf('early')).toThrow('[NOT_READY]');
+  expect(permissionsOf('root')({ resource: 'key', name: 'a', access: 'read' })).toBe(true);
 });
 
 test('the setup token has no rights of its own once the copy is complete', () => {
-  expect(() => secondaryUpTo(7).verdictOf('first')).toThrow('ACL not found');
-  expect(secondaryUpTo(7).verdictOf('early').bearer?.accessorId).toBe('e');
+  expect(() => secondaryUpTo(7).permissionsOf('first')).toThrow('ACL not found');
+  expect(secondaryUpTo(7).permissionsOf('early').bearer?.accessorId).toBe('e');
 });
 
 test('callers without a token keep the rules of their policies while one is missing', () => {
-  expect(secondaryUpTo(0).verdictOf('')({ resource: 'key', name: 'a', access: 'read' })).toBe(true);
+  expect(secondaryUpTo(0).permissionsOf('')({ resource: 'key', name: 'a', access: 'read' })).toBe(
+    true,
+  );
 });

@@ -70,6 +70,6 @@ async function withTemplate<Body>(
  * Rejects unless the caller may read policies. It finds that out by reading the policies with the
  * caller's token. Templates are not secret, but the API requires the same right for them.
  */
-async function demandRead({ gateway }: RouteContext, request: ApiRequest): Promise<void> {
-  await gateway.read(policyList, { id: '', name: '' }, request.options);
+async function demandRead({ requester }: RouteContext, request: ApiRequest): Promise<void> {
+  await requester.read(policyList, { id: '', name: '' }, request.options);
 }

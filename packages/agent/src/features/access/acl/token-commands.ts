@@ -167,8 +167,8 @@ export function ownIdsProblem(
     ownIdProblem(transaction, 'SecretID', secretId);
   if (problem !== undefined) return problem;
   // An accessor id must not be used as a secret, since many callers may see accessor ids.
-  const isTold = tableKey(accessorId) === tableKey(secretId);
-  return isTold ? 'Invalid Token: SecretID must not be the AccessorID' : undefined;
+  const isRevealed = tableKey(accessorId) === tableKey(secretId);
+  return isRevealed ? 'Invalid Token: SecretID must not be the AccessorID' : undefined;
 }
 
 function ownIdProblem(

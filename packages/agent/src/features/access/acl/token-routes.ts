@@ -29,7 +29,7 @@ const cloneBody = record({ Description: textField } satisfies ReadersOf<
 
 /** The routes of tokens, and the bootstrap. */
 export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway, clock } = context;
+  const { requester, clock } = context;
   return [
     {
       path: '/v1/acl/bootstrap',
@@ -91,7 +91,7 @@ export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
         PUT: (request) => updateToken(context, request),
         DELETE: async (request) => {
           const accessorId = request.requiredTail(MISSING);
-          const isFound = await gateway.write(tokenDelete, { accessorId }, request.options);
+          const isFound = await requester.write(tokenDelete, { accessorId }, request.options);
           return isFound ? json(true) : nothingDeleted('token', accessorId);
         },
       },
@@ -134,19 +134,19 @@ async function readToken<Query>(
 }
 
 async function readExpanded<Query>(
-  { gateway, config, clock }: RouteContext,
+  { requester, config, clock }: RouteContext,
   request: ApiRequest,
   {
     endpoint,
     query,
   }: { readonly endpoint: ReadEndpoint<Query, readonly AclToken[]>; readonly query: Query },
 ): Promise<ApiResponse<api.AclTokenExpanded>> {
-  const { value } = await gateway.read(endpoint, query, request.options);
+  const { value } = await requester.read(endpoint, query, request.options);
   const [token] = value;
   if (token === undefined || isExpired(token, clock.wallMs()))
     return notFound('token', request.tail);
   const { accessorId } = token;
-  const expansion = await gateway.read(tokenExpansion, { accessorId }, request.options);
+  const expansion = await requester.read(tokenExpansion, { accessorId }, request.options);
   return json(expandedTokenView(token, expansion.value, config));
 }
 
@@ -179,18 +179,18 @@ async function createToken(
   request: ApiRequest,
   definition: TokenDefinition,
 ): Promise<ApiResponse<api.AclToken>> {
-  const written = await context.gateway.write(tokenCreate, definition, request.options);
+  const written = await context.requester.write(tokenCreate, definition, request.options);
   return await showWritten(context, request, written);
 }
 
 /** Answers with the written token as a read would show it. */
 async function showWritten(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
   written: AclToken,
 ): Promise<ApiResponse<api.AclToken>> {
   const { accessorId } = written;
-  const { value } = await gateway.read(tokenGet, { accessorId }, request.options);
+  const { value } = await requester.read(tokenGet, { accessorId }, request.options);
   return json(tokenView(value[0] ?? written));
 }
 
@@ -206,7 +206,7 @@ async function updateToken(
   if (lifetimeMs !== 0) throw new HttpError(500, `Cannot change expiration time of ${accessorId}`);
   const token = { ...body, accessorId, createTimeMs: 0 };
   const update = { token, nowMs: context.clock.wallMs() };
-  const written = await context.gateway.write(tokenUpdate, update, request.options);
+  const written = await context.requester.write(tokenUpdate, update, request.options);
   return await showWritten(context, request, written);
 }
 
@@ -216,7 +216,7 @@ async function cloneToken(
 ): Promise<ApiResponse<api.AclToken>> {
   const { Description: description } = await request.optionalJson(cloneBody);
   const accessorId = request.parameter('accessor');
-  const { value } = await context.gateway.read(tokenGet, { accessorId }, request.options);
+  const { value } = await context.requester.read(tokenGet, { accessorId }, request.options);
   const [original] = value;
   const nowMs = context.clock.wallMs();
   if (original === undefined || isExpired(original, nowMs)) {
@@ -249,7 +249,7 @@ async function bootstrap(
   };
   // A bootstrap comes before any token exists, so ignore a token in the request.
   const options = { ...request.options, token: '' };
-  const made = await context.gateway.serve(aclBootstrap, token, options);
+  const made = await context.requester.serve(aclBootstrap, token, options);
   if (made.token === undefined) {
     const reason = `ACL bootstrap no longer allowed (reset index: ${made.resetIndex})`;
     return text(403, `Permission denied: ${reason}`);

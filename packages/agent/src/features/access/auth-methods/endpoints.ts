@@ -3,10 +3,10 @@ import { writeEndpoint } from '../../../kit/write-endpoint.js';
 import type { AccessRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { Hooks } from '../../../store/hooks.js';
 import { listCodec, messageCodec, text, textsByName } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
-import type { Sifted } from '../../../store/sifted.js';
 import { emptyState, type State } from '../../../store/state.js';
 import { aclWrite, anybody, reader, writer } from '../acl/access-rules.js';
 import { HIDDEN } from '../acl/built-in.js';
@@ -22,19 +22,19 @@ import type {
   BindingRuleDefinition,
 } from './model.js';
 import {
-  completedMethod,
-  completedRule,
-  methodProblem,
-  replacementProblem,
-  ruleProblem,
-} from './objection.js';
-import {
   createBindingRule,
   deleteBindingRule,
   importBindingRule,
   updateBindingRule,
 } from './rule-commands.js';
 import { authMethodTable, bindingRuleTable } from './table.js';
+import {
+  completedMethod,
+  completedRule,
+  methodProblem,
+  replacementProblem,
+  ruleProblem,
+} from './validation.js';
 
 const methodsCodec = listCodec(authMethodTable.record);
 const rulesCodec = listCodec(bindingRuleTable.record);
@@ -68,7 +68,7 @@ export const authMethodGet: ReadEndpoint<AclQuery, readonly AuthMethod[]> = {
 };
 
 /** Lists all auth methods, sorted by name. The request's fields are ignored. */
-export const authMethodList: ReadEndpoint<AclQuery, readonly AuthMethod[], Sifted<AuthMethod>> = {
+export const authMethodList: ReadEndpoint<AclQuery, readonly AuthMethod[], Filtered<AuthMethod>> = {
   name: 'ACL.AuthMethodList',
   kind: 'read',
   rule: methodReader,
@@ -91,7 +91,7 @@ export const bindingRuleGet: ReadEndpoint<AclQuery, readonly BindingRule[]> = {
 export const bindingRuleList: ReadEndpoint<
   AclQuery,
   readonly BindingRule[],
-  Sifted<BindingRule>
+  Filtered<BindingRule>
 > = {
   name: 'ACL.BindingRuleList',
   kind: 'read',

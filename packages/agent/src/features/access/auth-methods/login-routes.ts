@@ -27,30 +27,30 @@ export function loginRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function login(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'POST /v1/acl/login'>> {
   const body = await bodyOf(request, loginBody, 'Login');
   // A login comes before the caller has a token, so ignore a token in the request.
-  const token = await gateway.serve(aclLogin, body, { ...request.options, token: '' });
+  const token = await requester.serve(aclLogin, body, { ...request.options, token: '' });
   const { secretId } = token;
   // Read the new token back, using its own secret, so that the response includes the names of its
   // roles and policies.
   const own = { ...request.options, token: secretId };
-  const { value } = await gateway.read(tokenSelf, { secretId }, own);
+  const { value } = await requester.read(tokenSelf, { secretId }, own);
   return json(tokenView(value[0] ?? token));
 }
 
 async function logout(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'POST /v1/acl/logout'>> {
   const { token: secretId, options } = request;
   if (secretId === '') {
     return text(401, 'Supplied token does not exist: ACL not found', errorHeader('UNKNOWN_TOKEN'));
   }
-  const { value } = await gateway.read(tokenSelf, { secretId }, options);
+  const { value } = await requester.read(tokenSelf, { secretId }, options);
   const accessorId = value[0]?.accessorId ?? '';
-  await gateway.write(aclLogout, { accessorId }, options);
+  await requester.write(aclLogout, { accessorId }, options);
   return json(true);
 }

@@ -75,7 +75,11 @@ function methodRoutes(context: RouteContext): readonly TypedRoute[] {
         PUT: (request) => setMethod(context, request, request.requiredTail(NO_METHOD)),
         DELETE: async (request) => {
           const name = request.requiredTail(NO_METHOD);
-          const isFound = await context.gateway.write(authMethodDelete, { name }, request.options);
+          const isFound = await context.requester.write(
+            authMethodDelete,
+            { name },
+            request.options,
+          );
           return isFound ? json(true) : nothingDeleted('auth method', '');
         },
       },
@@ -84,7 +88,7 @@ function methodRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function setMethod(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
   name: string,
 ): Promise<ApiResponse<api.AclAuthMethod>> {
@@ -93,13 +97,13 @@ async function setMethod(
     throw new HttpError(400, 'AuthMethod Name in URL and payload do not match');
   }
   const definition = { ...body, name: body.name || name };
-  return json(authMethodView(await gateway.write(authMethodSet, definition, request.options)));
+  return json(authMethodView(await requester.write(authMethodSet, definition, request.options)));
 }
 
 const NO_RULE = 'Missing binding rule ID';
 
 function ruleRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   return [
     {
       path: '/v1/acl/binding-rules',
@@ -130,7 +134,7 @@ function ruleRoutes(context: RouteContext): readonly TypedRoute[] {
             throw new HttpError(400, 'Cannot specify the ID when creating a new binding rule');
           }
           const definition = { ...body, id: randomUuid(context.rng) };
-          const written = await gateway.write(bindingRuleCreate, definition, request.options);
+          const written = await requester.write(bindingRuleCreate, definition, request.options);
           return json(bindingRuleView(written));
         },
       },
@@ -154,12 +158,16 @@ function ruleRoutes(context: RouteContext): readonly TypedRoute[] {
           if (body.id !== '' && body.id.toLowerCase() !== id.toLowerCase()) {
             throw new HttpError(400, 'BindingRule ID in URL and payload do not match');
           }
-          const written = await gateway.write(bindingRuleUpdate, { ...body, id }, request.options);
+          const written = await requester.write(
+            bindingRuleUpdate,
+            { ...body, id },
+            request.options,
+          );
           return json(bindingRuleView(written));
         },
         DELETE: async (request) => {
           const id = request.requiredTail(NO_RULE);
-          const isFound = await gateway.write(bindingRuleDelete, { id }, request.options);
+          const isFound = await requester.write(bindingRuleDelete, { id }, request.options);
           return isFound ? json(true) : nothingDeleted('binding rule', id);
         },
       },

@@ -1,7 +1,7 @@
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import { type Filtered, filterMap } from '../../../store/filtered.js';
 import { listValues } from '../../../store/read-table.js';
-import { type Sifted, sift } from '../../../store/sifted.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -94,7 +94,7 @@ export function checksOfNode(
   state: State,
   node: string,
   watch: WatchSet,
-): QueryAnswer<Sifted<HealthCheck>> {
+): QueryAnswer<Filtered<HealthCheck>> {
   return listValues(state, checkTable, watch, tableKey(node));
 }
 
@@ -103,7 +103,7 @@ export function checksOfService(
   state: State,
   service: string,
   watch: WatchSet,
-): QueryAnswer<Sifted<HealthCheck>> {
+): QueryAnswer<Filtered<HealthCheck>> {
   const index = treeOf(state, serviceIndexTable).getWatched(tableKey(service), watch)?.index;
   // Return no checks for the empty service name: the index holds the checks of nodes under that
   // name.
@@ -111,7 +111,7 @@ export function checksOfService(
     service === '' ? [] : treeOf(state, checkTable, 'service').entries(tableKey(service));
   return {
     index: index ?? tablesIndex(state, nodeTable, serviceTable, checkTable),
-    value: sift(entries, toValue),
+    value: filterMap(entries, toValue),
   };
 }
 
@@ -120,12 +120,12 @@ export function checksInStatus(
   state: State,
   status: CheckStatus | 'any',
   watch: WatchSet,
-): QueryAnswer<Sifted<HealthCheck>> {
+): QueryAnswer<Filtered<HealthCheck>> {
   const entries =
     status === 'any'
       ? treeOf(state, checkTable).entriesWatched('', watch)
       : treeOf(state, checkTable, 'status').entriesWatched(tableKey(status), watch);
-  return { index: tablesIndex(state, checkTable), value: sift(entries, toValue) };
+  return { index: tablesIndex(state, checkTable), value: filterMap(entries, toValue) };
 }
 
 /** The checks that decide the health of a service instance: first those of its node, then its own. */

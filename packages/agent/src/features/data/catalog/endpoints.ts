@@ -9,7 +9,7 @@ import {
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import {
   type AclDemand,
-  type AclVerdict,
+  type AclPermissions,
   demandAll,
   demandAny,
   listOf,
@@ -24,7 +24,7 @@ import type {
 import type { Codec } from '../../../store/codec.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
-import { keep, type passedOver, type Sifted, sift } from '../../../store/sifted.js';
+import { type Filtered, type filteredOut, filterMap, keep } from '../../../store/filtered.js';
 import {
   type DeregisterCommand,
   deregisterCommand,
@@ -70,7 +70,7 @@ function serviceRead(name: string): AclDemand {
 export const catalogListNodes: ReadEndpoint<
   NodesRequest,
   readonly CatalogNode[],
-  Sifted<CatalogNode>
+  Filtered<CatalogNode>
 > = {
   name: 'Catalog.ListNodes',
   kind: 'read',
@@ -87,7 +87,7 @@ export const catalogListNodes: ReadEndpoint<
 export const catalogListServices: ReadEndpoint<
   NodesRequest,
   readonly ServiceTags[],
-  Sifted<ServiceTags>
+  Filtered<ServiceTags>
 > = {
   name: 'Catalog.ListServices',
   kind: 'read',
@@ -109,7 +109,7 @@ export const catalogListServices: ReadEndpoint<
 export const catalogServiceNodes: ReadEndpoint<
   ServiceRequest,
   readonly ServiceInstance[],
-  Sifted<ServiceInstance>
+  Filtered<ServiceInstance>
 > = {
   name: 'Catalog.ServiceNodes',
   kind: 'read',
@@ -127,7 +127,7 @@ export const catalogServiceNodes: ReadEndpoint<
 export const catalogNodeServices: ReadEndpoint<
   NameRequest,
   readonly NodePart[],
-  Sifted<NodePart>
+  Filtered<NodePart>
 > = {
   name: 'Catalog.NodeServices',
   kind: 'read',
@@ -147,17 +147,17 @@ export const catalogNodeServices: ReadEndpoint<
 
 function* partsOfNode(
   node: CatalogNode,
-  services: Sifted<NodeService>,
-): Generator<NodePart | typeof passedOver> {
+  services: Filtered<NodeService>,
+): Generator<NodePart | typeof filteredOut> {
   yield { type: 'node', node };
-  yield* sift(services, (service) => ({ type: 'service' as const, service }));
+  yield* filterMap(services, (service) => ({ type: 'service' as const, service }));
 }
 
 /**
  * The parts of a node that the caller may see. Returns `dump` itself if the caller may see all of
  * it, and undefined if the caller may not read the node.
  */
-function visibleDump(dump: NodeDump, may: AclVerdict): NodeDump | undefined {
+function visibleDump(dump: NodeDump, may: AclPermissions): NodeDump | undefined {
   if (!may(nodeRead(dump.node.node))) return undefined;
   const services = dump.services.filter(({ service }) => may(serviceRead(service)));
   const checks = dump.checks.filter(
@@ -168,7 +168,11 @@ function visibleDump(dump: NodeDump, may: AclVerdict): NodeDump | undefined {
 }
 
 /** Every node with everything registered on it, for user interfaces. */
-export const internalNodeDump: ReadEndpoint<NodesRequest, readonly NodeDump[], Sifted<NodeDump>> = {
+export const internalNodeDump: ReadEndpoint<
+  NodesRequest,
+  readonly NodeDump[],
+  Filtered<NodeDump>
+> = {
   name: 'Internal.NodeDump',
   kind: 'read',
   rule: {

@@ -31,7 +31,7 @@ export interface GlobalRoute<View> {
 const LOOK_INTERVAL_MS = 1000;
 
 /** The indexes that each agent in this process has given out. */
-const indexesOfAgents = new WeakMap<AnswerContext['gateway'], ListIndexes>();
+const indexesOfAgents = new WeakMap<AnswerContext['requester'], ListIndexes>();
 
 /**
  * Reads the parameters `?dc=*` and `?failover=`. Returns undefined if the request is for a single
@@ -61,7 +61,7 @@ export function globalScopeOf(request: ApiRequest): GlobalScope | undefined {
  * names each of these, with the age of its data and the kind of link over which the data came.
  */
 export async function answerGlobally<View>(
-  { gateway, config, clock }: AnswerContext,
+  { requester, config, clock }: AnswerContext,
   request: ApiRequest,
   { scope, service, passingOnly, filter, form, viewOf }: GlobalRoute<View>,
 ): Promise<ApiResponse<readonly View[]>> {
@@ -71,13 +71,13 @@ export async function answerGlobally<View>(
   const tags = request.query.getAll('tag');
   const lookup = { ...scope, service, tags, passingOnly, consistency, maxStaleMs };
   const own = { ...request.options, datacenter: '' };
-  const indexes = indexesOfAgents.get(gateway) ?? new ListIndexes();
-  indexesOfAgents.set(gateway, indexes);
+  const indexes = indexesOfAgents.get(requester) ?? new ListIndexes();
+  indexesOfAgents.set(requester, indexes);
   const asked = [scope, service, tags, passingOnly, request.text('filter'), own.token, form];
   const query = createHash('sha256').update(JSON.stringify(asked)).digest('base64');
   const untilMs = clock.nowMs() + waitMs;
   for (;;) {
-    const pieces = await gateway.serve(summaryInstances, lookup, own);
+    const pieces = await requester.serve(summaryInstances, lookup, own);
     const instances = pieces.flatMap((piece) => piece.instances);
     const views = instances.map((instance) =>
       viewOf(instance, { isTranslated: instance.node.datacenter !== config.datacenter }),
@@ -97,12 +97,12 @@ export async function answerGlobally<View>(
 
 /** Answers with the names and tags of the services of all datacenters. */
 export async function answerServicesEverywhere(
-  { gateway }: Pick<AnswerContext, 'gateway'>,
+  { requester }: Pick<AnswerContext, 'requester'>,
   request: ApiRequest,
 ): Promise<ApiResponse<api.ServiceTagsByName>> {
   refuseLocalParameters(request, ['filter', 'node-meta']);
   const options = { ...request.options, datacenter: '' };
-  const services = await gateway.serve(summaryServices, {}, options);
+  const services = await requester.serve(summaryServices, {}, options);
   return asMap(jsonList(services, ({ service, tags }) => [service, tags] as const));
 }
 
@@ -115,8 +115,8 @@ function refuseLocalParameters(request: ApiRequest, names: readonly string[]): v
 
 function datacenterText({ covered }: GlobalPiece): readonly string[] {
   if (covered === undefined) return [];
-  const { datacenter, ageMs, way, passing, warning } = covered;
-  return [`${datacenter};age=${ageMs}ms;way=${way};passing=${passing};warning=${warning}`];
+  const { datacenter, ageMs, linkType, passing, warning } = covered;
+  return [`${datacenter};age=${ageMs}ms;way=${linkType};passing=${passing};warning=${warning}`];
 }
 
 function hashOf(views: readonly unknown[]): number {

@@ -1,4 +1,4 @@
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { ServiceRequest } from './messages.js';
 import type { CatalogNode, TextMap } from './model.js';
 import type { ServiceInstance, ServiceQuery } from './services.js';
@@ -25,7 +25,10 @@ export function serviceQueryOf({
 }
 
 /** Whether the caller may read both the node and the service of an instance. */
-export function isVisibleInstance({ node, service }: ServiceInstance, may: AclVerdict): boolean {
+export function isVisibleInstance(
+  { node, service }: ServiceInstance,
+  may: AclPermissions,
+): boolean {
   return (
     may({ resource: 'node', name: node.node, access: 'read' }) &&
     may({ resource: 'service', name: service.service, access: 'read' })

@@ -1,6 +1,6 @@
 // The catalogue's routes ask these endpoints about other datacenters. The feature `summary` answers.
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { type AclVerdict, listOf } from '../../../request/access-rule.js';
+import { type AclPermissions, listOf } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import {
   type GlobalLookup,
@@ -23,7 +23,7 @@ export const summaryServices: ServerEndpoint<NoRequest, readonly ServiceTags[]> 
   isRepeatable: true,
 };
 
-function maySee({ node, service }: ServiceHealth, may: AclVerdict): boolean {
+function maySee({ node, service }: ServiceHealth, may: AclPermissions): boolean {
   return (
     may({ resource: 'node', name: node.node, access: 'read' }) &&
     may({ resource: 'service', name: service.service, access: 'read' })
@@ -34,7 +34,7 @@ function maySee({ node, service }: ServiceHealth, may: AclVerdict): boolean {
  * Removes from one piece of an answer whatever the caller may not see. Returns the same object if
  * nothing is removed.
  */
-function shown(piece: GlobalPiece, may: AclVerdict): GlobalPiece {
+function shown(piece: GlobalPiece, may: AclPermissions): GlobalPiece {
   const { covered } = piece;
   if (covered !== undefined) {
     const isSeen = may({ resource: 'service', name: covered.service, access: 'read' });

@@ -54,7 +54,7 @@ export interface CoveredDatacenter {
    * `own`, `wan`, `area` or `relay`: the kind of link over which the datacenter's data came. In the
    * answer to a {@link PlacesRequest}, `lost` marks a datacenter that has stopped answering.
    */
-  readonly way: string;
+  readonly linkType: string;
   /** Instances whose checks all pass. */
   readonly passing: number;
   /** Instances with a warning. */
@@ -85,7 +85,7 @@ const coveredCodec = messageCodec<CoveredDatacenter>({
   datacenter: text(1),
   service: text(2),
   ageMs: count(3),
-  way: text(4),
+  linkType: text(4),
   passing: count(5),
   warning: count(6),
 });

@@ -1,6 +1,6 @@
 import { demandAll, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
-import type { Sifted } from '../../../store/sifted.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { isVisibleInstance, serviceQueryOf } from './instance-query.js';
 import { meshInstancesOf } from './mesh-instances.js';
 import {
@@ -17,7 +17,7 @@ import { nearestWithChecks, type ServiceInstance } from './services.js';
 export const catalogConnectNodes: ReadEndpoint<
   ServiceRequest,
   readonly ServiceInstance[],
-  Sifted<ServiceInstance>
+  Filtered<ServiceInstance>
 > = {
   name: 'Catalog.ConnectNodes',
   kind: 'read',
@@ -35,7 +35,7 @@ export const catalogConnectNodes: ReadEndpoint<
 export const healthConnectNodes: ReadEndpoint<
   ServiceRequest,
   readonly ServiceHealth[],
-  Sifted<ServiceHealth>
+  Filtered<ServiceHealth>
 > = {
   name: 'Health.ConnectNodes',
   kind: 'read',

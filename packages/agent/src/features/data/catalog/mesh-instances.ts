@@ -1,5 +1,5 @@
 import { tableKey } from '../../../store/byte-string.js';
-import type { Sifted } from '../../../store/sifted.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { instancesAmong, type ServiceInstance, type ServiceQuery } from './services.js';
@@ -13,7 +13,7 @@ export function meshInstancesOf(
   state: State,
   query: ServiceQuery,
   watch: WatchSet,
-): QueryAnswer<Sifted<ServiceInstance>> {
+): QueryAnswer<Filtered<ServiceInstance>> {
   const known = treeOf(state, serviceTable, 'connect');
   const key = tableKey(query.service);
   const names = new Set<string>();

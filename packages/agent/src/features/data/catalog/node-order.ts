@@ -1,5 +1,5 @@
 import { tableKey } from '../../../store/byte-string.js';
-import { passedOver, type Sifted } from '../../../store/sifted.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { NetworkPosition } from './coordinates.js';
 import { coordinateTable, estimateRttSeconds } from './coordinates.js';
@@ -11,9 +11,9 @@ import { coordinateTable, estimateRttSeconds } from './coordinates.js';
  */
 export function sortByDistance<Item>(
   state: State,
-  items: Sifted<Item>,
+  items: Filtered<Item>,
   by: { readonly near: string; nodeOf(item: Item): string },
-): Sifted<Item> {
+): Filtered<Item> {
   const source = by.near === '' ? undefined : positionsOf(state, by.near);
   if (source === undefined || source.size === 0) return items;
   const distances = new Map<string, number>();
@@ -32,18 +32,18 @@ export function sortByDistance<Item>(
  * `sort` blocks the event loop, so it sorts only the distances as numbers, which is fast.
  */
 function* inOrder<Item>(
-  items: Sifted<Item>,
+  items: Filtered<Item>,
   distanceOf: (item: Item) => number,
-): Generator<Item | typeof passedOver> {
+): Generator<Item | typeof filteredOut> {
   const byDistance = new Map<number, Item[]>();
   for (const item of items) {
-    if (item !== passedOver) {
+    if (item !== filteredOut) {
       const distance = distanceOf(item);
       const others = byDistance.get(distance);
       if (others === undefined) byDistance.set(distance, [item]);
       else others.push(item);
     }
-    yield passedOver;
+    yield filteredOut;
   }
   for (const distance of Float64Array.from(byDistance.keys()).sort()) {
     yield* byDistance.get(distance) ?? [];

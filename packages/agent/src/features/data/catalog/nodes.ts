@@ -1,8 +1,8 @@
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import { type Filtered, filteredOut, keep } from '../../../store/filtered.js';
 import type { RadixEntry } from '../../../store/radix-node.js';
 import { listValues } from '../../../store/read-table.js';
-import { keep, passedOver, type Sifted } from '../../../store/sifted.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -128,7 +128,7 @@ export function listNodes(
   state: State,
   watch: WatchSet,
   filter?: (node: CatalogNode) => boolean,
-): QueryAnswer<Sifted<CatalogNode>> {
+): QueryAnswer<Filtered<CatalogNode>> {
   const { index, value } = listValues(state, nodeTable, watch);
   return { index, value: keep(value, filter) };
 }
@@ -153,7 +153,7 @@ export interface NodeDump {
 }
 
 /** Every node with everything registered on it, by name. */
-export function dumpNodes(state: State, watch: WatchSet): QueryAnswer<Sifted<NodeDump>> {
+export function dumpNodes(state: State, watch: WatchSet): QueryAnswer<Filtered<NodeDump>> {
   watch.addPrefix(serviceTable.name, '');
   watch.addPrefix(checkTable.name, '');
   const entries = treeOf(state, nodeTable).entriesWatched('', watch);
@@ -169,7 +169,7 @@ const DUMPED_COUNT_MAX = 100;
 function* dumpsOf(
   state: State,
   nodes: Iterable<{ readonly key: ByteString; readonly value: CatalogNode }>,
-): Generator<NodeDump | typeof passedOver> {
+): Generator<NodeDump | typeof filteredOut> {
   for (const { key, value: node } of nodes) {
     const services = treeOf(state, serviceTable).entries(key)[Symbol.iterator]();
     const checks = treeOf(state, checkTable).entries(key)[Symbol.iterator]();
@@ -188,13 +188,13 @@ function* dumpsOf(
 
 function* nextValues<Value>(
   entries: Iterator<{ readonly value: Value }>,
-): Generator<typeof passedOver, readonly Value[]> {
+): Generator<typeof filteredOut, readonly Value[]> {
   const values: Value[] = [];
   while (values.length < DUMPED_COUNT_MAX) {
     const next = entries.next();
     if (next.done === true) break;
     values.push(next.value.value);
-    yield passedOver;
+    yield filteredOut;
   }
   return values;
 }

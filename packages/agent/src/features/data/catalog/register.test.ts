@@ -3,7 +3,7 @@ import type { Command } from '../../../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
 import type { CommandResult } from '../../../store/command-result.js';
-import { allOf } from '../../../store/sifted.js';
+import { allOf } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { healthServiceNodes } from '../health/endpoints.js';

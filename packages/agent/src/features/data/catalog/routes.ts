@@ -34,7 +34,7 @@ const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
 
 /** The routes of the catalogue. */
 export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway, config } = context;
+  const { requester, config } = context;
   return [
     {
       path: '/v1/catalog/register',
@@ -42,7 +42,7 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         PUT: async (request) => {
           const command = await registrationBody(request, config.datacenter);
-          return json(await gateway.write(catalogRegister, command, request.options));
+          return json(await requester.write(catalogRegister, command, request.options));
         },
       },
     },
@@ -52,7 +52,7 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         PUT: async (request) => {
           const command = await deregistrationBody(request, config.datacenter);
-          return json(await gateway.write(catalogDeregister, command, request.options));
+          return json(await requester.write(catalogDeregister, command, request.options));
         },
       },
     },
@@ -60,7 +60,7 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       path: '/v1/catalog/datacenters',
       summary: 'The known datacenters, the nearest first.',
       methods: {
-        GET: async ({ options }) => json(await gateway.serve(catalogDatacenters, {}, options)),
+        GET: async ({ options }) => json(await requester.serve(catalogDatacenters, {}, options)),
       },
     },
     {

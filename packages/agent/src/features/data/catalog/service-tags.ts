@@ -1,6 +1,6 @@
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import { tableKey } from '../../../store/byte-string.js';
-import { passedOver, type Sifted, sift } from '../../../store/sifted.js';
+import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { CatalogNode, NodeService } from './model.js';
@@ -18,7 +18,7 @@ export interface ServiceTags {
 type NodesByTag = Map<string, string[]>;
 
 /** Leaves out the tags that only instances on nodes have which the caller may not read. */
-export function visibleTags(found: ServiceTags, may: AclVerdict): ServiceTags {
+export function visibleTags(found: ServiceTags, may: AclPermissions): ServiceTags {
   const mayRead = (name: string): boolean => may({ resource: 'node', name, access: 'read' });
   const tags = found.tags.filter((tag) => found.nodesWith?.(tag).some(mayRead) ?? true);
   return { service: found.service, tags };
@@ -29,14 +29,14 @@ export function listServices(
   state: State,
   watch: WatchSet,
   nodeFilter?: (node: CatalogNode) => boolean,
-): QueryAnswer<Sifted<ServiceTags>> {
+): QueryAnswer<Filtered<ServiceTags>> {
   // Only a filter reads nodes. Without one, do not watch them.
   if (nodeFilter !== undefined) watch.addPrefix(nodeTable.name, '');
   const entries = treeOf(state, serviceTable, 'service').entriesWatched('', watch);
-  const instances = sift(entries, ({ value }) => {
+  const instances = filterMap(entries, ({ value }) => {
     if (nodeFilter === undefined) return value;
     const node = treeOf(state, nodeTable).get(tableKey(value.node));
-    return node !== undefined && nodeFilter(node) ? value : passedOver;
+    return node !== undefined && nodeFilter(node) ? value : filteredOut;
   });
   const index =
     nodeFilter === undefined
@@ -50,12 +50,12 @@ export function listServices(
  * letter case count as separate services.
  */
 function* tagsOfServices(
-  instances: Sifted<NodeService>,
-): Generator<ServiceTags | typeof passedOver> {
+  instances: Filtered<NodeService>,
+): Generator<ServiceTags | typeof filteredOut> {
   let key = '';
   let spellings = new Map<string, NodesByTag>();
   for (const instance of instances) {
-    if (instance !== passedOver) {
+    if (instance !== filteredOut) {
       const { service, tags, node } = instance;
       if (!spellings.has(service) && tableKey(service) !== key) {
         yield* listed(spellings);
@@ -70,7 +70,7 @@ function* tagsOfServices(
         else if (nodes.at(-1) !== node) nodes.push(node);
       }
     }
-    yield passedOver;
+    yield filteredOut;
   }
   yield* listed(spellings);
 }

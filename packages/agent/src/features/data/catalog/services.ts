@@ -1,6 +1,6 @@
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
-import { keep, passedOver, type Sifted, sift } from '../../../store/sifted.js';
+import { type Filtered, filteredOut, filterMap, keep } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -72,7 +72,7 @@ export function instancesOfService(
   state: State,
   query: ServiceQuery,
   watch: WatchSet,
-): QueryAnswer<Sifted<ServiceInstance>> {
+): QueryAnswer<Filtered<ServiceInstance>> {
   const key = tableKey(query.service);
   // Watching the service's index covers all its instances, because that index rises with every
   // change that affects this answer.
@@ -89,20 +89,20 @@ export function instancesAmong(
   state: State,
   services: Iterable<{ readonly value: NodeService }>,
   { tags = [], nodeFilter }: Omit<ServiceQuery, 'service'>,
-): Sifted<ServiceInstance> {
-  return sift(services, ({ value: service }) => {
+): Filtered<ServiceInstance> {
+  return filterMap(services, ({ value: service }) => {
     const node = treeOf(state, nodeTable).get(tableKey(service.node));
-    if (node === undefined || !hasTags(service, tags)) return passedOver;
-    return (nodeFilter?.(node) ?? true) ? { node, service } : passedOver;
+    if (node === undefined || !hasTags(service, tags)) return filteredOut;
+    return (nodeFilter?.(node) ?? true) ? { node, service } : filteredOut;
   });
 }
 
 /** Adds to each instance the checks that decide its health. */
 export function withChecks(
   state: State,
-  instances: Sifted<ServiceInstance>,
-): Sifted<ServiceHealth> {
-  return sift(instances, ({ node, service }) => ({
+  instances: Filtered<ServiceInstance>,
+): Filtered<ServiceHealth> {
+  return filterMap(instances, ({ node, service }) => ({
     node,
     service,
     checks: checksBearingOn(state, service),
@@ -115,9 +115,9 @@ export function withChecks(
  */
 export function nearestWithChecks(
   state: State,
-  instances: Sifted<ServiceInstance>,
+  instances: Filtered<ServiceInstance>,
   { near, passingOnly }: { readonly near: string; readonly passingOnly: boolean },
-): Sifted<ServiceHealth> {
+): Filtered<ServiceHealth> {
   // Sort first and add the checks afterwards: sorting holds all instances in memory, and the checks
   // would make them larger.
   const sorted = sortByDistance(state, instances, { near, nodeOf: ({ node }) => node.node });
@@ -134,11 +134,11 @@ export function servicesOfNode(
   state: State,
   node: string,
   watch: WatchSet,
-): QueryAnswer<Sifted<NodeService>> {
+): QueryAnswer<Filtered<NodeService>> {
   const entries = treeOf(state, serviceTable).entriesWatched(tableKey(node), watch);
   return {
     index: tablesIndex(state, nodeTable, serviceTable),
-    value: sift(entries, ({ value }) => value),
+    value: filterMap(entries, ({ value }) => value),
   };
 }
 

@@ -1,8 +1,8 @@
 import { tableKey } from '../../../store/byte-string.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
+import { type Filtered, keep } from '../../../store/filtered.js';
 import { many, messageCodec } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
-import { keep, type Sifted } from '../../../store/sifted.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -62,7 +62,7 @@ export function listCoordinates(
   state: State,
   watch: WatchSet,
   segment?: string,
-): QueryAnswer<Sifted<Coordinate>> {
+): QueryAnswer<Filtered<Coordinate>> {
   const { index, value } = listValues(state, coordinateTable, watch);
   const isWanted = (coordinate: Coordinate): boolean => coordinate.segment === segment;
   return { index, value: keep(value, segment === undefined ? undefined : isWanted) };

@@ -11,8 +11,8 @@ import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../reque
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { entryCodec } from '../../../store/command-set.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { flag, listCodec, many, mappedCodec, messageCodec, text } from '../../../store/message.js';
-import type { Sifted } from '../../../store/sifted.js';
 import { treeOf } from '../../../store/state.js';
 import type { Coordinate } from '../catalog/coordinates.js';
 import { coordinateCodec } from '../catalog/coordinates.js';
@@ -73,7 +73,7 @@ const coordinatesRule: AccessRule<unknown, readonly Coordinate[]> = listOf(({ no
 export const coordinateListNodes: ReadEndpoint<
   CoordinatesRequest,
   readonly Coordinate[],
-  Sifted<Coordinate>
+  Filtered<Coordinate>
 > = {
   name: 'Coordinate.ListNodes',
   kind: 'read',

@@ -39,7 +39,7 @@ const updateBody = record({
 
 /** The routes of network coordinates. */
 export function coordinateRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   const enabled =
     <Body>(handler: (request: ApiRequest) => Promise<ApiResponse<Body>>) =>
     async (request: ApiRequest): Promise<ApiResponse<Body>> =>
@@ -52,7 +52,7 @@ export function coordinateRoutes(context: RouteContext): readonly TypedRoute[] {
       summary: 'The network coordinates of servers, by datacenter and area.',
       methods: {
         GET: enabled(async ({ options }) => {
-          const maps = await gateway.serve(coordinateDatacenters, {}, options);
+          const maps = await requester.serve(coordinateDatacenters, {}, options);
           return json(maps.map(datacenterMapView));
         }),
       },
@@ -106,7 +106,7 @@ function getNode(
 }
 
 async function update(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/coordinate/update'>> {
   const body = await request.json(updateBody);
@@ -118,7 +118,7 @@ async function update(
   const coordinates = [{ node: body.Node, segment: body.Segment, position }];
   const { options } = request;
   const datacenter = body.Datacenter || options.datacenter || '';
-  await gateway.write(
+  await requester.write(
     coordinateUpdate,
     { type: 'coordinates', coordinates },
     { ...options, datacenter },

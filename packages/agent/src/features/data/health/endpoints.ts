@@ -1,8 +1,8 @@
 import { type NameRequest, nameRequestCodec } from '../../../kit/plain-codecs.js';
-import { type AccessRule, type AclVerdict, listOf } from '../../../request/access-rule.js';
+import { type AccessRule, type AclPermissions, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
-import { keep, type Sifted } from '../../../store/sifted.js';
+import { type Filtered, keep } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
@@ -21,7 +21,7 @@ import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
 
-function maySeeCheck(check: HealthCheck, may: AclVerdict): boolean {
+function maySeeCheck(check: HealthCheck, may: AclPermissions): boolean {
   return (
     may({ resource: 'node', name: check.node, access: 'read' }) &&
     (check.serviceName === '' ||
@@ -35,7 +35,7 @@ const checksRule: AccessRule<unknown, readonly HealthCheck[]> = listOf(maySeeChe
 export const healthServiceNodes: ReadEndpoint<
   ServiceRequest,
   readonly ServiceHealth[],
-  Sifted<ServiceHealth>
+  Filtered<ServiceHealth>
 > = {
   name: 'Health.ServiceNodes',
   kind: 'read',
@@ -52,7 +52,7 @@ export const healthServiceNodes: ReadEndpoint<
 export const healthNodeChecks: ReadEndpoint<
   NameRequest,
   readonly HealthCheck[],
-  Sifted<HealthCheck>
+  Filtered<HealthCheck>
 > = {
   name: 'Health.NodeChecks',
   kind: 'read',
@@ -66,7 +66,7 @@ export const healthNodeChecks: ReadEndpoint<
 export const healthServiceChecks: ReadEndpoint<
   ChecksRequest,
   readonly HealthCheck[],
-  Sifted<HealthCheck>
+  Filtered<HealthCheck>
 > = {
   name: 'Health.ServiceChecks',
   kind: 'read',
@@ -84,7 +84,7 @@ export const healthServiceChecks: ReadEndpoint<
 export const healthChecksInState: ReadEndpoint<
   ChecksRequest,
   readonly HealthCheck[],
-  Sifted<HealthCheck>
+  Filtered<HealthCheck>
 > = {
   name: 'Health.ChecksInState',
   kind: 'read',
@@ -108,9 +108,9 @@ function arrange(
   query: {
     readonly request: ChecksRequest;
     readonly watch: WatchSet;
-    readonly found: QueryAnswer<Sifted<HealthCheck>>;
+    readonly found: QueryAnswer<Filtered<HealthCheck>>;
   },
-): QueryAnswer<Sifted<HealthCheck>> {
+): QueryAnswer<Filtered<HealthCheck>> {
   const { request, watch, found } = query;
   const isWanted = nodeMetaFilter(request.nodeMeta);
   const order = { near: request.near, nodeOf: ({ node }: HealthCheck) => node };

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { kvCommand, kvKey } from '../../../../test/command-arbitraries.js';
 import type { Command } from '../../../../test/support/commands.js';
 import { encodeCommand } from '../../../../test/support/commands.js';
-import { allOf } from '../../../store/sifted.js';
+import { allOf } from '../../../store/filtered.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { applyCommand, stateSchema } from '../../state-machine.js';

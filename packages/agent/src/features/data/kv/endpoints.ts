@@ -10,8 +10,8 @@ import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoin
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { entryCodec } from '../../../store/command-set.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { byteString, listCodec, maybeCodec, messageCodec } from '../../../store/message.js';
-import type { Sifted } from '../../../store/sifted.js';
 import {
   casKvCommand,
   deleteKvCasCommand,
@@ -98,7 +98,7 @@ function listedKeys<Item>(
 }
 
 /** The pairs under a prefix, in byte order. */
-export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Sifted<KvPair>> = {
+export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPair>> = {
   name: 'KVS.List',
   kind: 'read',
   rule: listedKeys(({ key }) => key),
@@ -111,7 +111,7 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Sifted<KvPair>
  * The keys under a prefix. With a separator, each key is cut off after the first separator that
  * follows the prefix.
  */
-export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Sifted<ByteString>> = {
+export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<ByteString>> = {
   name: 'KVS.ListKeys',
   kind: 'read',
   rule: listedKeys((key) => key),

@@ -22,7 +22,7 @@ export const globalKeys: GlobalKind<KvPair> = {
   table: kvTable,
   isSelfContained: true,
   encode: ({ flags, value }) => globalValue(flags, value),
-  objectionTo(key, bytes) {
+  problemOf(key, bytes) {
     if (bytes.length < FLAG_BYTES) return 'the flags of a key are eight bytes';
     return isByteString(key) ? undefined : 'a key is a text of one character for each byte';
   },

@@ -1,6 +1,6 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { RequestGateway } from '../../../request/gateway.js';
+import type { Requester } from '../../../request/requester.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import { kvGet } from './endpoints.js';
 
@@ -13,11 +13,11 @@ const KEY_BYTES_MAX = 16_384;
  */
 export async function refuseLongKey(
   key: ByteString,
-  gateway: RequestGateway,
+  requester: Requester,
   request: ApiRequest,
 ): Promise<void> {
   if (key.length <= KEY_BYTES_MAX) return;
-  const { value } = await gateway.read(kvGet, { key }, request.options);
+  const { value } = await requester.read(kvGet, { key }, request.options);
   if (value !== undefined) return;
   throw new HttpError(400, `Key is too long (${key.length} > ${KEY_BYTES_MAX} bytes)`);
 }

@@ -1,6 +1,6 @@
 import type { ByteString } from '../../../store/byte-string.js';
+import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
 import type { RadixEntry } from '../../../store/radix-node.js';
-import { passedOver, type Sifted, sift } from '../../../store/sifted.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSameBytes } from '../../../store/structural-equality.js';
@@ -138,9 +138,9 @@ export function listKv(
   state: State,
   prefix: ByteString,
   watch: WatchSet,
-): QueryAnswer<Sifted<KvPair>> {
+): QueryAnswer<Filtered<KvPair>> {
   const entries = treeOf(state, kvTable).entriesWatched(prefix, watch);
-  return { index: prefixIndex(state, prefix), value: sift(entries, ({ value }) => value) };
+  return { index: prefixIndex(state, prefix), value: filterMap(entries, ({ value }) => value) };
 }
 
 /**
@@ -151,7 +151,7 @@ export function listKvKeys(
   state: State,
   query: { readonly prefix: ByteString; readonly separator?: ByteString },
   watch: WatchSet,
-): QueryAnswer<Sifted<ByteString>> {
+): QueryAnswer<Filtered<ByteString>> {
   const { prefix, separator = '' } = query;
   const entries = treeOf(state, kvTable).entriesWatched(prefix, watch);
   return { index: prefixIndex(state, prefix), value: foldedKeys(entries, prefix, separator) };
@@ -161,10 +161,10 @@ function foldedKeys(
   entries: Iterable<RadixEntry<KvPair>>,
   prefix: ByteString,
   separator: ByteString,
-): Sifted<ByteString> {
+): Filtered<ByteString> {
   let folded: ByteString | undefined;
-  return sift(entries, ({ key }) => {
-    if (folded !== undefined && key.startsWith(folded)) return passedOver;
+  return filterMap(entries, ({ key }) => {
+    if (folded !== undefined && key.startsWith(folded)) return filteredOut;
     const at = separator === '' ? -1 : key.indexOf(separator, prefix.length);
     folded = at < 0 ? undefined : key.slice(0, at + separator.length);
     return folded ?? key;

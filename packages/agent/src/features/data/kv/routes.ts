@@ -82,7 +82,7 @@ async function putPair(context: RouteContext, request: ApiRequest): Promise<ApiR
     bytesMax: Math.min(context.config.limits.kvMaxValueBytes, LOG_ENTRY_BYTES_MAX),
     advice: 'See kv_max_value_size in the limits of the configuration.',
   });
-  await refuseLongKey(key, context.gateway, request);
+  await refuseLongKey(key, context.requester, request);
   const write = { key, value, flags };
   return await apply(context, request, {
     ...write,
@@ -105,11 +105,11 @@ async function deletePairs(
 }
 
 async function apply(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
   command: KvCommand | LockCommand,
 ): Promise<ApiResponse<boolean>> {
-  return json(await gateway.write(kvApply, command, request.options));
+  return json(await requester.write(kvApply, command, request.options));
 }
 
 function requiredKey(request: ApiRequest): string {

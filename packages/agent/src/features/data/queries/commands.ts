@@ -87,8 +87,8 @@ export function setQuery(
   // switch, because Consul's clients do not know the field and leave it out.
   if (isGlobal ? isCalledLocal : wanted.isGlobal) return commandFailure('INVALID', FIXED);
   const query = { ...wanted, isGlobal };
-  const objection = findConflict(transaction, query);
-  if (objection !== undefined) return commandFailure('INVALID', objection);
+  const problem = findConflict(transaction, query);
+  if (problem !== undefined) return commandFailure('INVALID', problem);
   const { index } = transaction;
   const { createIndex, modifyIndex } = existing ?? { createIndex: index, modifyIndex: index };
   const changed: PreparedQuery = { ...query, createIndex, modifyIndex };

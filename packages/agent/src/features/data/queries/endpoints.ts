@@ -2,9 +2,9 @@ import { type NameRequest, nameRequestCodec, outcomeCodec } from '../../../kit/p
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import {
   type AclDemand,
-  type AclVerdict,
+  type AclPermissions,
   demandAll,
-  globalVerdict,
+  globalPermissions,
   listOf,
 } from '../../../request/access-rule.js';
 import type {
@@ -16,9 +16,9 @@ import type { Codec } from '../../../store/codec.js';
 import type { Tagged } from '../../../store/command.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { listCodec } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
-import type { Sifted } from '../../../store/sifted.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { isVisibleInstance } from '../catalog/instance-query.js';
@@ -38,7 +38,6 @@ import {
   resolvedQueryCodec,
   resolveRequestCodec,
 } from './messages.js';
-import { HIDDEN_TOKEN, objectionToQuery } from './objection.js';
 import { resolveQuery } from './resolve.js';
 import {
   globalQueryKey,
@@ -47,6 +46,7 @@ import {
   preparedQueryCodec,
   queryTable,
 } from './table.js';
+import { HIDDEN_TOKEN, queryProblem } from './validation.js';
 
 /** A change to the prepared queries. */
 export type QueryCommand = Tagged<typeof setQueryCommand | typeof deleteQueryCommand>;
@@ -58,7 +58,7 @@ const managing: AclDemand = { resource: 'acl', name: '', access: 'write' };
  * Whether the caller may see a query in a listing. Queries without a name are listed only for
  * callers with `acl:write`; other callers must know the id.
  */
-function maySee(query: PreparedQuery, may: AclVerdict): boolean {
+function maySee(query: PreparedQuery, may: AclPermissions): boolean {
   return may(
     isNameless(query) ? managing : { resource: 'query', name: query.name, access: 'read' },
   );
@@ -68,8 +68,8 @@ function maySee(query: PreparedQuery, may: AclVerdict): boolean {
  * Hides a query's token from callers without `acl:write`. For a global query, that right must be
  * valid in all datacenters.
  */
-function shown(query: PreparedQuery, may: AclVerdict): PreparedQuery {
-  const isManager = query.isGlobal ? globalVerdict(may) : may;
+function shown(query: PreparedQuery, may: AclPermissions): PreparedQuery {
+  const isManager = query.isGlobal ? globalPermissions(may) : may;
   return query.token === '' || isManager(managing) ? query : { ...query, token: HIDDEN_TOKEN };
 }
 
@@ -77,7 +77,7 @@ function shown(query: PreparedQuery, may: AclVerdict): PreparedQuery {
 export const queryList: ReadEndpoint<
   NodesRequest,
   readonly PreparedQuery[],
-  Sifted<PreparedQuery>
+  Filtered<PreparedQuery>
 > = {
   name: 'PreparedQuery.List',
   kind: 'read',
@@ -124,8 +124,8 @@ export const queryExplain: ReadEndpoint<ResolveRequest, ResolvedQuery> = {
   name: 'PreparedQuery.Explain',
   kind: 'read',
   rule: {
-    show: ({ query, objection }, may) => ({
-      value: { query: query && shown(query, may), objection },
+    show: ({ query, problem }, may) => ({
+      value: { query: query && shown(query, may), problem },
       isTrimmed: false,
     }),
     authorise: demandAll<ResolveRequest>(({ idOrName }, state) => {
@@ -148,7 +148,7 @@ export const queryExplain: ReadEndpoint<ResolveRequest, ResolvedQuery> = {
 export const queryInstances: ReadEndpoint<
   InstancesRequest,
   readonly ServiceHealth[],
-  Sifted<ServiceHealth>
+  Filtered<ServiceHealth>
 > = {
   name: 'PreparedQuery.Instances',
   kind: 'read',
@@ -200,10 +200,10 @@ export const queryApply: GlobalWriteEndpoint<QueryCommand, boolean> = {
         : deleteQuery(transaction, command)) ?? true,
   },
   command(command) {
-    const objection = command.type === 'query-set' ? objectionToQuery(command.query) : undefined;
-    return objection === undefined
+    const problem = command.type === 'query-set' ? queryProblem(command.query) : undefined;
+    return problem === undefined
       ? queryCommandCodec.encode(command)
-      : commandFailure('INVALID', `Invalid prepared query: ${objection}`);
+      : commandFailure('INVALID', `Invalid prepared query: ${problem}`);
   },
   answer: outcomeOf,
 };

@@ -109,7 +109,7 @@ describe('a global query from another datacenter', () => {
     ['under another name', 'query/other', []],
   ])('%s is not accepted as a global query', (_, key, more) => {
     const bytes = Buffer.concat([queryDefinitionCodec.encode(query('1')), Buffer.from(more)]);
-    expect(globalQueries.objectionTo(key, bytes)).toBeDefined();
+    expect(globalQueries.problemOf(key, bytes)).toBeDefined();
   });
 
   it('is refused if its name was taken first', () => {

@@ -20,8 +20,7 @@ export const globalQueries: GlobalKind<PreparedQuery> = recordKind({
   content: queryDefinitionCodec,
   // Validate only what every release validates, so that datacenters on different releases store the
   // same items. Other errors are reported when the query runs.
-  objectionTo: ({ session }) =>
-    session === '' ? undefined : 'a session belongs to one datacenter',
+  problemOf: ({ session }) => (session === '' ? undefined : 'a session belongs to one datacenter'),
   // A query without a name needs no right: knowing its id is enough to write it.
   demands: (query) =>
     isNameless(query) ? [] : [{ resource: 'query', name: query.name, access: 'write' }],

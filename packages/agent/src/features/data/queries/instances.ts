@@ -1,6 +1,6 @@
 import { seededRng, shuffle } from '@konsul/runtime/core';
 import { tableKey } from '../../../store/byte-string.js';
-import { keep, passedOver, type Sifted } from '../../../store/sifted.js';
+import { type Filtered, filteredOut, keep } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { serviceQueryOf } from '../catalog/instance-query.js';
@@ -39,7 +39,7 @@ export function instancesOfQuery(
   state: State,
   request: InstancesRequest,
   watch: WatchSet,
-): QueryAnswer<Sifted<ServiceHealth>> {
+): QueryAnswer<Filtered<ServiceHealth>> {
   const { service: query, seed } = request;
   const { service, nodeMeta } = query;
   const find = query.isOfMesh ? meshInstancesOf : instancesOfService;
@@ -59,13 +59,13 @@ export function instancesOfQuery(
 }
 
 function* inAnyOrder(
-  instances: Sifted<ServiceHealth>,
+  instances: Filtered<ServiceHealth>,
   seed: number,
-): Generator<ServiceHealth | typeof passedOver> {
+): Generator<ServiceHealth | typeof filteredOut> {
   const found: ServiceHealth[] = [];
   for (const instance of instances) {
-    if (instance !== passedOver) found.push(instance);
-    yield passedOver;
+    if (instance !== filteredOut) found.push(instance);
+    yield filteredOut;
   }
   yield* shuffle(seededRng(seed), found);
 }
@@ -100,13 +100,13 @@ function nodeOfAddress(state: State, address: string): string {
 }
 
 function* ownFirst(
-  instances: Sifted<ServiceHealth>,
+  instances: Filtered<ServiceHealth>,
   ownNode: string,
-): Generator<ServiceHealth | typeof passedOver> {
+): Generator<ServiceHealth | typeof filteredOut> {
   const first: ServiceHealth[] = [];
   let isDecided = false;
   for (const instance of instances) {
-    if (isDecided || instance === passedOver) {
+    if (isDecided || instance === filteredOut) {
       yield instance;
       continue;
     }

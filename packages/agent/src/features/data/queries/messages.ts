@@ -41,13 +41,13 @@ export interface ResolvedQuery {
   /** The query; undefined: it does not exist, or cannot run. */
   readonly query: PreparedQuery | undefined;
   /** Why the query cannot run; empty: it can. */
-  readonly objection: string;
+  readonly problem: string;
 }
 
 /** Codec of {@link ResolvedQuery}. */
 export const resolvedQueryCodec: Codec<ResolvedQuery> = messageCodec({
   query: maybeNested(1, preparedQueryCodec),
-  objection: text(2),
+  problem: text(2),
 });
 
 /** The request to run a query. */

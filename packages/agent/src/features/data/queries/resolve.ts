@@ -12,7 +12,5 @@ export function resolveQuery(
 ): ResolvedQuery {
   const found = findQuery(state, idOrName, watch);
   const query = typeof found === 'object' ? renderQuery(found, { name: idOrName, segment }) : found;
-  return typeof query === 'string'
-    ? { query: undefined, objection: query }
-    : { query, objection: '' };
+  return typeof query === 'string' ? { query: undefined, problem: query } : { query, problem: '' };
 }

@@ -5,7 +5,7 @@ import { done, json, text, withHeaders } from '../../../kit/http/api-response.js
 import { HttpError } from '../../../kit/http/http-error.js';
 import { consistencyOf } from '../../../kit/http/read-options.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
-import { uuidObjection } from '../../../kit/http/uuid.js';
+import { uuidProblem } from '../../../kit/http/uuid.js';
 import type { RouteContext } from '../../route-context.js';
 import { queryOfBody } from './body.js';
 import { queryApply, queryExecute, queryExplain, queryGet, queryList } from './endpoints.js';
@@ -52,7 +52,7 @@ export function queryRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function createQuery(
-  { gateway, rng }: RouteContext,
+  { requester, rng }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'POST /v1/query'>> {
   const { query: given } = await queryOfBody(request);
@@ -61,7 +61,7 @@ async function createQuery(
   }
   const query = { ...given, id: randomUuid(rng) };
   const command = { type: 'query-set', query, isNew: true, isCalledLocal: false } as const;
-  await gateway.write(queryApply, command, request.options);
+  await requester.write(queryApply, command, request.options);
   return json({ ID: query.id });
 }
 
@@ -70,9 +70,9 @@ function getQuery(
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/query/:id'>> {
   const id = request.parameter('id');
-  const objection = uuidObjection(id);
-  if (objection !== undefined) {
-    throw new HttpError(500, `failed prepared query lookup: index error: ${objection}`);
+  const problem = uuidProblem(id);
+  if (problem !== undefined) {
+    throw new HttpError(500, `failed prepared query lookup: index error: ${problem}`);
   }
   return answerRead(context, request, {
     endpoint: queryGet,
@@ -82,7 +82,7 @@ function getQuery(
 }
 
 async function replaceQuery(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/query/:id'>> {
   const id = request.parameter('id');
@@ -96,16 +96,16 @@ async function replaceQuery(
     isNew: false,
     isCalledLocal,
   } as const;
-  await gateway.write(queryApply, command, request.options);
+  await requester.write(queryApply, command, request.options);
   return done();
 }
 
 async function deleteQuery(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'DELETE /v1/query/:id'>> {
   const id = request.parameter('id');
-  await gateway.write(queryApply, { type: 'query-delete', id }, request.options);
+  await requester.write(queryApply, { type: 'query-delete', id }, request.options);
   return done();
 }
 
@@ -113,8 +113,8 @@ async function executeQuery(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/query/:id/execute'>> {
-  const { gateway, config } = context;
-  const pieces = await gateway.serve(
+  const { requester, config } = context;
+  const pieces = await requester.serve(
     queryExecute,
     {
       idOrName: request.parameter('id'),
@@ -159,8 +159,8 @@ function explainQuery(
   return answerRead(context, request, {
     endpoint: queryExplain,
     query: { idOrName: request.parameter('id'), segment: context.config.segment },
-    answer({ query, objection }) {
-      if (objection !== '') throw new HttpError(500, objection);
+    answer({ query, problem }) {
+      if (problem !== '') throw new HttpError(500, problem);
       return query === undefined ? MISSING : json({ Query: queryView(query) });
     },
   });

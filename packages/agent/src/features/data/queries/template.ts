@@ -112,7 +112,7 @@ function fieldOf(name: string): string {
  * Checks a template for errors that do not depend on the requested name. Returns the problem, or
  * undefined if the template is valid.
  */
-export function objectionToTemplate(query: QueryDefinition): string | undefined {
+export function queryTemplateProblem(query: QueryDefinition): string | undefined {
   const rendered = renderTemplate(query, { name: query.name, segment: '' });
   return typeof rendered === 'string' ? rendered : undefined;
 }

@@ -6,7 +6,7 @@ import { sharedBody } from '../../../store/shared-body.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
 import { endSession } from './end-sessions.js';
-import { tellChecks } from './session-checks.js';
+import { updateSessionChecks } from './session-checks.js';
 import {
   checksOfSession,
   type SessionDefinition,
@@ -75,6 +75,6 @@ export function createSession(
   }
   const { index } = transaction;
   sessions.put({ ...definition, createIndex: index, modifyIndex: index });
-  tellChecks(transaction, definition, true);
+  updateSessionChecks(transaction, definition, true);
   return undefined;
 }

@@ -1,7 +1,7 @@
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { defineHook, type Hook } from '../../../store/hooks.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import { tellChecks } from './session-checks.js';
+import { updateSessionChecks } from './session-checks.js';
 import type { Session } from './table.js';
 import { sessionTable } from './table.js';
 
@@ -50,7 +50,7 @@ function* ending(transaction: StateTransaction, id: string): Generator<undefined
   const session = transaction.table(sessionTable).get(tableKey(id));
   if (session === undefined) return;
   transaction.table(sessionTable).delete(tableKey(id));
-  for (const checkId of tellChecks(transaction, session, false)) {
+  for (const checkId of updateSessionChecks(transaction, session, false)) {
     endSessionsOfCheck(transaction, session.node, checkId);
   }
   for (const release of transaction.hooks.of(sessionEndedHook))

@@ -12,9 +12,9 @@ import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
+import { type Filtered, filterMap } from '../../../store/filtered.js';
 import { listCodec } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
-import { type Sifted, sift } from '../../../store/sifted.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import { nodeTable } from '../catalog/table.js';
 import { createSessionCommand, endSessionsCommand, type SessionCommand } from './commands.js';
@@ -44,7 +44,7 @@ export const sessionGet: ReadEndpoint<NameRequest, readonly Session[]> = {
 };
 
 /** Every session, by id; if the request contains a name, only the sessions of that node. */
-export const sessionList: ReadEndpoint<NameRequest, readonly Session[], Sifted<Session>> = {
+export const sessionList: ReadEndpoint<NameRequest, readonly Session[], Filtered<Session>> = {
   name: 'Session.List',
   kind: 'read',
   rule: visibleSessions,
@@ -55,7 +55,10 @@ export const sessionList: ReadEndpoint<NameRequest, readonly Session[], Sifted<S
       return listValues(state, sessionTable, watch);
     }
     const found = treeOf(state, sessionTable, 'node').entriesWatched(tableKey(name), watch);
-    return { index: tablesIndex(state, sessionTable), value: sift(found, ({ value }) => value) };
+    return {
+      index: tablesIndex(state, sessionTable),
+      value: filterMap(found, ({ value }) => value),
+    };
   },
 };
 

@@ -6,7 +6,7 @@ import { type ApiResponse, json, text } from '../../../kit/http/api-response.js'
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { unknownFieldsNotice } from '../../../kit/http/unknown-fields.js';
-import { uuidObjection } from '../../../kit/http/uuid.js';
+import { uuidProblem } from '../../../kit/http/uuid.js';
 import { plainView } from '../../../kit/plain-views.js';
 import type { RouteContext } from '../../route-context.js';
 import { sessionApply, sessionGet, sessionList, sessionRenew } from './endpoints.js';
@@ -17,7 +17,7 @@ const MISSING = 'Missing session';
 
 /** Routes for sessions. */
 export function sessionRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   return [
     {
       path: '/v1/session/create',
@@ -32,12 +32,12 @@ export function sessionRoutes(context: RouteContext): readonly TypedRoute[] {
           const id = request.requiredTail(MISSING);
           // Refuse a malformed id. Ending an unknown session reports success, so a typo in the id
           // would go unnoticed and leave the real session's locks held.
-          const objection = uuidObjection(id);
-          if (objection !== undefined) {
-            throw new HttpError(500, `failed session lookup: index error: ${objection}`);
+          const problem = uuidProblem(id);
+          if (problem !== undefined) {
+            throw new HttpError(500, `failed session lookup: index error: ${problem}`);
           }
           const command = { type: 'session-end', ids: [id] } as const;
-          return json(await gateway.write(sessionApply, command, request.options));
+          return json(await requester.write(sessionApply, command, request.options));
         },
       },
     },
@@ -47,7 +47,7 @@ export function sessionRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         PUT: async (request) => {
           const name = request.requiredTail(MISSING);
-          const found = await gateway.serve(sessionRenew, { name }, request.options);
+          const found = await requester.serve(sessionRenew, { name }, request.options);
           return found.length === 0
             ? text(404, `Session id '${name}' not found`)
             : json(found.map(sessionView));
@@ -82,14 +82,18 @@ export function sessionRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function createSession(
-  { gateway, config, rng }: RouteContext,
+  { requester, config, rng }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/session/create'>> {
   const { unknownFields, ...definition } = await request.optionalJson(
     sessionReader(config.nodeName),
   );
   const id = randomUuid(rng);
-  await gateway.write(sessionApply, { type: 'session-create', id, ...definition }, request.options);
+  await requester.write(
+    sessionApply,
+    { type: 'session-create', id, ...definition },
+    request.options,
+  );
   return json({ ID: id }, unknownFieldsNotice(unknownFields));
 }
 

@@ -11,7 +11,7 @@ import type { SessionDefinition } from './table.js';
  *
  * @returns the ids of the changed checks.
  */
-export function tellChecks(
+export function updateSessionChecks(
   transaction: StateTransaction,
   { id, name, node }: SessionDefinition,
   isInForce: boolean,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import { emptyState } from '../../../store/state.js';
 import { stateSchema } from '../../state-machine.js';
 import { summaryInstances, summaryServices } from '../catalog/lookup-endpoints.js';
@@ -19,7 +19,7 @@ function instance(node: string, service: string): ServiceHealth {
   };
 }
 
-const covered = { datacenter: 'dc2', ageMs: 1, way: 'wan', passing: 2, warning: 0 };
+const covered = { datacenter: 'dc2', ageMs: 1, linkType: 'wan', passing: 2, warning: 0 };
 const pieces: readonly GlobalPiece[] = [
   { covered: { ...covered, service: 'web' }, instances: [] },
   { covered: undefined, instances: [instance('open', 'web')] },
@@ -27,7 +27,7 @@ const pieces: readonly GlobalPiece[] = [
 ];
 
 const mayRead =
-  (...names: readonly string[]): AclVerdict =>
+  (...names: readonly string[]): AclPermissions =>
   ({ resource, name, access }) =>
     access === 'read' && names.includes(`${resource}:${name}`);
 
@@ -61,7 +61,7 @@ test('the datacenters of a service are shown only to a token that may read the s
 
 test('a caller that asks for everything must be allowed to read everything, or prove membership', () => {
   const request = { from: 'dc2', clusterId: '', after: { index: 0, key: '', goneUpTo: 0 } };
-  const ask = (seals: readonly Uint8Array[], may: AclVerdict): string | undefined =>
+  const ask = (seals: readonly Uint8Array[], may: AclPermissions): string | undefined =>
     statusSummary.rule.authorise({ ...request, seals }, emptyState(stateSchema), may);
   expect(ask([], mayRead('service:web'))).toContain("lacks permission 'node:read'");
   expect(ask([], () => true)).toBeUndefined();

@@ -1,8 +1,8 @@
 import { plainPart } from '../../../config/plain-fields.js';
 import { serviceFields } from '../../../config/service-fields.js';
 import type { Codec } from '../../../store/codec.js';
+import { filteredOut } from '../../../store/filtered.js';
 import { count, flag, many, messageCodec, nested, text, texts } from '../../../store/message.js';
-import { passedOver } from '../../../store/sifted.js';
 import type { State } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import type { CatalogNode, CheckStatus, NodeService } from '../catalog/model.js';
@@ -16,12 +16,12 @@ import { instancesOfService, withChecks } from '../catalog/services.js';
  * The maximum number of instances that a summary lists individually. Further instances appear only
  * in the counts.
  */
-export const TOLD_COUNT_MAX = 16;
+export const LISTED_COUNT_MAX = 16;
 
 /**
  * A usable instance as a summary lists it, with only the fields that matter to other datacenters.
  */
-export interface ToldInstance {
+export interface ListedInstance {
   readonly node: CatalogNode;
   readonly service: NodeService;
   readonly hasWarning: boolean;
@@ -35,7 +35,7 @@ export interface ServiceSummary {
   /** Instances with a warning and no critical check. */
   readonly warning: number;
   /** A sample of the passing and warning instances. The passing ones come first. */
-  readonly instances: readonly ToldInstance[];
+  readonly instances: readonly ListedInstance[];
   /** The tags of all instances, sorted. */
   readonly tags: readonly string[];
 }
@@ -47,7 +47,7 @@ export const serviceSummaryCodec: Codec<ServiceSummary> = messageCodec({
   warning: count(3),
   instances: many(
     4,
-    messageCodec<ToldInstance>({
+    messageCodec<ListedInstance>({
       node: nested(1, nodeCodec),
       service: nested(2, serviceCodec),
       hasWarning: flag(3),
@@ -74,7 +74,7 @@ export function* summarise(
 ): Generator<undefined, ServiceSummary | undefined> {
   const found = instancesOfService(state, { service }, ignoredWatches).value;
   const counts = { passing: 0, warning: 0 };
-  const told: Readonly<Record<'passing' | 'warning', ToldInstance[]>> = {
+  const listed: Readonly<Record<'passing' | 'warning', ListedInstance[]>> = {
     passing: [],
     warning: [],
   };
@@ -82,16 +82,16 @@ export function* summarise(
   let name: string | undefined;
   for (const health of withChecks(state, found)) {
     yield;
-    if (health === passedOver) continue;
+    if (health === filteredOut) continue;
     name ??= health.service.service;
     for (const tag of health.service.tags) tags.add(tag);
     const status = worstOf(health.checks);
     if (status === 'critical') continue;
     counts[status] += 1;
-    if (told[status].length < TOLD_COUNT_MAX) told[status].push(toldOf(health, status));
+    if (listed[status].length < LISTED_COUNT_MAX) listed[status].push(listedOf(health, status));
   }
   if (name === undefined) return undefined;
-  const instances = [...told.passing, ...told.warning].slice(0, TOLD_COUNT_MAX);
+  const instances = [...listed.passing, ...listed.warning].slice(0, LISTED_COUNT_MAX);
   return { service: name, ...counts, instances, tags: [...tags].sort() };
 }
 
@@ -100,7 +100,7 @@ const abroad = { isTranslated: true } as const;
 /**
  * Keeps the WAN addresses, and leaves out all fields that are only useful inside this datacenter.
  */
-function toldOf({ node, service }: ServiceHealth, status: CheckStatus): ToldInstance {
+function listedOf({ node, service }: ServiceHealth, status: CheckStatus): ListedInstance {
   return {
     node: {
       node: node.node,

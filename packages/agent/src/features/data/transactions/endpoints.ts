@@ -1,9 +1,9 @@
 import { writeEndpoint } from '../../../kit/write-endpoint.js';
-import type { AccessRule, AclDemand, AclVerdict } from '../../../request/access-rule.js';
+import type { AccessRule, AclDemand, AclPermissions } from '../../../request/access-rule.js';
 import { refusalFor } from '../../../request/access-rule.js';
 import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
 import { entryOf } from '../../../store/command-set.js';
-import type { Sifted } from '../../../store/sifted.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { lockedWriteOf } from '../kv/global-write.js';
 import { txnCommand } from './commands.js';
 import { globalTxnRule } from './global-txn.js';
@@ -21,7 +21,7 @@ import { txnError } from './txn-error.js';
 
 const rule: AccessRule<TxnRequest, readonly TxnItem[]> = {
   authorise: () => undefined,
-  objections({ operations }, state, may) {
+  denials({ operations }, state, may) {
     const refused = operations.flatMap((operation, at) => {
       const refusal = refusalFor(txnDemands(operation, state), may);
       return refusal === undefined ? [] : [txnError(at, refusal)];
@@ -35,7 +35,7 @@ const rule: AccessRule<TxnRequest, readonly TxnItem[]> = {
 };
 
 /** A transaction that changes nothing. */
-export const txnRead: ReadEndpoint<TxnRequest, readonly TxnItem[], Sifted<TxnItem>> = {
+export const txnRead: ReadEndpoint<TxnRequest, readonly TxnItem[], Filtered<TxnItem>> = {
   name: 'Txn.Read',
   kind: 'read',
   rule,
@@ -60,7 +60,7 @@ export const txnApply: GlobalWriteEndpoint<LoggedTxn, readonly TxnItem[]> = {
     ),
 };
 
-function maySee({ kv, node, service, check }: TxnRecord, may: AclVerdict): boolean {
+function maySee({ kv, node, service, check }: TxnRecord, may: AclPermissions): boolean {
   const isVisible = (resource: AclDemand['resource'], name: string): boolean =>
     may({ resource, name, access: 'read' });
   if (kv !== undefined) return isVisible('key', kv.key);

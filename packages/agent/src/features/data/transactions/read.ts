@@ -1,4 +1,4 @@
-import { type passedOver, type Sifted, sift } from '../../../store/sifted.js';
+import { type Filtered, type filteredOut, filterMap } from '../../../store/filtered.js';
 import type { QueryAnswer } from '../../../store/state.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
@@ -20,7 +20,7 @@ export function readTxn(
   state: State,
   operations: readonly TxnOperation[],
   watch: WatchSet,
-): QueryAnswer<Sifted<TxnItem>> {
+): QueryAnswer<Filtered<TxnItem>> {
   for (const { name } of TABLES) watch.addPrefix(name, '');
   const index = tablesIndex(state, ...TABLES);
   const scratch = new StateTransaction(state, index);
@@ -35,15 +35,15 @@ export function readTxn(
   return { index, value: errors.length > 0 ? errors : itemsOf(outcomes) };
 }
 
-function treeOfKeys(state: State, prefix: string): Sifted<TxnRecord> {
-  return sift(listKv(state, prefix, ignoredWatches).value, (kv) => ({ ...noRecord, kv }));
+function treeOfKeys(state: State, prefix: string): Filtered<TxnRecord> {
+  return filterMap(listKv(state, prefix, ignoredWatches).value, (kv) => ({ ...noRecord, kv }));
 }
 
 function* itemsOf(
-  outcomes: readonly (Sifted<TxnRecord> | string)[],
-): Generator<TxnItem | typeof passedOver> {
+  outcomes: readonly (Filtered<TxnRecord> | string)[],
+): Generator<TxnItem | typeof filteredOut> {
   for (const outcome of outcomes) {
     if (typeof outcome === 'string') continue;
-    yield* sift(outcome, (record) => ({ ...record, error: undefined }));
+    yield* filterMap(outcome, (record) => ({ ...record, error: undefined }));
   }
 }

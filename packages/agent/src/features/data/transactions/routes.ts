@@ -7,7 +7,7 @@ import { orNull } from '../../../kit/http/or-null.js';
 import { readMetadata } from '../../../kit/http/read-metadata.js';
 import { consistencyOf } from '../../../kit/http/read-options.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
-import type { ReadAnswer } from '../../../request/gateway.js';
+import type { ReadAnswer } from '../../../request/requester.js';
 import { fromByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
 import { checkView } from '../catalog/check-view.js';
@@ -43,16 +43,16 @@ async function runTransaction(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/txn'>> {
-  const { gateway } = context;
+  const { requester } = context;
   const operations = await operationsOf(context, request);
   if (!operations.every(isRead)) {
     // The leader fills in its own datacenter.
     const transaction = { operations, datacenter: '' };
-    return await answer({ value: await gateway.write(txnApply, transaction, request.options) });
+    return await answer({ value: await requester.write(txnApply, transaction, request.options) });
   }
   const freshness = consistencyOf(request, { maxStaleMs: 0 });
   const options = { ...request.options, ...freshness, inParts: true };
-  const read = await gateway.read(txnRead, { operations }, options);
+  const read = await requester.read(txnRead, { operations }, options);
   const response = await answer(read, readMetadata(read));
   return { ...response, headers: freshnessHeaders(read) };
 }
@@ -72,7 +72,7 @@ async function answer(
 }
 
 async function operationsOf(
-  { config, gateway }: RouteContext,
+  { config, requester }: RouteContext,
   request: ApiRequest,
 ): Promise<readonly TxnOperation[]> {
   const { kvMaxValueBytes, txnMaxRequestBytes } = config.limits;
@@ -92,7 +92,8 @@ async function operationsOf(
     throw new HttpError(413, `Value for key ${key} is too large (${sizes})`);
   }
   for (const { kv, verb } of operations) {
-    if (kv !== undefined && CREATING_VERBS.has(verb)) await refuseLongKey(kv.key, gateway, request);
+    if (kv !== undefined && CREATING_VERBS.has(verb))
+      await refuseLongKey(kv.key, requester, request);
   }
   return operations;
 }

@@ -6,7 +6,7 @@ import { type Command, encodeCommand } from '../../../../test/support/commands.j
 import { fallbackWrites } from '../../../../test/support/global-requests.js';
 import { entryOf } from '../../../store/command-set.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
-import { basisOf, planOf } from '../../global/federation/requests/plan.js';
+import { planInputOf, planOf } from '../../global/federation/requests/plan.js';
 import { versionTable } from '../../global/federation/table.js';
 import { applyCommand, stateSchema } from '../../state-machine.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
@@ -138,15 +138,15 @@ describe('a transaction in a federation', () => {
       { type: 'delete-prefix', prefix: 'global/c/' },
       { type: 'set', key: 'global/a' },
     ]);
-    const basis = { ...basisOf(rule, request, state), index: 9, nowMs: 0 };
+    const input = { ...planInputOf(rule, request, state), index: 9, nowMs: 0 };
     const written = { kv: { key: 'global/a', modifyIndex: 9 } };
-    expect(planOf(rule, request, basis).response).toMatchObject([written, written]);
+    expect(planOf(rule, request, input).response).toMatchObject([written, written]);
   });
 
   test('whose condition fails writes nothing, and the answer names the condition', () => {
     const operations = [operation('set', 'global/b'), operation('get', 'global/none')];
     const request = { operations, datacenter: '' };
-    expect(planOf(rule, request, { ...basisOf(rule, request, state), nowMs: 0 })).toEqual({
+    expect(planOf(rule, request, { ...planInputOf(rule, request, state), nowMs: 0 })).toEqual({
       response: [{ error: { operationIndex: 1, what: 'key "global/none" doesn\'t exist' } }],
       operations: [],
     });

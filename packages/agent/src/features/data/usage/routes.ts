@@ -39,14 +39,14 @@ async function showUsage(
 
 /** The usage of other datacenters. As in Consul, unreachable datacenters are left out. */
 async function usageElsewhere(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   { options }: ApiRequest,
   own: string,
 ): Promise<api.OperatorUsage['Usage']> {
-  const known = await gateway.serve(catalogDatacenters, {}, options);
+  const known = await requester.serve(catalogDatacenters, {}, options);
   const asked = known.filter((datacenter) => datacenter !== own);
   const answers = await Promise.allSettled(
-    asked.map((datacenter) => gateway.read(operatorUsage, {}, { ...options, datacenter })),
+    asked.map((datacenter) => requester.read(operatorUsage, {}, { ...options, datacenter })),
   );
   const entries = answers.flatMap((answer, at) =>
     answer.status === 'fulfilled'

@@ -11,12 +11,12 @@ import { aclReplication } from './acl-replication.js';
  * @throws HttpError 403 with a text that says what to do instead.
  */
 export async function decidedDatacenter(
-  { gateway, config }: Pick<RouteContext, 'gateway' | 'config'>,
+  { requester, config }: Pick<RouteContext, 'requester' | 'config'>,
   { options }: ApiRequest,
 ): Promise<string> {
   const datacenter = (options.datacenter || config.datacenter).toLowerCase();
   if (datacenter === config.datacenter) return datacenter;
-  const { isGuarded } = await gateway.serve(aclReplication, {}, { ...options, token: '' });
+  const { isGuarded } = await requester.serve(aclReplication, {}, { ...options, token: '' });
   if (isGuarded) return datacenter;
   const reason = 'without access control this is decided there alone';
   throw new HttpError(403, `Ask an agent of "${datacenter}": ${reason}`, errorHeader('LOCAL_ONLY'));

@@ -25,11 +25,11 @@ import { forgetSetAsideCommand } from './commands.js';
 import {
   type FederationCall,
   type FederationReport,
-  type FederationWish,
+  type FederationRequest,
   type FederationWriteCall,
   federationCallCodec,
   federationReportCodec,
-  federationWishCodec,
+  federationRequestCodec,
   federationWriteCallCodec,
   type GlobalWriteResult,
   globalWriteResultCodec,
@@ -119,17 +119,17 @@ export const federationPreview: ServerEndpoint<string, JoinForecast> = {
 
 // Requires rights that are valid in all datacenters. Otherwise an operator with rights in only one
 // datacenter could make that datacenter the primary.
-const deciding: AccessRule<FederationWish, never> = demandGlobally(() => [operatorWrite]);
+const deciding: AccessRule<FederationRequest, never> = demandGlobally(() => [operatorWrite]);
 
 /**
  * Executes an operator's command on the federation: `found` (create it), `join`, `promote`,
  * `switch`, `remove` or `compare`.
  */
-export const federationAct: ServerEndpoint<FederationWish, FederationReport> = {
+export const federationAct: ServerEndpoint<FederationRequest, FederationReport> = {
   name: 'Federation.Act',
   kind: 'server',
   rule: deciding,
-  request: federationWishCodec,
+  request: federationRequestCodec,
   response: federationReportCodec,
   isLeaderOnly: true,
   // Repeating the request is harmless: `remove`, `switch` and `promote` name the federation's
@@ -141,11 +141,11 @@ export const federationAct: ServerEndpoint<FederationWish, FederationReport> = {
  * A dry run of {@link federationAct}. Answers with the reason why the request would be refused, or
  * with an empty text if it would be accepted. The caller needs the same rights.
  */
-export const federationTrial: ServerEndpoint<FederationWish, string> = {
+export const federationTrial: ServerEndpoint<FederationRequest, string> = {
   name: 'Federation.Trial',
   kind: 'server',
   rule: deciding,
-  request: federationWishCodec,
+  request: federationRequestCodec,
   response: textCodec,
   isLeaderOnly: true,
   isRepeatable: true,

@@ -13,7 +13,7 @@ import type { RadixEntry } from '../../../store/radix-node.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { Table } from '../../../store/table.js';
-import { type DigestedRecord, digestRecord, keptDigest } from './item-digests.js';
+import { cachedDigest, type DigestedRecord, digestRecord } from './item-digests.js';
 import { globalKindsOf } from './kinds.js';
 import {
   federationRoleTable,
@@ -192,15 +192,15 @@ class FoundRecord implements ItemHead {
   }
 
   get bytes(): number {
-    return keptDigest(this.#digested)?.bytes ?? this.#value.length;
+    return cachedDigest(this.#digested)?.bytes ?? this.#value.length;
   }
 
   get unreadBytes(): number {
-    return keptDigest(this.#digested) === undefined ? this.#value.length : 0;
+    return cachedDigest(this.#digested) === undefined ? this.#value.length : 0;
   }
 
   digest(): Digest {
-    return keptDigest(this.#digested)?.digest ?? digestRecord(this.#digested, this.#value);
+    return cachedDigest(this.#digested)?.digest ?? digestRecord(this.#digested, this.#value);
   }
 
   item(): Item {

@@ -5,9 +5,9 @@ import type { ByteString } from '../../../store/byte-string.js';
  * The minimum size of a value whose digest is cached. For smaller values, hashing again is faster
  * than a cache lookup.
  */
-const KEPT_BYTES_MIN = 4_096;
+const CACHED_BYTES_MIN = 4_096;
 
-export interface KeptDigest {
+export interface CachedDigest {
   readonly version: Version;
   readonly digest: Digest;
   /** Length of the value. */
@@ -19,7 +19,7 @@ export interface KeptDigest {
  * it while applying writes, so that a new leader need not hash all the data before comparing it
  * with other datacenters.
  */
-const kept = new WeakMap<object, KeptDigest>();
+const cache = new WeakMap<object, CachedDigest>();
 
 /**
  * A table record, together with the key and version that it has as a global item; see `GlobalKind`.
@@ -31,22 +31,22 @@ export interface DigestedRecord {
 }
 
 /** The stored digest of a record; undefined: none is stored. */
-export function keptDigest({ version, record }: DigestedRecord): KeptDigest | undefined {
-  const known = kept.get(record as object);
+export function cachedDigest({ version, record }: DigestedRecord): CachedDigest | undefined {
+  const known = cache.get(record as object);
   return known !== undefined && isSameVersion(known.version, version) ? known : undefined;
 }
 
 /** Computes the digest of a record with these bytes, and stores it if the record is large. */
 export function digestRecord({ key, version, record }: DigestedRecord, value: Uint8Array): Digest {
   const digest = digestOf({ key, version, value });
-  if (value.length >= KEPT_BYTES_MIN) {
+  if (value.length >= CACHED_BYTES_MIN) {
     const { run, index } = version;
-    kept.set(record as object, { version: { run, index }, digest, bytes: value.length });
+    cache.set(record as object, { version: { run, index }, digest, bytes: value.length });
   }
   return digest;
 }
 
 /** Stores the digest of a record that was just written, if the record is large. */
 export function noteRecord(written: DigestedRecord, value: Uint8Array): void {
-  if (value.length >= KEPT_BYTES_MIN) digestRecord(written, value);
+  if (value.length >= CACHED_BYTES_MIN) digestRecord(written, value);
 }

@@ -50,7 +50,7 @@ export const federationCallCodec: Codec<FederationCall> = messageCodec({
 });
 
 /** An operator's request about the federation. */
-export interface FederationWish {
+export interface FederationRequest {
   /** `found`, `join`, `remove`, `promote`, `switch` or `compare`. */
   readonly action: string;
   /** The other datacenter, for `join`, `remove` and `switch`. */
@@ -67,8 +67,8 @@ export interface FederationWish {
   readonly without: string;
 }
 
-/** Codec of {@link FederationWish}. */
-export const federationWishCodec: Codec<FederationWish> = messageCodec({
+/** Codec of {@link FederationRequest}. */
+export const federationRequestCodec: Codec<FederationRequest> = messageCodec({
   action: text(1),
   datacenter: text(2),
   epoch: count(3),

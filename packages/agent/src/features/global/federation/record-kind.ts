@@ -20,7 +20,7 @@ export interface RecordKindOptions<Content, Further extends string>
    * Validates a row on its own, without looking at other rows. Returns the problem, or undefined if
    * the row is valid.
    */
-  objectionTo?(content: Content): string | undefined;
+  problemOf?(content: Content): string | undefined;
   /**
    * The rights needed to write or delete a row. If the method is absent or returns undefined, the
    * caller needs `acl:write`.
@@ -49,7 +49,7 @@ export function recordKind<Content extends object, Further extends string>(
     prefix,
     table: table as GlobalKind['table'],
     encode: (value) => codec.encode(value),
-    objectionTo(key, bytes) {
+    problemOf(key, bytes) {
       const content = codec.decode(bytes);
       if (isMalformed(content)) return content.reason;
       // A later release may have added fields, which would be lost if this release stored the row.
@@ -57,7 +57,7 @@ export function recordKind<Content extends object, Further extends string>(
       if (table.key({ ...content, createIndex: 0, modifyIndex: 0 }) !== key) {
         return 'it stands under the key of something else';
       }
-      return options.objectionTo?.(content);
+      return options.problemOf?.(content);
     },
     writeDemands: (_key, bytes) => bytes && options.demands?.(contentOf(bytes)),
     referenceDemands: (bytes) => options.referenceDemands?.(contentOf(bytes)) ?? [],

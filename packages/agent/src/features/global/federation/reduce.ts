@@ -17,7 +17,7 @@ import {
   clearBelow,
   type ItemRules,
   isUsersItem,
-  objectionTo,
+  problemOf,
   replaceItem,
 } from './replace-items.js';
 import { forgetAllWrites } from './requests/stored-results.js';
@@ -56,7 +56,7 @@ export interface FederationChange {
    */
   readonly readKeys?: readonly string[];
   /** Whether no kind of global data may veto the write. */
-  readonly skipsObjections?: boolean;
+  readonly skipsBlockers?: boolean;
 }
 
 /** The result of a change. */
@@ -93,9 +93,9 @@ export function reduceFederation(
     (soFar, kind) => kind.resolveConflicts?.(transaction, soFar, cause) ?? soFar,
     reduced,
   );
-  const vetoing = wanted.skipsObjections === true ? [] : kinds;
-  const objection = objectionOf(transaction, vetoing, { command, refusal: outcome.refusal });
-  if (objection !== undefined) return { ...refused('unfit'), objection };
+  const vetoing = wanted.skipsBlockers === true ? [] : kinds;
+  const blocker = blockerOf(transaction, vetoing, { command, refusal: outcome.refusal });
+  if (blocker !== undefined) return { ...refused('unfit'), objection: blocker };
   // Use only the kinds that all servers know, so that older servers set the same items aside.
   const commonKinds = kinds.filter((kind) => kind.format <= rules.format);
   const setAside = outcome.setAside.filter(({ item }) => isUsersItem(commonKinds, item.key));
@@ -137,15 +137,15 @@ function refused(refusal: RoleRefusal): FederationResult {
  * retry in vain. If the write was refused for any other reason, no kind is asked: a repeated write,
  * for example, was already applied.
  */
-function objectionOf(
+function blockerOf(
   transaction: StateTransaction,
   kinds: readonly GlobalKind[],
   { command: { action }, refusal }: { command: RoleCommand; refusal: RoleRefusal | undefined },
 ): string | undefined {
   if (action.type !== 'write' || (refusal ?? 'conflict') !== 'conflict') return undefined;
   for (const kind of kinds) {
-    const objection = kind.objectionToWrite?.(transaction, action.operations);
-    if (objection !== undefined) return objection;
+    const blocker = kind.writeBlocker?.(transaction, action.operations);
+    if (blocker !== undefined) return blocker;
   }
   return undefined;
 }
@@ -177,8 +177,7 @@ function isWritable(kinds: readonly GlobalKind[], { action }: RoleCommand): bool
     action.type !== 'write' ||
     action.operations.every(
       (operation) =>
-        operation.type !== 'set' ||
-        objectionTo(kinds, operation.key, operation.value) === undefined,
+        operation.type !== 'set' || problemOf(kinds, operation.key, operation.value) === undefined,
     )
   );
 }

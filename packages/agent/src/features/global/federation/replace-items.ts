@@ -38,7 +38,7 @@ export function isUsersItem(kinds: readonly GlobalKind[], key: string): boolean 
 }
 
 /** Returns why this release cannot use an item, or undefined if it can. */
-export function objectionTo(
+export function problemOf(
   kinds: readonly GlobalKind[],
   key: string,
   value: Uint8Array,
@@ -46,7 +46,7 @@ export function objectionTo(
   const kind = kindOf(kinds, key);
   return kind === undefined
     ? 'this release knows no such kind of data'
-    : kind.objectionTo(key, value);
+    : kind.problemOf(key, value);
 }
 
 /**
@@ -68,7 +68,7 @@ export function replaceItem(
     value !== undefined &&
     kind !== undefined &&
     kind.format <= format &&
-    kind.objectionTo(key, value) === undefined;
+    kind.problemOf(key, value) === undefined;
   // Drop any value that a rollout has staged for the item: it applies only to the version that is
   // being replaced.
   const wasStaged = transaction.table(stagedTable).delete(key);

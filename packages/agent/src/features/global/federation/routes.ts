@@ -24,7 +24,7 @@ import {
   federationTrial,
   federationWriteBack,
 } from './endpoints.js';
-import type { FederationWish } from './messages.js';
+import type { FederationRequest } from './messages.js';
 import { federationView, forecastView, setAsideView } from './views.js';
 
 const PATH = '/v1/operator/federation';
@@ -57,7 +57,7 @@ export function federationRoutes(
         'The role and state of this datacenter in its federation, the members, and its replication lag. The primary reports the lag of each secondary.',
       methods: {
         GET: async ({ serveOptions }) =>
-          json(federationView(await context.gateway.serve(federationStatus, {}, serveOptions))),
+          json(federationView(await context.requester.serve(federationStatus, {}, serveOptions))),
       },
     },
     {
@@ -68,7 +68,9 @@ export function federationRoutes(
         GET: async (request) => {
           const name = datacenterOf(request, 'look at');
           const { options } = request;
-          return json(forecastView(await context.gateway.serve(federationPreview, name, options)));
+          return json(
+            forecastView(await context.requester.serve(federationPreview, name, options)),
+          );
         },
       },
     },
@@ -95,8 +97,8 @@ export function federationRoutes(
             atIndex: item.Index,
             key: toByteString(item.Key),
           }));
-          const wish = { names, isForced, isPlan };
-          return json(await context.gateway.serve(federationWriteBack, wish, request.options));
+          const asked = { names, isForced, isPlan };
+          return json(await context.requester.serve(federationWriteBack, asked, request.options));
         },
         DELETE: async (request) => {
           const upToIndex = wholeOf(request, 'up-to');
@@ -105,7 +107,7 @@ export function federationRoutes(
           if (upToIndex === 0)
             throw new HttpError(400, 'Missing ?up-to= of the last Index to forget');
           const command = { type: 'forget-set-aside', upToIndex } as const;
-          return json(await context.gateway.write(federationForget, command, request.options));
+          return json(await context.requester.write(federationForget, command, request.options));
         },
       },
     },
@@ -116,8 +118,10 @@ export function federationRoutes(
         PUT: async ({ options }) => {
           // Unlike the other actions, `compare` is allowed even in a datacenter without access
           // control: it only triggers a comparison that replication would do later anyway.
-          const wish = { action: 'compare', datacenter: '', epoch: 0, without: 'nobody' };
-          return json(federationView(await context.gateway.serve(federationAct, wish, options)));
+          const request = { action: 'compare', datacenter: '', epoch: 0, without: 'nobody' };
+          return json(
+            federationView(await context.requester.serve(federationAct, request, options)),
+          );
         },
       },
     },
@@ -136,9 +140,9 @@ async function act(
   request: ApiRequest,
   action: api.FederationAction,
 ): Promise<ApiResponse<api.FederationStatus>> {
-  const wish = wishOf(request, action);
+  const asked = federationRequestOf(request, action);
   await decidedDatacenter(context, request);
-  return json(federationView(await context.gateway.serve(federationAct, wish, request.options)));
+  return json(federationView(await context.requester.serve(federationAct, asked, request.options)));
 }
 
 /**
@@ -154,12 +158,12 @@ async function tryOut(
   if (action === undefined) {
     throw new HttpError(400, `action must be one of ${ACTIONS.join(', ')}, got "${text}"`);
   }
-  const wish = wishOf(request, action);
+  const asked = federationRequestOf(request, action);
   await decidedDatacenter(context, request);
-  return json({ Refusal: await context.gateway.serve(federationTrial, wish, request.options) });
+  return json({ Refusal: await context.requester.serve(federationTrial, asked, request.options) });
 }
 
-function wishOf(request: ApiRequest, action: api.FederationAction): FederationWish {
+function federationRequestOf(request: ApiRequest, action: api.FederationAction): FederationRequest {
   const isAboutOther = ['join', 'remove', 'switch'].includes(action);
   const other = isAboutOther ? datacenterOf(request, action) : '';
   return {

@@ -1,4 +1,4 @@
-import type { Line, RoleCommand, RoleState, Version } from '@konsul/replicator/core';
+import type { RoleCommand, RoleState, RunHistory, Version } from '@konsul/replicator/core';
 import type { SetAsideItem } from './table.js';
 
 /** The first log format that records {@link SetAsideItem.shared}. */
@@ -34,7 +34,7 @@ export function sharedBefore(
  * Without a record, this is the end of the item's own run, or of the last run in which this
  * datacenter was the primary before it set the item aside.
  */
-export function sharedWith(item: SetAsideItem, line: Line, datacenter: string): Version {
+export function sharedWith(item: SetAsideItem, line: RunHistory, datacenter: string): Version {
   if (item.shared !== undefined) return item.shared;
   const last = line
     .filter(

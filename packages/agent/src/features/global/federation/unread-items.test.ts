@@ -33,7 +33,7 @@ const lamps: GlobalKind<Lamp> = {
   prefix: 'lamp/',
   table: lampTable,
   encode: () => new Uint8Array([1]),
-  objectionTo: () => undefined,
+  problemOf: () => undefined,
   contentOf: (value) => ({ flags: 0n, value }),
   put: (transaction, key) =>
     transaction.table(lampTable).put({ key, modifyIndex: transaction.index }),

@@ -81,7 +81,7 @@ function contentView(
   { key, kind: kindNumber, value }: SetAsideItem,
 ): Pick<api.SetAsideItem, 'Flags' | 'Value'> {
   const kind = kinds.find(({ number }) => number === kindNumber);
-  if (kind === undefined || kind.objectionTo(key, value) !== undefined) {
+  if (kind === undefined || kind.problemOf(key, value) !== undefined) {
     return { Value: Buffer.from(value).toString('base64') };
   }
   const content = kind.contentOf(value);

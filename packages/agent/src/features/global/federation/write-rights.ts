@@ -3,7 +3,7 @@ import { commandCodec, isMalformed } from '@konsul/replicator/wire';
 import {
   type AccessRule,
   type AclDemand,
-  type AclVerdict,
+  type AclPermissions,
   demandAll,
 } from '../../../request/access-rule.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
@@ -35,7 +35,7 @@ export const globalWriteRule: AccessRule<FederationWriteCall, never> = demandAll
 export function demandsOf(
   operation: WriteOperation,
   state: State,
-  may: AclVerdict,
+  may: AclPermissions,
 ): readonly AclDemand[] {
   if (operation.type === 'check') return [];
   if (operation.type === 'delete-prefix') {
@@ -69,7 +69,7 @@ function itemDemands(
   value: Uint8Array | undefined,
   isNew = false,
 ): readonly AclDemand[] {
-  const isRead = value === undefined || kind?.objectionTo(key, value) === undefined;
+  const isRead = value === undefined || kind?.problemOf(key, value) === undefined;
   const own = isRead ? kind?.writeDemands?.(key, value) : undefined;
   if (own === undefined) return [managing];
   return isNew && value ? [...own, ...(kind?.referenceDemands?.(value) ?? [])] : own;

@@ -5,7 +5,7 @@ import type { RouteContext } from '../../route-context.js';
 import { globalUsage, type UsageReport } from './endpoints.js';
 
 /** The size and the limits of global data. */
-export function boundsRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
+export function boundsRoutes({ requester }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/global/usage',
@@ -13,10 +13,10 @@ export function boundsRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
         'The size of global data and of its history, the limits of the primary (0: no limit), and whether it executes global writes.',
       methods: {
         GET: async ({ options }) => {
-          const near = await gateway.serve(globalUsage, {}, options);
+          const near = await requester.serve(globalUsage, {}, options);
           const { datacenter, primary } = near;
           if (primary === datacenter) return json(usageView(near, near));
-          const far = await gateway.serve(globalUsage, {}, { ...options, datacenter: primary });
+          const far = await requester.serve(globalUsage, {}, { ...options, datacenter: primary });
           return json(usageView(far, near));
         },
       },

@@ -1,8 +1,8 @@
-import { demandAll, globalVerdict, refusalFor } from '../../../request/access-rule.js';
+import { demandAll, globalPermissions, refusalFor } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { GlobalEndpoint, GlobalRule } from '../../../request/global-rule.js';
 import { tablesIndex } from '../../../store/state.js';
-import { basisOf, planOf } from '../../global/federation/requests/plan.js';
+import { planInputOf, planOf } from '../../global/federation/requests/plan.js';
 import { demandsOf } from '../../global/federation/write-rights.js';
 import { EntryHistory } from './entry-history.js';
 import {
@@ -55,13 +55,15 @@ export const historyUndo: ServerEndpoint<UndoRequest, UndoOutcome> &
     // Demand the read right, too, because the error of a refused undo reveals something about the
     // history.
     authorise(request, state, may) {
-      const basis = basisOf(undoRule, request, state);
-      const { operations } = planOf(undoRule, request, { ...basis, nowMs: 0 });
+      const input = planInputOf(undoRule, request, state);
+      const { operations } = planOf(undoRule, request, { ...input, nowMs: 0 });
       // An undo without effect here may have one in the primary, so it needs the rights of a write.
-      const history = new EntryHistory(basis.state, request.entry);
+      const history = new EntryHistory(input.state, request.entry);
       const writes = operations.length > 0 ? operations : [history.someWrite];
       const writeDemands = writes.flatMap((operation) => demandsOf(operation, state, may));
-      return refusalFor(history.readDemands, may) ?? refusalFor(writeDemands, globalVerdict(may));
+      return (
+        refusalFor(history.readDemands, may) ?? refusalFor(writeDemands, globalPermissions(may))
+      );
     },
   },
   request: undoRequestCodec,

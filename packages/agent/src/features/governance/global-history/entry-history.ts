@@ -9,7 +9,7 @@ import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { globalItemsOf } from '../../global/federation/global-items.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';
-import { objectionTo } from '../../global/federation/replace-items.js';
+import { problemOf } from '../../global/federation/replace-items.js';
 import { isFederated } from '../../global/federation/table.js';
 import type { EntryType } from './entry-type.js';
 import { typeAndName } from './entry-types.js';
@@ -119,7 +119,7 @@ export class EntryHistory {
     if (expected !== undefined && expected !== this.presentNumber) return NOT_UNDONE;
     const restored = to ?? this.presentNumber - 1;
     const revision = this.#revisions.find(({ number }) => number === restored);
-    const reason = this.#objectionTo(restored, revision);
+    const reason = this.#problemOf(restored, revision);
     if (reason !== undefined) return cannotUndo(reason);
     const wanted = revision?.state === 'present' ? revision.value : undefined;
     const present = this.#present;
@@ -130,7 +130,7 @@ export class EntryHistory {
     return { ...NOT_UNDONE, isDone: true, restored, isChanged };
   }
 
-  #objectionTo(number: number, revision: Revision | undefined): string | undefined {
+  #problemOf(number: number, revision: Revision | undefined): string | undefined {
     if (this.#changes.length === 0) {
       return this.#isRecording
         ? 'the history holds no change of this entry'
@@ -150,6 +150,6 @@ export class EntryHistory {
   }
 
   #isReadable(value: Uint8Array): boolean {
-    return objectionTo(this.#kinds, this.key, value) === undefined;
+    return problemOf(this.#kinds, this.key, value) === undefined;
   }
 }

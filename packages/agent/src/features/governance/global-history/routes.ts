@@ -50,14 +50,14 @@ function entryOf({ tailBytes }: ApiRequest): ByteString {
 }
 
 async function undo(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<ApiResponse<api.GlobalUndoResult>> {
   const [to, expected] = ['to', 'cas'].map((name) =>
     request.query.has(name) ? indexParameter(request, name) : undefined,
   );
   const { options } = request;
-  const outcome = await gateway.serve(
+  const outcome = await requester.serve(
     historyUndo,
     { entry: entryOf(request), to, expected },
     options,

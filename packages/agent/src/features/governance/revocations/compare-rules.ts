@@ -1,6 +1,6 @@
 import type { AclDemand } from '../../../request/access-rule.js';
 import { toByteString } from '../../../store/byte-string.js';
-import { verdictFrom } from '../../access/acl/bearer-verdict.js';
+import { permissionsFrom } from '../../access/acl/bearer-permissions.js';
 import { readRules } from '../../access/acl/rules/read-rules.js';
 import { type AclRule, namedWords, scalarWords } from '../../access/acl/rules/rule.js';
 import { RuleSet } from '../../access/acl/rules/rule-set.js';
@@ -25,8 +25,8 @@ export function compareRules(
   const [denied, stillDenied] = [denialsIn(before), denialsIn(after)];
   if ([...denied].some((denial) => !stillDenied.has(denial))) return 'wider';
   const bearer = { accessorId: '', isAnonymous: false };
-  const was = verdictFrom({ rules: new RuleSet(before), defaultPolicy, bearer });
-  const is = verdictFrom({ rules: new RuleSet(after), defaultPolicy, bearer });
+  const was = permissionsFrom({ rules: new RuleSet(before), defaultPolicy, bearer });
+  const is = permissionsFrom({ rules: new RuleSet(after), defaultPolicy, bearer });
   let isNarrower = stillDenied.size > denied.size;
   for (const demand of demandsFor([...before, ...after])) {
     if (was(demand) === is(demand)) continue;

@@ -2,7 +2,7 @@ import { type Item, itemKinds, type Version, type WriteOperation } from '@konsul
 import type { State } from '../../../store/state.js';
 import { globalItemsOf, stateReader } from '../../global/federation/global-items.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';
-import { kindOf, objectionTo } from '../../global/federation/replace-items.js';
+import { kindOf, problemOf } from '../../global/federation/replace-items.js';
 import { withoutStaged } from '../../global/federation/staged-items.js';
 import { entryDefinitionCodec, entryKey } from '../../mesh/config-entries/table.js';
 import { INTENTIONS_KIND, WILDCARD } from '../../mesh/intentions/model.js';
@@ -47,7 +47,7 @@ export function* planRevocations(
       const found = items.get(key);
       const present = found?.value && { ...found, value: found.value };
       const values = [present?.value, reported.value];
-      if (values.some((value) => value && objectionTo(globalKindsOf(state), key, value))) continue;
+      if (values.some((value) => value && problemOf(globalKindsOf(state), key, value))) continue;
       let next: Replacement | undefined;
       if (kind === itemKinds.intention) next = narrowEntry(state, { present, reported, isSeen });
       else if (present && isSeen(present.version))

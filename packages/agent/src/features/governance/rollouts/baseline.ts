@@ -3,13 +3,13 @@ import type { StateTransaction } from '../../../store/state-transaction.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
 import { BASELINE_CHECKS_MAX } from './limits.js';
 import type { RolloutName } from './model.js';
-import { standingTable } from './table.js';
+import { localStatusTable } from './table.js';
 
 /** The number of service instances that `noteServices` visits before it yields. */
 const STEP_COUNT = 64;
 
 /**
- * Creates this datacenter's status record (`Standing`) for a rollout, with the current health as
+ * Creates this datacenter's status record (`LocalStatus`) for a rollout, with the current health as
  * the baseline. This happens in the same log entry that stages the new values. A later baseline,
  * for example one taken by a new leader, could already include damage from the rollout.
  *
@@ -26,7 +26,7 @@ export function noteBaseline(
     return `${criticalCount} checks are critical already, more than the ${BASELINE_CHECKS_MAX} that a rollout can ignore`;
   }
   const critical = checks.entriesBy('status', tableKey('critical')).map(({ value }) => value);
-  transaction.table(standingTable).put({
+  transaction.table(localStatusTable).put({
     id,
     startedAtMs,
     atIndex: transaction.index,
@@ -55,7 +55,7 @@ function* noteServices(
     count += 1;
     if (count % STEP_COUNT === 0) yield;
   }
-  const standings = transaction.table(standingTable);
-  const standing = standings.get(id);
-  if (standing?.reason === '') standings.put({ ...standing, healthyServices: [...healthy] });
+  const statuses = transaction.table(localStatusTable);
+  const localStatus = statuses.get(id);
+  if (localStatus?.reason === '') statuses.put({ ...localStatus, healthyServices: [...healthy] });
 }

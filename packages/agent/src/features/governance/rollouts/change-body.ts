@@ -1,7 +1,7 @@
 import { type Rng, randomUuid } from '@konsul/runtime';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
-import type { RequestGateway, RequestOptions } from '../../../request/gateway.js';
+import type { Requester, RequestOptions } from '../../../request/requester.js';
 import { toByteString } from '../../../store/byte-string.js';
 import { type AclQuery, policyGet, roleGet } from '../../access/acl/endpoints.js';
 import type { IdInput } from '../../access/acl/policy-commands.js';
@@ -23,7 +23,7 @@ import { type RequestedWrite, requestedWrite } from './requested-writes.js';
 
 /** The caller's request, and the size limit of an ordinary KV write. */
 export interface ChangeContext {
-  readonly gateway: RequestGateway;
+  readonly requester: Requester;
   readonly options: RequestOptions;
   readonly valueBytesMax: number;
   readonly rng: Rng;
@@ -114,10 +114,10 @@ function keyWrite(name: string, change: ChangeBody, context: ChangeContext): Req
 async function namedWrite<Definition extends Named, Value extends Definition>(
   { get, create, update, remove }: NamedEndpoints<Definition, Value>,
   definition: Definition,
-  { isDeletion, gateway, options, rng }: ChangeContext & { readonly isDeletion: boolean },
+  { isDeletion, requester, options, rng }: ChangeContext & { readonly isDeletion: boolean },
 ): Promise<RequestedWrite> {
   const { name } = definition;
-  const id = definition.id || (await gateway.read(get, { id: '', name }, options)).value[0]?.id;
+  const id = definition.id || (await requester.read(get, { id: '', name }, options)).value[0]?.id;
   if (id !== undefined) {
     return isDeletion
       ? requestedWrite(remove, { id })

@@ -3,7 +3,7 @@ import { count, messageCodec, text } from '../../../store/message.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';
 import { isSameRollout, type RolloutName } from './model.js';
 import { stageRollouts, takeBack } from './staging.js';
-import { ROLLOUT_FORMAT, standingTable } from './table.js';
+import { localStatusTable, ROLLOUT_FORMAT } from './table.js';
 
 /** A datacenter's decision to revert a rollout locally. */
 export interface TakeBack extends RolloutName {
@@ -27,8 +27,8 @@ export const takeBackCommand: Command<'rollout-take-back', TakeBack> = defineCom
     reason: text(4),
   }),
   reduce(transaction, { datacenter, reason, ...name }) {
-    const standing = transaction.table(standingTable).get(name.id);
-    if (standing === undefined || !isSameRollout(standing, name)) return undefined;
+    const localStatus = transaction.table(localStatusTable).get(name.id);
+    if (localStatus === undefined || !isSameRollout(localStatus, name)) return undefined;
     takeBack(transaction, name, reason);
     stageRollouts(transaction, { datacenter, kinds: globalKindsOf(transaction) });
     return undefined;

@@ -4,7 +4,7 @@ import { type State, treeOf } from '../../../store/state.js';
 import { checksBearingOn } from '../../data/catalog/checks.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
 import { checkTable, serviceIndexTable, serviceTable } from '../../data/catalog/table.js';
-import type { Standing } from './model.js';
+import type { LocalStatus } from './model.js';
 import { shorten } from './shorten.js';
 
 const OUTPUT_LENGTH_MAX = 120;
@@ -31,7 +31,7 @@ interface Look {
   readonly damage: Damage;
 }
 
-const looks = new WeakMap<Standing, Look>();
+const looks = new WeakMap<LocalStatus, Look>();
 
 /**
  * Caches the list of critical checks for each version of the check table, so that all rollouts
@@ -43,13 +43,13 @@ const criticalLists = new WeakMap<object, readonly (readonly [ByteString, Health
  * Compares this datacenter's current health with its health at the moment when a rollout reached
  * it.
  */
-export function damageOf(state: State, standing: Standing): Damage {
+export function damageOf(state: State, localStatus: LocalStatus): Damage {
   const [checks, services] = [treeOf(state, checkTable), treeOf(state, serviceTable)];
-  const last = looks.get(standing);
+  const last = looks.get(localStatus);
   if (last?.checks === checks && last.services === services) return last.damage;
-  const known = last?.known ?? new Set(standing.criticalChecks);
-  const damage = compare(state, standing, known);
-  looks.set(standing, { known, checks, services, damage });
+  const known = last?.known ?? new Set(localStatus.criticalChecks);
+  const damage = compare(state, localStatus, known);
+  looks.set(localStatus, { known, checks, services, damage });
   return damage;
 }
 
@@ -65,16 +65,16 @@ function criticalIn(state: State): readonly (readonly [ByteString, HealthCheck])
   return list;
 }
 
-function compare(state: State, standing: Standing, known: ReadonlySet<ByteString>): Damage {
+function compare(state: State, localStatus: LocalStatus, known: ReadonlySet<ByteString>): Damage {
   const suspects = new Map<ByteString, string>();
   for (const [key, check] of criticalIn(state)) {
     if (known.has(key) || !isWatched(check.serviceName) || isInMaintenance(state, check)) continue;
-    const isBeginning = check.createIndex > standing.atIndex || check.output === '';
+    const isBeginning = check.createIndex > localStatus.atIndex || check.output === '';
     if (!isBeginning) return { certain: describeCheck(check), suspects };
     suspects.set(key, describeCheck(check));
   }
-  const lost = standing.healthyServices.find(
-    (name) => isWatched(name) && isLost(state, name, { standing, known }),
+  const lost = localStatus.healthyServices.find(
+    (name) => isWatched(name) && isLost(state, name, { localStatus, known }),
   );
   return { certain: lost && `service "${lost}" has no healthy instance left`, suspects };
 }
@@ -103,11 +103,11 @@ function isInMaintenance(state: State, { node, serviceId }: HealthCheck): boolea
 function isLost(
   state: State,
   service: string,
-  { standing, known }: { standing: Standing; known: ReadonlySet<ByteString> },
+  { localStatus, known }: { localStatus: LocalStatus; known: ReadonlySet<ByteString> },
 ): boolean {
   const key = tableKey(service);
   const changedAt = treeOf(state, serviceIndexTable).get(key)?.index;
-  if (changedAt !== undefined && changedAt <= standing.atIndex) return false;
+  if (changedAt !== undefined && changedAt <= localStatus.atIndex) return false;
   const isOldFailure = (check: HealthCheck): boolean =>
     check.status === 'critical' && known.has(checkTable.key(check));
   for (const { value } of treeOf(state, serviceTable, 'service').entries(key)) {

@@ -7,7 +7,7 @@ import { kindOf } from '../../global/federation/replace-items.js';
 import {
   DRY_RUN_INDEX,
   type Plan,
-  type PlanBasis,
+  type PlanInput,
   targetsOf,
   writesBetween,
 } from '../../global/federation/requests/plan.js';
@@ -26,7 +26,7 @@ import { takenBack, updateOperation } from './records.js';
  * @param version the version that the write will get.
  */
 export function withDenial(
-  { state, subjects, operations }: Plan & PlanBasis,
+  { state, subjects, operations }: Plan & PlanInput,
   deny: (transaction: StateTransaction) => void,
   version: Version,
 ): readonly WriteOperation[] {
@@ -54,8 +54,7 @@ function deniedValue(
 ): Uint8Array {
   const kind = kindOf(globalKindsOf(state), key);
   // No datacenter of this release serves or writes a value that it cannot read.
-  if (kind === undefined || (!isDeletion && kind.objectionTo(key, value) !== undefined))
-    return value;
+  if (kind === undefined || (!isDeletion && kind.problemOf(key, value) !== undefined)) return value;
   const transaction = new StateTransaction(state, DRY_RUN_INDEX);
 
   if (isDeletion) kind.delete(transaction, key);

@@ -8,7 +8,7 @@ import {
   type AccessRule,
   demandAll,
   demandGlobally,
-  globalVerdict,
+  globalPermissions,
   listOf,
   openRule,
   refusalFor,
@@ -103,7 +103,7 @@ export const rolloutStart: ServerEndpoint<StartRequest, Overview> = {
   name: 'Rollout.Start',
   kind: 'server',
   rule: {
-    authorise: ({ writes }, state, may) => deniedWrite(writes, state, globalVerdict(may)),
+    authorise: ({ writes }, state, may) => deniedWrite(writes, state, globalPermissions(may)),
     show({ rollout, reports }, may) {
       const shown = mayRead(rollout, may) ? rollout : withoutValues(rollout);
       return { value: visibleOverview({ rollout: shown, reports }, may), isTrimmed: false };
@@ -121,7 +121,7 @@ export const rolloutSteer: ServerEndpoint<SteerRequest, RolloutRecord> = {
   kind: 'server',
   rule: {
     authorise({ id }, state, here) {
-      const may = globalVerdict(here);
+      const may = globalPermissions(here);
       const rollout = findRollout(state, id);
       return refusalFor(rollout === undefined ? [operatorWrite] : steerDemands(rollout, may), may);
     },

@@ -19,7 +19,7 @@ import { rolloutQuota } from './quota.js';
 import { rolloutRoutes } from './routes.js';
 import { rolloutServer } from './server/rollout-server.js';
 import { afterChange } from './staging.js';
-import { prefixTable, rolloutTable, standingTable } from './table.js';
+import { localStatusTable, prefixTable, rolloutTable } from './table.js';
 import { writeRules } from './write-rules.js';
 
 /**
@@ -27,7 +27,7 @@ import { writeRules } from './write-rules.js';
  * make services unhealthy.
  */
 export const rollouts: Feature = defineFeature({
-  tables: [rolloutTable, standingTable, prefixTable],
+  tables: [rolloutTable, localStatusTable, prefixTable],
   commands: [takeBackCommand],
   endpoints: [
     rolloutGet,

@@ -1,9 +1,9 @@
 import { itemKinds } from '@konsul/replicator/core';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
+import { writeBlocker } from './blockers.js';
 import { itemTypeOf } from './item-types.js';
 import { ROLLOUT_STATES, type Rollout, type RolloutPrefix, type RolloutRecord } from './model.js';
-import { objectionToWrite } from './objections.js';
 import { settingProblem } from './prefixes.js';
 import { recordDemands } from './rights.js';
 import {
@@ -28,7 +28,7 @@ export const globalRollouts: GlobalKind<Rollout> = {
     prefix: ROLLOUT_KEYS,
     table: rolloutTable,
     content: rolloutRecordCodec,
-    objectionTo: recordProblem,
+    problemOf: recordProblem,
     view: ({ id, state, reason, changes }) => ({
       ID: id,
       State: state,
@@ -36,7 +36,7 @@ export const globalRollouts: GlobalKind<Rollout> = {
       Changes: changes.map(({ name }) => name),
     }),
   }),
-  objectionToWrite,
+  writeBlocker,
   operationDemands: recordDemands,
 };
 
@@ -48,7 +48,7 @@ export const globalRolloutPrefixes: GlobalKind<RolloutPrefix> = recordKind({
   prefix: PREFIX_KEYS,
   table: prefixTable,
   content: prefixSettingCodec,
-  objectionTo: settingProblem,
+  problemOf: settingProblem,
   demands: () => [{ resource: 'operator', name: '', access: 'write' }],
   view: ({ waves, holdMs }) => ({ Waves: waves, HoldMs: holdMs }),
 });

@@ -13,7 +13,7 @@ import {
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import type { Quotas, Usage } from '../global-bounds/usage.js';
 import type { PrefixSetting, Rollout, RolloutRecord, Schedule } from './model.js';
-import type { DatacenterReport, Readiness, StandingReport } from './reports.js';
+import type { DatacenterReport, LocalStatusReport, Readiness } from './reports.js';
 import type { RequestedWrite } from './requested-writes.js';
 import { rolloutRecordCodec, rolloutTable, scheduleFields } from './table.js';
 
@@ -117,9 +117,9 @@ export const reportCodec: Codec<DatacenterReport> = messageCodec<DatacenterRepor
       maxItems: count(4),
     }),
   ),
-  standings: many(
+  statuses: many(
     4,
-    messageCodec<StandingReport>({
+    messageCodec<LocalStatusReport>({
       id: text(1),
       startedAtMs: count(2),
       reason: text(3),

@@ -122,7 +122,7 @@ export interface Baseline {
 }
 
 /** A datacenter's local status record for a rollout that has reached it. */
-export interface Standing extends Baseline {
+export interface LocalStatus extends Baseline {
   readonly id: string;
   /** The `startedAtMs` of the rollout. */
   readonly startedAtMs: number;

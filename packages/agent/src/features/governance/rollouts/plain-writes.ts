@@ -75,7 +75,7 @@ export function convertWrite(
  * staged value for one of its items. The writer may have read that value. The check cannot be left
  * to the primary: it may run an older release, or the rollout may have just ended.
  */
-export function stagedObjection(
+export function stagedBlocker(
   state: State,
   operations: readonly WriteOperation[],
 ): string | undefined {

@@ -2,7 +2,7 @@ import type { Quotas, Usage } from '../global-bounds/usage.js';
 import type { RolloutName } from './model.js';
 
 /** A datacenter's report about a rollout that has reached it. */
-export interface StandingReport extends RolloutName {
+export interface LocalStatusReport extends RolloutName {
   /** The reason why the datacenter reverted the rollout. Empty while it serves the new values. */
   readonly reason: string;
   /** For how long the datacenter's present leader has watched the new values. */
@@ -35,7 +35,7 @@ export interface DatacenterReport {
   readonly readiness: Readiness;
   /** Why the datacenter is not ready; empty: it is. */
   readonly obstacle: string;
-  readonly standings: readonly StandingReport[];
+  readonly statuses: readonly LocalStatusReport[];
   /**
    * The datacenter's quotas for global data, and their use. Only the primary's quotas are enforced.
    */

@@ -1,5 +1,5 @@
 import type { WriteOperation } from '@konsul/replicator/core';
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { GlobalWriteEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import { isMalformed } from '../../../store/codec.js';
@@ -68,7 +68,7 @@ function decode(write: RequestedWrite): { endpoint: AnyWrite; request: unknown }
 export function deniedWrite(
   writes: readonly RequestedWrite[],
   state: State,
-  may: AclVerdict,
+  may: AclPermissions,
 ): string | undefined {
   for (const write of writes) {
     const read = decode(write);

@@ -1,5 +1,5 @@
 import { covers, isSameVersion, type WriteOperation } from '@konsul/replicator/core';
-import type { AclDemand, AclVerdict } from '../../../request/access-rule.js';
+import type { AclDemand, AclPermissions } from '../../../request/access-rule.js';
 import type { State } from '../../../store/state.js';
 import { isSame } from '../../../store/structural-equality.js';
 import { globalItemsOf } from '../../global/federation/global-items.js';
@@ -34,7 +34,7 @@ export function changeDemands(
 }
 
 /** Whether a caller may read all items of a rollout. */
-export function mayRead({ changes }: RolloutRecord, may: AclVerdict): boolean {
+export function mayRead({ changes }: RolloutRecord, may: AclPermissions): boolean {
   return changes.every((change) => changeDemands(change, 'read').every(may));
 }
 
@@ -43,7 +43,7 @@ export function mayRead({ changes }: RolloutRecord, may: AclVerdict): boolean {
  * active rollout, `operator:write` is an alternative. For an ended one it is not, because `abort`
  * then writes the items.
  */
-export function steerDemands(rollout: RolloutRecord, may: AclVerdict): readonly AclDemand[] {
+export function steerDemands(rollout: RolloutRecord, may: AclPermissions): readonly AclDemand[] {
   if (isActive(rollout) && may(operatorWrite)) return [];
   return rollout.changes.flatMap((change) => changeDemands(change, 'write'));
 }
@@ -59,7 +59,7 @@ export function steerDemands(rollout: RolloutRecord, may: AclVerdict): readonly 
  */
 export function recordDemands(
   operation: WriteOperation,
-  { state, may }: { readonly state: State; readonly may: AclVerdict },
+  { state, may }: { readonly state: State; readonly may: AclPermissions },
   demandsOf: (operation: WriteOperation) => readonly AclDemand[],
 ): readonly AclDemand[] | undefined {
   const record = rolloutIn(operation);

@@ -31,7 +31,7 @@ const steering: Readonly<Record<SteerAction, string>> = {
 
 /** The routes of rollouts and rollout prefixes. */
 export function rolloutRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   return [
     {
       path: '/v1/rollouts',
@@ -73,7 +73,7 @@ export function rolloutRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         GET: async (request) => {
           const id = request.parameter('id');
-          return json(datacentersView(await gateway.serve(rolloutOverview, id, request.options)));
+          return json(datacentersView(await requester.serve(rolloutOverview, id, request.options)));
         },
       },
     },
@@ -83,8 +83,8 @@ export function rolloutRoutes(context: RouteContext): readonly TypedRoute[] {
         summary: steering[action],
         methods: {
           PUT: async (request) => {
-            const wish = { id: request.parameter('id'), action, conflictCount: 0 };
-            return json(rolloutView(await gateway.serve(rolloutSteer, wish, request.options)));
+            const asked = { id: request.parameter('id'), action, conflictCount: 0 };
+            return json(rolloutView(await requester.serve(rolloutSteer, asked, request.options)));
           },
         },
       }),
@@ -94,7 +94,7 @@ export function rolloutRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function start(
-  { gateway, config, rng }: RouteContext,
+  { requester, config, rng }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/rollout'>> {
   const isDryRun = request.isOn('dry-run');
@@ -105,10 +105,10 @@ async function start(
     throw new HttpError(400, `a rollout needs 1 to ${CHANGES_MAX} Changes, got ${length}`);
   }
   const { options } = request;
-  const context = { gateway, options, rng, valueBytesMax: config.limits.kvMaxValueBytes };
+  const context = { requester, options, rng, valueBytesMax: config.limits.kvMaxValueBytes };
   const writes: RequestedWrite[] = [];
   for (const change of body.Changes) writes.push(await writeOf(change, context));
-  const overview = await gateway.serve(
+  const overview = await requester.serve(
     rolloutStart,
     {
       id: body.ID,
@@ -126,7 +126,7 @@ async function start(
 }
 
 function prefixRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   const deletion = { waves: [], holdMs: 0, allowsOlder: false, isDeletion: true };
   return [
     {
@@ -154,10 +154,10 @@ function prefixRoutes(context: RouteContext): readonly TypedRoute[] {
             allowsOlder: body.AllowOlder,
             isDeletion: false,
           };
-          return json(await gateway.serve(rolloutPrefixApply, setting, request.options));
+          return json(await requester.serve(rolloutPrefixApply, setting, request.options));
         },
         DELETE: async ({ tailBytes: prefix, options }) =>
-          (await gateway.serve(rolloutPrefixApply, { ...deletion, prefix }, options))
+          (await requester.serve(rolloutPrefixApply, { ...deletion, prefix }, options))
             ? json(true)
             : text(404, `there is no rollout prefix ${quoteKey(prefix)}`),
       },

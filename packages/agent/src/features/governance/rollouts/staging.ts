@@ -4,7 +4,7 @@ import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { AnyTable } from '../../../store/table.js';
 import { GlobalItems, transactionReader } from '../../global/federation/global-items.js';
 import type { AppliedChange } from '../../global/federation/hooks.js';
-import { clearBelow, objectionTo } from '../../global/federation/replace-items.js';
+import { clearBelow, problemOf } from '../../global/federation/replace-items.js';
 import { type Staging, stageItem, unstageItem } from '../../global/federation/staged-items.js';
 import { currentRole, stagedTable } from '../../global/federation/table.js';
 import { noteBaseline } from './baseline.js';
@@ -12,7 +12,7 @@ import { activeRollouts, claimOn } from './claims.js';
 import { describeItem } from './item-types.js';
 import { isSameRollout, type Rollout, type RolloutName } from './model.js';
 import { progressOf, rivalText } from './progress.js';
-import { PREFIX_KEYS, prefixTable, ROLLOUT_KEYS, rolloutTable, standingTable } from './table.js';
+import { localStatusTable, PREFIX_KEYS, prefixTable, ROLLOUT_KEYS, rolloutTable } from './table.js';
 import { hasReached } from './waves.js';
 
 /** The datacenter that applies the log entry, and the kinds of global data. */
@@ -20,7 +20,7 @@ export type Place = Pick<AppliedChange, 'datacenter' | 'kinds'>;
 
 /** Updates the staged values after a log entry has changed the federation's data. */
 export function afterChange(transaction: StateTransaction, change: AppliedChange): void {
-  const tables = [rolloutTable, standingTable, prefixTable] as readonly AnyTable[];
+  const tables = [rolloutTable, localStatusTable, prefixTable] as readonly AnyTable[];
   if (tables.every((table) => transaction.table(table).count() === 0)) return;
   const { action, before, keys, cleared, kinds, datacenter } = change;
   const { record } = currentRole(transaction);
@@ -48,11 +48,11 @@ export function takeBack(
   { id, startedAtMs }: RolloutName,
   reason: string,
 ): void {
-  const standings = transaction.table(standingTable);
-  const known = standings.get(id);
+  const statuses = transaction.table(localStatusTable);
+  const known = statuses.get(id);
   if (known?.startedAtMs === startedAtMs && known.reason !== '') return;
   const baseline = { criticalChecks: [], healthyServices: [] };
-  standings.put({ id, startedAtMs, atIndex: transaction.index, ...baseline, reason });
+  statuses.put({ id, startedAtMs, atIndex: transaction.index, ...baseline, reason });
 }
 
 /**
@@ -63,13 +63,13 @@ export function takeBack(
 export function stageRollouts(transaction: StateTransaction, place: Place): void {
   const active = activeRollouts(transactionReader(transaction));
   const reached = active.filter((rollout) => hasReached(rollout, place.datacenter));
-  const standings = transaction.table(standingTable);
-  for (const { value: standing } of standings.entries()) {
+  const statuses = transaction.table(localStatusTable);
+  for (const { value: localStatus } of statuses.entries()) {
     // If this datacenter has reverted a rollout, remember that as long as the rollout is active: a
     // new primary may open the same wave again.
-    const relevant = standing.reason === '' ? reached : active;
-    if (!relevant.some((rollout) => isSameRollout(rollout, standing)))
-      standings.delete(standing.id);
+    const relevant = localStatus.reason === '' ? reached : active;
+    if (!relevant.some((rollout) => isSameRollout(rollout, localStatus)))
+      statuses.delete(localStatus.id);
   }
   const wanted = new Map<ByteString, Staging>();
   for (const rollout of reached) {
@@ -81,7 +81,7 @@ export function stageRollouts(transaction: StateTransaction, place: Place): void
     const isWanted = wanted.get(staged.key)?.owner === staged.owner;
     // A staged item is outdated if its rollout's status record was written in this transaction. The
     // item then belongs to an earlier rollout with the same id.
-    const isOutdated = standings.get(staged.owner)?.atIndex === transaction.index;
+    const isOutdated = statuses.get(staged.owner)?.atIndex === transaction.index;
     if (!isWanted || isOutdated) unstageItem(transaction, place.kinds, staged);
   }
   for (const staging of wanted.values()) stageItem(transaction, place.kinds, staging);
@@ -96,18 +96,18 @@ function stagingsOf(
   kinds: readonly GlobalKind[],
   { rollout, wanted }: { rollout: Rollout; wanted: ReadonlyMap<ByteString, Staging> },
 ): readonly Staging[] {
-  const standing = transaction.table(standingTable).get(rollout.id);
-  if (standing !== undefined && standing.reason !== '') return [];
+  const localStatus = transaction.table(localStatusTable).get(rollout.id);
+  if (localStatus !== undefined && localStatus.reason !== '') return [];
   const items = new GlobalItems(kinds, transactionReader(transaction));
   const progress = rollout.changes.map((change) => progressOf(items, change));
   const rival = rollout.changes[progress.indexOf('other')];
   // Wait rather than revert: a datacenter that is still catching up may receive the rollout before
   // the item versions that it replaces.
-  if (rival !== undefined && standing === undefined) return [];
+  if (rival !== undefined && localStatus === undefined) return [];
   const reason =
     (rival && rivalText(rival)) ??
     overlapOf(rollout, wanted) ??
-    (standing === undefined
+    (localStatus === undefined
       ? (unreadableOf(rollout, kinds) ?? noteBaseline(transaction, rollout))
       : undefined);
   if (reason !== undefined) {
@@ -139,8 +139,8 @@ function overlapOf(
 
 function unreadableOf({ changes }: Rollout, kinds: readonly GlobalKind[]): string | undefined {
   for (const change of changes) {
-    const objection = change.isDeletion ? undefined : objectionTo(kinds, change.key, change.value);
-    if (objection !== undefined) return `${describeItem(change)} cannot be stored: ${objection}`;
+    const problem = change.isDeletion ? undefined : problemOf(kinds, change.key, change.value);
+    if (problem !== undefined) return `${describeItem(change)} cannot be stored: ${problem}`;
   }
   return undefined;
 }

@@ -17,6 +17,7 @@ import {
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { defineTable, type Table } from '../../../store/table.js';
 import type {
+  LocalStatus,
   PrefixSetting,
   Rollout,
   RolloutChange,
@@ -24,7 +25,6 @@ import type {
   RolloutRecord,
   RolloutState,
   Schedule,
-  Standing,
   Unwatched,
   Wave,
 } from './model.js';
@@ -99,12 +99,12 @@ export const rolloutTable: Table<Rollout> = defineTable({
 });
 
 /** This datacenter's local status records for rollouts, by rollout id. */
-export const standingTable: Table<Standing> = defineTable({
+export const localStatusTable: Table<LocalStatus> = defineTable({
   name: 'rolloutStandings',
   number: 62,
   isIndexed: false,
   indexFields: ['atIndex'],
-  record: messageCodec<Standing>({
+  record: messageCodec<LocalStatus>({
     id: text(1),
     startedAtMs: count(2),
     atIndex: count(3),

@@ -69,7 +69,7 @@ function changeView({
 function contentOf(key: string, bytes: Uint8Array): string | null {
   if (bytes.length === 0) return null;
   const kind = kindOf(changeableKinds, key);
-  const isReadable = kind !== undefined && kind.objectionTo(key, bytes) === undefined;
+  const isReadable = kind !== undefined && kind.problemOf(key, bytes) === undefined;
   return Buffer.from(isReadable ? kind.contentOf(bytes).value : bytes).toString('base64');
 }
 
@@ -86,14 +86,14 @@ export function datacentersView({ rollout, reports }: Overview): readonly api.Ro
 
 function statusOf(
   rollout: RolloutRecord,
-  { standings, obstacle }: DatacenterReport,
+  { statuses, obstacle }: DatacenterReport,
 ): Omit<api.RolloutDatacenter, 'Datacenter' | 'Wave'> {
-  const standing = standings.find((one) => isSameRollout(one, rollout));
-  if (standing === undefined) {
+  const localStatus = statuses.find((one) => isSameRollout(one, rollout));
+  if (localStatus === undefined) {
     const status = !isActive(rollout) ? 'ended' : obstacle === '' ? 'waiting' : 'unwatched';
     return { Status: status, Reason: obstacle, HealthyFor: null };
   }
-  const { reason, suspect, watchedForMs, suspectForMs } = standing;
+  const { reason, suspect, watchedForMs, suspectForMs } = localStatus;
   if (reason !== '') return { Status: 'taken-back', Reason: reason, HealthyFor: null };
   const healthyForMs = Math.max(0, watchedForMs - suspectForMs);
   return { Status: 'showing', Reason: suspect, HealthyFor: durationOf(healthyForMs) };

@@ -30,7 +30,7 @@ test.each([
 test('no answer about a rollout shows a hidden check', () => {
   const reason = 'check "up" on node "db-1" became critical';
   const rollout = { changes: [], reason } as never;
-  const reports = [{ standings: [{ reason, suspect: reason }] }] as never;
+  const reports = [{ statuses: [{ reason, suspect: reason }] }] as never;
   const shown = [
     rolloutList.rule.show([rollout], may),
     rolloutGet.rule.show([rollout], may),

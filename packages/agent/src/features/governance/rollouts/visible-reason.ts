@@ -1,4 +1,4 @@
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { Overview } from './messages.js';
 
 /**
@@ -10,7 +10,7 @@ const CHECK = /^check "[^"]*"(?: of service "(?<service>[^"]*)")? on node "(?<no
 const SERVICE = /^service "(?<service>[^"]*)" has no/;
 
 /** A rollout's reason without the names and the output of a check that the caller may not read. */
-export function visibleReason(reason: string, may: AclVerdict): string {
+export function visibleReason(reason: string, may: AclPermissions): string {
   const found = DAMAGE.exec(reason);
   if (found === null) return reason;
   const [place] = found;
@@ -28,19 +28,19 @@ export function visibleReason(reason: string, may: AclVerdict): string {
 /** Applies {@link visibleReason} to an object. Returns the same object if nothing is hidden. */
 export function withVisibleReason<Holder extends { readonly reason: string }>(
   holder: Holder,
-  may: AclVerdict,
+  may: AclPermissions,
 ): Holder {
   const reason = visibleReason(holder.reason, may);
   return reason === holder.reason ? holder : { ...holder, reason };
 }
 
 /** Applies {@link visibleReason} to a rollout and to the reports of its datacenters. */
-export function visibleOverview({ rollout, reports }: Overview, may: AclVerdict): Overview {
+export function visibleOverview({ rollout, reports }: Overview, may: AclPermissions): Overview {
   return {
     rollout: withVisibleReason(rollout, may),
     reports: reports.map((report) => ({
       ...report,
-      standings: report.standings.map((one) => ({
+      statuses: report.statuses.map((one) => ({
         ...withVisibleReason(one, may),
         suspect: visibleReason(one.suspect, may),
       })),

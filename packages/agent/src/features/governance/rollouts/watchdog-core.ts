@@ -2,7 +2,7 @@ import type { ProtocolCore } from '@konsul/runtime/core';
 import type { Damage } from './damage.js';
 import { NEW_CHECK_MS, SILENCE_MS } from './limits.js';
 import { isSameRollout, type RolloutName } from './model.js';
-import type { StandingReport } from './reports.js';
+import type { LocalStatusReport } from './reports.js';
 
 /**
  * The interval at which an unchanged state is evaluated again, to notice timeouts and to retry
@@ -74,7 +74,7 @@ export class WatchdogCore implements ProtocolCore<WatchdogInput, WatchdogEffect>
   }
 
   /** The reports about all rollouts whose values this datacenter serves, as of the last step. */
-  reports(): readonly StandingReport[] {
+  reports(): readonly LocalStatusReport[] {
     return this.#watches.map(({ id, startedAtMs, sinceMs, suspects, reason = '' }) => {
       const [oldest] = suspects.values();
       return {

@@ -1,7 +1,7 @@
 import type { ProtocolCore } from '@konsul/runtime/core';
 import { SILENCE_MS } from './limits.js';
 import { isSameRollout, type Rollout, type RolloutName, type Unwatched } from './model.js';
-import type { DatacenterReport, StandingReport } from './reports.js';
+import type { DatacenterReport, LocalStatusReport } from './reports.js';
 import { waveOf } from './waves.js';
 
 /**
@@ -173,7 +173,7 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     // Halt if any member has reverted the rollout. This includes unwatched datacenters, which may
     // have come back and seen the damage.
     for (const name of members) {
-      const reason = this.#standingOf(name, rollout)?.reason ?? '';
+      const reason = this.#localStatusOf(name, rollout)?.reason ?? '';
       if (reason !== '') return halt(`${name}: ${reason}`);
     }
     const listed = rollout.waves.flatMap((wave) => wave.watched);
@@ -188,9 +188,9 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     return this.#nextWave(view, nowMs);
   }
 
-  #standingOf(datacenter: string, rollout: Rollout): StandingReport | undefined {
-    const standings = this.#contacts.get(datacenter)?.last?.report.standings;
-    return standings?.find((standing) => isSameRollout(standing, rollout));
+  #localStatusOf(datacenter: string, rollout: Rollout): LocalStatusReport | undefined {
+    const statuses = this.#contacts.get(datacenter)?.last?.report.statuses;
+    return statuses?.find((localStatus) => isSameRollout(localStatus, rollout));
   }
 
   /**
@@ -204,7 +204,7 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
   ): string | undefined {
     for (const name of watched) {
       const last = this.#contacts.get(name)?.last;
-      const isShowing = last !== undefined && this.#standingOf(name, rollout) !== undefined;
+      const isShowing = last !== undefined && this.#localStatusOf(name, rollout) !== undefined;
       const heardAtMs = isShowing ? last.askedAtMs : (hold.heardAtMs.get(name) ?? nowMs);
       hold.heardAtMs.set(name, heardAtMs);
       if (nowMs - heardAtMs < SILENCE_MS) continue;
@@ -220,12 +220,12 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     // to observe.
     const newest = rollout.waves[rollout.openWaveCount - 1]?.watched ?? [];
     const holdMs = newest.length === 0 ? 0 : rollout.holdMs;
-    const standings = watched.map((name) => this.#standingOf(name, rollout));
-    if (standings.includes(undefined)) return false;
+    const statuses = watched.map((name) => this.#localStatusOf(name, rollout));
+    if (statuses.includes(undefined)) return false;
     hold.beganAtMs ??= nowMs;
     const endMs = hold.beganAtMs + holdMs;
     return watched.every((name, at) => {
-      const { watchedForMs = 0, suspectForMs = 0, suspect = '' } = standings[at] ?? {};
+      const { watchedForMs = 0, suspectForMs = 0, suspect = '' } = statuses[at] ?? {};
       // A report proves that the datacenter was healthy for a period. The period starts when its
       // current leader began to monitor the rollout, and ends when the report was requested. If a
       // new check is critical (`suspect`), the period ends earlier, when that check became

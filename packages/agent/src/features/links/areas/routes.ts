@@ -74,12 +74,12 @@ export function areaRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function createArea(
-  { gateway, config, rng }: RouteContext,
+  { requester, config, rng }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'POST /v1/operator/area'>> {
   const body = await request.json(areaBody);
   const id = randomUuid(rng);
-  await gateway.write(
+  await requester.write(
     areaApply,
     {
       type: 'area-create',
@@ -98,12 +98,12 @@ async function createArea(
 
 /** Changes an area. Fields that are not given stay unchanged. */
 async function updateArea(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/operator/area/:id'>> {
   const body = await request.json(areaBody);
   const id = request.parameter('id');
-  const { value } = await gateway.read(areaGet, { name: id }, request.options);
+  const { value } = await requester.read(areaGet, { name: id }, request.options);
   const [existing] = value;
   if (existing === undefined) return text(404, `No area found with ID "${id}"`);
   for (const [field, given, is] of [
@@ -123,34 +123,34 @@ async function updateArea(
     body.RetryJoin === undefined && body.RelayTo === undefined
       ? ({ type: 'area-update', id, useTls } as const)
       : ({ type: 'area-change', id, useTls, retryJoin, relayTo } as const);
-  await gateway.write(areaApply, command, request.options);
+  await requester.write(areaApply, command, request.options);
   return json({ ID: id });
 }
 
 async function deleteArea(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'DELETE /v1/operator/area/:id'>> {
   const id = request.parameter('id');
-  await gateway.write(areaApply, { type: 'area-delete', id }, request.options);
+  await requester.write(areaApply, { type: 'area-delete', id }, request.options);
   return done();
 }
 
 async function joinArea(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/operator/area/:id/join'>> {
   const addresses = await request.json(joinBody);
   const areaId = request.parameter('id');
-  const results = await gateway.serve(areaJoin, { areaId, addresses }, request.options);
+  const results = await requester.serve(areaJoin, { areaId, addresses }, request.options);
   return json(results.map(areaJoinResultView));
 }
 
 async function listMembers(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/operator/area/:id/members'>> {
   const areaId = request.parameter('id');
-  const members = await gateway.serve(areaMembers, { areaId }, request.options);
+  const members = await requester.serve(areaMembers, { areaId }, request.options);
   return json(members.map(areaMemberView));
 }

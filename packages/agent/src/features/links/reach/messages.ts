@@ -1,4 +1,4 @@
-import type { WayFailure, WayFailureType } from '../../../request/way-failure.js';
+import type { RouteFailure, RouteFailureType } from '../../../request/route-failure.js';
 import type { Codec } from '../../../store/codec.js';
 import {
   count,
@@ -28,7 +28,7 @@ export interface ReachedDatacenter {
    */
   readonly silenceMs?: number | undefined;
   /** Why servers of the datacenter cannot be called directly. */
-  readonly failures: readonly WayFailure[];
+  readonly failures: readonly RouteFailure[];
 }
 
 interface WrittenFailure {
@@ -39,7 +39,7 @@ interface WrittenFailure {
   readonly reason: string;
 }
 
-const failureCodec: Codec<WayFailure> = mappedCodec<WayFailure, WrittenFailure>(
+const failureCodec: Codec<RouteFailure> = mappedCodec<RouteFailure, WrittenFailure>(
   messageCodec({
     type: text(1),
     datacenter: text(2),
@@ -53,7 +53,7 @@ const failureCodec: Codec<WayFailure> = mappedCodec<WayFailure, WrittenFailure>(
       ...failure,
       // The type is not validated, because a newer release may send types that this one does not
       // know.
-      type: type as WayFailureType,
+      type: type as RouteFailureType,
       ...(server === '' ? {} : { server }),
       ...(sinceMs === 0 ? {} : { sinceMs }),
     }),

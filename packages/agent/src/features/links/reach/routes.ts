@@ -5,7 +5,7 @@ import { reachList } from './endpoints.js';
 import { reachedDatacenterView } from './views.js';
 
 /** The HTTP route that lists the other datacenters and how they are reached. */
-export function reachRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
+export function reachRoutes({ requester }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/operator/reach',
@@ -13,7 +13,7 @@ export function reachRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
         'The other datacenters that a server knows, each with the datacenters that calls go through, or the reasons why there is no route.',
       methods: {
         GET: async ({ options }) =>
-          json((await gateway.serve(reachList, {}, options)).map(reachedDatacenterView)),
+          json((await requester.serve(reachList, {}, options)).map(reachedDatacenterView)),
       },
     },
   ];

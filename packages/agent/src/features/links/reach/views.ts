@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import type { WayFailure } from '../../../request/way-failure.js';
+import type { RouteFailure } from '../../../request/route-failure.js';
 import type { ReachedDatacenter } from './messages.js';
 
 /**
@@ -14,7 +14,7 @@ export function reachedDatacenterView(reached: ReachedDatacenter): api.ReachedDa
   };
 }
 
-function failureView({ type, server = '', sinceMs, reason }: WayFailure): api.ReachFailure {
+function failureView({ type, server = '', sinceMs, reason }: RouteFailure): api.ReachFailure {
   const since = sinceMs === undefined ? null : new Date(sinceMs).toISOString();
   return { Type: type, Server: server, Since: since, Reason: reason };
 }

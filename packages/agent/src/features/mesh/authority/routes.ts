@@ -5,7 +5,7 @@ import { type ApiResponse, done, json, withHeaders } from '../../../kit/http/api
 import { HttpError } from '../../../kit/http/http-error.js';
 import { readOptionsOf } from '../../../kit/http/read-options.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
-import type { CachedAnswer } from '../../../request/cached-reads.js';
+import type { CachedAnswer } from '../../../request/agent-cache.js';
 import type { RouteContext } from '../../route-context.js';
 import { changeOf, configurationBody } from './configuration-body.js';
 import { caConfiguration, caConfigure, caFound, caRoots } from './endpoints.js';
@@ -24,7 +24,7 @@ const PEM_CHAIN = 'application/pem-certificate-chain';
 
 /** The routes of the certificate authority, for proxies, services and operators. */
 export function authorityRoutes(context: AuthorityContext): readonly TypedRoute[] {
-  const { gateway, config } = context;
+  const { requester, config } = context;
   const served = context.local.servedLeaves;
   const leaves = new Leaves({ ...context, served }, leafIssuer(context, config.datacenter));
   return [
@@ -58,7 +58,7 @@ export function authorityRoutes(context: AuthorityContext): readonly TypedRoute[
         PUT: async (request) => {
           const isRootWanted = request.isOn('rotate');
           const change = changeOf(await request.json(configurationBody), isRootWanted);
-          await gateway.serve(caConfigure, change, request.options);
+          await requester.serve(caConfigure, change, request.options);
           return done();
         },
       },
@@ -80,7 +80,7 @@ async function answerRoots(context: AuthorityContext, request: ApiRequest): Prom
     });
   const response = await read();
   if (isFounded) return response;
-  await context.gateway.serve(caFound, {}, request.options);
+  await context.requester.serve(caFound, {}, request.options);
   return await read();
 }
 
@@ -98,7 +98,7 @@ async function answerKnownRoots(
   const known = await knownRoots(context, options);
   if (minIndex === 0 || known.answer.index !== minIndex) return showKnown(known, isPem);
   const waiting = { ...options, consistency: 'stale', minIndex, waitMs } as const;
-  const answer = await context.gateway.read(caRoots, {}, waiting).catch(() => known.answer);
+  const answer = await context.requester.read(caRoots, {}, waiting).catch(() => known.answer);
   return showKnown({ answer, isHit: false, ageMs: 0 }, isPem);
 }
 

@@ -5,9 +5,9 @@ import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoin
 import type { GlobalRule } from '../../../request/global-rule.js';
 import type { Codec } from '../../../store/codec.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { listCodec, messageCodec, text } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
-import type { Sifted } from '../../../store/sifted.js';
 import { type State, treeOf } from '../../../store/state.js';
 import {
   applyChange,
@@ -67,7 +67,7 @@ const visible: AccessRule<unknown, readonly ConfigEntry[]> = {
 };
 
 /** All entries of a kind, by name. */
-export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Sifted<ConfigEntry>> = {
+export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Filtered<ConfigEntry>> = {
   name: 'ConfigEntry.List',
   kind: 'read',
   rule: visible,

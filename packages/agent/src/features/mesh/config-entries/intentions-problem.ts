@@ -1,7 +1,7 @@
 import { patternProblem } from '@konsul/mesh/core';
 import { isSame } from '../../../store/structural-equality.js';
 import { intentionPermission } from './fields/services.js';
-import { objectionToValue } from './fields/shape.js';
+import { valueProblem } from './fields/shape.js';
 import type { JsonObject } from './table.js';
 
 /**
@@ -67,7 +67,7 @@ export function permissionsProblem(
     const permission = (given ?? {}) as JsonObject;
     const name = `${where}Permissions[${place}]`;
     const problem =
-      objectionToValue(intentionPermission, permission, name) ??
+      valueProblem(intentionPermission, permission, name) ??
       actionProblem(permission['Action'], name) ??
       pathsProblem(permission, name) ??
       patternsProblem(permission, name);

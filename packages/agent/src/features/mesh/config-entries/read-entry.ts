@@ -1,5 +1,5 @@
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
-import { canonical, FREE, fieldsOf, objectionToValue, withoutBlocks } from './fields/shape.js';
+import { canonical, FREE, fieldsOf, valueProblem, withoutBlocks } from './fields/shape.js';
 import { intentionsProblem, withoutKnownSources } from './intentions-problem.js';
 import { kindNamed } from './kinds.js';
 import { resolverProblem } from './resolver-problem.js';
@@ -76,9 +76,9 @@ export function entryProblem(
     present === undefined
       ? content
       : withoutKnownSources(content, canonicalContent(kind, present.content));
-  const objection =
-    objectionToValue(fields, checked) ??
+  const problem =
+    valueProblem(fields, checked) ??
     (kind === 'service-intentions' ? intentionsProblem(checked) : undefined) ??
     (kind === 'service-resolver' ? resolverProblem(name, checked) : undefined);
-  return objection === undefined ? undefined : commandFailure('ENTRY_INVALID', objection);
+  return problem === undefined ? undefined : commandFailure('ENTRY_INVALID', problem);
 }

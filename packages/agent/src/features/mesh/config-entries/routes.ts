@@ -15,7 +15,7 @@ import { configEntrySchema, entryView } from './view.js';
 
 /** The routes of config entries. */
 export function configRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   return [
     {
       path: '/v1/config',
@@ -24,7 +24,7 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
         PUT: async (request) => {
           const entry = await request.json(entryBody);
           const change = { entry, ...conditionOf(request) };
-          const isDone = await gateway.write(configApply, change, request.options);
+          const isDone = await requester.write(configApply, change, request.options);
           const notice = noEffectNotice(entry);
           return json(isDone, notice === undefined ? {} : { 'X-Konsul-No-Effect': notice });
         },
@@ -45,7 +45,7 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
         DELETE: async (request) => {
           const { isConditional, expectedIndex } = conditionOf(request);
           const removal = { kind: kindOf(request), name: request.parameter('name') };
-          const isDone = await gateway.write(
+          const isDone = await requester.write(
             configDelete,
             { ...removal, isConditional, expectedIndex },
             request.options,

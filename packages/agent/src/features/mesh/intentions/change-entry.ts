@@ -26,7 +26,7 @@ export async function editIntention(
   wanted: Pick<IntentionEdit, 'command' | 'condition'> & Partial<IntentionEdit>,
 ): Promise<boolean> {
   const edit = { expectedIndex: 0, id: '', isMoved: false, ...wanted };
-  const outcome = await context.gateway
+  const outcome = await context.requester
     .write(intentionEdit, edit, request.options)
     .catch((error: unknown) => {
       // The datacenter belongs to no federation, or a server runs a release without edits.
@@ -43,21 +43,21 @@ export async function editIntention(
  * destination. If the entry changes meanwhile, the edit is made again on the new one.
  */
 async function changeEntry(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   { options }: ApiRequest,
   edit: IntentionEdit,
 ): Promise<EditOutcome> {
   const name = edit.command.destination;
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const key = { kind: INTENTIONS_KIND, name };
-    const entry = await readToChange(gateway, key, options);
+    const entry = await readToChange(requester, key, options);
     const changed = editedEntry(entry, edit);
     if (changed === 'unchanged' || changed === 'duplicate') return changed;
     const condition = { isConditional: true, expectedIndex: entry?.modifyIndex ?? 0 };
     const isDone =
       changed === 'deleted'
-        ? await gateway.write(configDelete, { ...key, ...condition }, options)
-        : await gateway.write(configApply, { entry: changed, ...condition }, options);
+        ? await requester.write(configDelete, { ...key, ...condition }, options)
+        : await requester.write(configApply, { entry: changed, ...condition }, options);
     if (isDone) return 'done';
   }
   const subject = `the intentions of ${JSON.stringify(name)}`;
@@ -71,16 +71,20 @@ async function changeEntry(
  * does not exist.
  */
 async function readToChange(
-  gateway: RouteContext['gateway'],
+  requester: RouteContext['requester'],
   key: EntryQuery,
   options: ApiRequest['options'],
 ): Promise<ConfigEntry | undefined> {
   try {
-    const { value } = await gateway.read(configGet, key, options);
+    const { value } = await requester.read(configGet, key, options);
     return value[0];
   } catch (error) {
     if (error instanceof RequestError && error.code === 'DENIED') {
-      await gateway.write(configDelete, { ...key, isConditional: true, expectedIndex: 0 }, options);
+      await requester.write(
+        configDelete,
+        { ...key, isConditional: true, expectedIndex: 0 },
+        options,
+      );
     }
     throw error;
   }

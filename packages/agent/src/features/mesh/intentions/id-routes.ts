@@ -3,8 +3,8 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo } from '../../../kit/http/typed-route.js';
-import { uuidObjection } from '../../../kit/http/uuid.js';
-import type { RequestOptions } from '../../../request/gateway.js';
+import { uuidProblem } from '../../../kit/http/uuid.js';
+import type { RequestOptions } from '../../../request/requester.js';
 import type { RouteContext } from '../../route-context.js';
 import { readDefinition } from './body.js';
 import { editIntention } from './change-entry.js';
@@ -83,16 +83,16 @@ export function missing(): ApiResponse<never> {
 }
 
 async function findById(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
   options: RequestOptions = request.options,
 ): Promise<Intention | undefined> {
   const id = request.parameter('id').toLowerCase();
-  const objection = uuidObjection(id);
-  if (objection !== undefined) {
-    throw new HttpError(400, `failed intention lookup: index error: ${objection}`);
+  const problem = uuidProblem(id);
+  if (problem !== undefined) {
+    throw new HttpError(400, `failed intention lookup: index error: ${problem}`);
   }
-  const { value } = await gateway.read(intentionList, EVERY_INTENTION, options);
+  const { value } = await requester.read(intentionList, EVERY_INTENTION, options);
   return value.find((one) => one.id !== '' && one.id.toLowerCase() === id);
 }
 
@@ -115,6 +115,6 @@ async function findToChange(
   }
   // Callers without a token are not told of hidden items.
   const anyOfThem = { by: 'destination', names: [WILDCARD] };
-  await context.gateway.read(intentionMatch, anyOfThem, request.options);
+  await context.requester.read(intentionMatch, anyOfThem, request.options);
   return undefined;
 }

@@ -156,7 +156,7 @@ async function writeExact(
 ): Promise<ApiResponse<boolean>> {
   const isDone = isConditional
     ? await editIntention(context, request, { command, condition: 'index', expectedIndex })
-    : await context.gateway.write(intentionApply, command, request.options);
+    : await context.requester.write(intentionApply, command, request.options);
   return json(isDone);
 }
 
@@ -229,7 +229,7 @@ async function authorize(
     destination: serviceName(target),
     isAuthorization: true,
   };
-  const { value } = await context.gateway.read(intentionCheck, query, request.options);
+  const { value } = await context.requester.read(intentionCheck, query, request.options);
   const [first] = value;
   const { isAllowed, reason } = defaultDecision(context.config);
   if (first === undefined) return json({ Authorized: isAllowed, Reason: reason });

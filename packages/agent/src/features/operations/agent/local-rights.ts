@@ -43,7 +43,7 @@ export async function demandOwn(
   { node, unknown }: { readonly node: string; readonly unknown: RequestError },
 ): Promise<void> {
   if (demand !== undefined) return await request.demand(demand);
-  const may = await request.verdict();
+  const may = await request.permissions();
   if (!may({ resource: 'node', name: node, access: 'write' })) throw unknown;
 }
 

@@ -38,7 +38,7 @@ async function setToken(
   { local, config }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/agent/token/*name'>> {
-  const { bearer } = await request.verdict();
+  const { bearer } = await request.permissions();
   if (bearer === undefined) return text(401, 'ACL support disabled');
   await request.demand({ resource: 'agent', name: config.nodeName, access: 'write' });
   const name = tokenNames.get(request.tail);

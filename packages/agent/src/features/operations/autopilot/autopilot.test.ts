@@ -44,7 +44,7 @@ function serve(report: Partial<AutopilotReport>): void {
     warnings: ['too many elections'],
     ...report,
   };
-  api.gateway.served.set('Operator.AutopilotState', () => whole);
+  api.requester.served.set('Operator.AutopilotState', () => whole);
 }
 
 test('the HTTP status says whether all servers are healthy, and the body is the same in both cases', async () => {
@@ -93,12 +93,12 @@ test('the state lists the servers by their ids', async () => {
 describe('the settings', () => {
   const path = '/v1/operator/autopilot/configuration';
   const stored = (): unknown => {
-    const { state } = api.gateway.holderOf('dc1');
+    const { state } = api.requester.holderOf('dc1');
     return settingsInForce(state, defaultSettings.autopilot);
   };
 
   test('are shown in the format of the API', async () => {
-    api.gateway.served.set('Operator.AutopilotSettings', stored as () => unknown);
+    api.requester.served.set('Operator.AutopilotSettings', stored as () => unknown);
     expect(parse(await api.get(path))).toMatchObject({
       CleanupDeadServers: true,
       LastContactThreshold: '200ms',

@@ -47,14 +47,14 @@ const settingsBody = record({
 
 /** Routes for operators and monitors: the health of the servers, and autopilot's settings. */
 export function autopilotRoutes(context: RouteContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   return [
     {
       path: '/v1/operator/autopilot/health',
       summary: 'The health of the servers; 429 while one is unhealthy.',
       methods: {
         GET: async ({ serveOptions }) => {
-          const report = await gateway.serve(autopilotState, {}, serveOptions);
+          const report = await requester.serve(autopilotState, {}, serveOptions);
           // Report the health in the status code too, since monitors read nothing else.
           const answer = json(healthView(report));
           if (report.isHealthy) return answer;
@@ -67,7 +67,7 @@ export function autopilotRoutes(context: RouteContext): readonly TypedRoute[] {
       summary: 'The health of the servers, their votes, and how many more may fail.',
       methods: {
         GET: async ({ serveOptions }) =>
-          json(stateView(await gateway.serve(autopilotState, {}, serveOptions))),
+          json(stateView(await requester.serve(autopilotState, {}, serveOptions))),
       },
     },
     {
@@ -75,7 +75,7 @@ export function autopilotRoutes(context: RouteContext): readonly TypedRoute[] {
       summary: 'Reads or replaces the settings of autopilot.',
       methods: {
         GET: async ({ serveOptions }) =>
-          json(settingsView(await gateway.serve(autopilotSettings, {}, serveOptions))),
+          json(settingsView(await requester.serve(autopilotSettings, {}, serveOptions))),
         PUT: (request) => changeSettings(context, request),
       },
     },
@@ -93,14 +93,14 @@ function storedIndexOf(shown: number): number {
 
 /** Replaces the settings. Fields that the body leaves out get their documented defaults. */
 async function changeSettings(
-  { gateway }: RouteContext,
+  { requester }: RouteContext,
   request: ApiRequest,
 ): Promise<ApiResponse<boolean>> {
   const isConditional = request.query.has('cas');
   const expected = isConditional ? indexParameter(request, 'cas', 'Error parsing cas value') : 0;
   const body = await request.json(settingsBody);
   const defaults = defaultSettings.autopilot;
-  const isDone = await gateway.write(
+  const isDone = await requester.write(
     autopilotApply,
     {
       type: 'autopilot-configure',

@@ -10,7 +10,7 @@ import type { AclDemand } from '../../../request/access-rule.js';
 import type { RouteContext } from '../../route-context.js';
 import { eventFire } from './endpoints.js';
 import type { RecentEvents } from './recent-events.js';
-import { EVENT_VERSION, eventIndex, eventObjection, type UserEvent } from './user-event.js';
+import { EVENT_VERSION, eventIndex, eventProblem, type UserEvent } from './user-event.js';
 
 /** The context of these routes. */
 export type EventContext = RouteContext<{ readonly events: RecentEvents }>;
@@ -45,7 +45,7 @@ export function eventRoutes(context: EventContext): readonly TypedRoute[] {
 }
 
 async function fire(
-  { gateway, rng }: EventContext,
+  { requester, rng }: EventContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/event/fire/*name'>> {
   const event: UserEvent = {
@@ -58,9 +58,9 @@ async function fire(
     version: EVENT_VERSION,
     time: 0,
   };
-  const objection = eventObjection(event);
-  if (objection !== undefined) throw new HttpError(500, objection);
-  await gateway.serve(eventFire, event, request.options);
+  const problem = eventProblem(event);
+  if (problem !== undefined) throw new HttpError(500, problem);
+  await requester.serve(eventFire, event, request.options);
   return json(eventView(event));
 }
 
@@ -78,7 +78,7 @@ async function list(
   // Refuse an invalid `wait` even if the request does not block, as every read does.
   parseWait(request.text('wait'), context.config);
   if (known !== 0n) {
-    const may = await request.verdict();
+    const may = await request.permissions();
     await waitForChange(context, request, {
       isSo: () => lastIndexOf(events.list(name).filter((event) => may(toSee(event)))) !== known,
       onChange: (listener) => events.onAdded(listener),

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { RecentEvents } from './recent-events.js';
-import { eventIndex, eventObjection, isFor, type UserEvent } from './user-event.js';
+import { eventIndex, eventProblem, isFor, type UserEvent } from './user-event.js';
 
 const ID = '00000000-0000-0003-0000-000000000005';
 
@@ -41,11 +41,11 @@ describe('the nodes that an event is meant for', () => {
   });
 
   test('a filter that agents could not read is refused before the event is sent', () => {
-    expect(eventObjection(eventWith({ tagFilter: 'v1' }))).toBe(
+    expect(eventProblem(eventWith({ tagFilter: 'v1' }))).toBe(
       'Cannot provide tag filter without service filter',
     );
-    expect(eventObjection(eventWith({ serviceFilter: '(' }))).toMatch(/^Invalid service filter: /);
-    expect(eventObjection(eventWith({ serviceFilter: 'a|b', tagFilter: 'v.' }))).toBeUndefined();
+    expect(eventProblem(eventWith({ serviceFilter: '(' }))).toMatch(/^Invalid service filter: /);
+    expect(eventProblem(eventWith({ serviceFilter: 'a|b', tagFilter: 'v.' }))).toBeUndefined();
   });
 });
 

@@ -32,7 +32,7 @@ export interface EventListener {
  * Validates an event before it is sent. Returns Consul's error text, or undefined if the event is
  * valid.
  */
-export function eventObjection(event: UserEvent): string | undefined {
+export function eventProblem(event: UserEvent): string | undefined {
   if (event.tagFilter !== '' && event.serviceFilter === '') {
     return 'Cannot provide tag filter without service filter';
   }

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
-import type { Verdict } from './explain-datacenter.js';
+import type { Diagnosis } from './explain-datacenter.js';
 import { explainNode } from './explain-node.js';
 import { explainService } from './explain-service.js';
 
@@ -22,7 +22,7 @@ function register(node: string, ...checks: readonly Parameters<typeof checkWith>
   });
 }
 
-function shown({ isWorking, causes }: Verdict): readonly (string | boolean)[] {
+function shown({ isWorking, causes }: Diagnosis): readonly (string | boolean)[] {
   return [
     isWorking,
     ...causes.map(({ cause, subject, evidence }) => [cause, subject, ...evidence].join(': ')),
@@ -38,13 +38,13 @@ test('a service works while one instance does, and each unhealthy one has its re
   } as const;
   expect(explainService(log.state, 'web', () => true)).toBeUndefined();
   register('a', ill);
-  expect(shown(explainService(log.state, 'Web', () => true) as Verdict)).toEqual([
+  expect(shown(explainService(log.state, 'Web', () => true) as Diagnosis)).toEqual([
     false,
     'checks-failing: web-1 on a: db is critical: timeout',
   ]);
   register('b', resting);
   register('c');
-  expect(shown(explainService(log.state, 'web', () => true) as Verdict)).toEqual([
+  expect(shown(explainService(log.state, 'web', () => true) as Diagnosis)).toEqual([
     true,
     'checks-failing: web-1 on a: db is critical: timeout',
     'maintenance: web-1 on b: reason: new disk',
@@ -79,7 +79,7 @@ test("a service's failing proxy is named, unless it only repeats the service's f
     });
   };
   const web = (): readonly unknown[] =>
-    shown(explainService(log.state, 'web', () => true) as Verdict);
+    shown(explainService(log.state, 'web', () => true) as Diagnosis);
   const stopped = 'proxy-failing: side on a: port is critical';
   proxyOn('a', { checkId: 'port', status: 'critical' });
   expect(web()).toEqual([false, stopped]);

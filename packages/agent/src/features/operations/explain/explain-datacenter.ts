@@ -21,7 +21,7 @@ const BACKWARDS: Readonly<Record<string, CauseName | undefined>> = {
 };
 
 /** Whether a datacenter answers and accepts writes, and everything that is wrong with it. */
-export interface Verdict {
+export interface Diagnosis {
   readonly isWorking: boolean;
   readonly causes: readonly Cause[];
 }
@@ -29,7 +29,7 @@ export interface Verdict {
 /**
  * Derives the causes of a datacenter's problems from the findings of the probes. A pure function.
  */
-export function explainDatacenter(findings: DatacenterFindings): Verdict {
+export function explainDatacenter(findings: DatacenterFindings): Diagnosis {
   const gateways = blameGateways(findings);
   const { servers, joins } = gateways.findings;
   const answering = servers.filter(({ condition }) => condition !== undefined);
@@ -74,11 +74,11 @@ function leaderless(
 
 /** Everything that is wrong with a server. */
 export function causesOfServer(server: ServerFinding): readonly Cause[] {
-  const { name, address, failure, condition, aheadMs = 0, hasToldFullDisk } = server;
+  const { name, address, failure, condition, aheadMs = 0, hasReportedFullDisk } = server;
   const causes: Cause[] = [];
   const note = (cause: Cause['cause'], ...evidence: readonly string[]): void =>
     void causes.push({ cause, subject: name, evidence });
-  if (hasToldFullDisk === true) note('disk-full', 'it has announced that');
+  if (hasReportedFullDisk === true) note('disk-full', 'it has announced that');
   if (failure !== undefined) note(failure.cause, failure.detail);
   else if (condition === undefined) note('overloaded', `${address} takes connections only`);
   if (condition === undefined) return causes;

@@ -1,7 +1,7 @@
 import type { Cause } from '../../../request/causes.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
 import { checkCauses } from './check-causes.js';
-import type { Verdict } from './explain-datacenter.js';
+import type { Diagnosis } from './explain-datacenter.js';
 import type { LinkFailure } from './findings.js';
 
 /** Everything that a server knows about a node. */
@@ -21,7 +21,7 @@ export interface NodeFindings {
 }
 
 /** Derives the causes of a node's problems from the findings about it. A pure function. */
-export function explainNode(findings: NodeFindings): Verdict {
+export function explainNode(findings: NodeFindings): Diagnosis {
   const { name, status, isDiskFull, failure, checks } = findings;
   const causes: Cause[] = [...checkCauses(name, checks)];
   const note = (cause: Cause['cause'], evidence: string): void =>

@@ -1,4 +1,4 @@
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { Cause } from '../../../request/causes.js';
 import type { State } from '../../../store/state.js';
 import { MESH_GATEWAY } from '../../data/gateways/registered-gateways.js';
@@ -11,7 +11,7 @@ import { explainService } from './explain-service.js';
 export function ownGatewayCauses(
   state: State,
   datacenter: string,
-  may: AclVerdict,
+  may: AclPermissions,
 ): readonly Cause[] {
   const down = (evidence: string): readonly Cause[] => [
     { cause: 'gateway-down', subject: `the gateway of ${datacenter}`, evidence: [evidence] },

@@ -1,6 +1,6 @@
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { Cause } from '../../../request/causes.js';
-import { allOf } from '../../../store/sifted.js';
+import { allOf } from '../../../store/filtered.js';
 import type { State } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { isVisibleInstance } from '../../data/catalog/instance-query.js';
@@ -10,13 +10,13 @@ import type { FailoverTarget } from '../../data/catalog/model.js';
 import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
 import { checkCauses } from './check-causes.js';
-import type { Verdict } from './explain-datacenter.js';
+import type { Diagnosis } from './explain-datacenter.js';
 
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
 
-/** The verdict on the local instances of a service. */
-export interface ServiceVerdict extends Verdict {
+/** The diagnosis of the local instances of a service. */
+export interface ServiceDiagnosis extends Diagnosis {
   /** The datacenters of the service's `failover` block. */
   readonly failover: readonly FailoverTarget[];
   /** Whether all instances are critical, which sends callers to those datacenters. */
@@ -32,8 +32,8 @@ export interface ServiceVerdict extends Verdict {
 export function explainService(
   state: State,
   service: string,
-  may: AclVerdict,
-): ServiceVerdict | undefined {
+  may: AclPermissions,
+): ServiceDiagnosis | undefined {
   if (!may({ resource: 'service', name: service, access: 'read' })) return undefined;
   let isAnyHidden = false;
   const healthOf = (find: typeof instancesOfService): readonly ServiceHealth[] => {

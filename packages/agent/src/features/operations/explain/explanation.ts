@@ -1,19 +1,19 @@
 import type * as api from '@konsul/client/api';
 import { type Cause, causeTable, causeText, sortCauses } from '../../../request/causes.js';
-import type { Verdict } from './explain-datacenter.js';
+import type { Diagnosis } from './explain-datacenter.js';
 import type { Explanation } from './messages.js';
 
 /** Builds the explanation for a datacenter, service or node from the findings about it. */
 export function explanationOf(
   name: string,
   kinds: readonly string[],
-  verdicts: readonly Verdict[],
+  diagnoses: readonly Diagnosis[],
 ): Explanation {
-  const causes = sortCauses(verdicts.flatMap((verdict) => verdict.causes));
+  const causes = sortCauses(diagnoses.flatMap((diagnosis) => diagnosis.causes));
   return {
     name,
     kinds,
-    isWorking: verdicts.length > 0 && verdicts.every(({ isWorking }) => isWorking),
+    isWorking: diagnoses.length > 0 && diagnoses.every(({ isWorking }) => isWorking),
     causes: causes.map(inWords),
   };
 }

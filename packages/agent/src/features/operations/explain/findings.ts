@@ -39,7 +39,7 @@ export interface ServerFinding {
   /**
    * Whether the server has announced by gossip that its disk is full, perhaps before it stopped.
    */
-  readonly hasToldFullDisk?: boolean;
+  readonly hasReportedFullDisk?: boolean;
   /** How far the server's clock is ahead of ours. Absent if unknown. */
   readonly aheadMs?: number;
 }

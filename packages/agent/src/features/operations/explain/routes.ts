@@ -26,7 +26,7 @@ export type ExplainContext = RouteContext<{
  */
 const SERVERS_TIMEOUT_MS = 7500;
 /** If the servers have not answered after this time, the agent starts to probe them itself. */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 
 /** The route that explains failures. */
 export function explainRoutes(context: ExplainContext): readonly TypedRoute[] {
@@ -52,20 +52,20 @@ async function explain(context: ExplainContext, request: ApiRequest): Promise<Ex
     const explanation = await askOrLook(context, request, name);
     const own = withOwnService(context, name, explanation);
     if (own === explanation) return own;
-    const may = await context.local.authorizer.verdictOf(request.token);
+    const may = await context.local.authorizer.permissionsOf(request.token);
     return may({ resource: 'service', name, access: 'read' }) ? own : explanation;
   }
-  const way = askOrLook(context, request, datacenter);
+  const ask = askOrLook(context, request, datacenter);
   // Its result is not needed if the other datacenter answers.
-  way.catch(() => undefined);
+  ask.catch(() => undefined);
   try {
     const { options } = request;
     return await answerWithin(SERVERS_TIMEOUT_MS, context.clock, (signal) =>
-      context.gateway.serve(explainName, { name }, { ...options, datacenter, signal }),
+      context.requester.serve(explainName, { name }, { ...options, datacenter, signal }),
     );
   } catch (error) {
     if (isRefusal(error)) throw error;
-    return reasonFor(error, await way);
+    return reasonFor(error, await ask);
   }
 }
 
@@ -74,26 +74,26 @@ async function explain(context: ExplainContext, request: ApiRequest): Promise<Ex
  * to explain why.
  */
 async function askOrLook(
-  { gateway, local, config, clock }: ExplainContext,
+  { requester, local, config, clock }: ExplainContext,
   { options }: ApiRequest,
   name: string,
 ): Promise<Explanation> {
   let own: Promise<Explanation> | undefined;
   const look = async (): Promise<Explanation> => {
     const { datacenter } = config;
-    const verdict = explainDatacenter(await local.prober.lookAt(datacenter));
-    return explanationOf(datacenter, ['datacenter'], [verdict]);
+    const diagnosis = explainDatacenter(await local.prober.lookAt(datacenter));
+    return explanationOf(datacenter, ['datacenter'], [diagnosis]);
   };
   const lookAlone = (): Promise<Explanation> => {
     own ??= look();
     return own;
   };
-  const cancel = clock.schedule(clock.nowMs() + PATIENCE_MS, () => {
+  const cancel = clock.schedule(clock.nowMs() + TIMEOUT_MS, () => {
     lookAlone().catch(() => undefined);
   });
   try {
     return await answerWithin(SERVERS_TIMEOUT_MS, clock, (signal) =>
-      gateway.serve(explainName, { name }, { ...options, datacenter: config.datacenter, signal }),
+      requester.serve(explainName, { name }, { ...options, datacenter: config.datacenter, signal }),
     );
   } catch (error) {
     if (isRefusal(error)) throw error;

@@ -53,7 +53,7 @@ export function keyringRoutes(context: RouteContext): readonly TypedRoute[] {
  * @throws HttpError 500 that names every pool and member that failed.
  */
 async function operate(
-  { gateway, config }: RouteContext,
+  { requester, config }: RouteContext,
   request: ApiRequest,
   asked: Pick<KeyringRequest, 'operation' | 'key'>,
 ): Promise<readonly KeyringResult[]> {
@@ -62,7 +62,7 @@ async function operate(
   const ask = async (datacenter: string, isWan: boolean): Promise<readonly KeyringResult[]> => {
     const question = { ...asked, isWan, relayFactor };
     try {
-      return await gateway.serve(keyringOperate, question, { ...options, datacenter });
+      return await requester.serve(keyringOperate, question, { ...options, datacenter });
     } catch (error) {
       if (datacenter === config.datacenter) throw error;
       // Record an unreachable datacenter as a failed pool, so that the final error can list it
@@ -72,7 +72,7 @@ async function operate(
   };
   const { datacenter: own } = config;
   const isLocal = request.isOn('local-only');
-  const datacenters = isLocal ? [own] : await gateway.serve(catalogDatacenters, {}, options);
+  const datacenters = isLocal ? [own] : await requester.serve(catalogDatacenters, {}, options);
   const askWanPools = async (): Promise<readonly KeyringResult[]> => {
     const first = await ask(own, true);
     const covered = new Set([own, ...first.flatMap((result) => result.datacenters)]);

@@ -25,12 +25,12 @@ const RAFT_PROTOCOL_VERSION = '3';
 
 /** Routes by which operators see and change the Raft group. */
 export function operatorRaftRoutes(context: OperatorContext): readonly TypedRoute[] {
-  const { gateway } = context;
+  const { requester } = context;
   const onTransfer = async (
     request: ApiRequest,
   ): Promise<AnswerTo<'POST /v1/operator/raft/transfer-leader'>> => {
     const peer = { id: request.text('id'), address: '' };
-    await gateway.serve(operatorRaftTransferLeader, peer, request.options);
+    await requester.serve(operatorRaftTransferLeader, peer, request.options);
     return json({ Success: true });
   };
   return [
@@ -39,9 +39,9 @@ export function operatorRaftRoutes(context: OperatorContext): readonly TypedRout
       summary: 'The servers of the Raft group.',
       methods: {
         GET: async ({ options }) => {
-          const { servers } = await gateway.serve(operatorRaftConfiguration, {}, options);
+          const { servers } = await requester.serve(operatorRaftConfiguration, {}, options);
           const known = await withProgress(servers, () =>
-            gateway.serve(autopilotState, {}, options),
+            requester.serve(autopilotState, {}, options),
           );
           // Consul always answers 0 here. Its clients would use any other number as the index of a
           // blocking query.
@@ -53,7 +53,7 @@ export function operatorRaftRoutes(context: OperatorContext): readonly TypedRout
       path: '/v1/operator/segment',
       summary: 'The names of the network segments; the default one has an empty name.',
       methods: {
-        GET: async ({ options }) => json(await gateway.serve(operatorSegments, {}, options)),
+        GET: async ({ options }) => json(await requester.serve(operatorSegments, {}, options)),
       },
     },
     {
@@ -83,7 +83,7 @@ export function operatorRaftRoutes(context: OperatorContext): readonly TypedRout
 }
 
 async function removePeer(
-  { gateway }: OperatorContext,
+  { requester }: OperatorContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'DELETE /v1/operator/raft/peer'>> {
   const id = request.text('id');
@@ -97,7 +97,7 @@ async function removePeer(
   if (id !== '' && address !== '') {
     throw new HttpError(400, 'Must specify only one of ?id or ?address');
   }
-  await gateway.serve(operatorRaftRemovePeer, { id, address }, request.options);
+  await requester.serve(operatorRaftRemovePeer, { id, address }, request.options);
   return done();
 }
 

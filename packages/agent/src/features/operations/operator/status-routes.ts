@@ -8,20 +8,20 @@ import { statusLeader, statusPeers, statusReady } from './endpoints.js';
  * Routes that name the leader and the servers of the Raft group, and the readiness probe of servers.
  * No answer carries an index.
  */
-export function statusRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
+export function statusRoutes({ requester }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/status/leader',
       summary: 'The address of the leader.',
       methods: {
-        GET: async ({ options }) => json(await gateway.serve(statusLeader, {}, options)),
+        GET: async ({ options }) => json(await requester.serve(statusLeader, {}, options)),
       },
     },
     {
       path: '/v1/status/peers',
       summary: 'The addresses of the servers in the Raft group.',
       methods: {
-        GET: async ({ options }) => json(await gateway.serve(statusPeers, {}, options)),
+        GET: async ({ options }) => json(await requester.serve(statusPeers, {}, options)),
       },
     },
     {
@@ -30,7 +30,7 @@ export function statusRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
         'The readiness probe of a server: 503 with the reason unless it keeps up with a leader, and votes or is a read replica. A client agent asks one of its servers.',
       methods: {
         GET: async ({ options }) => {
-          const reason = await gateway.serve(statusReady, {}, options);
+          const reason = await requester.serve(statusReady, {}, options);
           if (reason !== '') throw new HttpError(503, `Not ready: ${reason}`);
           return json(true);
         },

@@ -35,10 +35,10 @@ export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function save(
-  { gateway, clock, turns }: RouteContext,
+  { requester, clock, turns }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/snapshot'>> {
-  const pieces = await gateway.serve(snapshotSave, {}, request.serveOptions);
+  const pieces = await requester.serve(snapshotSave, {}, request.serveOptions);
   const last = pieces.at(-1);
   // The archive's hashes are computed here, so they would vouch for an incomplete state, too.
   if (last === undefined || !hasTrailer(last.bytes)) {
@@ -60,7 +60,7 @@ async function restore(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/snapshot'>> {
-  const { gateway, rng } = context;
+  const { requester, rng } = context;
   await requireRight(context, request);
   const archive = await request.bytes({
     bytesMax: ARCHIVE_BYTES_MAX,
@@ -72,7 +72,7 @@ async function restore(
   for (let offset = 0; offset === 0 || offset < state.length; offset += PIECE_BYTES) {
     const bytes = state.subarray(offset, offset + PIECE_BYTES);
     const piece = { id, offset, sizeBytes: state.length, index, bytes };
-    await gateway.serve(snapshotRestore, piece, request.options);
+    await requester.serve(snapshotRestore, piece, request.options);
   }
   return done();
 }
@@ -83,7 +83,7 @@ async function restore(
  */
 async function requireRight(context: RouteContext, request: ApiRequest): Promise<void> {
   const askServers = (): Promise<unknown> =>
-    context.gateway.serve(snapshotCheck, {}, request.options);
+    context.requester.serve(snapshotCheck, {}, request.options);
   const isElsewhere = (await decidedDatacenter(context, request)) !== context.config.datacenter;
   if (isElsewhere) return void (await askServers());
   try {
@@ -103,7 +103,7 @@ async function check(
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/snapshot/check'>> {
   await decidedDatacenter(context, request);
-  await context.gateway.serve(snapshotCheck, {}, request.options);
+  await context.requester.serve(snapshotCheck, {}, request.options);
   return done();
 }
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import { tableKey } from '../../../store/byte-string.js';
-import { allOf } from '../../../store/sifted.js';
+import { allOf } from '../../../store/filtered.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { certificateHealth } from '../../mesh/authority/server/certificate-health.js';
 import { countServices } from './counted-services.js';
@@ -14,13 +14,13 @@ import { uiNode, uiNodes } from './nodes.js';
 import {
   changeOf,
   changesOfEntry,
-  changesOfWays,
+  changesOfRoutes,
   historyOfService,
   RecentChanges,
   sinceOf,
 } from './recent-changes.js';
 
-const mayReadWeb: AclVerdict = ({ resource, name }) =>
+const mayReadWeb: AclPermissions = ({ resource, name }) =>
   resource === 'node' || (resource === 'service' && name === 'web');
 
 /**
@@ -55,7 +55,7 @@ function troubledState(): StateLog {
   return log;
 }
 
-function causesIn({ state }: StateLog, may: AclVerdict = () => true): readonly CriticalCause[] {
+function causesIn({ state }: StateLog, may: AclPermissions = () => true): readonly CriticalCause[] {
   return uiCauses.rule.show(uiCauses.read(state, {}, ignoredWatches).value, may).value.causes;
 }
 
@@ -81,7 +81,7 @@ test('a cause shows all of the failures that the caller may read, and nothing of
     });
   }
   for (const own of ['b', 'j']) {
-    const may: AclVerdict = ({ resource, name }) => resource === 'service' || name === own;
+    const may: AclPermissions = ({ resource, name }) => resource === 'service' || name === own;
     expect(causesIn(log, may)).toMatchObject([{ nodes: [own], output: own, instanceCount: 1 }]);
   }
   expect(causesIn(troubledState(), mayReadWeb)).toMatchObject([
@@ -114,10 +114,10 @@ test('a flapping check does not push an election out of the memory', () => {
 });
 
 test('links that break, return or take a detour are changes, and unchanged ones are not', () => {
-  const way = (...path: string[]) => ({ datacenter: path.at(-1) ?? '', path });
-  const before = [way('hub'), way('dc2'), way('dc3')];
-  const after = [way('hub'), way('hub', 'dc3'), way('dc4')];
-  expect(changesOfWays(before, after, (lost) => `${lost} refuses`)).toMatchObject([
+  const route = (...path: string[]) => ({ datacenter: path.at(-1) ?? '', path });
+  const before = [route('hub'), route('dc2'), route('dc3')];
+  const after = [route('hub'), route('hub', 'dc3'), route('dc4')];
+  expect(changesOfRoutes(before, after, (lost) => `${lost} refuses`)).toMatchObject([
     { subject: 'dc2', after: 'lost', detail: 'dc2 refuses' },
     { subject: 'dc3', after: 'reached', detail: 'through hub' },
     { subject: 'dc4', after: 'reached', detail: '' },

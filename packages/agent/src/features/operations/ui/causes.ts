@@ -1,4 +1,4 @@
-import type { AclVerdict, Visible } from '../../../request/access-rule.js';
+import type { AclPermissions, Visible } from '../../../request/access-rule.js';
 import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
@@ -49,7 +49,7 @@ export function singleCauses(state: State, watch: WatchSet): QueryAnswer<Causes>
  * grouping, because a group keeps the output of only one check and only some node names, so it
  * cannot be filtered afterwards.
  */
-export function showCauses({ causes: all }: Causes, may: AclVerdict): Visible<Causes> {
+export function showCauses({ causes: all }: Causes, may: AclPermissions): Visible<Causes> {
   let isTrimmed = false;
   const maySee = (resource: 'node' | 'service') => (name: string) => {
     const isAllowed = may({ resource, name, access: 'read' });

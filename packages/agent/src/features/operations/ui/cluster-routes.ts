@@ -15,9 +15,9 @@ import {
   changeView,
   globalDataView,
   opinionView,
+  routeView,
   serversView,
   suspectView,
-  wayView,
 } from './views.js';
 import { answerView } from './wait-views.js';
 
@@ -56,39 +56,39 @@ export function clusterRoutes(context: AgentRouteContext): readonly TypedRoute[]
 }
 
 async function serversAndOpinions(
-  { gateway, clock }: AgentRouteContext,
+  { requester, clock }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<api.UiServers> {
   const options = partOptions(request, clock);
   const [opinions, leader, servers] = await Promise.all([
-    gateway.serve(uiOpinions, {}, request.options),
-    part(gateway.serve(statusLeader, {}, options)),
-    part(gateway.serve(autopilotState, {}, options).then(serversView)),
+    requester.serve(uiOpinions, {}, request.options),
+    part(requester.serve(statusLeader, {}, options)),
+    part(requester.serve(autopilotState, {}, options).then(serversView)),
   ]);
   return { Leader: leader, Raft: servers, Opinions: opinions.map(opinionView) };
 }
 
 async function mapView(
-  { gateway, config, clock }: AgentRouteContext,
+  { requester, config, clock }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<api.UiMap> {
   const [reached, globalData] = await Promise.all([
-    gateway.serve(reachList, {}, request.options),
-    part(gateway.serve(federationStatus, {}, partOptions(request, clock)).then(globalDataView)),
+    requester.serve(reachList, {}, request.options),
+    part(requester.serve(federationStatus, {}, partOptions(request, clock)).then(globalDataView)),
   ]);
   return {
     Datacenter: request.datacenter || config.datacenter,
-    Reached: reached.map(wayView),
+    Reached: reached.map(routeView),
     GlobalData: globalData,
   };
 }
 
 async function changesView(
-  { gateway }: AgentRouteContext,
+  { requester }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<readonly api.UiChange[]> {
   const [service, node] = [request.text('of-service'), request.text('of-node')];
-  const all = await gateway.serve(uiChanges, {}, request.options);
+  const all = await requester.serve(uiChanges, {}, request.options);
   const changes = node === '' ? all : historyOfNode(all, node);
   if (service === '') return changes.map(changeView);
   return historyOfService(changes, service).map(

@@ -7,8 +7,8 @@ import {
 import { type AclDemand, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import { toByteString } from '../../../store/byte-string.js';
+import type { Filtered } from '../../../store/filtered.js';
 import { listCodec } from '../../../store/message.js';
-import type { Sifted } from '../../../store/sifted.js';
 import { visibleReason } from '../../governance/rollouts/visible-reason.js';
 import { kindNamed } from '../../mesh/config-entries/kinds.js';
 import { showCauses, singleCauses } from './causes.js';
@@ -42,7 +42,7 @@ export const uiServices: ReadEndpoint<NoRequest, readonly CountedService[]> = {
 export const uiInstances: ReadEndpoint<
   NameRequest,
   readonly ShortInstance[],
-  Sifted<ShortInstance>
+  Filtered<ShortInstance>
 > = {
   name: 'Ui.Instances',
   kind: 'read',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { AclVerdict } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import { toByteString } from '../../../store/byte-string.js';
-import { allOf } from '../../../store/sifted.js';
+import { allOf } from '../../../store/filtered.js';
 import type { KvPair } from '../../data/kv/table.js';
 import { matchingKeys, uiKeys } from './key-search.js';
 
@@ -33,7 +33,7 @@ test('a long value takes many steps, so that the reader can pause before the nex
 });
 
 test('the answer does not reveal whether a hidden value matches', () => {
-  const may: AclVerdict = ({ name }) => name === 'axb';
+  const may: AclPermissions = ({ name }) => name === 'axb';
   const [right, wrong] = ['host = D', 'host = X'].map((text) =>
     uiKeys.rule.show(allOf(matchingKeys(pairs, { text, isInValues: true })), may),
   );

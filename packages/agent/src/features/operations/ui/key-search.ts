@@ -1,7 +1,7 @@
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { byteString, count, flag, listCodec, messageCodec, text } from '../../../store/message.js';
-import { passedOver, type Sifted } from '../../../store/sifted.js';
 import { kvList } from '../../data/kv/endpoints.js';
 import { listKv } from '../../data/kv/pairs.js';
 import type { KvPair } from '../../data/kv/table.js';
@@ -28,7 +28,7 @@ export interface FoundKey {
  * is therefore searched completely.
  */
 const SEARCHED_BYTES_MAX = 524_288;
-/** Searching this many bytes of a value counts as one step of a {@link Sifted} list. */
+/** Searching this many bytes of a value counts as one step of a {@link Filtered} list. */
 const STEP_BYTES = 128;
 const EXCERPT_MARGIN = 40;
 
@@ -36,7 +36,7 @@ const decoder = new TextDecoder();
 const ALL_KEYS = { prefix: '', separator: '' };
 
 /** Finds keys by a part of their name or value. Callers need the same rights as for listing all keys. */
-export const uiKeys: ReadEndpoint<KeySearch, readonly FoundKey[], Sifted<FoundKey>> = {
+export const uiKeys: ReadEndpoint<KeySearch, readonly FoundKey[], Filtered<FoundKey>> = {
   name: 'Ui.Keys',
   kind: 'read',
   rule: {
@@ -64,21 +64,21 @@ export const uiKeys: ReadEndpoint<KeySearch, readonly FoundKey[], Sifted<FoundKe
 };
 
 /**
- * Yields the pairs that match a search. After searching a long value it yields extra `passedOver`
+ * Yields the pairs that match a search. After searching a long value it yields extra `filteredOut`
  * markers, so that the consumer counts the work and pauses.
  */
-export function* matchingKeys(pairs: Sifted<KvPair>, search: KeySearch): Sifted<FoundKey> {
+export function* matchingKeys(pairs: Filtered<KvPair>, search: KeySearch): Filtered<FoundKey> {
   const sought = new RegExp(search.text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
   for (const pair of pairs) {
-    if (pair !== passedOver && sought.test(fromByteString(pair.key))) {
+    if (pair !== filteredOut && sought.test(fromByteString(pair.key))) {
       yield foundKey(pair, '');
-    } else if (pair !== passedOver && search.isInValues) {
+    } else if (pair !== filteredOut && search.isInValues) {
       const searched = pair.value.subarray(0, SEARCHED_BYTES_MAX);
       const excerpt = excerptOf(decoder.decode(searched), sought);
-      yield excerpt === undefined ? passedOver : foundKey(pair, excerpt);
-      for (let done = STEP_BYTES; done < searched.length; done += STEP_BYTES) yield passedOver;
+      yield excerpt === undefined ? filteredOut : foundKey(pair, excerpt);
+      for (let done = STEP_BYTES; done < searched.length; done += STEP_BYTES) yield filteredOut;
     } else {
-      yield passedOver;
+      yield filteredOut;
     }
   }
 }

@@ -7,9 +7,9 @@ import {
 import { listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
+import { type Filtered, filterMap } from '../../../store/filtered.js';
 import { count, listCodec, many, maybeCodec, messageCodec, text } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
-import { type Sifted, sift } from '../../../store/sifted.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { ownChecks } from '../../data/catalog/checks.js';
@@ -45,7 +45,7 @@ export interface NodeDetail {
 }
 
 /** Every node with its health and the number of its instances. */
-export const uiNodes: ReadEndpoint<NoRequest, readonly ShortNode[], Sifted<ShortNode>> = {
+export const uiNodes: ReadEndpoint<NoRequest, readonly ShortNode[], Filtered<ShortNode>> = {
   name: 'Ui.Nodes',
   kind: 'read',
   rule: listOf(({ node }, may) => may({ resource: 'node', name: node, access: 'read' })),
@@ -61,7 +61,7 @@ export const uiNodes: ReadEndpoint<NoRequest, readonly ShortNode[], Sifted<Short
   ),
   read(state, _request, watch) {
     const index = watchNodes(state, '', watch);
-    const value = sift(listValues(state, nodeTable, watch).value, ({ node, address }) => {
+    const value = filterMap(listValues(state, nodeTable, watch).value, ({ node, address }) => {
       const { status = 'passing', name = '' } = decidingCheck(ownChecks(state, node)) ?? {};
       const instanceCount = treeOf(state, serviceTable).count(tableKey(node));
       return { node, address, status, checkName: name, instanceCount };

@@ -18,8 +18,8 @@ import {
   changeView,
   globalDataView,
   opinionView,
+  routeView,
   serversView,
-  wayView,
 } from './views.js';
 
 /** The maximum length of the lists of failed members and of services that are down. */
@@ -33,19 +33,19 @@ const HALT_SHOWN_MS = 3_600_000;
  * request, and may be missing.
  */
 export async function nowView(context: AgentRouteContext, request: ApiRequest): Promise<api.UiNow> {
-  const { gateway, config, local, clock } = context;
+  const { requester, config, local, clock } = context;
   const options = partOptions(request, context.clock);
   const datacenter = request.datacenter || config.datacenter;
   const [leader, servers, causes, changes, reached, globalData, rollouts, services, members] =
     await Promise.all([
-      part(gateway.serve(statusLeader, {}, options)),
-      part(gateway.serve(autopilotState, {}, options)),
-      part(gateway.read(uiCauses, {}, { ...options, consistency: 'stale' })),
-      part(gateway.serve(uiChanges, {}, options)),
-      part(gateway.serve(reachList, {}, options)),
-      part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
-      part(gateway.read(rolloutList, {}, { ...options, consistency: 'stale' })),
-      part(gateway.read(uiServices, {}, { ...options, consistency: 'stale' })),
+      part(requester.serve(statusLeader, {}, options)),
+      part(requester.serve(autopilotState, {}, options)),
+      part(requester.read(uiCauses, {}, { ...options, consistency: 'stale' })),
+      part(requester.serve(uiChanges, {}, options)),
+      part(requester.serve(reachList, {}, options)),
+      part(requester.serve(federationStatus, {}, options).then(globalDataView)),
+      part(requester.read(rolloutList, {}, { ...options, consistency: 'stale' })),
+      part(requester.read(uiServices, {}, { ...options, consistency: 'stale' })),
       // List members only for the local datacenter: this agent does not gossip with the members of
       // others.
       datacenter === config.datacenter ? part(membersView(context, request)) : null,
@@ -56,7 +56,7 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
     ({ status, isHealthy }) => status === 'alive' && !isHealthy,
   );
   const opinions = isPuzzling
-    ? await part(gateway.serve(uiOpinions, {}, partOptions(request, context.clock)))
+    ? await part(requester.serve(uiOpinions, {}, partOptions(request, context.clock)))
     : undefined;
   return {
     Datacenter: datacenter,
@@ -76,7 +76,7 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
         .map((cause) => causeView(cause, changes.Value ?? [])),
     ),
     Certificates: (causes.Value?.value.causes ?? []).flatMap(certificatesOf).map(certificateView),
-    Reached: mapPart(reached, (all) => all.map(wayView)),
+    Reached: mapPart(reached, (all) => all.map(routeView)),
     GlobalData: globalData,
     Rollouts: mapPart(rollouts, ({ value }) =>
       value.filter((one) => isNews(one, clock.wallMs())).map(rolloutView),

@@ -2,7 +2,7 @@ import type * as api from '@konsul/client/api';
 import { type Clock, timeoutSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { toHttpError } from '../../../kit/http/http-error.js';
-import type { RequestOptions } from '../../../request/gateway.js';
+import type { RequestOptions } from '../../../request/requester.js';
 
 /**
  * The timeout for each part of an answer. A slower part is reported as missing, because the page

@@ -145,7 +145,7 @@ function verbOf(was: object | undefined, is: object | undefined): string {
  * The best route to another datacenter: the datacenters that calls pass through, ending with the
  * target.
  */
-interface BestWay {
+interface BestRoute {
   readonly datacenter: string;
   readonly path: readonly string[];
 }
@@ -154,13 +154,13 @@ interface BestWay {
  * Describes the datacenters that have become unreachable, have become reachable again, or are
  * reached by a different route.
  */
-export function changesOfWays(
-  before: readonly BestWay[],
-  after: readonly BestWay[],
+export function changesOfRoutes(
+  before: readonly BestRoute[],
+  after: readonly BestRoute[],
   reasonOf: (lost: string) => string,
 ): readonly Untimed[] {
-  const pathIn = (ways: readonly BestWay[], name: string): string | undefined =>
-    ways.find(({ datacenter }) => datacenter === name)?.path.join(' ');
+  const pathIn = (routes: readonly BestRoute[], name: string): string | undefined =>
+    routes.find(({ datacenter }) => datacenter === name)?.path.join(' ');
   const lost = before.filter(({ datacenter }) => pathIn(after, datacenter) === undefined);
   const found = after.filter(
     ({ datacenter, path }) => pathIn(before, datacenter) !== path.join(' '),

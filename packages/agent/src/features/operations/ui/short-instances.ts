@@ -1,5 +1,5 @@
-import type { Sifted } from '../../../store/sifted.js';
-import { sift } from '../../../store/sifted.js';
+import type { Filtered } from '../../../store/filtered.js';
+import { filterMap } from '../../../store/filtered.js';
 import type { QueryAnswer, State } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { ownChecks } from '../../data/catalog/checks.js';
@@ -15,9 +15,9 @@ export function shortInstances(
   state: State,
   service: string,
   watch: WatchSet,
-): QueryAnswer<Sifted<ShortInstance>> {
+): QueryAnswer<Filtered<ShortInstance>> {
   const { index, value } = instancesOfService(state, { service }, watch);
-  return { index, value: sift(value, instanceShortener(state)) };
+  return { index, value: filterMap(value, instanceShortener(state)) };
 }
 
 /** The first check with the worst status; undefined if all pass. */

@@ -82,7 +82,7 @@ export function certificateView({ name, expires, nodes }: ExpiringCertificate): 
 }
 
 /** JSON of the route to another datacenter, with the time since the last answer over that route. */
-export function wayView(reached: ReachedDatacenter): api.UiReachedDatacenter {
+export function routeView(reached: ReachedDatacenter): api.UiReachedDatacenter {
   const { silenceMs } = reached;
   const AgeMs = silenceMs === undefined ? null : Math.round(silenceMs);
   return { ...reachedDatacenterView(reached), AgeMs };

@@ -22,10 +22,10 @@ export const hub: DemoModel = {
       agents: nodes,
       async run(stage) {
         const { address, ports } = stage.cluster.places(hubNode);
-        const door = `-retry-join=${address}:${ports.server}`;
+        const joinFlag = `-retry-join=${address}:${ports.server}`;
         for (const spoke of SPOKES) {
           await stage.konsul('hub', 'operator', 'area', 'create', `-peer-datacenter=${spoke}`);
-          await stage.konsul(spoke, 'operator', 'area', 'create', '-peer-datacenter=hub', door);
+          await stage.konsul(spoke, 'operator', 'area', 'create', '-peer-datacenter=hub', joinFlag);
         }
         const areLinked = await stage.until(async () => {
           const { text } = await stage.ask(hubNode, 'operator', 'area', 'members');

@@ -16,9 +16,9 @@ export const federationSteps: readonly DemoStep<DemoStage>[] = [
     async run(stage) {
       await stage.konsul('dc1', ...FEDERATE);
       await stage.konsul('dc2', ...FEDERATE);
-      const isLevel = await untilStanding(stage, 'dc2', 'secondary', 'level');
+      const isInSync = await untilStatus(stage, 'dc2', 'secondary', 'level');
       const { text } = await stage.konsul('dc1', 'datacenter', 'list');
-      return { holds: isLevel, saw: text };
+      return { holds: isInSync, saw: text };
     },
   },
   {
@@ -49,7 +49,7 @@ export const federationSteps: readonly DemoStep<DemoStage>[] = [
       const took = formatSeconds(clock.nowMs() - killedAtMs, 1);
       screen.line(screen.colors.bold(`Global keys were written again ${took} after the loss.`));
       cluster.restart(serversOf('dc1'));
-      const hasReturned = await untilStanding(stage, 'dc1', 'secondary', 'level');
+      const hasReturned = await untilStatus(stage, 'dc1', 'secondary', 'level');
       // The client agent notices a moment later than the servers that they are back.
       await stage.until(async () => {
         const { exitCode } = await stage.ask(clientOf('dc1'), 'kv', 'get', 'motd');
@@ -66,7 +66,7 @@ export const federationSteps: readonly DemoStep<DemoStage>[] = [
  * Waits until a datacenter lists itself with the given role and state in `datacenter list`.
  * @returns whether it did in time.
  */
-async function untilStanding(
+async function untilStatus(
   stage: DemoStage,
   datacenter: 'dc1' | 'dc2',
   role: string,

@@ -17,7 +17,7 @@ export interface MirrorStatus extends MirrorMemory {
  * keys by a hash of the copied key, so that a change rewrites little and no key exceeds its size
  * limit.
  */
-export class StatusKeeper {
+export class StatusStore {
   readonly #client: CommandClient;
   readonly #writer: KeyWriter;
   readonly #path: string;

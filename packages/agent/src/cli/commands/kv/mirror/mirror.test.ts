@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { CommandClient } from '../../../http-client.js';
 import type { HttpRequest, HttpResponse } from '../../../http-transport.js';
 import { Mirror } from './mirror.js';
-import { StatusKeeper } from './mirror-status.js';
+import { StatusStore } from './mirror-status.js';
 
 interface TxnOperation {
   readonly Verb: string;
@@ -82,7 +82,7 @@ class FakeStore {
     this.asked.push(url.searchParams.get('index') ?? 'consistent');
     const all = this.isEmpty ? [] : [...this.keys].filter(([name]) => name.startsWith(key));
     const found = all.filter(([name]) => !this.hidden.includes(name));
-    const isTold = found.length < all.length && this.defaultPolicy === 'allow';
+    const isReported = found.length < all.length && this.defaultPolicy === 'allow';
     const pairs = found.map(([Key, { value, index }]) => ({
       Key,
       Value: Buffer.from(value).toString('base64'),
@@ -95,7 +95,7 @@ class FakeStore {
         'x-consul-index': String(this.index),
         'x-consul-knownleader': String(this.isLeaderKnown),
         'x-consul-default-acl-policy': this.defaultPolicy,
-        ...(isTold ? { 'x-consul-results-filtered-by-acls': 'true' } : {}),
+        ...(isReported ? { 'x-consul-results-filtered-by-acls': 'true' } : {}),
       },
       body: Buffer.from(pairs.length === 0 ? '' : JSON.stringify(pairs)),
     };
@@ -114,7 +114,7 @@ function createMirror(): Mirror {
     target: target.client,
     fromPrefix: 'app/',
     toPrefix: 'copy/',
-    status: new StatusKeeper(target.client, 'konsul-mirror/1'),
+    status: new StatusStore(target.client, 'konsul-mirror/1'),
     allowsEmpty: false,
   });
 }

@@ -13,7 +13,7 @@ import {
   planMirror,
   type SourceAnswer,
 } from './mirror-plan.js';
-import { type MirrorStatus, STATUS_ROOT, type StatusKeeper } from './mirror-status.js';
+import { type MirrorStatus, STATUS_ROOT, type StatusStore } from './mirror-status.js';
 
 /** Maximum time that a request to the source waits for a change. */
 const WAIT_SECONDS = 60;
@@ -32,7 +32,7 @@ export interface MirrorOptions {
   readonly target: CommandClient;
   readonly fromPrefix: string;
   readonly toPrefix: string;
-  readonly status: StatusKeeper;
+  readonly status: StatusStore;
   readonly allowsEmpty: boolean;
 }
 

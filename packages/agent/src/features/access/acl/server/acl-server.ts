@@ -1,15 +1,15 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import { aclBootstrap } from '../endpoints.js';
 import { bootstrap } from './acl-bootstrap.js';
-import { AclKeeper } from './acl-keeper.js';
+import { AclReconciler } from './acl-reconciler.js';
 
 /** Bootstraps access control, creates built-in policies and tokens, and deletes expired tokens. */
-export function aclServer(server: ServerParts): ServerHalf {
+export function aclServer(server: ServerParts): ServerModule {
   const { context } = server;
   const { config, disk, logger } = context;
   const log = globalLogOf(server);
-  const keeper = new AclKeeper({ ...context, ...log });
+  const reconciler = new AclReconciler({ ...context, ...log });
   return {
     answers: [
       bind(aclBootstrap, (token) => {
@@ -21,8 +21,8 @@ export function aclServer(server: ServerParts): ServerHalf {
         );
       }),
     ],
-    begin: () => keeper.begin(),
-    end: () => keeper.end(),
-    stop: () => keeper.stop(),
+    begin: () => reconciler.begin(),
+    end: () => reconciler.end(),
+    stop: () => reconciler.stop(),
   };
 }

@@ -3,8 +3,8 @@ import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
 import { trustAnchors } from '@konsul/runtime';
 import type { MachineTrust } from '../../../../outgoing/machine-trust.js';
+import { findOutgoingRoute } from '../../../../outgoing/outgoing-route.js';
 import type { ProxyEnvironment } from '../../../../outgoing/proxy-rule.js';
-import { findWay } from '../../../../outgoing/request-way.js';
 
 const TIMEOUT_MS = 10_000;
 const BODY_BYTES_MAX = 1_048_576;
@@ -103,9 +103,9 @@ async function exchange(
   const trusted = async (): Promise<ConnectionOptions> => ({ secureContext: await trust() });
   const isTrustNeeded = caCert === '' && url.protocol === 'https:';
   const tls = isTrustNeeded ? await trusted() : { ca: trustAnchors(caCert) };
-  const way = await findWay(url, { env, tls, proxyTls: trusted, signal });
+  const route = await findOutgoingRoute(url, { env, tls, proxyTls: trusted, signal });
   return await new Promise((resolve, reject) => {
-    const request = way.begin(options);
+    const request = route.begin(options);
     request.once('response', resolve);
     // Keep this listener after the answer: a late error would otherwise end the process. The
     // promise is settled by then and ignores it.

@@ -1,12 +1,12 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import { aclLogin } from '../endpoints.js';
-import { LoginDesk } from './login-desk.js';
+import { LoginHandler } from './login-handler.js';
 
 /** The part of logins that runs only on servers. */
-export function loginServer(server: ServerParts): ServerHalf {
+export function loginServer(server: ServerParts): ServerModule {
   const { context } = server;
   const { datacenter } = context.config;
-  const desk = new LoginDesk({ ...context, ...globalLogOf(server), datacenter });
-  return { answers: [bind(aclLogin, (request) => desk.login(request))] };
+  const handler = new LoginHandler({ ...context, ...globalLogOf(server), datacenter });
+  return { answers: [bind(aclLogin, (request) => handler.login(request))] };
 }

@@ -17,8 +17,8 @@ test("the leader's command for a new member keeps the metadata that its agent re
   const rig = new LocalRig();
   const command = aliveAt('10.0.0.1', undefined);
   await rig.start();
-  rig.gateway.apply(catalogRegister, command);
-  expect(rig.gateway.node('n1')).toMatchObject({
+  rig.requester.apply(catalogRegister, command);
+  expect(rig.requester.node('n1')).toMatchObject({
     node: { meta: { rack: 'r1' } },
     checks: [{ checkId: 'serfHealth', status: 'passing' }],
   });
@@ -27,6 +27,9 @@ test("the leader's command for a new member keeps the metadata that its agent re
 test("the leader's command for a member that has moved changes its address", async () => {
   const rig = new LocalRig();
   await rig.start();
-  rig.gateway.apply(catalogRegister, aliveAt('10.0.0.2', rig.gateway.node('n1')?.node));
-  expect(rig.gateway.node('n1')?.node).toMatchObject({ address: '10.0.0.2', meta: { rack: 'r1' } });
+  rig.requester.apply(catalogRegister, aliveAt('10.0.0.2', rig.requester.node('n1')?.node));
+  expect(rig.requester.node('n1')?.node).toMatchObject({
+    address: '10.0.0.2',
+    meta: { rack: 'r1' },
+  });
 });

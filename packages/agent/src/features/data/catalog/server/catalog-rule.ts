@@ -43,13 +43,13 @@ export function catalogActionFor(
     case 'alive':
     case 'leaving': {
       const serverPort = decodeServerTags(member.tags)?.rpcPort;
-      const isLevel =
+      const isInSync =
         current !== undefined &&
         current.serfStatus === 'passing' &&
         current.address === member.endpoint.host &&
         current.id === (member.tags['id'] ?? '') &&
         (serverPort === undefined || current.serverPort === serverPort);
-      if (!isLevel) return { type: 'register-alive', member, serverPort };
+      if (!isInSync) return { type: 'register-alive', member, serverPort };
       const isLeftOver = serverPort === undefined && current.serverPort !== undefined;
       return isLeftOver ? { type: 'deregister-server', node: member.name } : undefined;
     }

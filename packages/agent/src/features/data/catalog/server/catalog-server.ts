@@ -1,17 +1,17 @@
 import { allDone } from '../../../../cluster/all-done.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { catalogDatacenters } from '../endpoints.js';
 import { RESTORED_EVENT } from '../reserved-names.js';
-import { CatalogKeeper } from './catalog-keeper.js';
+import { CatalogReconciler } from './catalog-reconciler.js';
 
 /**
  * The part of the catalogue that runs only on servers: registers and removes nodes as gossip
  * reports them.
  */
-export function catalogServer(server: ServerParts): ServerHalf {
+export function catalogServer(server: ServerParts): ServerModule {
   const { datacenters, mayLearn } = server.use(reachServer);
-  const keeper = new CatalogKeeper({
+  const reconciler = new CatalogReconciler({
     ...server,
     backupCount: () => server.group.replicated.backupCount,
     async announceRestore() {
@@ -25,9 +25,9 @@ export function catalogServer(server: ServerParts): ServerHalf {
         datacenters().filter((datacenter) => mayLearn(neighbour, datacenter)),
       ),
     ],
-    begin: () => keeper.begin(),
-    end: () => keeper.end(),
-    membersChanged: () => keeper.membersChanged(),
-    stop: () => keeper.stop(),
+    begin: () => reconciler.begin(),
+    end: () => reconciler.end(),
+    membersChanged: () => reconciler.membersChanged(),
+    stop: () => reconciler.stop(),
   };
 }

@@ -8,13 +8,13 @@ import { PrunedMembers } from '../../../../cluster/gossip/pruned-members.js';
 import { RaftMembers, type RaftMembersOptions } from '../../../../cluster/raft-members.js';
 import { Turns } from '../../../../request/turns.js';
 import type { CommandResult } from '../../../../store/command-result.js';
-import { allOf } from '../../../../store/sifted.js';
+import { allOf } from '../../../../store/filtered.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { stateSchema } from '../../../state-machine.js';
 import { TombstoneReaper } from '../../kv/server/kv-server.js';
 import { dumpNodes } from '../nodes.js';
-import { CatalogKeeper } from './catalog-keeper.js';
+import { CatalogReconciler } from './catalog-reconciler.js';
 
 const LEADER = 'leader';
 
@@ -97,7 +97,7 @@ beforeEach(() => {
     isBelieved: ({ name }: PoolMember) => name !== 'impostor',
   };
   const raft = consensus.raft as unknown as RaftMembersOptions['raft'];
-  const keeper = new CatalogKeeper({
+  const reconciler = new CatalogReconciler({
     ...parts,
     backupCount: () => restores.count,
     async announceRestore() {
@@ -107,13 +107,13 @@ beforeEach(() => {
   const servers = new RaftMembers({ ...parts, raft, isProbationWanted: () => false });
   const reaper = new TombstoneReaper({ ...parts, onExpired: () => undefined });
   duties = {
-    begin: () => [keeper, servers, reaper].forEach((part) => void part.begin()),
-    end: () => [keeper, servers, reaper].forEach((part) => void part.end()),
+    begin: () => [reconciler, servers, reaper].forEach((part) => void part.begin()),
+    end: () => [reconciler, servers, reaper].forEach((part) => void part.end()),
     stop: () => {
       duties.end();
-      for (const part of [keeper, servers]) part.stop();
+      for (const part of [reconciler, servers]) part.stop();
     },
-    memberChanged: () => [keeper, servers].forEach((part) => void part.membersChanged()),
+    memberChanged: () => [reconciler, servers].forEach((part) => void part.membersChanged()),
   };
 });
 

@@ -1,7 +1,7 @@
 import type { Serf, Coordinate as SerfCoordinate } from '@konsul/serf';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { areaServer } from '../../../links/areas/server/area-server.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import type { Coordinate } from '../../catalog/coordinates.js';
@@ -11,7 +11,7 @@ import { coordinateDatacenters, type DatacenterMap } from '../endpoints.js';
  * The part of coordinates that runs only on servers: answers with the positions of servers in the
  * pools that several datacenters share.
  */
-export function coordinateServer({ wan, use }: ServerParts): ServerHalf {
+export function coordinateServer({ wan, use }: ServerParts): ServerModule {
   const maps = (): readonly DatacenterMap[] => [
     ...(wan === undefined ? [] : datacenterMaps(WAN_AREA_ID, wan)),
     ...[...use(areaServer).pools.byId].flatMap(([id, pool]) => datacenterMaps(id, pool)),

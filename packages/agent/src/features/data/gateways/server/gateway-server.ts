@@ -1,4 +1,4 @@
-import type { ServerHalf, ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { registeredGateways } from '../registered-gateways.js';
 
 /**
@@ -7,7 +7,7 @@ import { registeredGateways } from '../registered-gateways.js';
  * deregisters. This server then asks the callers to dial again, and they connect through another
  * gateway.
  */
-export function gatewayServer({ context, holder, askToRedial }: ServerParts): ServerHalf {
+export function gatewayServer({ context, holder, askToRedial }: ServerParts): ServerModule {
   const { config, clock, logger } = context;
   if (config.wanGateways.length === 0) return {};
   let known: ReadonlySet<string> = new Set();

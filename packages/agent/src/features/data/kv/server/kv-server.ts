@@ -1,5 +1,5 @@
 import type { Cancel } from '@konsul/runtime';
-import type { ServerHalf, ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { TombstoneClock } from '../../../../cluster/tombstone-clock.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
@@ -10,7 +10,7 @@ import { unlockedKeysServer } from './unlocked-keys-server.js';
  * The server part of the KV store: deletes tombstones once they are too old to matter to any
  * blocking query, and global keys that ended sessions have left behind.
  */
-export function kvServer(server: ServerParts): ServerHalf {
+export function kvServer(server: ServerParts): ServerModule {
   const onExpired = (upToIndex: number): void =>
     server.use(federationServer).federation.forget(upToIndex);
   const reaper = new TombstoneReaper({ ...server, onExpired });

@@ -1,7 +1,7 @@
 import type { WriteOperation } from '@konsul/replicator';
 import { createOccasionalLog, paceOf } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
@@ -24,7 +24,7 @@ import {
 const INTERVAL_MS = 1000;
 
 /** Deletes the global keys of `Behavior=delete` sessions that had lost their locks before. */
-export function unlockedKeysServer(server: ServerParts): ServerHalf {
+export function unlockedKeysServer(server: ServerParts): ServerModule {
   const { context, consensus } = server;
   const log = createOccasionalLog(context);
   const repeater = createRepeater({
@@ -57,14 +57,14 @@ async function deleteDue(server: ServerParts): Promise<void> {
 }
 
 async function send(
-  { holder, context, consensus, gateway }: ServerParts,
+  { holder, context, consensus, requester }: ServerParts,
   keys: readonly KeyVersion[],
 ): Promise<void> {
   const [from, to] = [context.config.datacenter, roleOf(holder.state).record?.primary];
   if (to !== undefined) {
     const seals = proveMember(holder.state, { from, to, subject: subjectOf(keys) });
     const options = { datacenter: to, token: '' };
-    if (!(await gateway().serve(kvDeleteUnlocked, { from, keys, seals }, options))) return;
+    if (!(await requester().serve(kvDeleteUnlocked, { from, keys, seals }, options))) return;
   }
   await consensus.propose(entryOf(forgetUnlockedCommand, { keys }));
 }

@@ -3,7 +3,7 @@ import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
 import { queryWith } from '../../../../../test/support/definitions.js';
-import type { ReadOptions, RequestGateway } from '../../../../request/gateway.js';
+import type { ReadOptions, Requester } from '../../../../request/requester.js';
 import { emptyState } from '../../../../store/state.js';
 import { applyCommand, stateSchema } from '../../../state-machine.js';
 import { GradualReturn } from '../../summary/gradual-return.js';
@@ -65,7 +65,7 @@ test('a datacenter that does not answer is given up, and the next one is asked',
     rng: seededRng(1),
     logger,
   });
-  runner.connect({ read, serve: datacenters } as unknown as RequestGateway);
+  runner.connect({ read, serve: datacenters } as unknown as Requester);
   const [first, ...instances] = await runner.run(request, { token: '' });
   expect(first?.outcome).toMatchObject({ datacenter: 'dc3', failoverCount: 2 });
   expect(instances).toHaveLength(1);
@@ -92,7 +92,7 @@ test('a datacenter that forwards a query learns only of datacenters that it reac
     rng: seededRng(1),
     logger,
   });
-  runner.connect({ read, serve: datacenters } as unknown as RequestGateway);
+  runner.connect({ read, serve: datacenters } as unknown as Requester);
   const [first] = await runner.run(request, { token: '', neighbour: 'dc2' });
   expect(first?.outcome).toMatchObject({ datacenter: 'dc4' });
   expect(asked).toEqual(['dc1', 'dc4']);
@@ -116,7 +116,7 @@ test('a caller that may see no instance sends nobody else to another datacenter'
     rng: seededRng(1),
     logger,
   });
-  runner.connect({ read, serve: datacenters } as unknown as RequestGateway);
+  runner.connect({ read, serve: datacenters } as unknown as Requester);
   for (let count = 0; count < 10; count += 1) {
     expect((await runner.run(request, { token: 'weak' }))[0]?.outcome?.datacenter).toBe('dc2');
     expect((await runner.run(request, { token: 'strong' }))[0]?.outcome?.datacenter).toBe('dc1');
@@ -139,7 +139,7 @@ test('callers come back in steps after their datacenter had no instance', async 
     rng: seededRng(1),
     logger,
   });
-  runner.connect({ read, serve: datacenters } as unknown as RequestGateway);
+  runner.connect({ read, serve: datacenters } as unknown as Requester);
   const countHome = async (): Promise<number> => {
     const runs = Array.from({ length: 200 }, () => runner.run(request, { token: '' }));
     const outcomes = (await Promise.all(runs)).map(([first]) => first?.outcome?.datacenter);

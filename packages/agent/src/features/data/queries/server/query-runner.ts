@@ -1,7 +1,7 @@
 import { type Clock, type Logger, type Rng, shuffle } from '@konsul/runtime';
 import { answerWithin } from '../../../../cluster/answer-within.js';
-import type { Consistency, ReadOptions, RequestGateway } from '../../../../request/gateway.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { Consistency, ReadOptions, Requester } from '../../../../request/requester.js';
 import type { State } from '../../../../store/state.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
 import type { ServiceHealth } from '../../catalog/service-health.js';
@@ -34,15 +34,15 @@ export interface QueryRunnerOptions {
  */
 export class QueryRunner {
   readonly #options: QueryRunnerOptions;
-  #gateway: RequestGateway | undefined;
+  #requester: Requester | undefined;
 
   constructor(options: QueryRunnerOptions) {
     this.#options = options;
   }
 
-  /** Sets the gateway through which the runner sends requests to leaders and other datacenters. */
-  connect(gateway: RequestGateway): void {
-    this.#gateway = gateway;
+  /** Sets the requester through which the runner sends requests to leaders and other datacenters. */
+  connect(requester: Requester): void {
+    this.#requester = requester;
   }
 
   /**
@@ -60,8 +60,8 @@ export class QueryRunner {
       isTrimmed = true;
     };
     const asked = { ...readOptionsOf(request), token };
-    const { query, objection } = resolveQuery(this.#options.state(), request);
-    if (objection !== '') throw new RequestError('INTERNAL', objection);
+    const { query, problem } = resolveQuery(this.#options.state(), request);
+    if (problem !== '') throw new RequestError('INTERNAL', problem);
     if (query === undefined) throw new RequestError('NOT_FOUND', 'Query not found');
     const options = { ...asked, token: query.token || token, onTrimmed };
     const wanted = instancesRequestOf(request, query, { datacenter, seed: rng.uint32() });
@@ -143,9 +143,9 @@ export class QueryRunner {
     return { ...nowhere, failoverCount: order.length };
   }
 
-  #reach(): RequestGateway {
-    if (this.#gateway === undefined) throw new RequestError('NOT_READY', 'the agent is starting');
-    return this.#gateway;
+  #reach(): Requester {
+    if (this.#requester === undefined) throw new RequestError('NOT_READY', 'the agent is starting');
+    return this.#requester;
   }
 }
 

@@ -1,11 +1,11 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { GradualReturn } from '../../summary/gradual-return.js';
 import { queryExecute } from '../endpoints.js';
 import { QueryRunner } from './query-runner.js';
 
 /** Runs prepared queries, first in this datacenter and then in others. */
-export function queryServer({ context, holder, use }: ServerParts): ServerHalf {
+export function queryServer({ context, holder, use }: ServerParts): ServerModule {
   const runner = new QueryRunner({
     ...context,
     datacenter: context.config.datacenter,
@@ -15,6 +15,6 @@ export function queryServer({ context, holder, use }: ServerParts): ServerHalf {
   });
   return {
     answers: [bind(queryExecute, (request, asker) => runner.run(request, asker))],
-    connect: (gateway) => runner.connect(gateway),
+    connect: (requester) => runner.connect(requester),
   };
 }

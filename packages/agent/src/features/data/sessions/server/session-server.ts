@@ -1,14 +1,14 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { sessionRenew } from '../endpoints.js';
-import { SessionKeeper } from './session-keeper.js';
+import { SessionReaper } from './session-reaper.js';
 
 /** Ends sessions that are not renewed in time. */
-export function sessionServer({ context, holder, consensus }: ServerParts): ServerHalf {
-  const keeper = new SessionKeeper({ ...context, holder, consensus });
+export function sessionServer({ context, holder, consensus }: ServerParts): ServerModule {
+  const reaper = new SessionReaper({ ...context, holder, consensus });
   return {
-    answers: [bind(sessionRenew, ({ name }) => keeper.renew(name))],
-    begin: () => keeper.begin(),
-    end: () => keeper.end(),
-    stop: () => keeper.stop(),
+    answers: [bind(sessionRenew, ({ name }) => reaper.renew(name))],
+    begin: () => reaper.begin(),
+    end: () => reaper.end(),
+    stop: () => reaper.stop(),
   };
 }

@@ -1,9 +1,9 @@
 import { paceOf } from '@konsul/runtime';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isMalformed } from '../../../../store/codec.js';
-import { passedOver } from '../../../../store/sifted.js';
+import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import type {
@@ -17,13 +17,13 @@ import { hasTags, instancesOfService, withChecks } from '../../catalog/services.
 import { serviceIndexOf } from '../../catalog/table.js';
 import type { GradualReturn } from '../gradual-return.js';
 import type { HeardSummary } from '../known-summaries.js';
+import { healthOfListed } from '../listed-instance.js';
 import { serviceSummaryCodec } from '../service-summary.js';
-import { healthOfTold } from '../told-instance.js';
-import type { SummaryKeeper } from './summary-keeper.js';
+import type { SummaryFetcher } from './summary-fetcher.js';
 
 export interface InstanceFinderOptions {
   readonly server: ServerParts;
-  readonly keeper: SummaryKeeper;
+  readonly fetcher: SummaryFetcher;
   readonly returns: GradualReturn;
 }
 
@@ -55,7 +55,7 @@ export class InstanceFinder {
    */
   async find(lookup: GlobalLookup, neighbour: string | undefined): Promise<readonly GlobalPiece[]> {
     const isName = lookup.scope === 'global-name';
-    if (isName && this.#options.keeper.others.includes('global')) {
+    if (isName && this.#options.fetcher.others.includes('global')) {
       throw new RequestError('NOT_FOUND', 'a datacenter is called "global"');
     }
     const own = await this.#own(lookup);
@@ -75,15 +75,15 @@ export class InstanceFinder {
    * those that had it when they last answered.
    */
   placesOf(service: string, neighbour: string | undefined): readonly CoveredDatacenter[] {
-    const { server, keeper } = this.#options;
+    const { server, fetcher } = this.#options;
     const lookup = { service, tags: [], passingOnly: false };
     const heard = this.#others(lookup, neighbour).filter(({ isRegistered }) => isRegistered);
-    const lost = keeper.known
+    const lost = fetcher.known
       .lost(keyOf(lookup), server.context.clock.nowMs())
       .flatMap((known) => this.#placeOf(known, lookup, neighbour));
     return [
       ...heard.map(({ covered }) => covered),
-      ...lost.map(({ covered }) => ({ ...covered, way: 'lost' })),
+      ...lost.map(({ covered }) => ({ ...covered, linkType: 'lost' })),
     ];
   }
 
@@ -95,7 +95,7 @@ export class InstanceFinder {
     let failover: Place['failover'];
     const pace = paceOf(context.clock);
     for (const instance of withChecks(holder.state, value)) {
-      if (instance !== passedOver) {
+      if (instance !== filteredOut) {
         const status = worstOf(instance.checks);
         counts[status] += 1;
         failover ??= instance.service.failover;
@@ -106,16 +106,16 @@ export class InstanceFinder {
     const { passing, warning } = counts;
     const name = instances[0]?.service.service ?? service;
     const { datacenter } = context.config;
-    const covered = { datacenter, service: name, ageMs: 0, way: 'own', passing, warning };
+    const covered = { datacenter, service: name, ageMs: 0, linkType: 'own', passing, warning };
     return { covered, instances, isRegistered: passing + warning + counts.critical > 0, failover };
   }
 
   /** The other datacenters that answer, nearest first. */
   #others(lookup: Wanted, neighbour: string | undefined): readonly Place[] {
-    const { server, keeper } = this.#options;
-    const found = keeper.known.find(keyOf(lookup), server.context.clock.nowMs());
+    const { server, fetcher } = this.#options;
+    const found = fetcher.known.find(keyOf(lookup), server.context.clock.nowMs());
     const heard = new Map(found.map((one) => [one.datacenter, one]));
-    return keeper.others.flatMap((datacenter) => {
+    return fetcher.others.flatMap((datacenter) => {
       const known = heard.get(datacenter);
       return known === undefined ? [] : this.#placeOf(known, lookup, neighbour);
     });
@@ -131,19 +131,19 @@ export class InstanceFinder {
       .filter(({ service, hasWarning }) => {
         return hasTags(service, lookup.tags) && !(hasWarning && lookup.passingOnly);
       })
-      .map((instance) => healthOfTold(instance, datacenter));
+      .map((instance) => healthOfListed(instance, datacenter));
     const covered = {
       datacenter,
       service: summary.service || lookup.service,
       ageMs: Math.round(known.ageMs),
-      way: this.#wayTo(datacenter),
+      linkType: this.#linkTypeTo(datacenter),
       passing: summary.passing,
       warning: summary.warning,
     };
     return [{ covered, instances, isRegistered: known.body !== undefined }];
   }
 
-  #wayTo(datacenter: string): string {
+  #linkTypeTo(datacenter: string): string {
     const areas = this.#options.server.router
       .datacenters()
       .flatMap((one) => (one.datacenter === datacenter ? [one.areaId] : []));
@@ -156,8 +156,8 @@ export class InstanceFinder {
    * requests, so that their traffic returns gradually.
    */
   #inOrder(places: readonly Place[], lookup: GlobalLookup): readonly Place[] {
-    const { server, keeper } = this.#options;
-    for (const lost of keeper.known.lost(keyOf(lookup), server.context.clock.nowMs())) {
+    const { server, fetcher } = this.#options;
+    for (const lost of fetcher.known.lost(keyOf(lookup), server.context.clock.nowMs())) {
       this.#isDrawn(lost.datacenter, lookup, false);
     }
     const drawn = places.map((place) => ({

@@ -1,7 +1,7 @@
 import { type Clock, paceOf } from '@konsul/runtime';
-import type { AclVerdict } from '../../../../request/access-rule.js';
+import type { AclPermissions } from '../../../../request/access-rule.js';
 import { isMalformed, type Malformed } from '../../../../store/codec.js';
-import { passedOver } from '../../../../store/sifted.js';
+import { filteredOut } from '../../../../store/filtered.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { listServices, type ServiceTags, visibleTags } from '../../catalog/service-tags.js';
@@ -17,12 +17,12 @@ import { serviceSummaryCodec, summaryTagsCodec } from '../service-summary.js';
 export async function listServicesOf(
   { holder, clock }: { readonly holder: StateHolder; readonly clock: Clock },
   others: KnownSummaries | undefined,
-  may: AclVerdict,
+  may: AclPermissions,
 ): Promise<readonly ServiceTags[]> {
   const tagsOf = new Map<string, Set<string>>();
   const pace = paceOf(clock);
-  const add = async (found: ServiceTags | typeof passedOver): Promise<void> => {
-    if (found !== passedOver) {
+  const add = async (found: ServiceTags | typeof filteredOut): Promise<void> => {
+    if (found !== filteredOut) {
       const known = tagsOf.get(found.service) ?? new Set();
       tagsOf.set(found.service, known);
       for (const tag of visibleTags(found, may).tags) known.add(tag);

@@ -4,9 +4,9 @@ import { VirtualClock } from '@konsul/simulation';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../../../../test/support/definitions.js';
-import type { ServerHalf, ServerParts } from '../../../../cluster/server-half.js';
-import type { RequestGateway, RequestOptions } from '../../../../request/gateway.js';
+import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { Requester, RequestOptions } from '../../../../request/requester.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { stateSchema } from '../../../state-machine.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
@@ -21,7 +21,7 @@ const NEVER: Promise<never> = new Promise(() => undefined);
 /** A datacenter with one server in memory. */
 interface Site {
   readonly holder: StateHolder;
-  readonly half: ServerHalf;
+  readonly module: ServerModule;
   /** The number of calls from other datacenters that this one has answered. */
   callCount: number;
   isDead: boolean;
@@ -43,7 +43,7 @@ beforeEach(() => {
   sites = new Map(NAMES.map((name) => [name, createSite(name)]));
 });
 afterEach(async () => {
-  for (const { half } of sites.values()) await half.stop?.();
+  for (const { module } of sites.values()) await module.stop?.();
 });
 
 function siteOf(name: string): Site {
@@ -52,15 +52,15 @@ function siteOf(name: string): Site {
   return site;
 }
 
-function answerOf({ half }: Site, name: string): (request: unknown, asker: object) => unknown {
-  const found = half.answers?.find(([answered]) => answered === name);
+function answerOf({ module }: Site, name: string): (request: unknown, asker: object) => unknown {
+  const found = module.answers?.find(([answered]) => answered === name);
   if (found === undefined) throw new Error(`nothing answers ${name}`);
   return found[1] as (request: unknown, asker: object) => unknown;
 }
 
 function createSite(datacenter: string): Site {
   const holder = new StateHolder(stateSchema);
-  const gateway = {
+  const requester = {
     async serve(
       { name }: { readonly name: string },
       request: unknown,
@@ -74,7 +74,7 @@ function createSite(datacenter: string): Site {
       const page = (await answerOf(site, name)(request, asker)) as { datacenter: string };
       return to === 'dc3' ? { ...page, datacenter: mask } : page;
     },
-  } as unknown as RequestGateway;
+  } as unknown as Requester;
   const router: FederationRouter = createFederationRouter({
     localDatacenter: datacenter,
     ping: async () => true,
@@ -99,12 +99,12 @@ function createSite(datacenter: string): Site {
     holder,
     router,
     clusterId: () => `cluster of ${datacenter}`,
-    gateway: () => gateway,
+    requester: () => requester,
     use: () => ({ mayLearn: () => true }),
   } as unknown as ServerParts;
-  const half = summaryServer(parts);
-  half.connect?.(gateway as never);
-  return { holder, half, callCount: 0, isDead: false };
+  const module = summaryServer(parts);
+  module.connect?.(requester as never);
+  return { holder, module, callCount: 0, isDead: false };
 }
 
 /** Registers a service on a node of its own, with a check. */
@@ -167,11 +167,11 @@ test('a service is found in all datacenters, abroad by its WAN address, without 
   })) as GlobalPiece[];
   expect([...sites.values()].map(({ callCount }) => callCount)).toEqual(calls);
   expect(found.map(({ covered, instances: [one] }) => covered ?? one?.node.address)).toEqual([
-    { datacenter: 'dc1', service: 'web', ageMs: 0, way: 'own', passing: 1, warning: 0 },
+    { datacenter: 'dc1', service: 'web', ageMs: 0, linkType: 'own', passing: 1, warning: 0 },
     '10.0.0.1',
-    expect.objectContaining({ datacenter: 'dc2', way: 'wan', passing: 1 }),
+    expect.objectContaining({ datacenter: 'dc2', linkType: 'wan', passing: 1 }),
     '192.0.2.2',
-    expect.objectContaining({ datacenter: 'dc3', way: 'wan', passing: 1 }),
+    expect.objectContaining({ datacenter: 'dc3', linkType: 'wan', passing: 1 }),
     '192.0.2.3',
   ]);
 });

@@ -1,4 +1,4 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isByMember } from '../../../global/federation/server/member-proof.js';
 import { summaryInstances, summaryServices } from '../../catalog/lookup-endpoints.js';
@@ -8,10 +8,10 @@ import { START, type SummaryPage, type SummaryRequest } from '../messages.js';
 import { InstanceFinder } from './instance-finder.js';
 import { listServicesOf } from './list-services.js';
 import { OwnSummary } from './own-summary.js';
-import { SUMMARY_SUBJECT, SummaryKeeper } from './summary-keeper.js';
+import { SUMMARY_SUBJECT, SummaryFetcher } from './summary-fetcher.js';
 
-/** The server half of service summaries, as other features use it. */
-export interface SummaryHalf extends ServerHalf {
+/** The server module of service summaries, as other features use it. */
+export interface SummaryModule extends ServerModule {
   /** The time since a datacenter last sent its summary. Undefined if it is not remembered. */
   silenceMsOf(datacenter: string): number | undefined;
 }
@@ -20,14 +20,14 @@ export interface SummaryHalf extends ServerHalf {
  * Serves this datacenter's summary to the others, and answers lookups of services in all
  * datacenters.
  */
-export function summaryServer(server: ServerParts): SummaryHalf {
+export function summaryServer(server: ServerParts): SummaryModule {
   const { context, holder, clusterId } = server;
   const { datacenter, acl, failoverReturnMs } = context.config;
   const own = new OwnSummary({ holder, clock: context.clock });
-  const keeper = new SummaryKeeper(server);
+  const fetcher = new SummaryFetcher(server);
   const returns = new GradualReturn(failoverReturnMs);
-  const finder = new InstanceFinder({ server, keeper, returns });
-  const tell = async (request: SummaryRequest): Promise<SummaryPage> => {
+  const finder = new InstanceFinder({ server, fetcher, returns });
+  const summaryFor = async (request: SummaryRequest): Promise<SummaryPage> => {
     const { from, seals, after } = request;
     const proof = { from, to: datacenter, subject: SUMMARY_SUBJECT };
     if (acl.isEnabled === true && seals.length > 0 && !isByMember(holder.state, proof, seals)) {
@@ -40,19 +40,23 @@ export function summaryServer(server: ServerParts): SummaryHalf {
   };
   return {
     answers: [
-      bind(statusSummary, tell),
+      bind(statusSummary, summaryFor),
       bind(summaryInstances, (lookup, { neighbour }) => finder.find(lookup, neighbour)),
       bind(summaryPlaces, ({ service }, { neighbour }) => finder.placesOf(service, neighbour)),
       bind(summaryServices, (_, { neighbour, may }) =>
         // If the caller is another datacenter, list only local services. That caller asks the other
         // datacenters directly.
-        listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known, may),
+        listServicesOf(
+          { holder, clock: context.clock },
+          neighbour ? undefined : fetcher.known,
+          may,
+        ),
       ),
     ],
-    silenceMsOf: (other) => keeper.known.silenceMsOf(other, context.clock.nowMs()),
-    connect: (gateway) => keeper.connect(gateway),
+    silenceMsOf: (other) => fetcher.known.silenceMsOf(other, context.clock.nowMs()),
+    connect: (requester) => fetcher.connect(requester),
     stop() {
-      keeper.stop();
+      fetcher.stop();
       own.stop();
     },
   };

@@ -1,4 +1,4 @@
-import { levelOf, refuseWrite, type WriteOperation } from '@konsul/replicator/core';
+import { refuseWrite, syncedVersionOf, type WriteOperation } from '@konsul/replicator/core';
 import type { GlobalKind } from '../../../../request/global-kind.js';
 import { type Command, defineCommand } from '../../../../store/command.js';
 import type { StateTransaction } from '../../../../store/state-transaction.js';
@@ -44,13 +44,13 @@ function execute(transaction: StateTransaction, logged: LoggedRequest): GlobalWr
       datacenter,
       command: { action: { type: 'write', claim, id, operations }, random: id, pool: [] },
       format: formatOf(logged),
-      skipsObjections: decision.isDenial === true,
+      skipsBlockers: decision.isDenial === true,
     });
     if (written.objection !== undefined) decision = refused(written.objection);
     else if (written.refusal !== undefined) return { refusal: written.refusal, ...NO_VERSION };
   }
   // Even a request that changed nothing has read this state, so its caller waits until it holds it.
-  const position = levelOf(currentRole(transaction).line) ?? NO_VERSION;
+  const position = syncedVersionOf(currentRole(transaction).line) ?? NO_VERSION;
   const outcome = outcomeCodec.encode(decision.outcome);
   const result = { refusal: '', ...position, rolloutId: decision.rolloutId, outcome };
   storeResult(transaction, id, result);

@@ -5,7 +5,7 @@ import type { State } from '../../../../store/state.js';
 import { roleOf } from '../table.js';
 import { indexesOf, NO_VERSION, versionAt } from './indexes.js';
 import type { LoggedRequest, Outcome } from './messages.js';
-import { basisOf, type Plan, type PlanBasis, planOf } from './plan.js';
+import { type Plan, type PlanInput, planInputOf, planOf } from './plan.js';
 import { readRequest } from './registry.js';
 import { rolloutHook } from './rollout-hook.js';
 
@@ -22,7 +22,7 @@ export interface Decision {
   readonly outcome: Outcome;
   readonly operations: readonly WriteOperation[];
   /** The request's own result, before rollouts have had their say. Absent: it was not run. */
-  readonly plan?: Plan & PlanBasis;
+  readonly plan?: Plan & PlanInput;
   /** The id of the rollout that the request was turned into. */
   readonly rolloutId?: string | undefined;
   /** Whether the write is a denial, which active rollouts cannot refuse. */
@@ -40,19 +40,19 @@ export function decide(shown: State, logged: LoggedRequest, index: number): Deci
   const read = readRequest(shown, sent);
   if (read === undefined) return refused(`the primary cannot read the request ${sent.endpoint}`);
   const { global: rule, response: responseCodec } = read.endpoint;
-  const basis = basisOf(rule, read.request, shown);
-  const { state } = basis;
+  const input = planInputOf(rule, read.request, shown);
+  const { state } = input;
   // The caller's datacenter cannot know that an id which it lacks names local data of the primary.
   if (rule.isGlobal?.(read.request, state) === false) {
     return refused('the request names no global data of the primary; it may have been deleted');
   }
   const deny = rule.denialOf?.(read.request);
   const rollouts = state.hooks.only(rolloutHook);
-  const claim = deny === undefined ? rollouts?.conflict(basis) : undefined;
+  const claim = deny === undefined ? rollouts?.conflict(input) : undefined;
   if (claim !== undefined) return refused(claim);
 
   const request = withOwnIndexes(rule, read.request, { state, versions: sent.versions });
-  const plan = { ...basis, ...planOf(rule, request, { ...basis, index, nowMs }) };
+  const plan = { ...input, ...planOf(rule, request, { ...input, index, nowMs }) };
   const { response, operations, after } = plan;
   if (isFailure(response)) {
     const { code, message } = response;

@@ -26,7 +26,7 @@ export const federationExecute: ServerEndpoint<FederationWriteCall, GlobalWriteR
       // The handler refuses what cannot be read.
       if (read === undefined) return undefined;
       const { rule } = read.endpoint;
-      const denials = rule.objections?.(read.request, state, may);
+      const denials = rule.denials?.(read.request, state, may);
       return denials === undefined
         ? rule.authorise(read.request, state, may)
         : firstDenial(denials);

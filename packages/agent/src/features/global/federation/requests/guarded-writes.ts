@@ -4,7 +4,7 @@ import type { State } from '../../../../store/state.js';
 import type { GlobalItems } from '../global-items.js';
 import { globalItemsOf } from '../global-items.js';
 import { NAMED_MAX } from '../reduce.js';
-import { type Plan, type PlanBasis, targetsOf, writesBetween } from './plan.js';
+import { type Plan, type PlanInput, targetsOf, writesBetween } from './plan.js';
 
 /**
  * Turns a plan that was made on a copy into a write for the primary. The copy may be outdated, so
@@ -12,7 +12,7 @@ import { type Plan, type PlanBasis, targetsOf, writesBetween } from './plan.js';
  * and each deletion of a tree, even if that changes nothing in the copy.
  */
 export function guardedWrites(
-  plan: Plan & PlanBasis & { readonly after: State },
+  plan: Plan & PlanInput & { readonly after: State },
 ): readonly WriteOperation[] {
   const { state, after, subjects, operations } = plan;
   const items = globalItemsOf(state);

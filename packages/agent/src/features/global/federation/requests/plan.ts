@@ -16,7 +16,7 @@ import { federationRoleTable } from '../table.js';
 export const DRY_RUN_INDEX: number = Number.MAX_SAFE_INTEGER;
 
 /** The data on which a request is planned. */
-export interface PlanBasis {
+export interface PlanInput {
   /** A state in which the request meets no value that a rollout has only staged. */
   readonly state: State;
   readonly subjects: readonly Subject[];
@@ -32,11 +32,11 @@ export interface Plan<Response = unknown> {
 }
 
 /** Finds the subjects of a request, and puts the federation's values in place of staged ones. */
-export function basisOf<Request>(
+export function planInputOf<Request>(
   rule: GlobalRule<Request, unknown>,
   request: Request,
   shown: State,
-): PlanBasis {
+): PlanInput {
   const subjects = rule.subjects(request, shown);
   const places = subjects.map((one) => ('key' in one ? one.key : one.prefix));
   const kinds = globalKindsOf(shown);
@@ -53,9 +53,9 @@ export function basisOf<Request>(
 export function planOf<Request, Response>(
   rule: GlobalRule<Request, Response>,
   request: Request,
-  basis: PlanBasis & { readonly index?: number; readonly nowMs: number },
+  input: PlanInput & { readonly index?: number; readonly nowMs: number },
 ): Plan<Response> {
-  const { state, subjects, index = DRY_RUN_INDEX, nowMs } = basis;
+  const { state, subjects, index = DRY_RUN_INDEX, nowMs } = input;
   const transaction = new StateTransaction(state, index);
   // Reducers refuse to change global data in a member of a federation, so hide the membership.
   transaction.table(federationRoleTable).delete('');

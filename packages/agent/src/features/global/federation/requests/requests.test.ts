@@ -14,7 +14,7 @@ import { roleOf, stagedTable } from '../table.js';
 import { requestCommand } from './command.js';
 import { federationExecute } from './endpoint.js';
 import { globalRequestCodec } from './messages.js';
-import { basisOf } from './plan.js';
+import { planInputOf } from './plan.js';
 import {
   ANSWER_BYTES_MAX,
   ANSWERS_BYTES_MAX,
@@ -121,8 +121,8 @@ test('a request about a key does not pay for the staged values of other keys', (
     });
   }
   const { state } = transaction.commit();
-  expect(basisOf(kvApply.global, set('global/c'), state).state).toBe(state);
-  const staged = treeOf(basisOf(kvApply.global, set('global/a'), state).state, stagedTable);
+  expect(planInputOf(kvApply.global, set('global/c'), state).state).toBe(state);
+  const staged = treeOf(planInputOf(kvApply.global, set('global/a'), state).state, stagedTable);
   expect(Array.from(staged.entries(), ({ key }) => key)).toEqual(['global/b']);
 });
 

@@ -1,5 +1,5 @@
 import type { Replicator } from '@konsul/replicator';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 
 /** Time between two attempts. */
 const RETRY_INTERVAL_MS = 1000;
@@ -11,7 +11,7 @@ const RETRY_INTERVAL_MS = 1000;
  */
 export async function coldStart(
   replicator: Replicator,
-  { clock, logger }: Pick<PoolContext, 'clock' | 'logger'>,
+  { clock, logger }: Pick<AgentContext, 'clock' | 'logger'>,
   isWanted: () => boolean,
 ): Promise<void> {
   while (isWanted()) {

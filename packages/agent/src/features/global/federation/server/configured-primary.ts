@@ -1,11 +1,11 @@
 import type { Replicator } from '@konsul/replicator';
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { roleOf } from '../table.js';
 import { foundAction, ownItemCount } from './federation-report.js';
-import { federationStep, hindranceOf, LISTEN_MS } from './federation-rule.js';
+import { federationStep, joinBlockerOf, LISTEN_MS } from './federation-rule.js';
 import { joinRefusal } from './join-refusal.js';
 import { refusalText } from './refusal-texts.js';
 
@@ -13,7 +13,7 @@ import { refusalText } from './refusal-texts.js';
 const INTERVAL_MS = 5000;
 
 export interface ConfiguredPrimaryOptions {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly holder: StateHolder;
   /** The replicator of global data; undefined if this server is not the leader. */
   readonly replicator: () => Replicator | undefined;
@@ -75,7 +75,7 @@ export class ConfiguredPrimary {
    * The reason why this datacenter has not yet joined the federation that its configuration names.
    * Undefined if it has joined, or if the configuration names none.
    */
-  get hindrance(): string | undefined {
+  get blocker(): string | undefined {
     const { context, holder, seen } = this.#options;
     const view = {
       configured: this.#configured,
@@ -83,7 +83,7 @@ export class ConfiguredPrimary {
       primary: roleOf(holder.state).record?.primary,
       seen: seen(),
     };
-    return hindranceOf(view, this.#refusal);
+    return joinBlockerOf(view, this.#refusal);
   }
 
   get #leadingMs(): number {

@@ -6,14 +6,14 @@ import { type CommandFailure, commandFailure } from '../../../../store/command-f
 import type { State } from '../../../../store/state.js';
 import { guardedWrites } from '../requests/guarded-writes.js';
 import { indexesOf, NO_VERSION, OUTDATED, versionAt } from '../requests/indexes.js';
-import { basisOf, DRY_RUN_INDEX, planOf } from '../requests/plan.js';
+import { DRY_RUN_INDEX, planInputOf, planOf } from '../requests/plan.js';
 import { rolloutHook } from '../requests/rollout-hook.js';
 import type { Delivery } from './global-writer.js';
 
 /** A request that other writers keep overtaking is planned at most this often. */
 const ATTEMPT_COUNT_MAX = 16;
 /** No attempt begins later than this after the request has arrived. */
-const PATIENCE_MS = 5000;
+const TIMEOUT_MS = 5000;
 const OVERTAKEN = 'it was changed in another datacenter at the same time; try again';
 
 /** A request, and the function that sends its item writes to the primary. */
@@ -41,7 +41,7 @@ export class CopyPlanner {
   }
 
   run<Request, Response>(asked: CopyRequest<Request, Response>): Promise<Committed<Response>> {
-    const untilMs = this.#clock.nowMs() + PATIENCE_MS;
+    const untilMs = this.#clock.nowMs() + TIMEOUT_MS;
     const name = asked.rule.queueName?.(asked.request);
     if (name === undefined) return this.#retry(asked, untilMs);
     const running =
@@ -85,8 +85,8 @@ export class CopyPlanner {
     request,
   }: CopyRequest<Request, Response>): Response | CommandFailure {
     const outdated = rule.mapIndexes?.(request, () => OUTDATED.modifyIndex) ?? request;
-    const basis = basisOf(rule, outdated, this.#holder.state);
-    const { response, after } = planOf(rule, outdated, { ...basis, nowMs: this.#clock.wallMs() });
+    const input = planInputOf(rule, outdated, this.#holder.state);
+    const { response, after } = planOf(rule, outdated, { ...input, nowMs: this.#clock.wallMs() });
     return after === undefined ? response : commandFailure('INVALID', OVERTAKEN);
   }
 
@@ -99,12 +99,12 @@ export class CopyPlanner {
   }: CopyRequest<Request, Response>): Promise<Committed<Response> | undefined> {
     const before = this.#holder.state;
     const nowMs = Math.round(this.#clock.wallMs());
-    const basis = basisOf(rule, request, before);
+    const input = planInputOf(rule, request, before);
     const rollouts = before.hooks.only(rolloutHook);
     const deny = rule.denialOf?.(request);
-    const conflict = deny === undefined ? rollouts?.conflict(basis) : undefined;
+    const conflict = deny === undefined ? rollouts?.conflict(input) : undefined;
     if (conflict !== undefined) throw new RequestError('INVALID', conflict);
-    const plan = { ...basis, ...planOf(rule, request, { ...basis, nowMs }) };
+    const plan = { ...input, ...planOf(rule, request, { ...input, nowMs }) };
     const { response, after } = plan;
     if (after === undefined) return { answer: response, isHeld: true };
     // Such a primary writes no item of an active rollout, so the rollout must give way to a denial.

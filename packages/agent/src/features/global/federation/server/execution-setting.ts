@@ -1,7 +1,7 @@
 import { isOpen, type WriteOperation } from '@konsul/replicator';
 import { createOccasionalLog } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { REQUEST_FORMAT } from '../replace-items.js';
 import { canExecute, isMarked, MARK_KEY, setMark } from '../requests/execution-mark.js';
 import { roleOf } from '../table.js';
@@ -9,14 +9,14 @@ import type { Federation } from './federation.js';
 
 const INTERVAL_MS = 1000;
 
-type Parts = Pick<ServerParts, 'context' | 'holder' | 'consensus' | 'objectionToFormat'>;
+type Parts = Pick<ServerParts, 'context' | 'holder' | 'consensus' | 'formatBlocker'>;
 
 /**
  * Applies `global_data.primary_executes` while this server leads the primary: `on` sets the
  * federation's mark, `off` deletes it, and `auto` leaves it as it is.
  */
 export function followExecutionSetting(server: Parts, federation: Federation): Repeater {
-  const { context, holder, consensus, objectionToFormat } = server;
+  const { context, holder, consensus, formatBlocker } = server;
   const { config, logger } = context;
   const log = createOccasionalLog(context);
   const warn = (error: unknown): void =>
@@ -25,8 +25,8 @@ export function followExecutionSetting(server: Parts, federation: Federation): R
     const { primaryExecutes: setting } = config.globalData;
     if (setting === 'auto' || isMarked(holder.state) === (setting === 'on')) return;
     if (!consensus.isReadyLeader || !isOpen(roleOf(holder.state), config.datacenter)) return;
-    const objection = setting === 'on' ? objectionToFormat(REQUEST_FORMAT) : undefined;
-    if (objection !== undefined) return warn(objection);
+    const blocker = setting === 'on' ? formatBlocker(REQUEST_FORMAT) : undefined;
+    if (blocker !== undefined) return warn(blocker);
     const change: WriteOperation = setting === 'on' ? setMark : { type: 'delete', key: MARK_KEY };
     const { refusal } = await federation.writeAsPrimary([change]);
     if (refusal === undefined) logger.info('global_data.primary_executes was applied', { setting });
@@ -36,7 +36,7 @@ export function followExecutionSetting(server: Parts, federation: Federation): R
 
 /** Why this leader plans global writes on its own copy. Undefined if the primary executes them. */
 export function fallbackReason(
-  { context: { config }, holder: { state }, objectionToFormat }: Parts,
+  { context: { config }, holder: { state }, formatBlocker }: Parts,
   federation: Federation,
 ): string | undefined {
   const isPrimary = roleOf(state).record?.primary === config.datacenter;
@@ -44,7 +44,7 @@ export function fallbackReason(
   if (!isWanted) return 'global_data.primary_executes is not "on" in the primary';
   if (isPrimary) {
     if (canExecute(state)) return undefined;
-    return objectionToFormat(REQUEST_FORMAT) ?? 'the setting is not applied yet';
+    return formatBlocker(REQUEST_FORMAT) ?? 'the setting is not applied yet';
   }
   if (!federation.requests.wasRefused) return undefined;
   return 'the last request met a server of an older release, in the primary or in a relay';

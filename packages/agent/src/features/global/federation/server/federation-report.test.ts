@@ -27,7 +27,7 @@ test('a secondary is up to date only after its primary has answered', () => {
   const [dc1, dc2] = ['dc1', 'dc2'].map((datacenter) => ({
     datacenter,
     isJoinExplicit: false,
-    hindrance: undefined,
+    blocker: undefined,
   }));
   if (dc1 === undefined || dc2 === undefined) throw new Error('there are two');
   expect(reportOf(dc1, holder.state, status).state).toBe('open');
@@ -39,7 +39,7 @@ test('a member that lost its data and may not return by itself names the command
   const { state } = new StateHolder(stateSchema);
   const listed = { ...status, listedBy: 'dc2' };
   const errorOf = (isJoinExplicit: boolean): string =>
-    reportOf({ datacenter: 'dc1', isJoinExplicit, hindrance: undefined }, state, listed).lastError;
+    reportOf({ datacenter: 'dc1', isJoinExplicit, blocker: undefined }, state, listed).lastError;
   expect(errorOf(true)).toMatch(/"datacenter federate -primary=dc2" takes it back/);
   expect(errorOf(false)).toBe('');
 });
@@ -47,7 +47,7 @@ test('a member that lost its data and may not return by itself names the command
 test('without a leader, a server reports the state of its data and its age', () => {
   const holder = new StateHolder(stateSchema);
   holder.apply(encodeCommand(found), 1);
-  const reporter = { datacenter: 'dc1', isJoinExplicit: false, hindrance: undefined };
+  const reporter = { datacenter: 'dc1', isJoinExplicit: false, blocker: undefined };
   expect(leaderlessReport(reporter, holder.state, 90_000)).toMatchObject({
     primary: 'dc1',
     epoch: 1,

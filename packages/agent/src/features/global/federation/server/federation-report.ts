@@ -13,9 +13,9 @@ import type { Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { globalKindsOf } from '../kinds.js';
-import { type FederationReport, type FederationWish, LEADERLESS } from '../messages.js';
+import { type FederationReport, type FederationRequest, LEADERLESS } from '../messages.js';
 import { roleOf, setAsideTable, unreadTable } from '../table.js';
-import { wayBack } from './federation-rule.js';
+import { rejoinAdvice } from './federation-rule.js';
 import { isolationOf } from './isolation.js';
 
 /** The reporting datacenter, and whether it joins a federation only at an operator's request. */
@@ -23,12 +23,12 @@ export interface Reporter {
   readonly datacenter: string;
   readonly isJoinExplicit: boolean;
   /** Why the datacenter is not yet in the federation that its configuration names. */
-  readonly hindrance: string | undefined;
+  readonly blocker: string | undefined;
 }
 
 /** The state of a datacenter in its federation. */
 export function reportOf(
-  { datacenter, isJoinExplicit, hindrance }: Reporter,
+  { datacenter, isJoinExplicit, blocker }: Reporter,
   state: State,
   status: ReplicatorStatus,
 ): FederationReport {
@@ -39,7 +39,7 @@ export function reportOf(
   const { listedBy, silent } = status;
   const [primary, members] = [record?.primary ?? '', record?.members ?? []];
   const lastError = isolationOf({ datacenter, primary, members, silent }) ?? status.lastError;
-  const hint = wayBack({ listedBy, ownItemCount: ownCount, isJoinExplicit });
+  const hint = rejoinAdvice({ listedBy, ownItemCount: ownCount, isJoinExplicit });
   return {
     datacenter,
     primary,
@@ -51,7 +51,7 @@ export function reportOf(
     heard: closed?.heard.map((heard) => heard.datacenter) ?? [],
     lagSeconds: secondsOf(status.lagMs),
     proofAgeSeconds: secondsOf(status.proofAgeMs),
-    lastError: (record === undefined ? (hint ?? hindrance) : lastError) ?? '',
+    lastError: (record === undefined ? (hint ?? blocker) : lastError) ?? '',
     connectedCount: status.connectedCount,
     setAsideCount: treeOf(state, setAsideTable).size,
     ownItemCount: ownCount,
@@ -151,7 +151,7 @@ const PATIENCES: readonly string[] = ['nobody', 'silent', 'unmerged'] satisfies 
  * needs several log entries.
  */
 export function actionOf(
-  { action, datacenter, epoch, without }: FederationWish,
+  { action, datacenter, epoch, without }: FederationRequest,
   rng: Rng,
 ): RoleAction {
   switch (action) {

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { type FederationFacts, federationStep, hindranceOf, LISTEN_MS } from './federation-rule.js';
+import {
+  type FederationFacts,
+  federationStep,
+  joinBlockerOf,
+  LISTEN_MS,
+} from './federation-rule.js';
 
 const view: FederationFacts = {
   configured: 'dc1',
@@ -61,9 +66,9 @@ test.each([
   ['nothing of a member', { configured: 'dcl', primary: 'dc1' }, undefined],
 ] as const)(
   'the reason why a datacenter cannot join its federation: %s',
-  (_case, changes, hindrance) => {
-    const reason = hindranceOf({ ...view, ...changes }, 'refused');
-    if (hindrance === undefined) expect(reason).toBeUndefined();
-    else expect(reason).toMatch(hindrance);
+  (_case, changes, blocker) => {
+    const reason = joinBlockerOf({ ...view, ...changes }, 'refused');
+    if (blocker === undefined) expect(reason).toBeUndefined();
+    else expect(reason).toMatch(blocker);
   },
 );

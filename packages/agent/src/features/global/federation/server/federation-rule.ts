@@ -39,7 +39,7 @@ export type FederationStep =
   | { readonly type: 'ask'; readonly datacenter: string }
   /**
    * This datacenter lost its data, and cannot return to its federation without an operator; see
-   * {@link wayBack}.
+   * {@link rejoinAdvice}.
    */
   | { readonly type: 'return'; readonly hint: string }
   /**
@@ -69,7 +69,7 @@ export function federationStep(view: FederationFacts): FederationStep {
   // A federation already lists this datacenter as a member. Do not create a second federation,
   // which would split the datacenters.
   if (listedBy !== undefined && !(view.isJoinExplicit && isSentElsewhere)) {
-    const hint = wayBack(view);
+    const hint = rejoinAdvice(view);
     return hint === undefined ? { type: 'none' } : { type: 'return', hint };
   }
   if (configured === undefined) return { type: 'none' };
@@ -90,7 +90,7 @@ export function federationStep(view: FederationFacts): FederationStep {
  *
  * @param refusal why the last attempt to join failed.
  */
-export function hindranceOf(
+export function joinBlockerOf(
   {
     configured,
     own,
@@ -118,7 +118,7 @@ function lostPrimary(configured: string, seen: readonly string[]): string {
  * that lists it as a member. Returns undefined if it will rejoin automatically, or if no federation
  * lists it.
  */
-export function wayBack({
+export function rejoinAdvice({
   listedBy,
   ownItemCount,
   isJoinExplicit,
@@ -127,8 +127,8 @@ export function wayBack({
   if (isJoinExplicit) {
     return `${listedBy} calls this datacenter a member of its federation: if it is one, "datacenter federate -primary=${listedBy}" takes it back`;
   }
-  return ownItemCount === 0 ? undefined : ITEMS_IN_THE_WAY;
+  return ownItemCount === 0 ? undefined : CONFLICTING_ITEMS;
 }
 
-const ITEMS_IN_THE_WAY =
+const CONFLICTING_ITEMS =
   'this member of a federation lost its data and has global items again: once they are deleted, it returns by itself';

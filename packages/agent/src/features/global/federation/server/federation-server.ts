@@ -1,4 +1,4 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { aclReplication } from '../acl-replication.js';
@@ -21,7 +21,7 @@ import type { GlobalLog } from './write-everywhere.js';
  * The part of the federation feature that runs only on servers. Other features use its {@link
  * Federation}.
  */
-export interface FederationHalf extends ServerHalf {
+export interface FederationModule extends ServerModule {
   readonly federation: Federation;
   /** Why this leader plans global writes on its own copy; undefined: the primary executes them. */
   fallbackReason(): string | undefined;
@@ -30,16 +30,16 @@ export interface FederationHalf extends ServerHalf {
 /**
  * Creates the server part that manages global data and this datacenter's role in its federation.
  */
-export function federationServer(server: ServerParts): FederationHalf {
+export function federationServer(server: ServerParts): FederationModule {
   const { context, group, widePools, use } = server;
   const { acl } = context.config;
   const federation = new Federation({
     ...server,
     wideMembers: () => widePools().flatMap((pool) => pool.members()),
-    reached: () => use(reachServer).reach.ways.map(({ datacenter }) => datacenter),
+    reached: () => use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
     startsExecuting: () =>
       context.config.globalData.primaryExecutes !== 'off' &&
-      server.objectionToFormat(REQUEST_FORMAT) === undefined,
+      server.formatBlocker(REQUEST_FORMAT) === undefined,
   });
   const setting = followExecutionSetting(server, federation);
   return {
@@ -62,11 +62,11 @@ export function federationServer(server: ServerParts): FederationHalf {
         const text = `"${neighbour}" has no link with "${datacenter}", and learns nothing of it here`;
         throw new RequestError('DENIED', `Permission denied: ${text}`, { reason: 'BLOCKED' });
       }),
-      bind(federationAct, (wish) => federation.act(wish)),
+      bind(federationAct, (request) => federation.act(request)),
       bind(federationWriteBack, (request, { token }) => federation.writeBack(request, token)),
-      bind(federationTrial, (wish) => federation.tryOut(wish)),
+      bind(federationTrial, (request) => federation.tryOut(request)),
     ],
-    connect: (gateway) => federation.connect(gateway),
+    connect: (requester) => federation.connect(requester),
     begin: () => federation.begin(),
     end: () => federation.end(),
     stop() {
@@ -80,7 +80,7 @@ export function federationServer(server: ServerParts): FederationHalf {
 export function globalLogOf({ consensus, holder, use }: ServerParts): GlobalLog & {
   readonly holder: ServerParts['holder'];
 } {
-  // Create the federation's half before the caller's. Halves begin to lead in the order of their
+  // Create the federation's module before the caller's. Modules begin to lead in the order of their
   // creation, and the caller may write as soon as it begins.
   const { federation } = use(federationServer);
   return {

@@ -2,7 +2,7 @@ import { drawId, isPrimary, type RoleRefusal, reduceRole } from '@konsul/replica
 import type { Rng } from '@konsul/runtime';
 import type { State } from '../../../../store/state.js';
 import { globalItemsOf } from '../global-items.js';
-import type { FederationWish } from '../messages.js';
+import type { FederationRequest } from '../messages.js';
 import { NAMED_MAX } from '../reduce.js';
 import { roleOf } from '../table.js';
 import { actionOf } from './federation-report.js';
@@ -18,21 +18,21 @@ export interface TrialPlace {
  * Dry-runs an operator's request against the current state. Returns why it would be refused, or
  * undefined if it would be accepted.
  */
-export function objectionToWish(
-  wish: FederationWish,
+export function dryRunRefusal(
+  request: FederationRequest,
   { datacenter, state, rng }: TrialPlace,
 ): RoleRefusal | undefined {
   const role = roleOf(state);
-  if (wish.action === 'compare') return undefined;
-  if (wish.action === 'join') {
+  if (request.action === 'compare') return undefined;
+  if (request.action === 'join') {
     const members = role.record?.members ?? [];
-    const isFree = members.length <= 1 || members.includes(wish.datacenter);
+    const isFree = members.length <= 1 || members.includes(request.datacenter);
     return isFree ? undefined : 'already-federated';
   }
   // Dry-run only the first step of a promotion. That step waits for all members, even if the
   // operator allows skipping some of them later.
-  const isPromotion = wish.action === 'promote' && !isPrimary(role, datacenter);
-  const action = actionOf(isPromotion ? { ...wish, without: 'nobody' } : wish, rng);
+  const isPromotion = request.action === 'promote' && !isPrimary(role, datacenter);
+  const action = actionOf(isPromotion ? { ...request, without: 'nobody' } : request, rng);
   const command = { action, random: drawId(rng), pool: [] };
   return reduceRole(role, command, {
     datacenter,

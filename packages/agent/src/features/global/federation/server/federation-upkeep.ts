@@ -7,7 +7,7 @@ import {
   paceOf,
 } from '@konsul/runtime';
 import type { Consensus } from '../../../../cluster/consensus.js';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { TombstoneClock } from '../../../../cluster/tombstone-clock.js';
 import type { GlobalKind } from '../../../../request/global-kind.js';
@@ -18,7 +18,7 @@ import type { StateHolder } from '../../../../store/state-holder.js';
 import { federationCommand } from '../commands.js';
 import { globalKindsOf } from '../kinds.js';
 import { NAMED_MAX } from '../reduce.js';
-import { kindOf, objectionTo } from '../replace-items.js';
+import { kindOf, problemOf } from '../replace-items.js';
 import {
   type ItemVersion,
   knownWriteTable,
@@ -33,7 +33,7 @@ const BATCH_BYTES = 262_144;
 const READ_INTERVAL_MS = 5000;
 
 export interface FederationUpkeepOptions {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly consensus: Consensus;
   readonly holder: StateHolder;
   /** The replicator of global data; undefined if this server is not the leader. */
@@ -59,7 +59,7 @@ export class FederationUpkeep {
     const reader = createRepeater({
       ...context,
       intervalMs: READ_INTERVAL_MS,
-      task: () => this.#readKept(),
+      task: () => this.#readPersisted(),
       onError: (error) =>
         this.#log.warn('read', 'global items of a later release are not read yet', { error }),
     });
@@ -111,7 +111,7 @@ export class FederationUpkeep {
    * Decodes stored items of a kind that is new in this release, as soon as every server of the
    * datacenter knows that kind.
    */
-  async #readKept(): Promise<void> {
+  async #readPersisted(): Promise<void> {
     const { holder, replicator, context } = this.#options;
     if (replicator() === undefined) return;
     const pace = paceOf(context.clock);
@@ -167,7 +167,7 @@ export function readableKeys(
   pace: Pace,
 ): AsyncIterable<readonly string[]> {
   const isReadable = ({ key, value }: UnreadItem): boolean =>
-    objectionTo(kinds, key, value) === undefined;
+    problemOf(kinds, key, value) === undefined;
   const bytesOf = ({ value }: UnreadItem): number => value.length;
   return inBatches(treeOf(state, unreadTable).entries(), { isWanted: isReadable, bytesOf, pace });
 }

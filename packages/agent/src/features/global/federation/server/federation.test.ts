@@ -142,8 +142,8 @@ describe('an operator whose command is refused', () => {
   it('gets the reason and the next step', async () => {
     site = new Site();
     await site.found();
-    const wish = { action: 'remove', datacenter: 'dc2', epoch: 7, without: 'nobody' };
-    await expect(site.federation.act(wish)).rejects.toThrow(/has changed since; look at/);
+    const request = { action: 'remove', datacenter: 'dc2', epoch: 7, without: 'nobody' };
+    await expect(site.federation.act(request)).rejects.toThrow(/has changed since; look at/);
   });
 });
 

@@ -12,28 +12,28 @@ import type { Cancel } from '@konsul/runtime';
 import type { Consensus } from '../../../../cluster/consensus.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
-import type { RequestGateway } from '../../../../request/gateway.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { Requester } from '../../../../request/requester.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import type { AclReplication } from '../acl-replication.js';
 import { federationCall, isGuest } from '../endpoints.js';
 import type {
   FederationCall,
   FederationReport,
-  FederationWish,
+  FederationRequest,
   FederationWriteCall,
   GlobalWriteResult,
   JoinForecast,
 } from '../messages.js';
-import { isUsersItem, objectionTo } from '../replace-items.js';
+import { isUsersItem, problemOf } from '../replace-items.js';
 import { heldIndexOf } from '../table.js';
 import type { WriteBackFate, WriteBackRequest } from '../write-back.js';
 import { coldStart } from './cold-start.js';
 import { ConfiguredPrimary } from './configured-primary.js';
 import { actionOf, leaderlessReport, type Reporter, reportOf } from './federation-report.js';
 import { FederationStore, type FederationStoreOptions } from './federation-store.js';
-import { objectionToWish } from './federation-trial.js';
+import { dryRunRefusal } from './federation-trial.js';
 import { FederationUpkeep } from './federation-upkeep.js';
 import { type GlobalWriteOptions, type GlobalWriteReceipt, GlobalWriter } from './global-writer.js';
 import { reasoned } from './join-refusal.js';
@@ -48,7 +48,7 @@ const ANSWER_BYTES_MAX = 262_144;
 const NAME_LENGTH_SHOWN = 64;
 
 export interface FederationOptions {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly consensus: Consensus;
   readonly holder: StateHolder;
   /** Members of all gossip pools that contain other datacenters, failed members included. */
@@ -70,7 +70,7 @@ export class Federation {
   readonly #writer: GlobalWriter;
   readonly #gates: WriteGate[] = [];
   readonly #stopListening: Cancel;
-  #gateway: RequestGateway | undefined;
+  #requester: Requester | undefined;
   #replicator: Replicator | undefined;
   readonly #upkeep: FederationUpkeep;
   readonly #configured: ConfiguredPrimary;
@@ -108,7 +108,7 @@ export class Federation {
       isLeading: () => this.#replicator !== undefined,
       propose: (action) => this.#proposeInRun(action),
       gates: this.#gates,
-      gateway: () => this.#reach(),
+      requester: () => this.#reach(),
     });
     this.#writer = new GlobalWriter({
       store: this.#store,
@@ -144,9 +144,9 @@ export class Federation {
     };
   }
 
-  /** Sets the gateway through which this server sends requests to the other datacenters. */
-  connect(gateway: RequestGateway): void {
-    this.#gateway = gateway;
+  /** Sets the requester through which this server sends requests to the other datacenters. */
+  connect(requester: Requester): void {
+    this.#requester = requester;
   }
 
   /** Adds a gate, which can refuse or rewrite any global write. It runs after earlier gates. */
@@ -179,7 +179,7 @@ export class Federation {
       },
       config: { answerBytesMax: ANSWER_BYTES_MAX },
       isJoinExplicit: this.#isJoinExplicit,
-      checkItem: ({ key, value }) => value && objectionTo(this.#store.kinds, key, value),
+      checkItem: ({ key, value }) => value && problemOf(this.#store.kinds, key, value),
       clock,
       rng,
       logger,
@@ -243,16 +243,16 @@ export class Federation {
 
   get #reporter(): Reporter {
     const { datacenter } = this.#options.context.config;
-    const { hindrance } = this.#configured;
-    return { datacenter, isJoinExplicit: this.#isJoinExplicit, hindrance };
+    const { blocker } = this.#configured;
+    return { datacenter, isJoinExplicit: this.#isJoinExplicit, blocker };
   }
 
   /**
    * The reason why this datacenter has not yet joined the configured federation. Undefined if
    * nothing is wrong.
    */
-  get hindrance(): string | undefined {
-    return this.#configured.hindrance;
+  get blocker(): string | undefined {
+    return this.#configured.blocker;
   }
 
   /** The state of the replication of policies and tokens. Every caller may see it. */
@@ -262,16 +262,16 @@ export class Federation {
   }
 
   /** Like {@link report}; undefined if this server is not the leader, or there is no federation. */
-  standing(): FederationReport | undefined {
+  status(): FederationReport | undefined {
     const isFederated = this.#store.state.record !== undefined;
     return this.#replicator === undefined || !isFederated ? undefined : this.report();
   }
 
   /** Executes an operator's request. @throws RequestError that says why it was refused. */
-  async act(wish: FederationWish): Promise<FederationReport> {
-    if (wish.action === 'join') await this.#join(wish.datacenter);
-    else if (wish.action === 'compare') this.#compareAnew();
-    else await this.#propose(actionOf(wish, this.#options.context.rng));
+  async act(request: FederationRequest): Promise<FederationReport> {
+    if (request.action === 'join') await this.#join(request.datacenter);
+    else if (request.action === 'compare') this.#compareAnew();
+    else await this.#propose(actionOf(request, this.#options.context.rng));
     return this.report();
   }
 
@@ -279,13 +279,13 @@ export class Federation {
    * A dry run of {@link act}. Returns why the request would be refused in the current state, or an
    * empty text if it would be accepted.
    */
-  tryOut(wish: FederationWish): string {
+  tryOut(request: FederationRequest): string {
     const { context, holder } = this.#options;
     // Throws unless this server leads: only the leader knows the current state.
     this.#leading();
     const { datacenter } = context.config;
-    const objection = objectionToWish(wish, { datacenter, state: holder.state, rng: context.rng });
-    return objection === undefined ? '' : refusalText(objection);
+    const blocker = dryRunRefusal(request, { datacenter, state: holder.state, rng: context.rng });
+    return blocker === undefined ? '' : refusalText(blocker);
   }
 
   /** Restores set-aside items of this datacenter by sending them to the primary as new writes. */
@@ -390,8 +390,8 @@ export class Federation {
     return this.#replicator;
   }
 
-  #reach(): RequestGateway {
-    if (this.#gateway === undefined) throw new RequestError('NOT_READY', 'the agent is starting');
-    return this.#gateway;
+  #reach(): Requester {
+    if (this.#requester === undefined) throw new RequestError('NOT_READY', 'the agent is starting');
+    return this.#requester;
   }
 }

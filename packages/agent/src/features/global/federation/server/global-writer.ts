@@ -52,7 +52,7 @@ export interface GlobalWriteRequest {
 
 export interface GlobalWriteOptions extends Pick<GlobalWriteRequest, 'isWriteBack'> {
   /** Called before each attempt. An error that it returns ends the write. */
-  readonly objectionTo?: ((claim: Claim) => RequestError | undefined) | undefined;
+  readonly blockerOf?: ((claim: Claim) => RequestError | undefined) | undefined;
 }
 
 export interface GlobalWriterOptions {
@@ -87,19 +87,19 @@ export class GlobalWriter {
   write(
     operations: readonly WriteOperation[],
     token: string = '',
-    { objectionTo, isWriteBack }: GlobalWriteOptions = {},
+    { blockerOf, isWriteBack }: GlobalWriteOptions = {},
   ): Promise<Delivery> {
     const { send } = this.#options;
     return this.deliver(
       (claim, id) => send({ claim, id, operations, token, isWriteBack }),
-      objectionTo,
+      blockerOf,
     );
   }
 
   /** Calls `send` with one id until a primary has answered. Rejects as {@link write} does. */
   async deliver(
     send: (claim: Claim, id: string) => Promise<GlobalWriteResult>,
-    objectionTo: GlobalWriteOptions['objectionTo'],
+    blockerOf: GlobalWriteOptions['blockerOf'],
   ): Promise<Delivery> {
     const { clock, rng, holdTimeoutMs } = this.#options;
     const id = drawId(rng);
@@ -111,12 +111,12 @@ export class GlobalWriter {
       // Do not repeat the write at another primary: only the first one recognises its id, and
       // another one would execute it a second time.
       if (doubt !== undefined && !isSameClaim(doubt.claim, claim)) throw doubt.error;
-      const objection = objectionTo?.(claim);
-      if (objection !== undefined) throw doubt?.error ?? objection;
-      const verdict = await send(claim, id).then(judgeResult, judgeError);
-      if (verdict.type === 'done') return await this.#whenHeld(verdict);
-      if (verdict.isUncertain) doubt ??= { claim, error: verdict.error };
-      if (verdict.isFinal || clock.nowMs() >= untilMs) throw doubt?.error ?? verdict.error;
+      const blocker = blockerOf?.(claim);
+      if (blocker !== undefined) throw doubt?.error ?? blocker;
+      const result = await send(claim, id).then(judgeResult, judgeError);
+      if (result.type === 'done') return await this.#whenHeld(result);
+      if (result.isUncertain) doubt ??= { claim, error: result.error };
+      if (result.isFinal || clock.nowMs() >= untilMs) throw doubt?.error ?? result.error;
       await pause(clock, RETRY_INTERVAL_MS);
     }
   }
@@ -153,7 +153,7 @@ interface Failed {
   readonly isUncertain: boolean;
 }
 
-type Verdict = Done | Failed;
+type AttemptResult = Done | Failed;
 
 /** Refusals that are temporary. Nothing was written. */
 const PASSING: ReadonlySet<string> = new Set<RoleRefusal | typeof OVERTAKEN>([
@@ -164,7 +164,13 @@ const PASSING: ReadonlySet<string> = new Set<RoleRefusal | typeof OVERTAKEN>([
   OVERTAKEN,
 ]);
 
-function judgeResult({ refusal, run, index, rolloutId, outcome }: GlobalWriteResult): Verdict {
+function judgeResult({
+  refusal,
+  run,
+  index,
+  rolloutId,
+  outcome,
+}: GlobalWriteResult): AttemptResult {
   const version = run === '' ? undefined : { run, index };
   if (refusal === '' || refusal === 'repeated') {
     return { type: 'done', isDone: true, version, rolloutId, outcome };
@@ -182,7 +188,7 @@ function refused(refusal: string): RequestError {
   return new RequestError('NOT_READY', `global data cannot be written now: ${text}`, { reason });
 }
 
-function judgeError(error: unknown): Verdict {
+function judgeError(error: unknown): AttemptResult {
   const isUncertain = error instanceof RequestError && error.code === 'UNKNOWN_OUTCOME';
   return { type: 'failed', error, isFinal: !isUncertain && !isNotSent(error), isUncertain };
 }

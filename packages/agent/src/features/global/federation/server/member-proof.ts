@@ -1,4 +1,4 @@
-import { sealFinder, sealsOf, standingOf } from '@konsul/replicator';
+import { membershipOf, sealFinder, sealsOf } from '@konsul/replicator';
 import type { State } from '../../../../store/state.js';
 import { roleOf } from '../table.js';
 
@@ -32,5 +32,5 @@ export function isByMember(
   seals: readonly Uint8Array[],
 ): boolean {
   const find = sealFinder({ content: encoder.encode(subject), seals }, { kind: 'call', from, to });
-  return standingOf(roleOf(state).record?.secrets ?? [], find) === 'member';
+  return membershipOf(roleOf(state).record?.secrets ?? [], find) === 'member';
 }

@@ -7,7 +7,7 @@ import { RequestError } from '../../../../request/request-error.js';
  * Such a write is never forwarded: it has no token, so another server would refuse it as anonymous.
  * Instead, the error `NO_LEADER` causes the whole request to be retried at the next leader.
  */
-export function objectionToOwnWrite(server: {
+export function ownWriteBlocker(server: {
   readonly datacenter: string;
   readonly primary: string;
   readonly isLeading: boolean;

@@ -1,5 +1,5 @@
 import type { Claim, Version } from '@konsul/replicator';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import type {
   Committed,
   GlobalCaller,
@@ -18,7 +18,7 @@ import { targetsOf } from '../requests/plan.js';
 import { isFederated } from '../table.js';
 import { CopyPlanner } from './copy-planner.js';
 import type { GlobalWriteOptions, GlobalWriter } from './global-writer.js';
-import { objectionToOwnWrite } from './own-write.js';
+import { ownWriteBlocker } from './own-write.js';
 import { executeRequest, type RequestExecutorOptions } from './request-executor.js';
 import type { Accept, WriteExchange } from './write-exchange.js';
 
@@ -27,13 +27,13 @@ const FALLBACK_MS = 10_000;
 
 export interface RequestSenderOptions
   extends Pick<RequestExecutorOptions, 'holder' | 'gates' | 'propose'> {
-  readonly context: Pick<PoolContext, 'config' | 'clock' | 'metrics'>;
+  readonly context: Pick<AgentContext, 'config' | 'clock' | 'metrics'>;
   readonly writer: GlobalWriter;
   readonly exchange: WriteExchange;
   readonly isLeading: () => boolean;
 }
 
-type Caller = GlobalCaller & Pick<GlobalWriteOptions, 'objectionTo'>;
+type Caller = GlobalCaller & Pick<GlobalWriteOptions, 'blockerOf'>;
 
 /**
  * Has the primary execute requests about global data, and waits until this datacenter holds their
@@ -95,16 +95,16 @@ export class RequestSender implements GlobalRequests {
     });
   }
 
-  /** Executes a request on this server's own behalf; see {@link objectionToOwnWrite}. */
+  /** Executes a request on this server's own behalf; see {@link ownWriteBlocker}. */
   writeOwn<Request, Response>(
     endpoint: GlobalEndpoint<Request, Response>,
     request: Request,
   ): Promise<Committed<Response>> {
     const { context, isLeading } = this.#options;
     const { datacenter } = context.config;
-    const objectionTo = ({ primary }: Claim): RequestError | undefined =>
-      objectionToOwnWrite({ datacenter, primary, isLeading: isLeading() });
-    return this.write(endpoint, request, { token: '', objectionTo });
+    const blockerOf = ({ primary }: Claim): RequestError | undefined =>
+      ownWriteBlocker({ datacenter, primary, isLeading: isLeading() });
+    return this.write(endpoint, request, { token: '', blockerOf });
   }
 
   /** Executes a request that another datacenter sent to this one, the primary. */
@@ -120,7 +120,7 @@ export class RequestSender implements GlobalRequests {
   async #send<Request, Response>(
     endpoint: GlobalEndpoint<Request, Response>,
     request: Request,
-    { token, objectionTo }: Caller,
+    { token, blockerOf }: Caller,
   ): Promise<Committed<Response>> {
     const { holder, writer, exchange, context } = this.#options;
     const { global: rule, name } = endpoint;
@@ -131,11 +131,11 @@ export class RequestSender implements GlobalRequests {
       return index;
     });
     const sent = { endpoint: name, request: endpoint.request.encode(request), versions };
-    const way = { token, endpoint: federationExecute, accept: this.#execute };
+    const options = { token, endpoint: federationExecute, accept: this.#execute };
     const { isHeld, rolloutId, outcome } = await writer.deliver(
       (claim, id) =>
-        exchange.carry(globalRequestCodec.encode({ ...sent, claim, id }), { ...way, claim }),
-      objectionTo,
+        exchange.carry(globalRequestCodec.encode({ ...sent, claim, id }), { ...options, claim }),
+      blockerOf,
     );
     this.#refusedAtMs = undefined;
     context.metrics.increment('global.requests.executed');

@@ -4,15 +4,15 @@ import {
   commandCodec,
   drawId,
   isMalformed,
+  membershipOf,
   type Replicator,
   type RoleAction,
   sealFinder,
   sealsOf,
-  standingOf,
 } from '@konsul/replicator';
 import type { Rng } from '@konsul/runtime';
-import type { RequestGateway } from '../../../../request/gateway.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { Requester } from '../../../../request/requester.js';
 import { federationWrite } from '../endpoints.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import type { FederationStore } from './federation-store.js';
@@ -40,10 +40,10 @@ export interface WriteExchangeOptions {
   /** Proposes a change to this datacenter's log. @throws RequestError unless this server leads. */
   readonly propose: Replicator['propose'];
   /**
-   * Returns the gateway for requests to other servers.
+   * Returns the requester for requests to other servers.
    * @throws RequestError `NOT_READY` while the agent starts.
    */
-  readonly gateway: () => RequestGateway;
+  readonly requester: () => Requester;
   readonly gates: readonly WriteGate[];
 }
 
@@ -76,7 +76,7 @@ export class WriteExchange {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
       const call = { from: route.from, command, seals, isWriteBack };
-      return await this.#options.gateway().serve(endpoint, call, { datacenter: primary, token });
+      return await this.#options.requester().serve(endpoint, call, { datacenter: primary, token });
     } catch (error) {
       const failure =
         error instanceof RequestError
@@ -95,14 +95,14 @@ export class WriteExchange {
   ): Promise<GlobalWriteResult> {
     const route = { kind: 'write', from, to: this.#options.datacenter } as const;
     const placeOfSeal = sealFinder({ content: command, seals }, route);
-    const standing = standingOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
-    if (standing === 'stranger') {
+    const membership = membershipOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
+    if (membership === 'stranger') {
       const text = 'Permission denied: the write comes from no member of the federation';
       throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
     }
     // Either the caller or this datacenter has not yet heard that a member was removed, so the
     // caller must retry.
-    if (standing !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
+    if (membership !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
     return await accept(command, { token, datacenter: from });
   }
 

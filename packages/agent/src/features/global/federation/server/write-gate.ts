@@ -40,7 +40,7 @@ export interface AdmittedWrite {
 /**
  * A hook by which another feature can refuse or rewrite global writes. A method refuses a write by
  * throwing a RequestError. Gates do not see log entries that the leader has yet to apply, so they
- * can miss a concurrent write. Put a rule that must always hold into `GlobalKind.objectionToWrite`
+ * can miss a concurrent write. Put a rule that must always hold into `GlobalKind.writeBlocker`
  * instead.
  */
 export interface WriteGate {

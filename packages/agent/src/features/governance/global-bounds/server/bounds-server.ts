@@ -1,6 +1,6 @@
 import { drawId } from '@konsul/replicator';
 import { createRepeater } from '../../../../cluster/repeater.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { ServerRole } from '../../../../request/server-role.js';
 import { treeOf } from '../../../../store/state.js';
@@ -16,7 +16,7 @@ import { UsageReporter } from './usage-reporter.js';
 const REPORT_INTERVAL_MS = 1000;
 
 /** The part of the limits that runs on servers. */
-export interface BoundsHalf extends ServerHalf {
+export interface BoundsModule extends ServerModule {
   /** This server's quotas and their use; undefined while the use is unknown. */
   quotaUse(): (Usage & Quotas) | undefined;
   /** Applies the limits to a write that the primary makes through its own log, under a lock. */
@@ -24,7 +24,7 @@ export interface BoundsHalf extends ServerHalf {
 }
 
 /** Measures global data on the leader, and applies the limits if the datacenter is the primary. */
-export function boundsServer(server: ServerParts): BoundsHalf {
+export function boundsServer(server: ServerParts): BoundsModule {
   const { context, holder, use } = server;
   const { config, clock, rng, logger } = context;
   const { datacenter } = config;

@@ -1,8 +1,8 @@
 import type { WriteOperation } from '@konsul/replicator';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { denial } from '../../../../request/access-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Asker } from '../../../../request/server-role.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { isFailure } from '../../../../store/apply-entry.js';
 import { writtenFormat } from '../../../../store/log-format.js';
 import { treeOf } from '../../../../store/state.js';
@@ -20,7 +20,7 @@ import { CHANGE_PREFIX, HEAD_KEY, HISTORY_FORMAT, headCodec, headTable } from '.
  * The server part of the history: records the time and the author of the primary's writes, and
  * executes undo requests.
  */
-export function historyServer(server: ServerParts): ServerHalf {
+export function historyServer(server: ServerParts): ServerModule {
   const stamper = new Stamper(server);
   server.use(federationServer).federation.addGate(stamper);
   return {
@@ -32,7 +32,7 @@ export function historyServer(server: ServerParts): ServerHalf {
 async function undo(
   { holder, use }: ServerParts,
   request: UndoRequest,
-  { token, may }: Asker,
+  { token, may }: RequestCaller,
 ): Promise<UndoOutcome> {
   if (!isFederated(holder.state)) {
     throw new RequestError(
@@ -77,7 +77,7 @@ class Stamper {
   }
 
   beforeCommit(author: Author): readonly WriteOperation[] {
-    const { holder, context, objectionToFormat } = this.#server;
+    const { holder, context, formatBlocker } = this.#server;
     const { history, historyBytes: bytesMax } = context.config.globalData;
     const { state } = holder;
     if (history === 'off') {
@@ -88,7 +88,7 @@ class Stamper {
       ];
     }
     const isWanted = history === 'on' || this.#isFounder || writtenFormat(state) >= HISTORY_FORMAT;
-    if (!isWanted || objectionToFormat(HISTORY_FORMAT) !== undefined) return [];
+    if (!isWanted || formatBlocker(HISTORY_FORMAT) !== undefined) return [];
     const { token = '', datacenter = context.config.datacenter, rolloutId = '' } = author;
     const accessorId = author.accessorId ?? tokensOf(state).bySecret(token)?.accessorId ?? '';
     const timeMs = Math.round(context.clock.wallMs());

@@ -1,6 +1,6 @@
 import { newestLostWrite, type RoleAction, type WriteOperation } from '@konsul/replicator';
 import { paceOf } from '@konsul/runtime';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { byteStringOf, fromByteString } from '../../../../store/byte-string.js';
 import { isMalformed } from '../../../../store/codec.js';
@@ -30,7 +30,7 @@ const KEYS_LOGGED_MAX = 20;
  * Nothing records how far this work has come. Until the primary has committed the revocations, this
  * datacenter keeps its own values, so a new leader on either side finds the same differences again.
  */
-export function revocationServer(server: ServerParts): ServerHalf {
+export function revocationServer(server: ServerParts): ServerModule {
   const { store } = server.use(federationServer).federation;
   store.beforeApply((answer) => sendRevocations(server, answer));
   return { answers: [bind(federationRevoke, (call) => takeReport(server, call))] };
@@ -38,7 +38,7 @@ export function revocationServer(server: ServerParts): ServerHalf {
 
 /** @returns whether the primary has changed an item, which makes its answer outdated. */
 async function sendRevocations(
-  { holder, context, gateway }: ServerParts,
+  { holder, context, requester }: ServerParts,
   answer: Extract<RoleAction, { readonly type: 'apply' }>,
 ): Promise<boolean> {
   const { state } = holder;
@@ -51,7 +51,7 @@ async function sendRevocations(
     const seals = proveMember(state, { from, to, subject: subjectOf(report) });
     try {
       const call = { from, report, seals };
-      const keys = await gateway().serve(federationRevoke, call, { datacenter: to, token: '' });
+      const keys = await requester().serve(federationRevoke, call, { datacenter: to, token: '' });
       isChanged ||= keys.length > 0;
     } catch (error) {
       if (!hasReason(error, 'UNSUPPORTED')) throw error;
@@ -92,7 +92,7 @@ async function takeReport(server: ServerParts, call: RevocationCall): Promise<re
     const { refusal, objection } = await federation.writeAsPrimary(operations, {
       datacenter: from,
     });
-    // An objection comes from a rollout that has started meanwhile; the next attempt halts it.
+    // A refusal with a reason comes from a rollout that has started meanwhile; the next attempt halts it.
     if (refusal === 'conflict' || objection !== undefined) continue;
     if (refusal !== undefined) throw notApplied(refusalText(refusal));
     if (halts.length > 0) continue;

@@ -1,4 +1,4 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { boundsServer } from '../../global-bounds/server/bounds-server.js';
@@ -20,8 +20,8 @@ import { Watchdog } from './watchdog.js';
 import { WaveDriver } from './wave-driver.js';
 
 /** The part of rollouts that runs only on servers. */
-export function rolloutServer(server: ServerParts): ServerHalf {
-  return rolloutHalf({
+export function rolloutServer(server: ServerParts): ServerModule {
+  return rolloutModule({
     ...server,
     federation: server.use(federationServer).federation,
     quotaUse: () => server.use(boundsServer).quotaUse(),
@@ -33,7 +33,7 @@ export function rolloutServer(server: ServerParts): ServerHalf {
  * The leader of every datacenter monitors that datacenter's health during rollouts. The primary's
  * leader also opens the waves.
  */
-export function rolloutHalf(parts: RolloutParts): ServerHalf {
+export function rolloutModule(parts: RolloutParts): ServerModule {
   let duties: { readonly watchdog: Watchdog; readonly waves: WaveDriver } | undefined;
   const ownReport = (): DatacenterReport => {
     if (duties === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
@@ -58,7 +58,7 @@ export function rolloutHalf(parts: RolloutParts): ServerHalf {
         const reports = (await surveyor.survey()).map((report) => ({
           ...report,
           quotaUse: undefined,
-          standings: report.standings.filter((one) => isSameRollout(one, rollout)),
+          statuses: report.statuses.filter((one) => isSameRollout(one, rollout)),
         }));
         return { rollout, reports };
       }),

@@ -11,19 +11,19 @@ import type {
 } from '../../../global/federation/server/write-gate.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { quotaRefusal } from '../../global-bounds/usage.js';
+import { writeBlocker } from '../blockers.js';
 import { changesOf } from '../changes.js';
 import { rolloutIn } from '../claims.js';
 import { quoteKey } from '../item-types.js';
 import { HOLD_MS_DEFAULT } from '../limits.js';
 import type { Overview, PrefixRequest, StartRequest } from '../messages.js';
 import { type RolloutRecord, type Schedule, withoutValues } from '../model.js';
-import { objectionToWrite } from '../objections.js';
 import {
   convertWrite,
   NOT_BEGUN,
   type Origin,
   rolloutIdOf,
-  stagedObjection,
+  stagedBlocker,
 } from '../plain-writes.js';
 import { allPrefixes, prefixOver, settingProblem } from '../prefixes.js';
 import { rolloutGrowth } from '../quota.js';
@@ -70,7 +70,7 @@ export class Starter implements WriteGate {
     // Leave out the quotas and the other rollouts, which the caller may have no right to see.
     return {
       rollout: request.isDryRun ? rollout : withoutValues(rollout),
-      reports: reports.map((one) => ({ ...one, standings: [], quotaUse: undefined })),
+      reports: reports.map((one) => ({ ...one, statuses: [], quotaUse: undefined })),
     };
   }
 
@@ -96,7 +96,7 @@ export class Starter implements WriteGate {
   }
 
   beforeSend({ operations }: PassingWrite): void {
-    refuse(stagedObjection(this.#parts.holder.state, operations));
+    refuse(stagedBlocker(this.#parts.holder.state, operations));
   }
 
   beforeAccept(write: PassingWrite & { readonly id: string }): AdmittedWrite | undefined {
@@ -164,7 +164,7 @@ function planRollout(state: State, request: StartRequest, origin: Origin): Rollo
   refuse(scheduleProblem(schedule) ?? membersProblem(schedule, members));
   const { holdMs } = schedule;
   const record = { ...origin, ...NOT_BEGUN, changes, waves: wavesOf(schedule), holdMs, prefix: '' };
-  refuse(objectionToWrite(new StateTransaction(state, 0), startOperations(record)));
+  refuse(writeBlocker(new StateTransaction(state, 0), startOperations(record)));
   return record;
 }
 

@@ -36,7 +36,7 @@ export async function steer(
   request: SteerRequest,
   writer: Writer,
 ): Promise<RolloutRecord> {
-  const { holder, context, gateway } = parts;
+  const { holder, context, requester } = parts;
   const again = { ...request, conflictCount: request.conflictCount + 1 };
   const isUnknown = findRollout(holder.state, request.id) === undefined;
   // Only the first attempt goes on, so that two datacenters cannot pass a request back and forth.
@@ -55,18 +55,18 @@ export async function steer(
   // Send a new request, so that the rights are checked again: the rollout may be done by now, and
   // aborting it then needs the rights to write its items.
   const { token, onPending } = writer;
-  return await gateway().serve(rolloutSteer, again, { token, onPending });
+  return await requester().serve(rolloutSteer, again, { token, onPending });
 }
 
 /** Steers a rollout that may have started, but has not been replicated to this datacenter yet. */
 async function steerAtPrimary(
-  { holder, context, gateway }: RolloutParts,
+  { holder, context, requester }: RolloutParts,
   request: SteerRequest,
   writer: Writer,
 ): Promise<RolloutRecord> {
   const datacenter = roleOf(holder.state).record?.primary ?? context.config.datacenter;
   try {
-    const rollout = await gateway().serve(rolloutSteer, request, {
+    const rollout = await requester().serve(rolloutSteer, request, {
       token: writer.token,
       datacenter,
     });

@@ -73,11 +73,11 @@ export class Surveyor {
     datacenter: string,
     timeoutMs: number,
   ): Promise<Answer> {
-    const { context, holder, gateway } = this.#parts;
+    const { context, holder, requester } = this.#parts;
     const from = context.config.datacenter;
     const seals = proveMember(holder.state, { from, to: datacenter, subject: SUBJECT });
     return answerWithin(timeoutMs, context.clock, (signal) =>
-      gateway().serve(endpoint, { from, seals }, { datacenter, signal }),
+      requester().serve(endpoint, { from, seals }, { datacenter, signal }),
     );
   }
 
@@ -85,7 +85,7 @@ export class Surveyor {
     if (!hasReason(error, 'UNSUPPORTED')) {
       const detail = error instanceof RequestError ? error.detail : String(error);
       const obstacle = `not reachable: ${shorten(withoutCure(detail), OBSTACLE_LENGTH_MAX)}`;
-      return { datacenter, readiness: 'silent', obstacle, standings: [] };
+      return { datacenter, readiness: 'silent', obstacle, statuses: [] };
     }
     const older = this.#parts.wideMembers().filter(({ tags, status }) => {
       const server = status === 'alive' ? decodeServerTags(tags) : undefined;
@@ -93,7 +93,7 @@ export class Surveyor {
     });
     const names = [...new Set(older.map(({ name }) => name))].sort().join(', ');
     const obstacle = `servers run a release without rollouts${names && `; upgrade first: ${names}`}`;
-    return { datacenter, readiness: 'older', obstacle, standings: [] };
+    return { datacenter, readiness: 'older', obstacle, statuses: [] };
   }
 }
 

@@ -8,12 +8,12 @@ import { takeBackCommand } from '../commands.js';
 import { damageOf } from '../damage.js';
 import { SILENCE_MS } from '../limits.js';
 import type { DatacenterReport } from '../reports.js';
-import { ROLLOUT_FORMAT, standingTable } from '../table.js';
+import { localStatusTable, ROLLOUT_FORMAT } from '../table.js';
 import { WatchdogCore, type WatchdogEffect } from '../watchdog-core.js';
 import { Alarm } from './alarm.js';
 import type { RolloutParts } from './rollout-parts.js';
 
-const WATCHED_TABLES: readonly string[] = [standingTable, checkTable, serviceTable].map(
+const WATCHED_TABLES: readonly string[] = [localStatusTable, checkTable, serviceTable].map(
   ({ name }) => name,
 );
 
@@ -32,7 +32,7 @@ export class Watchdog {
     this.#alarm = new Alarm(context.clock, () => this.#look());
     this.#stopWatching = holder.onChanged((touched) => {
       const isIdle = this.#core.nextDeadlineMs() === undefined;
-      if (isIdle && treeOf(holder.state, standingTable).size === 0) return;
+      if (isIdle && treeOf(holder.state, localStatusTable).size === 0) return;
       if (touched?.some(({ table }) => WATCHED_TABLES.includes(table)) ?? true) this.#alarm.soon();
     });
     this.#alarm.soon();
@@ -45,22 +45,22 @@ export class Watchdog {
 
   /** This datacenter's answer to the primary, from its present state. */
   report(): DatacenterReport {
-    const { context, holder, objectionToFormat } = this.#parts;
+    const { context, holder, formatBlocker } = this.#parts;
     this.#look();
-    const all = Array.from(treeOf(holder.state, standingTable).entries(), ({ value }) => value);
+    const all = Array.from(treeOf(holder.state, localStatusTable).entries(), ({ value }) => value);
     const takenBack = all
       .filter(({ reason }) => reason !== '')
       .map(({ id, startedAtMs, reason }) => {
         return { id, startedAtMs, reason, watchedForMs: 0, suspect: '', suspectForMs: 0 };
       });
     const { datacenter } = context.config;
-    const standings = [...this.#core.reports(), ...takenBack];
-    const obstacle = objectionToFormat(ROLLOUT_FORMAT);
-    if (obstacle !== undefined) return { datacenter, readiness: 'older', obstacle, standings };
+    const statuses = [...this.#core.reports(), ...takenBack];
+    const obstacle = formatBlocker(ROLLOUT_FORMAT);
+    if (obstacle !== undefined) return { datacenter, readiness: 'older', obstacle, statuses };
     if ((this.#lagMs() ?? 0) < SILENCE_MS) {
-      return { datacenter, readiness: 'ready', obstacle: '', standings };
+      return { datacenter, readiness: 'ready', obstacle: '', statuses };
     }
-    return { datacenter, readiness: 'behind', obstacle: 'not level with the primary', standings };
+    return { datacenter, readiness: 'behind', obstacle: 'not level with the primary', statuses };
   }
 
   #lagMs(): number | undefined {
@@ -73,7 +73,7 @@ export class Watchdog {
   #look(): void {
     const { context, holder } = this.#parts;
     const { state } = holder;
-    const shown = Array.from(treeOf(state, standingTable).entries(), ({ value }) => value)
+    const shown = Array.from(treeOf(state, localStatusTable).entries(), ({ value }) => value)
       .filter(({ reason }) => reason === '')
       .map((one) => ({ id: one.id, startedAtMs: one.startedAtMs, damage: damageOf(state, one) }));
     const effects = this.#core.step({ shown, lagMs: this.#lagMs() }, context.clock.nowMs());

@@ -36,7 +36,7 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
   const { id, peerDatacenter } = area;
   let failedRoundCount = 0;
 
-  const tell = (isWarning: boolean, fields: LogFields): void => {
+  const report = (isWarning: boolean, fields: LogFields): void => {
     const message = 'join of a network area failed, will retry';
     if (isWarning) logger.warn(message, fields);
     else logger.debug(message, fields);
@@ -71,7 +71,7 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
       const sides = { datacenter, peerDatacenter, wasJoined: wasJoined() };
       const hint = gossipKeyHint(reason) ?? missingAreaHint(reason, sides);
       const fields = { area: id, peerDatacenter, addresses: refused, reason };
-      tell(
+      report(
         isOtherSideRefused || failedRoundCount > 1,
         hint === undefined ? fields : { ...fields, hint },
       );

@@ -10,7 +10,7 @@ import type { Serf, SerfEvents, SerfMember } from '@konsul/serf';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { serverMember } from '../../../../../test/support/pool-members.js';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import type { Area } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';
@@ -105,7 +105,7 @@ function rig(wanGateways: readonly Endpoint[] = []): Rig {
   const firstJoins = new FirstJoins({ clock, waitMs: 4000, wantedAreas: () => wanted, log });
   firstJoins.start();
   const pools = new AreaPools({
-    context: { config, clock, rng, logger: silentLogger } as unknown as PoolContext,
+    context: { config, clock, rng, logger: silentLogger } as unknown as AgentContext,
     router,
     createPool: (area) => {
       const pool = new FakePool(clock);
@@ -117,7 +117,7 @@ function rig(wanGateways: readonly Endpoint[] = []): Rig {
     lan: { members: () => lan } as unknown as Serf,
     memory: createAreaMemory({ directory: undefined, logger: silentLogger }),
     firstJoins,
-    openWays: () => () => undefined,
+    openPaths: () => () => undefined,
   });
   return Object.assign(world, { pools, router, firstJoins });
 }

@@ -10,7 +10,7 @@ import {
   withPortHint,
 } from '../../../../cluster/gossip/join-reason.js';
 import { buildOf, decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
-import { type PoolContext, routeThrough } from '../../../../cluster/gossip/pools.js';
+import { type AgentContext, routeThrough } from '../../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { AreaJoinResult, AreaMember } from '../messages.js';
@@ -47,11 +47,11 @@ interface RunningPool {
    * would erase its stored addresses.
    */
   readonly settle: () => void;
-  readonly closeWays: () => void;
+  readonly closePaths: () => void;
 }
 
 export interface AreaPoolsOptions {
-  readonly context: PoolContext;
+  readonly context: AgentContext;
   readonly router: FederationRouter;
   /** Makes the gossip pool of an area. `AreaPools` starts it. */
   readonly createPool: (area: Area) => Serf;
@@ -66,7 +66,7 @@ export interface AreaPoolsOptions {
    *
    * @returns a function that closes them; it is called when the pool has stopped.
    */
-  readonly openWays: (area: Area, pool: Serf) => () => void;
+  readonly openPaths: (area: Area, pool: Serf) => () => void;
 }
 
 /**
@@ -166,7 +166,7 @@ export class AreaPools {
   }
 
   async #startPool(area: Area): Promise<void> {
-    const { context, router, createPool, openWays, lan, memory, firstJoins, wantedAreas } =
+    const { context, router, createPool, openPaths, lan, memory, firstJoins, wantedAreas } =
       this.#options;
     const { config, clock, rng, logger } = context;
     const { id, peerDatacenter } = area;
@@ -182,7 +182,7 @@ export class AreaPools {
       await pool.stop();
       return;
     }
-    const closeWays = openWays(area, pool);
+    const closePaths = openPaths(area, pool);
     const joins = createRepeater({
       intervalMs: RETRY_JOIN_INTERVAL_MS,
       clock,
@@ -220,7 +220,7 @@ export class AreaPools {
       pool.off('members-changed', remember);
       joins.stop();
     };
-    this.#running.set(id, { area, pool, detach, joins, settle, closeWays });
+    this.#running.set(id, { area, pool, detach, joins, settle, closePaths });
     this.#starts.announce(id);
     pool.on('fault', (error) => this.#onFault(id, error));
     logger.info('network area started', { area: id, peerDatacenter });
@@ -260,7 +260,7 @@ export class AreaPools {
     try {
       await running.pool.stop();
     } finally {
-      running.closeWays();
+      running.closePaths();
     }
     this.#options.context.logger.info('network area stopped', { area: id });
   }
@@ -286,8 +286,8 @@ export class AreaPools {
       const { datacenter, wanGateways } = this.#options.context.config;
       const wasJoined = this.#wasJoined(area, pool);
       const hint = missingAreaHint(reason, { ...area, datacenter, wasJoined });
-      const told = wanGateways.length > 0 ? withGatewayHint(reason, address) : reason;
-      return { address, isJoined: false, error: hint ?? withPortHint(told, endpoint) };
+      const text = wanGateways.length > 0 ? withGatewayHint(reason, address) : reason;
+      return { address, isJoined: false, error: hint ?? withPortHint(text, endpoint) };
     }
   }
 

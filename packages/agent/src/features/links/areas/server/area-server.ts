@@ -1,7 +1,7 @@
 import type { Serf } from '@konsul/serf';
 import { createAreaPool } from '../../../../cluster/gossip/pools.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
-import { PATIENCE_MS } from '../../../../request/far-calls.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { TIMEOUT_MS } from '../../../../request/far-calls.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { areaJoin, areaMembers } from '../endpoints.js';
@@ -9,26 +9,26 @@ import { type Area, areaTable } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';
 import { FirstJoins } from './first-joins.js';
-import { gatewayFinder } from './ways/gateway-finder.js';
-import { leaveWays } from './ways/leave-ways.js';
-import { takeWays } from './ways/take-ways.js';
+import { acceptReverseConnections } from './paths/accept-reverse.js';
+import { gatewayFinder } from './paths/gateway-finder.js';
+import { offerReverseConnections } from './paths/offer-reverse.js';
 
-/** The server half of network areas. The coordinates feature uses its pools. */
-export interface AreaHalf extends ServerHalf {
+/** The server module of network areas. The coordinates feature uses its pools. */
+export interface AreaModule extends ServerModule {
   readonly pools: AreaPools;
   /** Whether this server is about to join an area with a datacenter; see {@link FirstJoins}. */
   isJoining(datacenter: string): boolean;
 }
 
 /** Runs a gossip pool for each network area in the state. */
-export function areaServer(server: ServerParts): AreaHalf {
+export function areaServer(server: ServerParts): AreaModule {
   const { context, holder, lan, router, dataDirectory: directory } = server;
   const memory = createAreaMemory({ directory, logger: context.logger });
   const wantedAreas = (): readonly Area[] =>
     readValues(holder.state, areaTable, ignoredWatches).value;
   const firstJoins = new FirstJoins({
     clock: context.clock,
-    waitMs: Math.min(PATIENCE_MS, context.config.performance.rpcHoldTimeoutMs),
+    waitMs: Math.min(TIMEOUT_MS, context.config.performance.rpcHoldTimeoutMs),
     wantedAreas,
     log: () => server.group.raft.status(),
   });
@@ -40,12 +40,14 @@ export function areaServer(server: ServerParts): AreaHalf {
     lan,
     memory,
     firstJoins,
-    openWays: (area, pool) => {
+    openPaths: (area, pool) => {
       const options = { ...server, area, pool, memory };
       const stopFinding = server.connections.gateways.use(gatewayFinder(area, pool, memory));
-      const closeWays = context.config.isDialOnly ? leaveWays(options) : takeWays(options);
+      const closePaths = context.config.isDialOnly
+        ? offerReverseConnections(options)
+        : acceptReverseConnections(options);
       return () => {
-        closeWays();
+        closePaths();
         stopFinding();
       };
     },

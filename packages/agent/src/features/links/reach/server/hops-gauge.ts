@@ -27,7 +27,7 @@ export class HopsGauge {
    */
   update(
     linked: readonly string[],
-    ways: readonly { readonly datacenter: string; readonly path: readonly string[] }[],
+    routes: readonly { readonly datacenter: string; readonly path: readonly string[] }[],
     nowMs: number,
   ): void {
     const hops = new Map(linked.map((datacenter) => [datacenter, 0]));
@@ -35,7 +35,7 @@ export class HopsGauge {
       if (nowMs - atMs < RELAYED_LOST_MS) hops.set(datacenter, 0);
       else this.#relayedAtMs.delete(datacenter);
     }
-    for (const { datacenter, path } of ways) {
+    for (const { datacenter, path } of routes) {
       hops.set(datacenter, path.length);
       if (path.length > 1) this.#relayedAtMs.set(datacenter, nowMs);
       else this.#relayedAtMs.delete(datacenter);

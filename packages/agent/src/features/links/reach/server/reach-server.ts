@@ -1,6 +1,6 @@
 import { REACH_METHOD } from '@konsul/federation-router';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { readValues } from '../../../../store/read-table.js';
@@ -17,7 +17,7 @@ import { AgentReach } from './reach.js';
 const HOPS_INTERVAL_MS = 5000;
 
 /** The server part of the `reach` feature. Other features ask it which datacenters exist. */
-export interface ReachHalf extends ServerHalf {
+export interface ReachModule extends ServerModule {
   readonly reach: AgentReach;
   /** All known datacenters, nearest first, beginning with the local one. */
   datacenters(): readonly string[];
@@ -29,7 +29,13 @@ export interface ReachHalf extends ServerHalf {
 }
 
 /** Exchanges adverts of reachable datacenters with the servers of linked datacenters. */
-export function reachServer({ context, router, connections, holder, use }: ServerParts): ReachHalf {
+export function reachServer({
+  context,
+  router,
+  connections,
+  holder,
+  use,
+}: ServerParts): ReachModule {
   const { datacenter: own } = context.config;
   const mayRelay = (neighbour: string, datacenter: string): boolean => {
     const area = treeOf(holder.state, areaTable, 'peer').get(tableKey(neighbour));
@@ -46,19 +52,19 @@ export function reachServer({ context, router, connections, holder, use }: Serve
     mayRelay(neighbour, datacenter) ||
     reach.isAdvertisedBy(neighbour, datacenter);
   const list = (): readonly ReachedDatacenter[] => {
-    const ways = new Map(reach.ways.map((way) => [way.datacenter, way]));
+    const routes = new Map(reach.routes.map((best) => [best.datacenter, best]));
     return datacenters()
       .filter((datacenter) => datacenter !== own)
       .map((datacenter) => {
-        const way = ways.get(datacenter);
+        const best = routes.get(datacenter);
         const failures = reach.failuresOf(datacenter);
-        const route = way?.path ?? [];
+        const route = best?.path ?? [];
         const silenceMs = reach.silenceMsOf(route[0] ?? datacenter);
-        return { datacenter, route, rttMs: way?.costMs ?? 0, silenceMs, failures };
+        return { datacenter, route, rttMs: best?.costMs ?? 0, silenceMs, failures };
       });
   };
   const datacenters = (): readonly string[] => {
-    const reached = [...reach.ways].sort((a, b) => a.costMs - b.costMs);
+    const reached = [...reach.routes].sort((a, b) => a.costMs - b.costMs);
     const names = reached.map(({ datacenter }) => datacenter);
     return [...new Set([...router.datacentersByDistance(), ...names])];
   };
@@ -108,7 +114,7 @@ function hopsReporter(
       const areas = readValues(holder.state, areaTable, ignoredWatches).value;
       const names = [...router.datacentersByDistance(), ...areas.map((one) => one.peerDatacenter)];
       const linked = [...new Set(names)].filter((name) => name !== config.datacenter);
-      gauge.update(linked, reach.ways, clock.nowMs());
+      gauge.update(linked, reach.routes, clock.nowMs());
     },
     onError: (error) => logger.warn('the gauge reach.hops is not updated', { error }),
   });

@@ -5,15 +5,15 @@ import {
   type Reach,
 } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
-import { isCertificateRefused } from '../../../../request/call-verdict.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import type { RelayRefusal } from '../../../../request/relay-rule.js';
 import type { Relay, Relays } from '../../../../request/relays.js';
-import type { WayFailure } from '../../../../request/way-failure.js';
+import type { RouteFailure } from '../../../../request/route-failure.js';
 
 export interface ReachParts {
-  readonly context: Pick<PoolContext, 'clock' | 'logger' | 'metrics'> & {
-    readonly config: Pick<PoolContext['config'], 'datacenter'>;
+  readonly context: Pick<AgentContext, 'clock' | 'logger' | 'metrics'> & {
+    readonly config: Pick<AgentContext['config'], 'datacenter'>;
   };
   readonly router: FederationRouter;
   readonly connections: Pick<ConnectionPool, 'call' | 'renew'>;
@@ -82,7 +82,7 @@ export class AgentReach implements Relays {
     }
     return [...servers].map(([relay, names]) => ({
       datacenter: relay,
-      hasWay: (serverName) => names.has(serverName),
+      hasRoute: (serverName) => names.has(serverName),
     }));
   }
 
@@ -109,10 +109,10 @@ export class AgentReach implements Relays {
   }
 
   /** The datacenters that are reachable now, each with its best route and that route's cost. */
-  get ways(): readonly (Advert & { readonly datacenter: string })[] {
+  get routes(): readonly (Advert & { readonly datacenter: string })[] {
     return this.#reach.datacenters().flatMap((datacenter) => {
-      const way = this.#reach.routesTo(datacenter)[0];
-      return way === undefined ? [] : [{ datacenter, path: way.path, costMs: way.costMs }];
+      const route = this.#reach.routesTo(datacenter)[0];
+      return route === undefined ? [] : [{ datacenter, path: route.path, costMs: route.costMs }];
     });
   }
 
@@ -128,7 +128,7 @@ export class AgentReach implements Relays {
   }
 
   /** Why servers of a linked datacenter cannot be called. */
-  failuresOf(datacenter: string): readonly WayFailure[] {
+  failuresOf(datacenter: string): readonly RouteFailure[] {
     const { clock } = this.#parts.context;
     const wallOffsetMs = clock.wallMs() - clock.nowMs();
     return this.#reach.failuresOf(datacenter).map(({ sinceMs, ...failure }) => ({

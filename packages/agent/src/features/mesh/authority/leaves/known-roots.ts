@@ -1,19 +1,19 @@
 import type { Clock } from '@konsul/runtime';
-import type { AgeBounds, CachedAnswer, CachedReads } from '../../../../request/cached-reads.js';
-import type { RequestGateway, RequestOptions } from '../../../../request/gateway.js';
+import type { AgeBounds, AgentCache, CachedAnswer } from '../../../../request/agent-cache.js';
+import type { Requester, RequestOptions } from '../../../../request/requester.js';
 import { caFound, caRoots } from '../endpoints.js';
 import type { Roots } from '../messages.js';
 
 /**
  * The time that servers have to answer before the agent uses its cached roots. Roots change rarely.
  */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 const ANY_AGE: AgeBounds = { staleIfErrorMs: Number.POSITIVE_INFINITY };
 
 /** The parts of the agent that {@link knownRoots} needs. */
 export interface RootsContext {
-  readonly gateway: RequestGateway;
-  readonly cachedReads?: CachedReads;
+  readonly requester: Requester;
+  readonly agentCache?: AgentCache;
   readonly clock: Clock;
 }
 
@@ -29,7 +29,7 @@ export async function knownRoots(
   const options = { token, ...(signal === undefined ? {} : { signal }) };
   const found = await soon(context, options);
   if (found.answer.value.roots.length > 0) return found;
-  await context.gateway.serve(caFound, {}, options);
+  await context.requester.serve(caFound, {}, options);
   return await readRoots(context, options, { ...ANY_AGE, maxAgeMs: 0 });
 }
 
@@ -38,7 +38,7 @@ async function soon(context: RootsContext, options: RequestOptions): Promise<Cac
   const { clock } = context;
   let cancel: () => void = () => undefined;
   const patience = new Promise<void>((resolve) => {
-    cancel = clock.schedule(clock.nowMs() + PATIENCE_MS, resolve);
+    cancel = clock.schedule(clock.nowMs() + TIMEOUT_MS, resolve);
   });
   const kept = patience.then(() =>
     readRoots(context, options, { ...ANY_AGE, maxAgeMs: Number.POSITIVE_INFINITY }),
@@ -55,7 +55,7 @@ async function soon(context: RootsContext, options: RequestOptions): Promise<Cac
 }
 
 async function readRoots(
-  { gateway, cachedReads }: RootsContext,
+  { requester, agentCache }: RootsContext,
   options: RequestOptions,
   bounds: AgeBounds,
 ): Promise<CachedAnswer<Roots>> {
@@ -63,6 +63,6 @@ async function readRoots(
   // authority that was created a moment ago.
   const consistency = bounds.maxAgeMs === 0 ? 'default' : 'stale';
   const reading = { ...options, consistency } as const;
-  if (cachedReads !== undefined) return await cachedReads.read(caRoots, {}, reading, bounds);
-  return { answer: await gateway.read(caRoots, {}, reading), isHit: false, ageMs: 0 };
+  if (agentCache !== undefined) return await agentCache.read(caRoots, {}, reading, bounds);
+  return { answer: await requester.read(caRoots, {}, reading), isHit: false, ageMs: 0 };
 }

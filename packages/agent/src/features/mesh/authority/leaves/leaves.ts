@@ -1,8 +1,8 @@
 import { type Logger, type Rng, randomBetween } from '@konsul/runtime';
 import { issuedAtMs as startOf } from '../../../../certificates/certificate-life.js';
 import { withLibrary } from '../../../../certificates/load-library.js';
-import type { RequestOptions } from '../../../../request/gateway.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { RequestOptions } from '../../../../request/requester.js';
 import { caRoots, caSign } from '../endpoints.js';
 import type { SignedCertificate } from '../messages.js';
 import { knownRoots, type RootsContext } from './known-roots.js';
@@ -39,7 +39,7 @@ export interface LeafRequest {
   readonly waitMs: number;
 }
 
-interface Kept {
+interface CacheEntry {
   leaf: Leaf | undefined;
   renewAtMs: number;
   pending: Promise<Leaf> | undefined;
@@ -72,7 +72,7 @@ export class Leaves {
   readonly #world: LeavesWorld;
   readonly #issue: IssueLeaf;
   /** Certificates by token and service, in the order of their last request. */
-  readonly #kept = new Map<string, Kept>();
+  readonly #cached = new Map<string, CacheEntry>();
 
   constructor(world: LeavesWorld, issue: IssueLeaf) {
     this.#world = world;
@@ -80,29 +80,29 @@ export class Leaves {
   }
 
   async get({ service, options, minIndex, waitMs }: LeafRequest): Promise<Leaf> {
-    const kept = this.#keptFor(service, options);
+    const cached = this.#entryFor(service, options);
     const { clock } = this.#world;
     const endAtMs = clock.nowMs() + waitMs;
     for (;;) {
       const roots = await this.#roots(options);
-      kept.renewAtMs = this.#considerRoots(kept, roots);
-      const leaf = await this.#current(kept, service, options);
+      cached.renewAtMs = this.#considerRoots(cached, roots);
+      const leaf = await this.#current(cached, service, options);
       const isNewEnough = minIndex === 0 || leaf.index !== minIndex;
       this.#world.served?.note(leaf, clock.nowMs());
       if (isNewEnough || clock.nowMs() >= endAtMs || options.signal?.aborted === true) return leaf;
-      const untilMs = Math.min(endAtMs, kept.renewAtMs);
+      const untilMs = Math.min(endAtMs, cached.renewAtMs);
       await this.#pause(untilMs, roots.index, options);
     }
   }
 
-  #keptFor(service: string, { token = '' }: RequestOptions): Kept {
+  #entryFor(service: string, { token = '' }: RequestOptions): CacheEntry {
     const key = JSON.stringify([token, service]);
-    const kept = this.#kept.get(key) ?? { leaf: undefined, renewAtMs: 0, pending: undefined };
-    this.#kept.delete(key);
-    this.#kept.set(key, kept);
-    const [oldest] = this.#kept.keys();
-    if (this.#kept.size > LEAF_COUNT_MAX && oldest !== undefined) this.#kept.delete(oldest);
-    return kept;
+    const cached = this.#cached.get(key) ?? { leaf: undefined, renewAtMs: 0, pending: undefined };
+    this.#cached.delete(key);
+    this.#cached.set(key, cached);
+    const [oldest] = this.#cached.keys();
+    if (this.#cached.size > LEAF_COUNT_MAX && oldest !== undefined) this.#cached.delete(oldest);
+    return cached;
   }
 
   /**
@@ -110,39 +110,40 @@ export class Leaves {
    * Certificates of a former root that is still trusted are renewed at random moments, to spread
    * the load.
    */
-  #considerRoots(kept: Kept, { signingId, ids }: KnownIds): number {
-    const { leaf } = kept;
-    if (leaf === undefined || signingId === '' || leaf.rootId === signingId) return kept.renewAtMs;
+  #considerRoots(cached: CacheEntry, { signingId, ids }: KnownIds): number {
+    const { leaf } = cached;
+    if (leaf === undefined || signingId === '' || leaf.rootId === signingId)
+      return cached.renewAtMs;
     const { clock, rng } = this.#world;
     const spreadMs = ids.includes(leaf.rootId) ? randomBetween(rng, 0, ROOT_CHANGE_MS) : 0;
-    return Math.min(kept.renewAtMs, clock.nowMs() + spreadMs);
+    return Math.min(cached.renewAtMs, clock.nowMs() + spreadMs);
   }
 
   /**
    * The kept certificate, or a new one if renewal is due. If the renewal fails, the old one is used
    * until it expires, unless the servers denied the request.
    */
-  async #current(kept: Kept, service: string, options: RequestOptions): Promise<Leaf> {
+  async #current(cached: CacheEntry, service: string, options: RequestOptions): Promise<Leaf> {
     const { clock, rng } = this.#world;
-    const { leaf } = kept;
-    if (leaf !== undefined && clock.nowMs() < kept.renewAtMs) return leaf;
+    const { leaf } = cached;
+    if (leaf !== undefined && clock.nowMs() < cached.renewAtMs) return leaf;
     const { signal: _signal, ...others } = options;
     // Issue the certificate without the caller's signal: other callers may wait for the same
     // certificate, and a caller that gives up must not cancel their request.
-    kept.pending ??= this.#issue(service, others).finally(() => {
-      kept.pending = undefined;
+    cached.pending ??= this.#issue(service, others).finally(() => {
+      cached.pending = undefined;
     });
     try {
-      const issued = await kept.pending;
-      if (kept.leaf !== leaf) return kept.leaf ?? issued;
-      kept.renewAtMs = renewalAtMs(issued, rng);
-      kept.leaf = { ...issued, index: Math.max(issued.index, (leaf?.index ?? 0) + 1) };
-      return kept.leaf;
+      const issued = await cached.pending;
+      if (cached.leaf !== leaf) return cached.leaf ?? issued;
+      cached.renewAtMs = renewalAtMs(issued, rng);
+      cached.leaf = { ...issued, index: Math.max(issued.index, (leaf?.index ?? 0) + 1) };
+      return cached.leaf;
     } catch (error) {
       const isRefused = error instanceof RequestError && error.code === 'DENIED';
-      if (isRefused) kept.leaf = undefined;
+      if (isRefused) cached.leaf = undefined;
       if (isRefused || leaf === undefined || clock.wallMs() >= leaf.notAfterMs) throw error;
-      kept.renewAtMs = clock.nowMs() + RETRY_MS;
+      cached.renewAtMs = clock.nowMs() + RETRY_MS;
       const text = 'the certificate of a service is not renewed yet';
       this.#world.logger?.warn(text, { service, error });
       return leaf;
@@ -182,7 +183,7 @@ export class Leaves {
         signal: over.signal,
       };
       // If the read fails, ignore the error and wait until the time is up.
-      this.#world.gateway.read(caRoots, {}, waiting).then(finish, () => undefined);
+      this.#world.requester.read(caRoots, {}, waiting).then(finish, () => undefined);
     });
     over.abort();
   }
@@ -203,7 +204,7 @@ function renewalAtMs(
 
 /** Makes a key on this agent and lets a server issue the certificate. The key never leaves the agent. */
 export function leafIssuer(context: RootsContext, datacenter: string): IssueLeaf {
-  const { gateway, clock } = context;
+  const { requester, clock } = context;
   return async (service, options) => {
     const { createKey } = await import('../../../../certificates/keys.js');
     const { createRequest } = await withLibrary(
@@ -217,7 +218,7 @@ export function leafIssuer(context: RootsContext, datacenter: string): IssueLeaf
     const serviceUri = identityUri(identity);
     const privateKeyPem = await createKey();
     const requestPem = await createRequest(privateKeyPem, { uris: [serviceUri] });
-    const signed = await gateway.serve(caSign, { name: service, requestPem }, options);
+    const signed = await requester.serve(caSign, { name: service, requestPem }, options);
     const { serial, notBeforeMs, notAfterMs } = readCertificate(signed.certificatePem);
     const issuedAtMs = clock.nowMs();
     return {

@@ -1,7 +1,7 @@
 import { withLibrary } from '../../../../certificates/load-library.js';
-import { clientObjection } from '../../../../certificates/shown-certificates.js';
-import type { FeatureServices } from '../../../../cluster/server-half.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { clientCertificateProblem } from '../../../../certificates/shown-certificates.js';
+import type { FeatureServices } from '../../../../cluster/server-module.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import { roleOf } from '../../../global/federation/table.js';
 import {
@@ -16,7 +16,7 @@ import type { SigningRequest } from '../messages.js';
 import { rootTable } from '../table.js';
 import { rootPemsOf } from '../trusted-roots.js';
 import { Authority } from './authority.js';
-import { openCertificateDesk } from './certificate-desk.js';
+import { serveCertificateRequests } from './certificate-handler.js';
 
 /**
  * The part of the certificate authority that runs only on servers. It also gives certificates to
@@ -24,7 +24,7 @@ import { openCertificateDesk } from './certificate-desk.js';
  */
 export function authorityServer(
   server: ServerParts,
-): ServerHalf & Pick<FeatureServices, 'strangerObjection'> {
+): ServerModule & Pick<FeatureServices, 'strangerObjection'> {
   const { context, consensus, holder, listener } = server;
   const { config, clock } = context;
   const authority = new Authority({
@@ -40,18 +40,22 @@ export function authorityServer(
     answers: [
       bind(caFound, () => authority.found()),
       bind(caConfigure, (change) => authority.configure(change)),
-      bind(caSign, (request) => authority.desk.sign(request)),
+      bind(caSign, (request) => authority.signing.sign(request)),
       bind(caSignIntermediate, (request) => authority.signIntermediate(request)),
-      bind(autoEncryptSign, (request) => authority.desk.signClient(request)),
+      bind(autoEncryptSign, (request) => authority.signing.signClient(request)),
       bind(agentCertify, (request) => certifyClient(server, request)),
     ],
     connect(requests) {
       authority.connect(requests);
-      if (config.autoEncrypt.isIssuing) openCertificateDesk(listener, requests, context);
+      if (config.autoEncrypt.isIssuing) serveCertificateRequests(listener, requests, context);
     },
     strangerObjection(shown) {
       const rootPems = rootPemsOf(holder.state);
-      return clientObjection(shown, { rootPems, datacenter: config.datacenter }, clock.wallMs());
+      return clientCertificateProblem(
+        shown,
+        { rootPems, datacenter: config.datacenter },
+        clock.wallMs(),
+      );
     },
     stop() {
       stopWatching();

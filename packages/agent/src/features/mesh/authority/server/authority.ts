@@ -3,8 +3,8 @@ import type { KeyedCertificate } from '../../../../certificates/agent-certificat
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
-import type { RequestGateway } from '../../../../request/gateway.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { Requester } from '../../../../request/requester.js';
 import type { CommandResult } from '../../../../store/command-result.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
@@ -23,7 +23,7 @@ import {
 } from '../settings.js';
 import { type AuthoritySettings, signerTable } from '../table.js';
 import { activeRoot, trustedRoots } from '../trusted-roots.js';
-import { refuseDisabled, SigningDesk } from './signing-desk.js';
+import { refuseDisabled, SigningHandler } from './signing-handler.js';
 
 const LOOK_INTERVAL_MS = 60_000;
 /**
@@ -59,19 +59,19 @@ export interface AuthorityOptions {
 export class Authority {
   readonly #options: AuthorityOptions;
   /** Issues certificates to services and client agents. */
-  readonly desk: SigningDesk;
+  readonly signing: SigningHandler;
   readonly #looks: Repeater;
-  #gateway: RequestGateway | undefined;
+  #requester: Requester | undefined;
   /** Changes run one at a time, since each new root depends on the one before it. */
   #changing: Promise<unknown> = Promise.resolve();
 
   constructor(options: AuthorityOptions) {
     this.#options = options;
     const { clock, rng, logger } = options;
-    this.desk = new SigningDesk({
+    this.signing = new SigningHandler({
       ...options,
       found: async (isHere) => {
-        await this.#gateway?.serve(caFound, {});
+        await this.#requester?.serve(caFound, {});
         await this.#until(isHere);
       },
     });
@@ -88,8 +88,8 @@ export class Authority {
   }
 
   /** Sets the request path, through which this datacenter reaches the primary one. */
-  connect(gateway: RequestGateway): void {
-    this.#gateway = gateway;
+  connect(requester: Requester): void {
+    this.#requester = requester;
   }
 
   /** Starts all work that is due, for example after a change of the leader or the roots. */
@@ -134,7 +134,7 @@ export class Authority {
     const { state, config } = this.#options;
     const token = config.acl.tokens.replication ?? '';
     if (activeRoot(state()) === undefined) {
-      await this.#gateway?.serve(caFound, {}, { datacenter: primary, token });
+      await this.#requester?.serve(caFound, {}, { datacenter: primary, token });
     }
     await this.#until(() => activeRoot(state()) !== undefined);
     await this.#inTurn(() => this.#takeIntermediate(primary));
@@ -171,7 +171,7 @@ export class Authority {
     const { state, clock, config, logger } = this.#options;
     const root = activeRoot(state());
     const signer = treeOf(state(), signerTable).get('');
-    if (root === undefined || this.#gateway === undefined) return;
+    if (root === undefined || this.#requester === undefined) return;
     const { isFoundBelow, isHalfOver, requestIntermediate } = await withLibrary(
       () => import('./intermediate.js'),
     );
@@ -181,7 +181,7 @@ export class Authority {
     if (isInTime && (isOwnRoot || isFoundBelow(signer, root))) return;
     const { datacenter } = config;
     const token = config.acl.tokens.replication ?? '';
-    const next = await requestIntermediate(this.#gateway, root, { primary, datacenter, token });
+    const next = await requestIntermediate(this.#requester, root, { primary, datacenter, token });
     // A primary with an older release may issue a certificate that cannot be verified against the
     // root, and would do so on every request. In that case keep the current certificate until it is
     // due for renewal.

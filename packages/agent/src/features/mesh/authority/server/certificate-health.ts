@@ -33,7 +33,7 @@ export interface UsedCertificate extends Life {
   readonly name: string;
   /** The check warns below this fraction of the lifetime. Default: a fifth. */
   readonly leftRatioMin?: number;
-  readonly tell: (metrics: Metrics, secondsLeft: number) => void;
+  readonly report: (metrics: Metrics, secondsLeft: number) => void;
 }
 
 /**
@@ -42,7 +42,7 @@ export interface UsedCertificate extends Life {
  * the machine's services out of use.
  */
 export function certificateHealth(
-  certificates: readonly Omit<UsedCertificate, 'tell'>[],
+  certificates: readonly Omit<UsedCertificate, 'report'>[],
   nowMs: number,
 ): TtlReport {
   const lines = certificates.map((certificate) => {
@@ -74,12 +74,12 @@ function filesInUse({ tls, listeners }: AgentConfig): readonly UsedCertificate[]
     if (first === undefined) return [];
     const ended = name.endsWith('ca_file') ? others.reduce(sooner, first) : first;
     const lifetimeSeconds = (ended.notAfterMs - ended.notBeforeMs) / 1000;
-    const tell: UsedCertificate['tell'] = (metrics, secondsLeft) => {
+    const report: UsedCertificate['report'] = (metrics, secondsLeft) => {
       metrics.gauge('agent.tls.cert.expiry', secondsLeft, { file: name });
       const lifetime = Number.isNaN(secondsLeft) ? Number.NaN : lifetimeSeconds;
       metrics.gauge('agent.tls.cert.lifetime', lifetime, { file: name });
     };
-    return [{ name, tell, ...ended }];
+    return [{ name, report, ...ended }];
   });
 }
 
@@ -107,8 +107,8 @@ function authorityInUse(state: State): readonly UsedCertificate[] {
       ? own
       : { name: 'intermediate of services', ...lifeOf(signer.certificatePem) };
   return [
-    { ...own, tell: (metrics, left) => metrics.gauge('mesh.active-root-ca.expiry', left) },
-    { ...signing, tell: (metrics, left) => metrics.gauge('mesh.active-signing-ca.expiry', left) },
+    { ...own, report: (metrics, left) => metrics.gauge('mesh.active-root-ca.expiry', left) },
+    { ...signing, report: (metrics, left) => metrics.gauge('mesh.active-signing-ca.expiry', left) },
   ];
 }
 
@@ -117,7 +117,7 @@ function leavesInUse(leaves: readonly ServedLeaf[]): readonly UsedCertificate[] 
   return leaves.map(({ service, ...life }) => ({
     name: `certificate of service ${service}`,
     leftRatioMin: LEAF_LIFE_LEFT_RATIO_MIN,
-    tell: (metrics, secondsLeft) =>
+    report: (metrics, secondsLeft) =>
       metrics.gauge('leaf-certs.cert_expiry', secondsLeft, { service }),
     ...life,
   }));
@@ -143,15 +143,15 @@ export interface CertificateHealthOptions {
  * @returns a function that stops the reports.
  */
 export function reportCertificates(options: CertificateHealthOptions): () => void {
-  let told: readonly UsedCertificate[] = [];
+  let reported: readonly UsedCertificate[] = [];
   const repeater = createRepeater({
     ...options,
     intervalMs: REPORT_INTERVAL_MS,
     async task() {
       // Clear the old metrics first: another server may lead by now, or a service may be gone.
-      for (const { tell } of told) tell(options.metrics, Number.NaN);
-      told = inUse(options);
-      await report(options, told);
+      for (const { report } of reported) report(options.metrics, Number.NaN);
+      reported = inUse(options);
+      await report(options, reported);
     },
     onError: (error) => options.logger.warn('failed to check the certificates in use', { error }),
   });
@@ -177,8 +177,8 @@ async function report(
   const isKnown = local.checks().has(CHECK_ID);
   if (certificates.length === 0 && !isKnown) return;
   const nowMs = clock.wallMs();
-  for (const { tell, notAfterMs } of certificates) {
-    tell(metrics, Math.round((notAfterMs - nowMs) / 1000));
+  for (const { report, notAfterMs } of certificates) {
+    report(metrics, Math.round((notAfterMs - nowMs) / 1000));
   }
   if (!isKnown) {
     const check = { id: CHECK_ID, name: 'Certificates', ttlMs: TTL_MS, status: 'passing' } as const;

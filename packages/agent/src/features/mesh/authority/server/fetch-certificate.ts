@@ -1,7 +1,7 @@
 import type { RouterServer } from '@konsul/federation-router';
 import { createConnectionPool, isRpcError } from '@konsul/rpc';
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { agentTokenOf } from '../../../../config/own-tokens.js';
 import { loadTrust } from '../../../../config/tls-material.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
@@ -9,9 +9,9 @@ import { REQUEST_METHOD } from '../../../../request/forwarder.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { autoEncryptSign } from '../endpoints.js';
 import type { SignedClientCertificate } from '../messages.js';
-import { CERTIFICATE_PROTOCOL } from './certificate-desk.js';
+import { CERTIFICATE_PROTOCOL } from './certificate-handler.js';
 
-const PATIENCE_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 /**
  * Advice for the operator. It points to the configuration file, not to a command, because most
  * commands would fail: until a server can validate tokens, the agent accepts only its recovery
@@ -26,12 +26,12 @@ const REMEDY =
  * with the error of the last one.
  */
 export async function fetchCertificate(
-  { config, clock, rng, logger, metrics, nodeId }: PoolContext,
+  { config, clock, rng, logger, metrics, nodeId }: AgentContext,
   { requestPem, signal }: { readonly requestPem: string; readonly signal: AbortSignal },
   servers: readonly RouterServer[],
 ): Promise<SignedClientCertificate> {
   const { datacenter, nodeName } = config;
-  const pool = createConnectionPool({
+  const connections = createConnectionPool({
     identity: { datacenter, nodeName, nodeId },
     localHost: config.bindAddress,
     // Send no client certificate: ours may have expired or come from another authority.
@@ -57,15 +57,15 @@ export async function fetchCertificate(
     for (const { endpoint } of servers) {
       const peer = { host: endpoint.host, port: endpoint.port, datacenter };
       try {
-        const options = { deadlineMs: PATIENCE_MS, signal };
-        return certificateOf(await pool.call(peer, REQUEST_METHOD, envelope, options));
+        const options = { deadlineMs: TIMEOUT_MS, signal };
+        return certificateOf(await connections.call(peer, REQUEST_METHOD, envelope, options));
       } catch (error) {
         failure = new Error(causeOf(error, endpoint), { cause: error });
       }
     }
     throw failure;
   } finally {
-    await pool.close();
+    await connections.close();
   }
 }
 

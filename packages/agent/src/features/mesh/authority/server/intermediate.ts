@@ -5,8 +5,8 @@ import { isHalfOver as isLifeHalfOver } from '../../../../certificates/certifica
 import { createKey } from '../../../../certificates/keys.js';
 import { readCertificate } from '../../../../certificates/read-certificate.js';
 import { createRequest, readRequest } from '../../../../certificates/request.js';
-import type { RequestGateway } from '../../../../request/gateway.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { Requester } from '../../../../request/requester.js';
 import { caSignIntermediate } from '../endpoints.js';
 import type { SigningRequest } from '../messages.js';
 import type { AuthoritySettings, Root, SignerDefinition } from '../table.js';
@@ -16,7 +16,7 @@ import type { AuthoritySettings, Root, SignerDefinition } from '../table.js';
  * this datacenter.
  */
 export async function requestIntermediate(
-  gateway: RequestGateway,
+  requester: Requester,
   root: Root,
   place: { readonly primary: string; readonly datacenter: string; readonly token: string },
 ): Promise<SignerDefinition> {
@@ -26,7 +26,7 @@ export async function requestIntermediate(
   const requestPem = await createRequest(privateKeyPem, { uris });
   const request = { name: datacenter, requestPem };
   const options = { datacenter: primary, token };
-  const certificatePem = await gateway.serve(caSignIntermediate, request, options);
+  const certificatePem = await requester.serve(caSignIntermediate, request, options);
   const { keyId } = readCertificate(certificatePem);
   return { rootId: root.id, certificatePem, privateKeyPem, keyId };
 }

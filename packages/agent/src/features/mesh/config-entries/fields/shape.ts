@@ -132,10 +132,10 @@ function onlyBlock(value: unknown): unknown {
  * @param where the place of the value in the entry, for example `Sources[0].Permissions[1]`; empty
  * for the whole entry.
  */
-export function objectionToValue(shape: Shape, value: unknown, where = ''): string | undefined {
+export function valueProblem(shape: Shape, value: unknown, where = ''): string | undefined {
   if (value === null || value === undefined || shape.type === 'free') return undefined;
   if (Array.isArray(value)) {
-    return first(value.entries(), ([at, one]) => objectionToValue(shape, one, `${where}[${at}]`));
+    return first(value.entries(), ([at, one]) => valueProblem(shape, one, `${where}[${at}]`));
   }
   if (shape.type === 'value') {
     return isObject(value) ? `${where} must be a plain value, and is an object` : undefined;
@@ -144,9 +144,9 @@ export function objectionToValue(shape: Shape, value: unknown, where = ''): stri
   const prefix = where === '' ? '' : `${where}.`;
   return first(Object.entries(value), ([key, inner]) => {
     const inside = `${prefix}${key}`;
-    if (shape.type === 'named') return objectionToValue(shape.each, inner, inside);
+    if (shape.type === 'named') return valueProblem(shape.each, inner, inside);
     const field = shape.known.get(plain(key));
-    if (field !== undefined) return objectionToValue(field.shape, inner, inside);
+    if (field !== undefined) return valueProblem(field.shape, inner, inside);
     const names = new Set([...shape.known.values()].map(({ name }) => name));
     const list = [...names].sort().join(', ');
     return `invalid config key ${JSON.stringify(inside)}; there are ${list}`;
@@ -155,10 +155,10 @@ export function objectionToValue(shape: Shape, value: unknown, where = ''): stri
 
 function first<Item>(
   items: Iterable<Item>,
-  objection: (item: Item) => string | undefined,
+  problem: (item: Item) => string | undefined,
 ): string | undefined {
   for (const item of items) {
-    const found = objection(item);
+    const found = problem(item);
     if (found !== undefined) return found;
   }
   return undefined;

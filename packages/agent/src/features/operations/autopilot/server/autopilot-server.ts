@@ -1,9 +1,9 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { autopilotSettings, autopilotState } from '../endpoints.js';
 import { Autopilot } from './autopilot.js';
 
-/** The server half of autopilot: gives new servers a vote once they are stable, and removes dead ones. */
-export function autopilotServer(server: ServerParts): ServerHalf {
+/** The server module of autopilot: gives new servers a vote once they are stable, and removes dead ones. */
+export function autopilotServer(server: ServerParts): ServerModule {
   const { context, group, holder, lan, lanMembers } = server;
   const autopilot = new Autopilot({
     ...context,

@@ -1,12 +1,12 @@
 import { isSerfError, type Serf } from '@konsul/serf';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { eventFire } from '../endpoints.js';
 import { EVENT_PREFIX, type UserEvent } from '../user-event.js';
 import { encodeEvent } from './event-payload.js';
 
 /** Sends events to all agents of the datacenter. */
-export function eventServer({ lan, segments }: ServerParts): ServerHalf {
+export function eventServer({ lan, segments }: ServerParts): ServerModule {
   const pools = [lan, ...segments.values()];
   return { answers: [bind(eventFire, (event) => fireEvent(pools, event))] };
 }

@@ -1,5 +1,5 @@
 import { causeTable } from '../../../../request/causes.js';
-import type { WayFailure } from '../../../../request/way-failure.js';
+import type { RouteFailure } from '../../../../request/route-failure.js';
 import { linkFailure } from './link-cause.js';
 
 /**
@@ -11,7 +11,7 @@ import { linkFailure } from './link-cause.js';
 export function adviceFor(
   datacenter: string,
   error: unknown,
-  lasting: readonly WayFailure[],
+  lasting: readonly RouteFailure[],
 ): string {
   const [last] = lasting;
   const { cause } = linkFailure(last === undefined ? error : last.reason);

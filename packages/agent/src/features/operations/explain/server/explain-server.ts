@@ -1,4 +1,4 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
 import { VERSION } from '../../../../version.js';
 import { isAwaitingTokens } from '../../../access/acl/authorizer.js';
@@ -17,7 +17,7 @@ const NO_DIAL_BACK: ConditionRequest = { backNode: '', backDatacenter: '' };
 /**
  * Diagnoses why datacenters, services and nodes do not work, and reports this server's own status.
  */
-export function explainServer(server: ServerParts): ServerHalf {
+export function explainServer(server: ServerParts): ServerModule {
   const prober = new Prober({ ...server, usesTls: dialsWithTls(server.context.config) });
   const explainer = new Explainer(server, prober);
   let stopWatching = (): void => undefined;
@@ -45,7 +45,7 @@ function tokensProblem(
   const { acl, datacenter } = context.config;
   if (acl.isEnabled !== true || !isAwaitingTokens(holder.state, datacenter)) return undefined;
   // The reason can name datacenters that are hidden from the caller's datacenter.
-  const reason = neighbour === undefined ? use(federationServer).federation.hindrance : undefined;
+  const reason = neighbour === undefined ? use(federationServer).federation.blocker : undefined;
   return reason ?? 'its servers have yet to receive or create the first tokens';
 }
 
@@ -59,7 +59,7 @@ async function conditionOf(
   const { leader, configuration } = group.raft.status();
   const [isFull, back] = await Promise.all([
     isDiskFull(server.dataDirectory),
-    wayBack(server, prober, request),
+    rejoinAdvice(server, prober, request),
   ]);
   return {
     node: config.nodeName,
@@ -77,7 +77,7 @@ async function conditionOf(
  * Dials back to the requesting server to test the reverse direction, and returns the cause of a
  * failure. The cause is empty if the dial worked or this server does not know the requesting one.
  */
-async function wayBack(
+async function rejoinAdvice(
   { router }: ServerParts,
   prober: Prober,
   { backNode, backDatacenter }: ConditionRequest,

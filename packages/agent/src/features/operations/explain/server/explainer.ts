@@ -1,8 +1,8 @@
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
 import type { Cause } from '../../../../request/causes.js';
-import type { Asker } from '../../../../request/server-role.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { summaryServer } from '../../../data/summary/server/summary-server.js';
@@ -10,7 +10,7 @@ import { roleOf } from '../../../global/federation/table.js';
 import { areaServer } from '../../../links/areas/server/area-server.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import { explainDatacenter, type Verdict } from '../explain-datacenter.js';
+import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
@@ -18,7 +18,7 @@ import type { ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
 import { NodeInquiry } from './node-inquiry.js';
-import type { Door, Prober } from './prober.js';
+import type { JoinTarget, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
 import { probeRelayed } from './relayed-probe.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
@@ -48,7 +48,7 @@ export class Explainer {
    * @param asker the caller. Neighbouring datacenters are asked with its token. A caller in another
    * datacenter learns nothing of the datacenters that are hidden from it.
    */
-  async explain(asked: string, asker: Asker): Promise<Explanation> {
+  async explain(asked: string, asker: RequestCaller): Promise<Explanation> {
     const { holder, context } = this.#server;
     const name = asked === '' ? context.config.datacenter : asked;
     const datacenter = name.toLowerCase();
@@ -62,26 +62,26 @@ export class Explainer {
       local === undefined ? [] : this.#leaderCauses(asker),
     ]);
     const found = { datacenter: place, service, node };
-    const kinds = Object.entries(found).filter(([, verdict]) => verdict !== undefined);
+    const kinds = Object.entries(found).filter(([, diagnosis]) => diagnosis !== undefined);
     if (kinds.length === 0 && ofPrimary.length === 0) return await this.#notHere(name, asker);
-    const verdicts = kinds.flatMap(([, verdict]) => verdict ?? []);
+    const diagnoses = kinds.flatMap(([, diagnosis]) => diagnosis ?? []);
     // A datacenter serves its local data without the primary, so it still counts as working.
     const primary = { isWorking: place !== undefined || ofPrimary.length === 0, causes: ofPrimary };
     return explanationOf(
       name,
       kinds.map(([kind]) => kind),
-      [...verdicts, primary, { isWorking: true, causes: ofLeader }],
+      [...diagnoses, primary, { isWorking: true, causes: ofLeader }],
     );
   }
 
   /** Explains to a neighbour why its calls are not relayed to a datacenter. */
-  explainRelay(request: RelayRequest, asker: Asker): Promise<Explanation> {
+  explainRelay(request: RelayRequest, asker: RequestCaller): Promise<Explanation> {
     return this.#relays.answer(request, asker);
   }
 
   /** Explains a name that is neither a known datacenter, nor a service or node of this one. */
-  async #notHere(name: string, asker: Asker): Promise<Explanation> {
-    const [{ isDatacenter, ...verdict }, service] = await Promise.all([
+  async #notHere(name: string, asker: RequestCaller): Promise<Explanation> {
+    const [{ isDatacenter, ...diagnosis }, service] = await Promise.all([
       this.#unknown(name, asker),
       serviceElsewhere(this.#server, name, asker, (datacenter) =>
         this.#anyDatacenter(datacenter, asker),
@@ -90,18 +90,18 @@ export class Explainer {
     const kinds = isDatacenter ? ['datacenter'] : [];
     if (service === undefined) {
       return explanationOf(name, kinds, [
-        verdict,
+        diagnosis,
         ...(isDatacenter ? [] : hiddenName(name, asker)),
       ]);
     }
     return explanationOf(
       name,
       [...kinds, 'service'],
-      isDatacenter ? [verdict, service] : [service],
+      isDatacenter ? [diagnosis, service] : [service],
     );
   }
 
-  #mayLearn({ neighbour }: Asker, datacenter: string): boolean {
+  #mayLearn({ neighbour }: RequestCaller, datacenter: string): boolean {
     return this.#server.use(reachServer).mayLearn(neighbour, datacenter);
   }
 
@@ -109,32 +109,32 @@ export class Explainer {
    * Explains why this datacenter cannot send writes to the federation's primary. Returns an empty
    * list if the primary works, or if this datacenter is the primary.
    */
-  async #primaryCauses(asker: Asker): Promise<readonly Cause[]> {
+  async #primaryCauses(asker: RequestCaller): Promise<readonly Cause[]> {
     const { holder, context } = this.#server;
     const own = context.config.datacenter;
     const primary = roleOf(holder.state).record?.primary ?? own;
     if (primary === own) return [];
-    const verdict = await this.#anyDatacenter(primary, asker);
-    if (verdict.isWorking) return [];
+    const diagnosis = await this.#anyDatacenter(primary, asker);
+    if (diagnosis.isWorking) return [];
     if (!this.#mayLearn(asker, primary)) {
       const evidence = [`an agent of ${own} tells more`];
       return [{ cause: 'primary-unreachable', subject: 'another datacenter', evidence }];
     }
     const evidence = [`${own} is a secondary of ${primary}`];
-    return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
+    return [...diagnosis.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
   }
 
   /**
    * Explains why this datacenter has no leader. DNS still finds its services then, but their health
    * is not updated, and reads without `?stale` fail.
    */
-  async #leaderCauses(asker: Asker): Promise<readonly Cause[]> {
+  async #leaderCauses(asker: RequestCaller): Promise<readonly Cause[]> {
     const { consensus, context } = this.#server;
     if (consensus.isLeaderKnown) return [];
     return (await this.#datacenter(context.config.datacenter, [], asker)).causes;
   }
 
-  async #anyDatacenter(datacenter: string, asker: Asker): Promise<Verdict> {
+  async #anyDatacenter(datacenter: string, asker: RequestCaller): Promise<Diagnosis> {
     const known = await this.#knownOrMoved(datacenter, asker);
     return known ?? (await this.#unknown(datacenter, asker));
   }
@@ -143,26 +143,26 @@ export class Explainer {
    * Probes a known datacenter. If its servers have left, it may have moved behind a hub, so the
    * neighbours are asked, too.
    */
-  async #knownOrMoved(datacenter: string, asker: Asker): Promise<Verdict | undefined> {
+  async #knownOrMoved(datacenter: string, asker: RequestCaller): Promise<Diagnosis | undefined> {
     const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
     const mayHaveMoved = !isListed && this.#leftOf(datacenter).length > 0;
-    const [verdict, relays] = await Promise.all([
+    const [diagnosis, relays] = await Promise.all([
       this.#knownDatacenter(datacenter, asker),
       mayHaveMoved ? this.#relays.ask({ datacenter, asked: [datacenter] }, asker) : undefined,
     ]);
-    if (verdict === undefined || relays?.isConfirmed !== true) return verdict;
-    return { ...verdict, causes: [...verdict.causes, ...relays.causes] };
+    if (diagnosis === undefined || relays?.isConfirmed !== true) return diagnosis;
+    return { ...diagnosis, causes: [...diagnosis.causes, ...relays.causes] };
   }
 
   /**
    * Probes a datacenter. Returns undefined if there is neither a link nor a route to it, and none
    * of its servers is known to have left.
    */
-  async #knownDatacenter(datacenter: string, asker: Asker): Promise<Verdict | undefined> {
-    const doors = this.#doorsTo(datacenter);
+  async #knownDatacenter(datacenter: string, asker: RequestCaller): Promise<Diagnosis | undefined> {
+    const joinTargets = this.#joinTargetsOf(datacenter);
     const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
-    const isKnown = isListed || doors.length > 0 || this.#leftOf(datacenter).length > 0;
-    return isKnown ? await this.#datacenter(datacenter, doors, asker) : undefined;
+    const isKnown = isListed || joinTargets.length > 0 || this.#leftOf(datacenter).length > 0;
+    return isKnown ? await this.#datacenter(datacenter, joinTargets, asker) : undefined;
   }
 
   #leftOf(datacenter: string): readonly PoolMember[] {
@@ -170,7 +170,7 @@ export class Explainer {
   }
 
   /** The network areas that lead to a datacenter, with the addresses to join there. */
-  #doorsTo(datacenter: string): readonly Door[] {
+  #joinTargetsOf(datacenter: string): readonly JoinTarget[] {
     const { holder, use } = this.#server;
     const { pools } = use(areaServer);
     return readValues(holder.state, areaTable, ignoredWatches)
@@ -178,27 +178,31 @@ export class Explainer {
       .map(({ id, retryJoin }) => ({ pool: pools.byId.get(id), addresses: retryJoin }));
   }
 
-  async #datacenter(datacenter: string, doors: readonly Door[], { may }: Asker): Promise<Verdict> {
-    const way = this.#server
+  async #datacenter(
+    datacenter: string,
+    joinTargets: readonly JoinTarget[],
+    { may }: RequestCaller,
+  ): Promise<Diagnosis> {
+    const route = this.#server
       .use(reachServer)
-      .reach.ways.find((one) => one.datacenter === datacenter);
-    if (way !== undefined && way.path.length > 1)
-      return await probeRelayed(this.#server, datacenter, way.path);
-    const looked = await this.#prober.lookAt(datacenter, doors);
+      .reach.routes.find((one) => one.datacenter === datacenter);
+    if (route !== undefined && route.path.length > 1)
+      return await probeRelayed(this.#server, datacenter, route.path);
+    const looked = await this.#prober.lookAt(datacenter, joinTargets);
     const findings = { ...looked, servers: looked.servers.map((one) => this.#withWords(one)) };
-    const verdict = explainDatacenter(findings);
+    const diagnosis = explainDatacenter(findings);
     const { context, holder } = this.#server;
     if (datacenter === context.config.datacenter && context.config.wanGateways.length > 0) {
-      const causes = [...verdict.causes, ...ownGatewayCauses(holder.state, datacenter, may)];
-      return { ...verdict, causes };
+      const causes = [...diagnosis.causes, ...ownGatewayCauses(holder.state, datacenter, may)];
+      return { ...diagnosis, causes };
     }
-    if (findings.servers.length > 0) return verdict;
+    if (findings.servers.length > 0) return diagnosis;
     const more = serverlessCauses(datacenter, this.#leftOf(datacenter), findings.joins);
-    return { ...verdict, causes: [...more, ...verdict.causes] };
+    return { ...diagnosis, causes: [...more, ...diagnosis.causes] };
   }
 
   /**
-   * Sets `hasToldFullDisk` in the finding about an unresponsive server if that server has announced
+   * Sets `hasReportedFullDisk` in the finding about an unresponsive server if that server has announced
    * a full disk by gossip.
    */
   #withWords(finding: ServerFinding): ServerFinding {
@@ -206,7 +210,7 @@ export class Explainer {
     const members = [lan, ...widePools()].flatMap((pool) => pool.member(finding.name) ?? []);
     const isFull = members.some(({ tags }) => tags[DISK_TAG] === DISK_IS_FULL);
     return isFull && finding.condition === undefined
-      ? { ...finding, hasToldFullDisk: true }
+      ? { ...finding, hasReportedFullDisk: true }
       : finding;
   }
 
@@ -216,8 +220,8 @@ export class Explainer {
    */
   async #unknown(
     name: string,
-    asker: Asker,
-  ): Promise<Verdict & { readonly isDatacenter: boolean }> {
+    asker: RequestCaller,
+  ): Promise<Diagnosis & { readonly isDatacenter: boolean }> {
     const datacenter = name.toLowerCase();
     if (!this.#mayLearn(asker, datacenter)) {
       // Probe nothing, so that a hidden datacenter looks like one that does not exist.
@@ -230,13 +234,13 @@ export class Explainer {
       this.#prober.lookAt(datacenter),
       this.#relays.ask({ datacenter, asked: [] }, asker),
     ]);
-    const verdict = explainDatacenter(findings);
-    if (findings.servers.length > 0) return { ...verdict, isDatacenter: true };
+    const diagnosis = explainDatacenter(findings);
+    if (findings.servers.length > 0) return { ...diagnosis, isDatacenter: true };
     const isMember = roleOf(holder.state).record?.members.includes(datacenter) === true;
     const silenceMs = use(summaryServer).silenceMsOf(datacenter);
     const isConfirmed = isMember || relays.isConfirmed;
     const isDatacenter = isConfirmed || silenceMs !== undefined;
-    const causes = [...verdict.causes, ...relays.causes];
+    const causes = [...diagnosis.causes, ...relays.causes];
     if (isConfirmed && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
     const evidence = [this.#reachedText(asker), ...relays.notes];
     const cause: Cause =
@@ -251,16 +255,16 @@ export class Explainer {
   }
 
   /** Lists the reachable datacenters that the caller may learn of. */
-  #reachedText(asker: Asker): string {
+  #reachedText(asker: RequestCaller): string {
     const { context, use } = this.#server;
-    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
+    const reached = use(reachServer).reach.routes.map((route) => route.datacenter);
     const shown = reached.filter((datacenter) => this.#mayLearn(asker, datacenter));
     return `datacenters with a way from here: ${[context.config.datacenter, ...shown].join(', ')}`;
   }
 }
 
 /** Says that a service or a node would be hidden from the caller, whether or not there is one. */
-function hiddenName(name: string, { may }: Asker): readonly Verdict[] {
+function hiddenName(name: string, { may }: RequestCaller): readonly Diagnosis[] {
   const evidence = (['service', 'node'] as const)
     .filter((resource) => !may({ resource, name, access: 'read' }))
     .map((resource) => `the token lacks ${resource}:read for this name`);

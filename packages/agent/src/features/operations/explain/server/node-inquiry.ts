@@ -1,16 +1,16 @@
 import type { RouterServer } from '@konsul/federation-router';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
-import type { ServerParts } from '../../../../cluster/server-half.js';
-import type { Asker } from '../../../../request/server-role.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { tableKey } from '../../../../store/byte-string.js';
-import { allOf } from '../../../../store/sifted.js';
+import { allOf } from '../../../../store/filtered.js';
 import { treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { checksOfNode } from '../../../data/catalog/checks.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import { causesOfServer, type Verdict } from '../explain-datacenter.js';
+import { causesOfServer, type Diagnosis } from '../explain-datacenter.js';
 import { explainNode } from '../explain-node.js';
 import { leftServers } from './left-servers.js';
 import type { Prober } from './prober.js';
@@ -27,7 +27,7 @@ export class NodeInquiry {
   }
 
   /** Returns undefined if no node that the caller may learn of has this name. */
-  async explain(name: string, asker: Asker): Promise<Verdict | undefined> {
+  async explain(name: string, asker: RequestCaller): Promise<Diagnosis | undefined> {
     const { holder, lanMembers, router } = this.#server;
     const { state } = holder;
     const key = tableKey(name);
@@ -52,14 +52,14 @@ export class NodeInquiry {
   }
 
   /** Explains a server of another datacenter that has left. Returns undefined if there is none. */
-  #leftServer(key: string, asker: Asker): Verdict | undefined {
+  #leftServer(key: string, asker: RequestCaller): Diagnosis | undefined {
     const left = leftServers(this.#server).find(
       ({ name, tags }) => tableKey(name) === key && this.#mayLearn(asker, tags['dc'] ?? ''),
     );
     return left && explainNode({ name: left.name, status: 'left', isDiskFull: false, checks: [] });
   }
 
-  async #farServer(server: RouterServer): Promise<Verdict> {
+  async #farServer(server: RouterServer): Promise<Diagnosis> {
     const finding = await this.#prober.look(server);
     return { isWorking: finding.condition !== undefined, causes: causesOfServer(finding) };
   }
@@ -74,7 +74,7 @@ export class NodeInquiry {
     return this.#prober.touch({ host: endpoint.host, port });
   }
 
-  #mayLearn({ neighbour }: Asker, datacenter: string): boolean {
+  #mayLearn({ neighbour }: RequestCaller, datacenter: string): boolean {
     return this.#server.use(reachServer).mayLearn(neighbour, datacenter);
   }
 }

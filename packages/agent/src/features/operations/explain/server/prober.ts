@@ -7,7 +7,7 @@ import type { Serf } from '@konsul/serf';
 import { answerWithin } from '../../../../cluster/answer-within.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
 import { askServer } from '../../../../request/ask-server.js';
 import { statusCondition } from '../endpoints.js';
@@ -61,14 +61,14 @@ async function certificateFailure(
  * A gossip pool and the addresses through which a datacenter can be joined. `pool` is undefined
  * while the pool is not running yet.
  */
-export interface Door {
+export interface JoinTarget {
   readonly pool: Pick<Serf, 'join'> | undefined;
   readonly addresses: readonly string[];
 }
 
 /** The parts of an agent that the prober uses to test other agents. */
 export interface ProberParts {
-  readonly context: Pick<PoolContext, 'config' | 'clock' | 'rng' | 'logger'>;
+  readonly context: Pick<AgentContext, 'config' | 'clock' | 'rng' | 'logger'>;
   readonly connections: ConnectionPool;
   readonly router: FederationRouter;
   readonly lan: Serf;
@@ -91,12 +91,15 @@ export class Prober {
    * Probes a datacenter's known servers. If no other server is known, first tries to join through
    * the configured addresses. Never rejects, and takes a few seconds at most.
    *
-   * @param doors pools and addresses through which to join it, besides the configured addresses.
+   * @param joinTargets pools and addresses through which to join it, besides the configured addresses.
    */
-  async lookAt(datacenter: string, doors: readonly Door[] = []): Promise<DatacenterFindings> {
+  async lookAt(
+    datacenter: string,
+    joinTargets: readonly JoinTarget[] = [],
+  ): Promise<DatacenterFindings> {
     const known = this.#serversOf(datacenter);
     const others = known.filter(({ name }) => !this.#isSelf(name));
-    const joins = others.length === 0 ? await this.#tryJoins(datacenter, doors) : [];
+    const joins = others.length === 0 ? await this.#tryJoins(datacenter, joinTargets) : [];
     // List the servers again: a successful join has added them.
     const servers = others.length === 0 ? this.#serversOf(datacenter) : known;
     const [findings, gateways] = await Promise.all([
@@ -104,7 +107,7 @@ export class Prober {
       this.#tryGateways(servers),
     ]);
     const isLost = findings.length > 0 && findings.every(({ failure }) => isOfAddress(failure));
-    const inside = isLost ? await this.#otherAddress(servers, doors) : undefined;
+    const inside = isLost ? await this.#otherAddress(servers, joinTargets) : undefined;
     return { datacenter, joins, gateways, servers: [...findings, ...(inside ?? [])] };
   }
 
@@ -136,7 +139,7 @@ export class Prober {
    */
   async #otherAddress(
     servers: readonly RouterServer[],
-    doors: readonly Door[],
+    joinTargets: readonly JoinTarget[],
   ): Promise<readonly ServerFinding[]> {
     const { connections, usesTls, context } = this.#parts;
     const { config } = context;
@@ -145,7 +148,7 @@ export class Prober {
     const { datacenter, endpoint } = first;
     const announced = new Set(servers.map((server) => server.endpoint.host));
     const configured = [...config.startJoinWan, ...config.retryJoinWan];
-    const hosts = [...configured, ...doors.flatMap(({ addresses }) => addresses)]
+    const hosts = [...configured, ...joinTargets.flatMap(({ addresses }) => addresses)]
       .filter((address) => !isJoinQuery(address))
       .flatMap((address) => parseEndpoint(address, 0)?.host ?? [])
       .filter((host) => !announced.has(host))
@@ -251,7 +254,10 @@ export class Prober {
    * Tries to join through the configured addresses, as the agent's own retry loop does. Returns a
    * finding for each address that failed.
    */
-  async #tryJoins(datacenter: string, doors: readonly Door[]): Promise<readonly JoinFinding[]> {
+  async #tryJoins(
+    datacenter: string,
+    joinTargets: readonly JoinTarget[],
+  ): Promise<readonly JoinFinding[]> {
     const { context, lan, wan } = this.#parts;
     const { config, clock } = context;
     const isOwn = datacenter === config.datacenter;
@@ -259,11 +265,13 @@ export class Prober {
     const addresses = isOwn
       ? [...config.startJoin, ...config.retryJoin]
       : [...config.startJoinWan, ...config.retryJoinWan];
-    const tries = [{ pool, addresses }, ...doors]
-      .flatMap((door) => [...new Set(door.addresses)].map((address) => [door, address] as const))
+    const tries = [{ pool, addresses }, ...joinTargets]
+      .flatMap((joinTarget) =>
+        [...new Set(joinTarget.addresses)].map((address) => [joinTarget, address] as const),
+      )
       .slice(0, TRIED_COUNT_MAX);
-    const joins = tries.map(async ([door, address]) => {
-      const through = door.pool;
+    const joins = tries.map(async ([joinTarget, address]) => {
+      const through = joinTarget.pool;
       try {
         const finding =
           through && findingPool(through, context, timeoutSignal(clock, JOIN_TIMEOUT_MS));
@@ -271,7 +279,8 @@ export class Prober {
         return [];
       } catch (error) {
         const failure = linkFailure(error);
-        const mayBeGateway = doors.includes(door) && isOfAddress(failure) && !isJoinQuery(address);
+        const mayBeGateway =
+          joinTargets.includes(joinTarget) && isOfAddress(failure) && !isJoinQuery(address);
         const detail = mayBeGateway ? withGatewayHint(failure.detail, address) : failure.detail;
         return [{ address: withoutSecrets(address), ...failure, detail }];
       }

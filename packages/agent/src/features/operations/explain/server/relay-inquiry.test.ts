@@ -1,7 +1,7 @@
 import { ManualClock } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { emptyState } from '../../../../store/state.js';
 import { applyCommand, stateSchema } from '../../../state-machine.js';
 import { RelayInquiry } from './relay-inquiry.js';
@@ -28,12 +28,12 @@ interface Hub {
  */
 async function causesBehind({ cause, isHeard, isVisible }: Hub): Promise<readonly string[]> {
   const causes = [{ cause, subject: 'dc3', text: '', evidence: [] }];
-  const ways = isHeard ? [{ datacenter: 'hub' }] : [];
+  const routes = isHeard ? [{ datacenter: 'hub' }] : [];
   const server = {
     context: { config: { datacenter: 'dc1' }, clock: new ManualClock() },
     holder: { state },
-    gateway: () => ({ serve: async () => ({ kinds: ['datacenter'], causes }) }),
-    use: () => ({ reach: { ways }, mayLearn: () => isVisible }),
+    requester: () => ({ serve: async () => ({ kinds: ['datacenter'], causes }) }),
+    use: () => ({ reach: { routes }, mayLearn: () => isVisible }),
   } as unknown as ServerParts;
   const inquiry = new RelayInquiry(server, async () => ({ isWorking: true, causes: [] }));
   const found = await inquiry.ask(

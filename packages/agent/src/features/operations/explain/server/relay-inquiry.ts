@@ -1,14 +1,14 @@
 import { timeoutSignal } from '@konsul/runtime';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { type Cause, isCauseName } from '../../../../request/causes.js';
-import type { Asker } from '../../../../request/server-role.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { type Area, areaTable } from '../../../links/areas/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { explainRelay } from '../endpoints.js';
-import type { Verdict } from '../explain-datacenter.js';
+import type { Diagnosis } from '../explain-datacenter.js';
 import { type RelayFinding, relayCauses } from '../explain-relays.js';
 import { explanationOf } from '../explanation.js';
 import type { Explanation, RelayRequest, SentCause } from '../messages.js';
@@ -29,7 +29,7 @@ export interface RelayOutcome {
  * Probes a datacenter. Resolves to undefined if there is neither a link nor a route to it from
  * here.
  */
-type Probe = (datacenter: string, asker: Asker) => Promise<Verdict | undefined>;
+type Probe = (datacenter: string, asker: RequestCaller) => Promise<Diagnosis | undefined>;
 
 /**
  * Asks the neighbouring datacenters (the peers of the network areas) why they do not relay calls to
@@ -45,28 +45,28 @@ export class RelayInquiry {
   }
 
   /** Finds out why no neighbour offers a route to a datacenter. */
-  async ask({ datacenter, asked }: RelayRequest, asker: Asker): Promise<RelayOutcome> {
-    const { context, gateway, use } = this.#server;
+  async ask({ datacenter, asked }: RelayRequest, asker: RequestCaller): Promise<RelayOutcome> {
+    const { context, requester, use } = this.#server;
     const peers = this.#areas().map(({ peerDatacenter }) => peerDatacenter);
     const neighbours = peers.filter((peer) => !asked.includes(peer));
     const request = { datacenter, asked: [...asked, context.config.datacenter, ...neighbours] };
-    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
+    const reached = use(reachServer).reach.routes.map((route) => route.datacenter);
     const notes: string[] = [];
     let isConfirmed = false;
     const findings = neighbours.map(async (neighbour): Promise<RelayFinding> => {
       const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
       if (!reached.includes(neighbour)) {
-        const verdict = isVisible ? await this.#probe(neighbour, asker) : undefined;
+        const diagnosis = isVisible ? await this.#probe(neighbour, asker) : undefined;
         // A new link can carry calls before it is listed as reachable, which needs an answered
         // heartbeat. So the neighbour counts as down only if the probe fails, too.
-        if (verdict?.isWorking !== true) {
-          return { neighbour, state: 'down', causes: verdict?.causes ?? [] };
+        if (diagnosis?.isWorking !== true) {
+          return { neighbour, state: 'down', causes: diagnosis?.causes ?? [] };
         }
       }
       const signal = timeoutSignal(context.clock, NEIGHBOUR_TIMEOUT_MS);
       try {
         const options = { datacenter: neighbour, token: asker.token, signal };
-        const { kinds, causes } = await gateway().serve(explainRelay, request, options);
+        const { kinds, causes } = await requester().serve(explainRelay, request, options);
         isConfirmed ||= kinds.includes('datacenter');
         // If this neighbour is hidden from the caller, leave out its refusal to relay, which would
         // reveal it. Its other causes are shown, since it is then part of the caller's route.
@@ -82,7 +82,7 @@ export class RelayInquiry {
   }
 
   /** Tells a neighbour why its calls to a datacenter do not pass through this one. */
-  async answer(request: RelayRequest, asker: Asker): Promise<Explanation> {
+  async answer(request: RelayRequest, asker: RequestCaller): Promise<Explanation> {
     const { datacenter } = request;
     const { neighbour } = asker;
     const reply = (causes: readonly Cause[], isKnown = causes.length > 0): Explanation =>
@@ -91,8 +91,8 @@ export class RelayInquiry {
     if (!this.#server.use(reachServer).reach.mayRelay(neighbour, datacenter)) {
       return reply(this.#denial(neighbour, datacenter));
     }
-    const verdict = await this.#probe(datacenter, asker);
-    if (verdict !== undefined) return reply(verdict.isWorking ? [] : verdict.causes);
+    const diagnosis = await this.#probe(datacenter, asker);
+    if (diagnosis !== undefined) return reply(diagnosis.isWorking ? [] : diagnosis.causes);
     const { causes, isConfirmed } = await this.ask(request, asker);
     return reply(causes, isConfirmed);
   }

@@ -1,7 +1,7 @@
 import { timeoutSignal } from '@konsul/runtime';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { statusCondition } from '../endpoints.js';
-import { explainDatacenter, type Verdict } from '../explain-datacenter.js';
+import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
 import type { ServerFinding } from '../findings.js';
 import { linkFailure } from './link-cause.js';
 
@@ -10,14 +10,14 @@ const FAR_TIMEOUT_MS = 4000;
 
 /** Requests the status of a datacenter that is reached only through relaying datacenters. */
 export async function probeRelayed(
-  { context, gateway }: Pick<ServerParts, 'context' | 'gateway'>,
+  { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
   datacenter: string,
   path: readonly string[],
-): Promise<Verdict> {
+): Promise<Diagnosis> {
   const server = { name: datacenter, address: path.join(' -> ') };
   const signal = timeoutSignal(context.clock, FAR_TIMEOUT_MS);
   const request = { backNode: '', backDatacenter: '' };
-  const finding = await gateway()
+  const finding = await requester()
     .serve(statusCondition, request, { datacenter, signal })
     .then(
       (condition): ServerFinding => ({ ...server, condition }),

@@ -1,5 +1,5 @@
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { isDiskFull } from './disk-space.js';
 
 const INTERVAL_MS = 5000;
@@ -28,9 +28,9 @@ export function watchSelf(server: ServerParts): () => void {
       const isFull = await isDiskFull(dataDirectory);
       if (!isFull && !wasFull) return;
       for (const pool of [lan, ...widePools()]) {
-        const { [DISK_TAG]: told, ...tags } = pool.localMember().tags;
+        const { [DISK_TAG]: reported, ...tags } = pool.localMember().tags;
         const wanted = isFull ? DISK_IS_FULL : undefined;
-        if (told !== wanted)
+        if (reported !== wanted)
           await pool.setTags(isFull ? { ...tags, [DISK_TAG]: DISK_IS_FULL } : tags);
       }
       if (isFull !== wasFull && isFull) logger.error('the disk of the data directory is full');

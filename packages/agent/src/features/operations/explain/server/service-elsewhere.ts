@@ -1,11 +1,11 @@
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { shortDuration } from '../../../../config/schema/values.js';
 import type { Cause } from '../../../../request/causes.js';
-import type { Asker } from '../../../../request/server-role.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import type { CoveredDatacenter } from '../../../data/catalog/lookup-messages.js';
 import { summaryPlaces } from '../../../data/summary/endpoints.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import type { Verdict } from '../explain-datacenter.js';
+import type { Diagnosis } from '../explain-datacenter.js';
 
 /** The most lost datacenters that are probed for one service. */
 const PROBED_COUNT_MAX = 3;
@@ -18,13 +18,13 @@ const PROBED_COUNT_MAX = 3;
 export async function serviceElsewhere(
   server: ServerParts,
   name: string,
-  asker: Asker,
-  probe: (datacenter: string) => Promise<Verdict>,
-): Promise<Verdict | undefined> {
+  asker: RequestCaller,
+  probe: (datacenter: string) => Promise<Diagnosis>,
+): Promise<Diagnosis | undefined> {
   const places = await placesOf(server, name, asker);
   if (places.length === 0) return undefined;
-  const heard = places.filter(({ way }) => way !== 'lost');
-  const lost = places.filter(({ way }) => way === 'lost');
+  const heard = places.filter(({ linkType }) => linkType !== 'lost');
+  const lost = places.filter(({ linkType }) => linkType === 'lost');
   const probed = await Promise.all(
     lost.slice(0, PROBED_COUNT_MAX).map(({ datacenter }) => probe(datacenter)),
   );
@@ -40,12 +40,12 @@ export async function serviceElsewhere(
 
 /** The other datacenters with a service, as far as the caller may learn of them. */
 export async function placesOf(
-  { use, gateway }: ServerParts,
+  { use, requester }: ServerParts,
   name: string,
-  { token, neighbour }: Asker,
+  { token, neighbour }: RequestCaller,
 ): Promise<readonly CoveredDatacenter[]> {
   // The endpoint checks the token. It takes this server for the caller, so it hides no datacenter.
-  const readable = await gateway().serve(summaryPlaces, { service: name }, { token });
+  const readable = await requester().serve(summaryPlaces, { service: name }, { token });
   return readable.filter((one) => use(reachServer).mayLearn(neighbour, one.datacenter));
 }
 

@@ -1,31 +1,31 @@
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { Cause } from '../../../../request/causes.js';
-import type { Asker } from '../../../../request/server-role.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import type { Verdict } from '../explain-datacenter.js';
-import type { ServiceVerdict } from '../explain-service.js';
+import type { Diagnosis } from '../explain-datacenter.js';
+import type { ServiceDiagnosis } from '../explain-service.js';
 import { placesOf } from './service-elsewhere.js';
 
 /**
- * Adds the effect of a service's `failover` block to the verdict on its local instances: the
+ * Adds the effect of a service's `failover` block to the diagnosis of its local instances: the
  * datacenter that has taken over, and those that could not.
  */
 export async function withFailover(
   server: ServerParts,
   name: string,
-  asker: Asker,
-  { failover, isAllCritical, ...verdict }: ServiceVerdict,
-): Promise<Verdict> {
+  asker: RequestCaller,
+  { failover, isAllCritical, ...diagnosis }: ServiceDiagnosis,
+): Promise<Diagnosis> {
   const { mayLearn } = server.use(reachServer);
   const targets = failover
     .map(({ datacenter }) => datacenter.toLowerCase())
     .filter(
       (target) => target !== server.context.config.datacenter && mayLearn(asker.neighbour, target),
     );
-  if (targets.length === 0) return verdict;
+  if (targets.length === 0) return diagnosis;
   const places = await placesOf(server, name, asker);
   const usable = places.filter(
-    ({ way, passing, warning }) => way !== 'lost' && passing + warning > 0,
+    ({ linkType, passing, warning }) => linkType !== 'lost' && passing + warning > 0,
   );
   const isUsable = (target: string): boolean =>
     usable.some(({ datacenter }) => datacenter === target);
@@ -40,7 +40,7 @@ export async function withFailover(
     causes.push({ cause: 'failed-over', subject: name, evidence: [`${taker} has taken over`] });
   }
   return {
-    isWorking: verdict.isWorking || taker !== undefined,
-    causes: [...verdict.causes, ...causes],
+    isWorking: diagnosis.isWorking || taker !== undefined,
+    causes: [...diagnosis.causes, ...causes],
   };
 }

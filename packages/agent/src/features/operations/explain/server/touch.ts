@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { type Endpoint, sourceAddress, streamSocket } from '@konsul/runtime';
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import type { LinkFailure } from '../findings.js';
 import { linkFailure } from './link-cause.js';
 
@@ -12,7 +12,7 @@ import { linkFailure } from './link-cause.js';
  */
 export function touch(
   { host, port }: Endpoint,
-  { config, network }: Pick<PoolContext, 'config' | 'network'>,
+  { config, network }: Pick<AgentContext, 'config' | 'network'>,
   timeoutMs: number,
 ): Promise<LinkFailure | undefined> {
   return new Promise((resolve) => {

@@ -2,7 +2,7 @@ import { createFederationRouter } from '@konsul/federation-router';
 import { seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import type { RequestGateway } from '../../../../request/gateway.js';
+import type { Requester } from '../../../../request/requester.js';
 import type { FarServer } from '../messages.js';
 import { FarServers, farServers } from './far-servers.js';
 
@@ -20,15 +20,15 @@ test('a client learns about other datacenters from its servers, and uses that wh
   }
   const hidden = { host: '10.0.0.1', port: 8300, name: 'h.dc3' };
   ofServer.serverJoined('wan', { name: 'h.dc3', datacenter: 'dc3', endpoint: hidden });
-  const told = farServers(ofServer, 'dc1');
-  expect(told.map(({ host, isTlsWanted }) => [host, isTlsWanted])).toEqual([['dc2', true]]);
+  const reported = farServers(ofServer, 'dc1');
+  expect(reported.map(({ host, isTlsWanted }) => [host, isTlsWanted])).toEqual([['dc2', true]]);
 
   const router = routerOf('dc1');
   const far = new FarServers({ ...parts, router });
   expect(far.open('dc2')).toBe(false);
-  const serve = async (): Promise<readonly FarServer[]> => told;
+  const serve = async (): Promise<readonly FarServer[]> => reported;
   const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-  far.start({ serve } as unknown as RequestGateway);
+  far.start({ serve } as unknown as Requester);
   await settled();
   expect(router.datacenters()).toEqual([]);
   expect([far.open('dc3'), far.open('dc2'), far.open('dc2')]).toEqual([false, true, true]);

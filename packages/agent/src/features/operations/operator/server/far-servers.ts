@@ -1,7 +1,7 @@
 import type { FederationRouter, RouterServer } from '@konsul/federation-router';
 import type { Clock, Logger, Rng } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
-import type { RequestGateway } from '../../../../request/gateway.js';
+import type { Requester } from '../../../../request/requester.js';
 import { statusFarServers } from '../endpoints.js';
 import type { FarServer } from '../messages.js';
 
@@ -53,7 +53,7 @@ export class FarServers {
   readonly #router: FederationRouter;
   readonly #logger: Logger;
   readonly #repeater: Repeater;
-  #gateway: RequestGateway | undefined;
+  #requester: Requester | undefined;
   #known: readonly FarServer[] = [];
   #isOpen = false;
 
@@ -73,8 +73,8 @@ export class FarServers {
     });
   }
 
-  start(gateway: RequestGateway): void {
-    this.#gateway = gateway;
+  start(requester: Requester): void {
+    this.#requester = requester;
     this.#repeater.trigger();
   }
 
@@ -103,7 +103,7 @@ export class FarServers {
    * forward calls again, so the client stops calling other datacenters directly.
    */
   async #look(): Promise<void> {
-    const known = (await this.#gateway?.serve(statusFarServers, {})) ?? [];
+    const known = (await this.#requester?.serve(statusFarServers, {})) ?? [];
     if (this.#isOpen) this.#router.removeArea(FAR_AREA_ID);
     this.#isOpen = false;
     this.#known = known;

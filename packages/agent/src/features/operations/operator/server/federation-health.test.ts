@@ -6,7 +6,7 @@ import type { ServiceDefinition } from '../../../data/catalog/model.js';
 import type { FederationReport } from '../../../global/federation/messages.js';
 import { federationHealth, reportFederationHealth } from './federation-health.js';
 
-const level: FederationReport = {
+const inSync: FederationReport = {
   datacenter: 'dc2',
   primary: 'dc1',
   epoch: 1,
@@ -50,7 +50,7 @@ test.each([
   [{ lagSeconds: undefined }, 'critical', 'not level with dc1 yet'],
   [{ state: 'closed', reason: 'restored' }, 'critical', 'global data cannot be written: restored'],
 ])('%j is %s', (changes, status, output) => {
-  expect(federationHealth({ ...level, ...changes })).toEqual({ status, output });
+  expect(federationHealth({ ...inSync, ...changes })).toEqual({ status, output });
 });
 
 test('a primary that is cut off reports it in the catalogue and the log; a new leader first gets some time', async () => {
@@ -58,13 +58,13 @@ test('a primary that is cut off reports it in the catalogue and the log; a new l
   const services = new Map<string, ServiceDefinition>();
   const reports: TtlReport[] = [];
   const lines: string[] = [];
-  const cutOff = { ...level, datacenter: 'dc1', state: 'open', silent: ['dc2'] };
-  let standing: FederationReport = cutOff;
+  const cutOff = { ...inSync, datacenter: 'dc1', state: 'open', silent: ['dc2'] };
+  let federation: FederationReport = cutOff;
   const stop = reportFederationHealth({
     clock,
     rng: seededRng(1),
     logger: { ...silentLogger, warn: (message) => void lines.push(message) },
-    report: () => standing,
+    report: () => federation,
     local: {
       services: () => services,
       registerService: async ({ service }) => void services.set(service.id, service),
@@ -78,10 +78,10 @@ test('a primary that is cut off reports it in the catalogue and the log; a new l
   };
   await look();
   expect(reports).toEqual([]);
-  standing = { ...cutOff, silent: [] };
+  federation = { ...cutOff, silent: [] };
   await look();
   expect(reports.map(({ status }) => status)).toEqual(['passing']);
-  standing = cutOff;
+  federation = cutOff;
   await look();
   expect(reports.map(({ status }) => status)).toEqual(['passing', 'warning']);
   expect(lines).toEqual(['global data is at risk']);
@@ -93,12 +93,12 @@ test('only the leader registers the service, and the service from before a resta
   const services = new Map<string, ServiceDefinition>();
   const reports: TtlReport[] = [];
   const firstStatuses: unknown[] = [];
-  let standing: FederationReport | undefined;
+  let federation: FederationReport | undefined;
   const stop = reportFederationHealth({
     ...hostOutputs({}),
     clock,
     rng: seededRng(1),
-    report: () => standing,
+    report: () => federation,
     local: {
       services: () => services,
       registerService: async ({ service, checks }) => {
@@ -115,12 +115,12 @@ test('only the leader registers the service, and the service from before a resta
   };
   await nextRound();
   expect([services.size, reports]).toEqual([0, []]);
-  standing = level;
+  federation = inSync;
   await nextRound();
   expect([...services.keys()]).toEqual(['konsul-global-data']);
   expect(firstStatuses).toEqual(['passing']);
-  expect(reports).toEqual([{ ...federationHealth(level), isNews: true }]);
-  standing = undefined;
+  expect(reports).toEqual([{ ...federationHealth(inSync), isNews: true }]);
+  federation = undefined;
   await nextRound();
   expect(services.size).toBe(0);
   stop();

@@ -29,7 +29,7 @@ const REPORT_INTERVAL_MS = 10_000;
  * The grace period in which a new leader waits to hear from the other datacenters. Their silence is
  * reported as a fault only after it.
  */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 /**
  * The TTL of the health check. If the leader does not update the check for this long, it becomes
  * critical.
@@ -98,7 +98,7 @@ export interface FederationHealthOptions {
  */
 export function reportFederationHealth(options: FederationHealthOptions): () => void {
   const { clock, rng, logger } = options;
-  const health = new HealthKeeper(options);
+  const health = new HealthReporter(options);
   const repeater = createRepeater({
     intervalMs: LOOK_INTERVAL_MS,
     clock,
@@ -114,11 +114,11 @@ export function reportFederationHealth(options: FederationHealthOptions): () => 
  * Checks the state at short intervals. Reports a change at once, and repeats an unchanged state so
  * that the check does not expire.
  */
-class HealthKeeper {
+class HealthReporter {
   readonly #options: FederationHealthOptions;
   readonly #log: OccasionalLog;
-  #told: TtlReport | undefined;
-  #toldAtMs = 0;
+  #reported: TtlReport | undefined;
+  #reportedAtMs = 0;
   #leadsSinceMs: number | undefined;
 
   constructor(options: FederationHealthOptions) {
@@ -128,32 +128,32 @@ class HealthKeeper {
 
   async keep(): Promise<void> {
     const { report, local, clock } = this.#options;
-    const standing = report();
+    const status = report();
     const isThere = local.services().has(SERVICE);
-    if (standing === undefined) {
-      this.#told = undefined;
+    if (status === undefined) {
+      this.#reported = undefined;
       this.#leadsSinceMs = undefined;
       // Remove the service if it is left over from an earlier term of this server as leader,
       // perhaps before a restart.
       if (isThere) await local.deregisterService(SERVICE);
       return;
     }
-    const health = federationHealth(standing);
-    const told = this.#told;
+    const health = federationHealth(status);
+    const reported = this.#reported;
     const nowMs = clock.nowMs();
     this.#leadsSinceMs ??= nowMs;
-    const isNew = told === undefined && nowMs - this.#leadsSinceMs < PATIENCE_MS;
+    const isNew = reported === undefined && nowMs - this.#leadsSinceMs < TIMEOUT_MS;
     if (isNew && health.status !== 'passing') return;
-    const isNews = told?.status !== health.status || told.output !== health.output;
-    if (isThere && !isNews && nowMs - this.#toldAtMs < REPORT_INTERVAL_MS) return;
+    const isNews = reported?.status !== health.status || reported.output !== health.output;
+    if (isThere && !isNews && nowMs - this.#reportedAtMs < REPORT_INTERVAL_MS) return;
     if (!isThere) await local.registerService(registrationAs(health));
     await local.updateTtl(CHECK_ID, { ...health, isNews: true });
-    this.#toldAtMs = nowMs;
-    this.#told = health;
-    if (isNews) this.#tell(health, told);
+    this.#reportedAtMs = nowMs;
+    this.#reported = health;
+    if (isNews) this.#report(health, reported);
   }
 
-  #tell({ status, output }: TtlReport, before: TtlReport | undefined): void {
+  #report({ status, output }: TtlReport, before: TtlReport | undefined): void {
     const { logger } = this.#options;
     if (status !== 'passing') this.#log.warn(output, 'global data is at risk', { status, output });
     else if (before !== undefined) logger.info('global data is well again', { output });

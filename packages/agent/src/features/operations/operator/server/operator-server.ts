@@ -1,6 +1,6 @@
 import { isRaftError } from '@konsul/raft';
 import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import {
   operatorRaftConfiguration,
@@ -18,7 +18,7 @@ import { farServers } from './far-servers.js';
 import { whyNotReady } from './readiness-rule.js';
 
 /** Answers operators' requests to see and change the Raft group. */
-export function operatorServer(server: ServerParts): ServerHalf {
+export function operatorServer(server: ServerParts): ServerModule {
   const { context, group, router, segments } = server;
   const { raft } = group;
   return {

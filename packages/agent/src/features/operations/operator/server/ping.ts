@@ -2,7 +2,7 @@ import type { RouterServer } from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
 import { askServer } from '../../../../request/ask-server.js';
-import { isCertificateRefused } from '../../../../request/call-verdict.js';
+import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import { statusPeers, statusPing } from '../endpoints.js';
 import type { PingAnswer } from '../messages.js';
 
@@ -39,12 +39,12 @@ export async function askAheadMs(
   { usesTls, clock }: PingOptions & { readonly clock: Clock },
 ): Promise<number | undefined> {
   const startedMs = clock.nowMs();
-  const told = await ping(connections, server, { usesTls });
+  const reported = await ping(connections, server, { usesTls });
   const tookMs = clock.nowMs() - startedMs;
   // Give no estimate if the server sent no time, as older releases do, or if it answered too
   // slowly.
-  if (told.wallMs === 0 || tookMs > CLOCK_ANSWER_MS_MAX) return undefined;
-  return told.wallMs + tookMs / 2 - clock.wallMs();
+  if (reported.wallMs === 0 || tookMs > CLOCK_ANSWER_MS_MAX) return undefined;
+  return reported.wallMs + tookMs / 2 - clock.wallMs();
 }
 
 /**

@@ -104,7 +104,7 @@ export class Backups {
     if (isBackupDue(this.#newestAtMs, { nowMs, intervalMs: settings.intervalMs })) {
       await this.#make(nowMs);
     }
-    await this.#tell();
+    await this.#notify();
   }
 
   /**
@@ -177,12 +177,12 @@ export class Backups {
       metrics.increment('backup.failures');
       logger.error('no backup could be made', { error });
     }
-    this.#tell().catch((cause: unknown) => {
+    this.#notify().catch((cause: unknown) => {
       logger.warn('how the backups are cannot be told', { error: cause });
     });
   }
 
-  async #tell(): Promise<void> {
+  async #notify(): Promise<void> {
     const { clock, settings, metrics, report } = this.#options;
     const nowMs = clock.wallMs();
     const newestAtMs = this.#newestAtMs;

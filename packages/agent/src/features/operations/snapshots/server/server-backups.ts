@@ -1,4 +1,4 @@
-import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import type { Server } from '../../../../cluster/server.js';
 import { BACKUP_CHECK_ID } from '../../../../config/backup-service.js';
 import type { DataDirectory } from '../../../../config/data-directory.js';
@@ -7,7 +7,7 @@ import { Backups } from './backups.js';
 
 /** Starts the automatic backups if they are configured. @returns a function that stops them. */
 export function startBackups(
-  context: PoolContext,
+  context: AgentContext,
   parts: {
     readonly member: Pick<Server, 'group' | 'clusterId'>;
     readonly local: Pick<LocalServices, 'updateTtl'>;

@@ -1,16 +1,16 @@
 import { drawId } from '@konsul/replicator/core';
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { type ImagePiece, snapshotCheck, snapshotRestore, snapshotSave } from '../endpoints.js';
 import { StateImages } from './state-images.js';
 
 /** Creates images of the whole replicated state, and restores them. */
-export function snapshotServer(server: ServerParts): ServerHalf {
-  const { context, group, holder, clusterId, objectionToFormat } = server;
+export function snapshotServer(server: ServerParts): ServerModule {
+  const { context, group, holder, clusterId, formatBlocker } = server;
   const images = new StateImages({
     datacenter: context.config.datacenter,
     clusterId,
-    objectionToFormat,
+    formatBlocker,
     schema: group.replicated.schema,
     raft: group.raft,
     holder,

@@ -63,7 +63,7 @@ function imagesOf(into: StateHolder, parts: Partial<StateImagesOptions> = {}): S
   return new StateImages({
     datacenter: 'dc1',
     clusterId: () => undefined,
-    objectionToFormat: () => undefined,
+    formatBlocker: () => undefined,
     schema: stateSchema,
     raft: raft as unknown as StateImagesOptions['raft'],
     holder: into,
@@ -161,7 +161,7 @@ describe('restoring a backup', () => {
   it('among older servers lowers its indexes, so that it hides no later change', async () => {
     const into = holderOf([set('x')]);
     await restore(holderOf([set('a/1'), set('a/2')], 100_000), into, {
-      objectionToFormat: (format) => (format > 3 ? 'upgrade beta first' : undefined),
+      formatBlocker: (format) => (format > 3 ? 'upgrade beta first' : undefined),
     });
     expect(writtenFormat(into.state)).toBe(1);
     const index = (): number => listKv(into.state, 'a/', ignoredWatches).index;
@@ -196,7 +196,7 @@ describe('restoring a backup', () => {
   it('is refused while a server could not read it', async () => {
     const into = holderOf([set('x')]);
     const refused = restore(holderOf([found]), into, {
-      objectionToFormat: (format) => (format > 1 ? 'upgrade beta first' : undefined),
+      formatBlocker: (format) => (format > 1 ? 'upgrade beta first' : undefined),
     });
     await expect(refused).rejects.toThrow('upgrade beta first');
     expect(listKv(into.state, 'x', ignoredWatches).index).toBe(1);

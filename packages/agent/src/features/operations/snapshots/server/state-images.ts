@@ -33,7 +33,7 @@ export interface StateImagesOptions {
   /**
    * Returns why data in this log format must not be written yet, or undefined if it may be written.
    */
-  readonly objectionToFormat: (format: number) => string | undefined;
+  readonly formatBlocker: (format: number) => string | undefined;
   readonly schema: StateSchema;
   readonly raft: Raft<CommandResult>;
   readonly holder: StateHolder;
@@ -110,18 +110,18 @@ export class StateImages {
   }
 
   async #restore(pieces: readonly Uint8Array[], savedAtIndex: number): Promise<void> {
-    const { raft, holder, objectionToFormat, turns, logger } = this.#options;
+    const { raft, holder, formatBlocker, turns, logger } = this.#options;
     // Lower the indexes while an older server cannot continue above them. A refusal would leave the
     // operator without the data.
-    const reason = objectionToFormat(INDEX_OFFSET_FORMAT);
+    const reason = formatBlocker(INDEX_OFFSET_FORMAT);
     const indexMax = reason === undefined ? INDEX_MAX : holder.appliedIndex;
     const restored = await this.#read(pieces, indexMax);
     const highestIndex = Math.max(restored.highestIndex, savedAtIndex);
     const index = Math.min(highestIndex, indexMax);
     const state = this.#continued(await this.#moved(restored.state, index), index);
-    const objection = objectionToFormat(writtenFormat(state));
-    if (objection !== undefined)
-      throw new RequestError('INVALID', objection, { reason: 'UPGRADE_REQUIRED' });
+    const blocker = formatBlocker(writtenFormat(state));
+    if (blocker !== undefined)
+      throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
     const chunks: Uint8Array[] = [];
     let sizeBytes = 0;
     let checksum = 0;

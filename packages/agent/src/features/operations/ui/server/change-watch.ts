@@ -1,8 +1,8 @@
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
-import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { stateIndex } from '../../../../store/index-offset.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import { changeOf, changesOfEntry, changesOfWays, type Untimed } from '../recent-changes.js';
+import { changeOf, changesOfEntry, changesOfRoutes, type Untimed } from '../recent-changes.js';
 
 type Note = (changes: readonly Untimed[]) => void;
 
@@ -41,19 +41,19 @@ export function watchChanges(server: ServerParts, note: Note): () => void {
     const name = leader === undefined ? '' : (member?.name ?? leader);
     note([changeOf('leader', name, leader === undefined ? 'lost' : 'elected')]);
   });
-  const stopWays = watchWays(server, note);
+  const stopWatchingRoutes = watchRoutes(server, note);
   return () => {
     stopEntries();
-    stopWays();
+    stopWatchingRoutes();
   };
 }
 
-function watchWays({ use }: ServerParts, note: Note): () => void {
+function watchRoutes({ use }: ServerParts, note: Note): () => void {
   const { reach } = use(reachServer);
-  let { ways } = reach;
+  let { routes } = reach;
   return reach.onChanged(() => {
-    const before = ways;
-    ways = reach.ways;
-    note(changesOfWays(before, ways, (lost) => reach.failuresOf(lost)[0]?.reason ?? ''));
+    const before = routes;
+    routes = reach.routes;
+    note(changesOfRoutes(before, routes, (lost) => reach.failuresOf(lost)[0]?.reason ?? ''));
   });
 }

@@ -1,7 +1,7 @@
 import { isRpcError, type Peer } from '@konsul/rpc';
 import { answerWithin } from '../../../../cluster/answer-within.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
-import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/server-half.js';
+import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
 import type { NoRequest } from '../../../../kit/plain-codecs.js';
 import { askServer } from '../../../../request/ask-server.js';

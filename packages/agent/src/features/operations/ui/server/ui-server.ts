@@ -1,5 +1,5 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
-import type { Asker } from '../../../../request/server-role.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { uiChanges } from '../endpoints.js';
 import type { Change } from '../messages.js';
@@ -8,11 +8,11 @@ import { watchChanges } from './change-watch.js';
 import { opinionAnswers } from './opinion-poll.js';
 
 /** The part of the web interface on servers: recent changes, and the servers' views of each other. */
-export function uiServer(server: ServerParts): ServerHalf {
+export function uiServer(server: ServerParts): ServerModule {
   const { clock } = server.context;
   const recent = new RecentChanges();
   const stop = watchChanges(server, (changes) => recent.add(changes, clock.wallMs()));
-  const changesFor = ({ neighbour }: Asker): readonly Change[] =>
+  const changesFor = ({ neighbour }: RequestCaller): readonly Change[] =>
     recent.newestFirst.filter(
       ({ kind, subject }) =>
         kind !== 'link' || server.use(reachServer).mayLearn(neighbour, subject),

@@ -1,0 +1,159 @@
+import type * as api from '@konsul/client/api';
+import type { CallOptions } from '@konsul/client/fetch';
+import type { FlagSpec } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { LEADERLESS } from '../../../features/global/federation/messages.js';
+import { apiErrorOf, attempt } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CommandContext } from '../../command.js';
+import { confirmFlags } from '../../confirm.js';
+import type { CommandClient } from '../../http-client.js';
+
+/** Flags of commands that change the primary or the members of a federation. */
+export const changeFlags: readonly FlagSpec[] = [...serverFlags, ...confirmFlags];
+
+/**
+ * The state of a datacenter in its federation, as reported by its leader. Without a leader, the
+ * request fails. Use this before changes, which also need a leader.
+ */
+export async function statusOf(
+  client: CommandClient,
+  datacenter?: string,
+): Promise<api.FederationStatus> {
+  const status = await lastKnownStatusOf(client, datacenter);
+  if (status.State !== LEADERLESS) return status;
+  // Ask again with a consistent read, which waits for a leader: an election may be running.
+  return await ask(client, datacenter, true);
+}
+
+/**
+ * The state of a datacenter in its federation. Without a leader, the remaining servers report the
+ * last state that they know.
+ */
+export function lastKnownStatusOf(
+  client: CommandClient,
+  datacenter?: string,
+): Promise<api.FederationStatus> {
+  return ask(client, datacenter);
+}
+
+function ask(
+  client: CommandClient,
+  dc: string | undefined,
+  consistent = false,
+): Promise<api.FederationStatus> {
+  const call = client.call('GET /v1/operator/federation', { query: { consistent, dc } });
+  return attempt(`Error asking ${dc ?? 'the datacenter'} how it stands`, call);
+}
+
+/** The state to show for a datacenter whose request failed. */
+export function silentState(error: AgentError): 'refused' | 'unready' | 'unreachable' {
+  const { status, code } = apiErrorOf(error) ?? {};
+  if (status === 403) return 'refused';
+  return code === 'NO_LEADER' || code === 'NOT_READY' ? 'unready' : 'unreachable';
+}
+
+/**
+ * Query parameters of a change to the federation. `dc` is the datacenter that executes the change;
+ * the default is the agent's datacenter.
+ */
+export type ChangeQuery = NonNullable<CallOptions<'PUT /v1/operator/federation/join'>['query']>;
+
+/** Changes the federation. @returns the new state of the datacenter that executed the change. */
+export function change(
+  client: CommandClient,
+  action: api.FederationAction | 'compare',
+  query: ChangeQuery = {},
+): Promise<api.FederationStatus> {
+  const call = client.call(`PUT /v1/operator/federation/${action}`, { query });
+  return attempt(`Error: ${action} was refused`, call);
+}
+
+/**
+ * Asks the servers whether they would refuse a {@link change}. Changes nothing. If the servers run
+ * an older release without this check, it counts as passed.
+ *
+ * @param isAboutRights ignore every reason except missing rights.
+ * @throws AgentError with the reason.
+ */
+export async function checkChange(
+  client: CommandClient,
+  action: api.FederationAction,
+  query: ChangeQuery = {},
+  isAboutRights: boolean = false,
+): Promise<void> {
+  const words = `Error: ${action} would be refused`;
+  try {
+    const call = client.call('GET /v1/operator/federation/check', { query: { ...query, action } });
+    const { Refusal: refusal } = await attempt(words, call);
+    if (refusal !== '' && !isAboutRights)
+      throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${refusal}`);
+  } catch (error) {
+    const code = apiErrorOf(error)?.code;
+    if (code !== 'NOT_FOUND' && code !== 'UNSUPPORTED') throw error;
+  }
+}
+
+/**
+ * The state of the primary. `dc` is the datacenter to send further requests to, or undefined for
+ * the agent's own.
+ */
+export interface PrimaryStatus {
+  readonly dc: string | undefined;
+  readonly status: api.FederationStatus;
+}
+
+/** Asks the primary for its state. Only the primary can hand over its role and remove members. */
+export async function askPrimary(
+  client: CommandClient,
+  own: api.FederationStatus,
+): Promise<PrimaryStatus> {
+  const { Datacenter: datacenter, Primary: primary } = own;
+  if (primary === '') {
+    throw new AgentError('INVALID_USAGE', `${datacenter} belongs to no federation`);
+  }
+  if (primary === datacenter) return { dc: undefined, status: own };
+  return { dc: primary, status: await statusOf(client, primary) };
+}
+
+/** Prints the state of the datacenter after the change. */
+export function report({ flags, say }: CommandContext, status: api.FederationStatus): void {
+  const { Datacenter: name, Role: role, Epoch: epoch, State: state } = status;
+  say(
+    flags.text('format') === 'json'
+      ? JSON.stringify({ Datacenter: name, Role: role, Epoch: epoch, State: state })
+      : `${name} is ${role === 'none' ? 'in no federation' : role}, epoch ${epoch}, ${state}.`,
+  );
+}
+
+/**
+ * Reports that the datacenter is already the primary. This is not an error, since users may repeat
+ * a request.
+ */
+export function reportAlreadyPrimary(context: CommandContext, status: api.FederationStatus): void {
+  if (context.flags.text('format') !== 'json') {
+    context.say(`${status.Primary} is the primary already; nothing was changed.`);
+  }
+  report(context, status);
+}
+
+/**
+ * Refuses the name of a datacenter that is no member of the federation. @param status - the
+ * primary's state.
+ */
+export function requireMember(status: api.FederationStatus, name: string): void {
+  const own = status.Datacenter;
+  const others = status.Members.filter((member) => member !== own);
+  if (others.includes(name)) return;
+  const detail = `${name} is no other member of the federation; these are: ${others.join(', ') || 'none'}`;
+  throw new AgentError('INVALID_USAGE', detail);
+}
+
+/** The single datacenter that a command's arguments must name, in lower case. */
+export function namedDatacenter(positionals: readonly string[], what: string): string {
+  const [name, ...more] = positionals;
+  if (name === undefined || more.length > 0) {
+    throw new AgentError('INVALID_USAGE', `Name one datacenter: ${what}`);
+  }
+  return name.toLowerCase();
+}

@@ -1,0 +1,135 @@
+import type { FederationRouter } from '@konsul/federation-router';
+import type { ConnectionPool, PortListener, RpcHandler, RpcServer } from '@konsul/rpc';
+import type { Serf } from '@konsul/serf';
+import type { DataDirectory } from '../config/data-directory.js';
+import type { ServerEndpoint } from '../request/endpoint.js';
+import type { RequestPath } from '../request/request-path.js';
+import type { Requester } from '../request/requester.js';
+import type { RequestCaller, ServerRole } from '../request/server-role.js';
+import type { StateHolder } from '../store/state-holder.js';
+import type { Consensus } from './consensus.js';
+import type { PoolMember } from './gossip/pool-member.js';
+import type { AgentContext } from './gossip/pools.js';
+import type { PrunedMembers } from './gossip/pruned-members.js';
+import type { RaftGroup } from './raft-group.js';
+
+/** The parts of a server that its features use. */
+export interface ServerParts {
+  readonly context: AgentContext;
+  /** The data directory. Without one, nothing is stored on disk. */
+  readonly dataDirectory: DataDirectory | undefined;
+  readonly connections: ConnectionPool;
+  readonly listener: PortListener;
+  /** Asks callers of this server to open new connections for their further calls. */
+  readonly askToRedial: RpcServer['askToRedial'];
+  readonly router: FederationRouter;
+  readonly group: RaftGroup;
+  readonly consensus: Consensus;
+  readonly holder: StateHolder;
+  readonly lan: Serf;
+  readonly wan: Serf | undefined;
+  /** The pools of the segments that this server connects, by segment name. */
+  readonly segments: ReadonlyMap<string, Serf>;
+  /** Every gossip pool with members of other datacenters. */
+  readonly widePools: () => readonly Serf[];
+  /** Members of the LAN pool and of all segments, without duplicates. */
+  readonly lanMembers: () => readonly PoolMember[];
+  /**
+   * The members that an operator has pruned in the last two minutes. `lanMembers` does not list
+   * them.
+   */
+  readonly pruned: Pick<PrunedMembers, 'missingFrom'>;
+  /**
+   * Whether to trust a member's claim to be a server. If agents use TLS, it is false for a living
+   * member that has not proven its identity by its certificate. Failed and left members are always
+   * trusted.
+   */
+  readonly isBelieved: (member: PoolMember) => boolean;
+  /** The id of this server's cluster; undefined until the server belongs to one. */
+  readonly clusterId: () => string | undefined;
+  /**
+   * Returns the reason why no entry of this log format may be written yet, or undefined if it may
+   * be written.
+   */
+  readonly formatBlocker: (format: number) => string | undefined;
+  /** Returns why full disks allow no writes, or undefined if they do. */
+  readonly whyNoSpace: () => string | undefined;
+  /**
+   * Sends requests to leaders and other datacenters. @throws RequestError `NOT_READY` while the
+   * agent starts.
+   */
+  readonly requester: () => Requester;
+  /**
+   * Returns the server module (the server-only part) of another feature, and creates it at the first
+   * call. Two modules that need each other must not call this while they are being created, only
+   * later.
+   */
+  readonly use: <Module extends ServerModule>(create: CreateModule<Module>) => Module;
+}
+
+/**
+ * The part of a feature that runs only on servers. All members are optional; the server calls those
+ * that exist.
+ */
+export interface ServerModule {
+  /** The functions that answer the feature's endpoints of kind `server`. */
+  readonly answers?: readonly BoundEndpoint[];
+  /**
+   * Methods of the server port besides those of requests. They are answered at once, without the
+   * checks, limits and forwarding of a request.
+   */
+  readonly methods?: readonly (readonly [name: string, handler: RpcHandler])[];
+  /** Called once the feature can send and receive requests, before the gossip pools run. */
+  connect?(requests: RequestPath): void;
+  /** Called once during the server's start, after Raft and the gossip pools have started. */
+  start?(): Promise<void> | void;
+  /** Called when this server has become the leader. */
+  begin?(): void;
+  /** Called when this server is no longer the leader. */
+  end?(): void;
+  /**
+   * Called when the members of the LAN pool have changed, or when another server has proven its
+   * identity.
+   */
+  membersChanged?(): void;
+  /** Called when this server leaves the cluster, to tell other servers. */
+  leave?(): Promise<void>;
+  /** Called when the server stops, after `end`. */
+  stop?(): Promise<void> | void;
+  /** The feature's own gossip pools with members of other datacenters. */
+  readonly widePools?: readonly Serf[];
+  /** Whether new servers of the Raft group first wait without a vote. */
+  readonly isProbationWanted?: boolean;
+}
+
+/** The functions that every server needs from its features. The agent's wiring names their sources. */
+export interface FeatureServices
+  extends Required<Pick<ServerRole, 'globalRequests' | 'withinBounds'>> {
+  /**
+   * Checks a caller whose certificates come from no configured authority. Returns the reason to
+   * refuse the caller, or undefined to accept it.
+   */
+  readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
+}
+
+/** Creates the server module of a feature. */
+export type CreateModule<Module extends ServerModule = ServerModule> = (
+  server: ServerParts,
+) => Module;
+
+/** The name of an endpoint, with the function that answers it. */
+export type BoundEndpoint = readonly [
+  name: string,
+  answer: (request: never, caller: RequestCaller) => unknown,
+];
+
+/**
+ * Connects an endpoint with the function that answers it, so that the compiler compares their
+ * types.
+ */
+export function bind<Request, Response>(
+  endpoint: ServerEndpoint<Request, Response>,
+  answer: (request: Request, caller: RequestCaller) => Response | Promise<Response>,
+): BoundEndpoint {
+  return [endpoint.name, answer];
+}

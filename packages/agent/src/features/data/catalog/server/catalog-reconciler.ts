@@ -1,0 +1,209 @@
+import { Pace } from '@konsul/runtime';
+import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import { LeaderWork } from '../../../../cluster/leader-work.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import { type CatalogCommand, catalogCommandCodec } from '../commands.js';
+import type { CatalogNode } from '../model.js';
+import { SERF_CHECK_ID, SERVER_SERVICE } from '../reserved-names.js';
+import { checkTable, nodeTable, serviceTable } from '../table.js';
+import { commandFor } from './catalog-commands.js';
+import { type CatalogView, catalogActionFor, isSuccessor, reapedNodes } from './catalog-rule.js';
+
+/**
+ * How often the leader compares the whole catalogue with the whole gossip pool, even without any
+ * event.
+ */
+const RECONCILE_INTERVAL_MS = 60_000;
+
+/**
+ * The time that a server needs after its start to learn of all existing members. If it removed
+ * unknown nodes earlier, living nodes would lose their services and have to register them again.
+ */
+const MEETING_TIME_MS = 60_000;
+
+/**
+ * A new leader announces a restore that is at most this old, since its predecessor may have failed
+ * to. After this time, the agents have found the restore by their regular comparison.
+ */
+const RECENT_RESTORE_MS = 10 * 60_000;
+
+/** The parts of a server that the reconciler uses. */
+export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved'> & {
+  readonly context: Pick<
+    ServerParts['context'],
+    'clock' | 'rng' | 'logger' | 'metrics' | 'turns'
+  > & { readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'> };
+  readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
+  readonly holder: Pick<ServerParts['holder'], 'state' | 'onChanged'>;
+  /** The number of backups that this server has restored. */
+  readonly backupCount: () => number;
+  /** Tells all agents to compare their services with the catalogue. */
+  readonly announceRestore: () => Promise<void>;
+};
+
+/**
+ * Updates the nodes of the catalogue from the gossip pool while this server leads. Only one
+ * comparison runs at a time. A change during it starts another one.
+ */
+export class CatalogReconciler {
+  readonly #parts: CatalogReconcilerParts;
+  readonly #work: LeaderWork;
+  readonly #startedAtMs: number;
+  readonly #stopListening: () => void;
+  #announcedBackupCount = 0;
+  #replacedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: CatalogReconcilerParts) {
+    this.#parts = parts;
+    const { clock, rng, logger } = parts.context;
+    this.#startedAtMs = clock.nowMs();
+    this.#work = new LeaderWork({
+      intervalMs: RECONCILE_INTERVAL_MS,
+      clock,
+      rng,
+      task: () => this.#reconcile(),
+      onError: (error) => logger.warn('failed to reconcile members', { error }),
+    });
+    // `touched` is undefined when the whole state was replaced. A restored backup may list dead
+    // members as alive, so compare the catalogue with gossip again.
+    this.#stopListening = parts.holder.onChanged((touched) => {
+      if (touched !== undefined) return;
+      this.#replacedAtMs = clock.nowMs();
+      this.membersChanged();
+    });
+  }
+
+  begin(): void {
+    const { context, backupCount } = this.#parts;
+    const isRecent = context.clock.nowMs() - this.#replacedAtMs <= RECENT_RESTORE_MS;
+    if (!isRecent) this.#announcedBackupCount = backupCount();
+    this.#work.begin();
+  }
+
+  end(): void {
+    this.#work.end();
+  }
+
+  membersChanged(): void {
+    this.#work.trigger();
+  }
+
+  stop(): void {
+    this.#stopListening();
+    this.#work.stop();
+  }
+
+  async #reconcile(): Promise<void> {
+    if (!this.#work.isLeading) return;
+    const { context, holder, lanMembers, pruned, isBelieved } = this.#parts;
+    const { clock, turns, logger, metrics, config } = context;
+    const { nodeName, datacenter } = config;
+    const startedAtMs = clock.nowMs();
+    const backupCount = this.#parts.backupCount();
+    const present = lanMembers();
+    const members = withoutFormerNames(present);
+    const commands: CatalogCommand[] = [];
+    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
+    for (const member of members) {
+      await pace.spend();
+      if (!isBelieved(member)) continue;
+      const current = catalogViewOf(holder.state, member.name);
+      const action = catalogActionFor(member, current, nodeName);
+      if (action === undefined) continue;
+      logger.info('member in the catalogue', { node: member.name, action: action.type });
+      const isNew = isSuccessor(member, current);
+      if (isNew) commands.push(deregistrationOf(member.name, datacenter));
+      commands.push(commandFor(action, { datacenter, known: isNew ? undefined : current?.node }));
+    }
+    const hasMetAll = clock.nowMs() - this.#startedAtMs >= MEETING_TIME_MS;
+    // Until this server has had time to learn of all members, remove only the nodes of pruned
+    // members: any other unlisted member may still be alive.
+    const nodes = hasMetAll
+      ? gossipNodes(holder.state)
+      : nodesOf(holder.state, pruned.missingFrom(present));
+    for (const node of reapedNodes(nodes, members, nodeName)) {
+      await pace.spend();
+      if (node === undefined) continue;
+      logger.info('member reaped', { node });
+      commands.push(deregistrationOf(node, datacenter));
+    }
+    await this.#proposeAll(commands);
+    metrics.sample('leader.reconcile', clock.nowMs() - startedAtMs);
+    // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
+    // replaced, which removed the services that its agent would have found in the backup.
+    if (backupCount === this.#announcedBackupCount) return;
+    await this.#parts.announceRestore();
+    this.#announcedBackupCount = backupCount;
+  }
+
+  async #proposeAll(commands: readonly CatalogCommand[]): Promise<void> {
+    const { consensus, context } = this.#parts;
+    const results = await Promise.all(
+      commands.map((command) => consensus.propose(catalogCommandCodec.encode(command))),
+    );
+    for (const [index, result] of results.entries()) {
+      if (result.type !== 'failure') continue;
+      context.logger.warn('the catalogue refused a member', {
+        command: commands[index]?.type,
+        reason: result.message,
+      });
+    }
+  }
+}
+
+function deregistrationOf(node: string, datacenter: string): CatalogCommand {
+  return { type: 'deregister', node, serviceId: '', checkId: '', datacenter };
+}
+
+/**
+ * The data about a node in the catalogue that is compared with gossip; undefined: there is no such
+ * node.
+ */
+export function catalogViewOf(
+  state: State,
+  name: string,
+): (CatalogView & { readonly node: CatalogNode }) | undefined {
+  const node = treeOf(state, nodeTable).get(tableKey(name));
+  if (node === undefined) return undefined;
+  const serf = treeOf(state, checkTable).get(tableKey(name, SERF_CHECK_ID));
+  return {
+    node,
+    id: node.id,
+    address: node.address,
+    serfStatus: serf === undefined ? undefined : serf.status === 'passing' ? 'passing' : 'critical',
+    serverPort: treeOf(state, serviceTable).get(tableKey(name, SERVER_SERVICE))?.port,
+  };
+}
+
+/**
+ * Lists the name of every node in the catalogue. `hasSerfCheck` tells whether gossip registered the
+ * node.
+ */
+export function* gossipNodes(
+  state: State,
+): Generator<{ readonly node: string; readonly hasSerfCheck: boolean }> {
+  const checks = treeOf(state, checkTable);
+  for (const { value } of treeOf(state, nodeTable).entries()) {
+    const { node } = value;
+    yield {
+      node,
+      get hasSerfCheck() {
+        return checks.get(tableKey(node, SERF_CHECK_ID)) !== undefined;
+      },
+    };
+  }
+}
+
+/** The nodes of some members, in the form that {@link gossipNodes} returns. */
+function nodesOf(
+  state: State,
+  members: readonly PoolMember[],
+): readonly { readonly node: string; readonly hasSerfCheck: boolean }[] {
+  return members.map(({ name }) => ({
+    node: name,
+    hasSerfCheck: catalogViewOf(state, name)?.serfStatus !== undefined,
+  }));
+}

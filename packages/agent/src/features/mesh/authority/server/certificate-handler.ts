@@ -1,0 +1,107 @@
+import {
+  type AcceptedConnection,
+  createRpcServer,
+  type PortListener,
+  type RpcHandler,
+} from '@konsul/rpc';
+import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentConfig } from '../../../../config/agent-config.js';
+import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
+import { REQUEST_METHOD } from '../../../../request/forwarder.js';
+import { toMethodError } from '../../../../request/remote-failure.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { RequestPath } from '../../../../request/request-path.js';
+import { isMalformed } from '../../../../store/codec.js';
+import { autoEncryptSign } from '../endpoints.js';
+
+/**
+ * The name of the protocol by which agents ask for a certificate. The agents may not have one yet.
+ */
+export const CERTIFICATE_PROTOCOL = 'certificate';
+
+/** The size limit of a request; far more than a certificate request needs. */
+const REQUEST_BYTES_MAX = 65_536;
+/** The time limit for the client to send its request. The same limit then applies to the answer. */
+const TIMEOUT_MS = 10_000;
+
+/**
+ * Gives certificates to client agents that have none yet. Any client may connect and ask for a
+ * certificate, once on each connection. Every other request is refused.
+ */
+export function serveCertificateRequests(
+  listener: PortListener,
+  requests: Pick<RequestPath, 'answerEnvelope'>,
+  context: Pick<AgentContext, 'config' | 'clock' | 'logger'>,
+): void {
+  const route = { protocol: CERTIFICATE_PROTOCOL, strangerObjection: () => undefined };
+  listener.handle(route, (connection) => serveOnce(connection, requests, context));
+}
+
+function serveOnce(
+  connection: AcceptedConnection,
+  requests: Pick<RequestPath, 'answerEnvelope'>,
+  { config, clock, logger }: Parameters<typeof serveCertificateRequests>[2],
+): void {
+  const close = (): void => {
+    cancel();
+    void server.close({ drainTimeoutMs: TIMEOUT_MS });
+  };
+  const answer: RpcHandler = async (caller, body) => {
+    // Close the connection once this call is answered, so that it accepts no second call.
+    clock.defer(close);
+    const refusal = unauthenticatedRefusal(caller.method, body, config);
+    if (refusal !== undefined) throw toMethodError(new RequestError('DENIED', refusal));
+    try {
+      return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
+    } catch (error) {
+      throw toMethodError(error);
+    }
+  };
+  // Pass no metrics. They are meant to describe all connections of a server, and this RPC server
+  // handles just one.
+  const server = createRpcServer({
+    methods: new AnyMethod(answer),
+    callCountMax: 1,
+    requestBytesMax: REQUEST_BYTES_MAX,
+    frameBytesMax: REQUEST_BYTES_MAX,
+    clock,
+    logger,
+  });
+  const cancel = clock.schedule(clock.nowMs() + TIMEOUT_MS, close);
+  server.accept(connection);
+}
+
+/**
+ * A method table that returns the same handler for every name, so that a request for a wrong method
+ * gets an error with a reason before the connection closes.
+ */
+class AnyMethod extends Map<string, RpcHandler> {
+  readonly #handler: RpcHandler;
+
+  constructor(handler: RpcHandler) {
+    super();
+    this.#handler = handler;
+  }
+
+  override get(): RpcHandler {
+    return this.#handler;
+  }
+}
+
+/**
+ * Returns the reason to refuse a request from an agent without a certificate, or undefined if the
+ * request is allowed.
+ */
+export function unauthenticatedRefusal(
+  method: string,
+  body: Uint8Array,
+  { datacenter }: Pick<AgentConfig, 'datacenter'>,
+): string | undefined {
+  const envelope = requestEnvelopeCodec.decode(body);
+  const isAsking =
+    method === REQUEST_METHOD &&
+    !isMalformed(envelope) &&
+    envelope.endpoint === autoEncryptSign.name &&
+    ['', datacenter].includes(envelope.datacenter);
+  return isAsking ? undefined : 'without a certificate nothing but a certificate can be asked for';
+}

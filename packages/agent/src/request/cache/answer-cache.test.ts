@@ -1,0 +1,30 @@
+import { expect, test, vi } from 'vitest';
+import { AnswerCache, type Cacheable } from './answer-cache.js';
+
+const answerOf = (bytes: number): Cacheable => ({ bytes, release: vi.fn() });
+
+test('room is made by the oldest answer that was not used', () => {
+  const cache = new AnswerCache(30);
+  const [used, unused] = [answerOf(10), answerOf(10)];
+  cache.keep('used', used);
+  cache.keep('unused', unused);
+  cache.keep('newer', answerOf(10));
+  cache.find('used');
+  expect(cache.keep('newest', answerOf(10))).toBe(true);
+  expect(unused.release).toHaveBeenCalledOnce();
+  expect([cache.find('used'), cache.find('unused')]).toEqual([used, undefined]);
+});
+
+test('a held answer keeps its watches and its room until it is let go', () => {
+  const cache = new AnswerCache(10);
+  const [held, refused] = [answerOf(10), answerOf(10)];
+  cache.keep('held', held);
+  cache.hold(held);
+  expect(cache.keep('other', refused)).toBe(false);
+  expect(refused.release).toHaveBeenCalledOnce();
+  cache.drop('held', held);
+  expect(held.release).not.toHaveBeenCalled();
+  cache.letGo(held);
+  expect(held.release).toHaveBeenCalledOnce();
+  expect(cache.keep('other', answerOf(10))).toBe(true);
+});

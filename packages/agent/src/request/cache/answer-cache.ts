@@ -1,0 +1,125 @@
+/** An answer that can be cached. */
+export interface Cacheable {
+  /** The memory that the answer occupies. */
+  readonly bytes: number;
+  /** Ends its watches. */
+  release(): void;
+}
+
+interface Entry<Answer> {
+  readonly answer: Answer;
+  /** Whether the entry has had a cache hit since the eviction scan last visited it. */
+  isUsed: boolean;
+}
+
+/** The maximum number of entries that the eviction scan visits to make space for one new answer. */
+const SEARCH_COUNT_MAX = 256;
+/** The maximum number of recently requested keys that `isRepeated` remembers. */
+const ASKED_COUNT_MAX = 65_536;
+
+/**
+ * A cache of answers by request key, limited to a number of bytes. It evicts the oldest answers
+ * that were not used recently. An answer is released once it is neither in the cache nor pinned by
+ * `hold`.
+ */
+export class AnswerCache<Answer extends Cacheable> {
+  readonly #bytesMax: number;
+  /** The oldest entry comes first. */
+  readonly #entries = new Map<string, Entry<Answer>>();
+  /** The reference count of each answer. Its cache entry counts as one reference. */
+  readonly #holdCounts = new Map<Answer, number>();
+  /** Hashes of the recently requested keys. */
+  readonly #asked = new Set<number>();
+  #bytes = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /**
+   * Notes a request for a key, and returns whether the key was requested before. An answer is
+   * cached only from the second request on, so that a program that reads many keys once each does
+   * not evict useful answers.
+   */
+  isRepeated(key: string): boolean {
+    let hash = 0;
+    for (let at = 0; at < key.length; at += 1)
+      hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0;
+    if (this.#asked.has(hash)) return true;
+    if (this.#asked.size >= ASKED_COUNT_MAX) this.#asked.clear();
+    this.#asked.add(hash);
+    return false;
+  }
+
+  find(key: string): Answer | undefined {
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return undefined;
+    entry.isUsed = true;
+    return entry.answer;
+  }
+
+  /** Caches an answer, replacing any earlier one for the key. @returns false if it does not fit. */
+  keep(key: string, answer: Answer): boolean {
+    this.#remove(key);
+    if (!this.#makeRoom(answer.bytes)) {
+      answer.release();
+      return false;
+    }
+    this.#entries.set(key, { answer, isUsed: false });
+    this.hold(answer);
+    return true;
+  }
+
+  /** Removes an answer from the cache. Does nothing if the key holds a different answer by now. */
+  drop(key: string, answer: Answer): void {
+    if (this.#entries.get(key)?.answer === answer) this.#remove(key);
+  }
+
+  /**
+   * Pins an answer: its watches stay active until `letGo`, even if it is dropped from the cache.
+   * Its bytes still count towards the limit.
+   */
+  hold(answer: Answer): void {
+    const count = this.#holdCounts.get(answer) ?? 0;
+    if (count === 0) this.#bytes += answer.bytes;
+    this.#holdCounts.set(answer, count + 1);
+  }
+
+  letGo(answer: Answer): void {
+    const count = (this.#holdCounts.get(answer) ?? 1) - 1;
+    if (count > 0) {
+      this.#holdCounts.set(answer, count);
+      return;
+    }
+    this.#holdCounts.delete(answer);
+    this.#bytes -= answer.bytes;
+    answer.release();
+  }
+
+  clear(): void {
+    for (const key of this.#entries.keys()) this.#remove(key);
+  }
+
+  #remove(key: string): void {
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return;
+    this.#entries.delete(key);
+    this.letGo(entry.answer);
+  }
+
+  #makeRoom(bytes: number): boolean {
+    const hasRoom = (): boolean => this.#bytes + bytes <= this.#bytesMax;
+    if (hasRoom()) return true;
+    let searchedCount = 0;
+    for (const [key, entry] of this.#entries) {
+      if (entry.isUsed || this.#holdCounts.get(entry.answer) !== 1) {
+        entry.isUsed = false;
+        this.#entries.delete(key);
+        this.#entries.set(key, entry);
+      } else this.#remove(key);
+      searchedCount += 1;
+      if (hasRoom() || searchedCount === SEARCH_COUNT_MAX) break;
+    }
+    return hasRoom();
+  }
+}

@@ -1,0 +1,172 @@
+import type { Call } from '../call.js';
+import type { AnswerMetadata } from '../envelope.js';
+import { type WaitingWorld, waitForFire } from '../local-read.js';
+import type { ServerRole } from '../server-role.js';
+import { jitteredWaitMs } from '../wait-time.js';
+import type { Changes, ChangesRequest } from './changes-endpoint.js';
+import { randomName } from './random-name.js';
+import type { ReadWatch } from './watched-read.js';
+
+/** A subscriber's session ends when its agent has sent nothing for this long. */
+const IDLE_MS = 120_000;
+/** Maximum number of answers that one server tracks for all agents. Each takes about 2 KB. */
+const TRACKED_COUNT_MAX = 65_536;
+/**
+ * Maximum number of tracked answers in one session, so that one agent cannot use up the server's
+ * whole capacity.
+ */
+const SESSION_COUNT_MAX = 16_384;
+/** Maximum length of a subscriber's name. */
+const NAME_LENGTH_MAX = 64;
+
+const NOT_TRACKED: Changes = { isTracked: false, reportCount: 0, changed: [], outdated: [] };
+
+interface Session {
+  readonly id: string;
+  readonly watches: Map<number, ReadWatch>;
+  /** The change reports that the agent has not acknowledged yet, oldest first. */
+  readonly reports: { readonly answerId: number; readonly isChanged: boolean }[];
+  /**
+   * The number of reports that the agent has acknowledged. They have been removed from `reports`.
+   */
+  seenCount: number;
+  usedAtMs: number;
+  /** Wakes the calls that wait for a report. */
+  readonly waiters: Set<() => void>;
+}
+
+/**
+ * Runs on a server. Tracks which answers other agents have cached, and tells those agents which
+ * answers have changed.
+ *
+ * Sessions live only in memory. If a server does not know a session, it says so, and the agent
+ * reads everything again. A restart, a new leader or a server at capacity therefore costs time, but
+ * never correctness.
+ */
+export class AnswerTracker {
+  readonly #role: ServerRole;
+  readonly #world: WaitingWorld;
+  /** Sessions by subscriber, the least recently used first. */
+  readonly #sessions = new Map<string, Session>();
+  #watchCount = 0;
+
+  constructor(role: ServerRole, world: WaitingWorld) {
+    this.#role = role;
+    this.#world = world;
+  }
+
+  /**
+   * Starts tracking an answer that another agent caches, and takes ownership of its watch.
+   *
+   * @returns the metadata that tells the agent that the answer is tracked; empty if the tracker is
+   * full.
+   */
+  track({ options }: Call, watch: ReadWatch): Pick<AnswerMetadata, 'session' | 'validMs'> {
+    const { subscriber = '', answerId = 0 } = options;
+    const session = this.#use(subscriber) ?? this.#open(subscriber);
+    if (session === undefined || !this.#hasRoom(session)) {
+      watch.release();
+      return {};
+    }
+    // A retried call has the same answer id as its first attempt, so release any earlier watch with
+    // that id.
+    this.#forget(session, answerId);
+    session.watches.set(answerId, watch);
+    this.#watchCount += 1;
+    watch.validity.listener = () => this.#report(session, answerId, watch);
+    const validMs = Math.max(1, Math.floor(watch.expiresAtWallMs - this.#world.clock.wallMs()));
+    return { session: session.id, ...(validMs === Infinity ? {} : { validMs }) };
+  }
+
+  /** Answers a call of `answerChanges`. */
+  async changes({ request, options, signal }: Call): Promise<Changes> {
+    const { subscriber, session: id, isStale, seenCount, forgotten } = request as ChangesRequest;
+    const session = this.#use(subscriber);
+    if (session?.id !== id) return NOT_TRACKED;
+    for (const answerId of forgotten) this.#forget(session, answerId);
+    session.seenCount += session.reports.splice(0, seenCount - session.seenCount).length;
+    if (options.minIndex > 0 && session.reports.length === 0) {
+      const { clock, rng, crowd } = this.#world;
+      const untilMs = clock.nowMs() + jitteredWaitMs(options.waitMs, rng);
+      const onFire = (wake: () => void): (() => void) => this.#onNews(session, wake);
+      if (await waitForFire({ onFire }, { untilMs, signal, clock })) await crowd.enter();
+    }
+    const isEnded = this.#sessions.get(subscriber) !== session;
+    if (isEnded || !(isStale || this.#role.isReadyLeader)) return NOT_TRACKED;
+    const { reports } = session;
+    return {
+      isTracked: true,
+      reportCount: session.seenCount + reports.length,
+      changed: reports.filter(({ isChanged }) => isChanged).map(({ answerId }) => answerId),
+      outdated: reports.filter(({ isChanged }) => !isChanged).map(({ answerId }) => answerId),
+    };
+  }
+
+  #onNews({ waiters }: Session, wake: () => void): () => void {
+    waiters.add(wake);
+    const stopListening = this.#role.onLeaderChanged(wake);
+    return () => {
+      waiters.delete(wake);
+      stopListening();
+    };
+  }
+
+  /** Expires idle sessions, then returns the subscriber's session and marks it as used. */
+  #use(subscriber: string): Session | undefined {
+    const nowMs = this.#world.clock.nowMs();
+    // End at most one idle session per call, so that ending many of them never blocks the event
+    // loop.
+    const [oldest] = this.#sessions;
+    if (oldest !== undefined && nowMs - oldest[1].usedAtMs > IDLE_MS) this.#end(...oldest);
+    const session = this.#sessions.get(subscriber);
+    if (session === undefined) return undefined;
+    session.usedAtMs = nowMs;
+    this.#sessions.delete(subscriber);
+    this.#sessions.set(subscriber, session);
+    return session;
+  }
+
+  #open(subscriber: string): Session | undefined {
+    if (subscriber.length > NAME_LENGTH_MAX || this.#sessions.size >= TRACKED_COUNT_MAX) {
+      return undefined;
+    }
+    const session: Session = {
+      id: randomName(this.#world.rng),
+      watches: new Map(),
+      reports: [],
+      seenCount: 0,
+      usedAtMs: this.#world.clock.nowMs(),
+      waiters: new Set(),
+    };
+    this.#sessions.set(subscriber, session);
+    return session;
+  }
+
+  #end(subscriber: string, session: Session): void {
+    this.#sessions.delete(subscriber);
+    for (const answerId of session.watches.keys()) this.#forget(session, answerId);
+    for (const wake of [...session.waiters]) wake();
+  }
+
+  #hasRoom({ watches, reports }: Session): boolean {
+    return (
+      this.#watchCount < TRACKED_COUNT_MAX && watches.size + reports.length < SESSION_COUNT_MAX
+    );
+  }
+
+  #report(session: Session, answerId: number, { validity }: ReadWatch): void {
+    const isChanged = validity.status === 'changed';
+    if (isChanged) this.#forget(session, answerId);
+    session.reports.push({ answerId, isChanged });
+    for (const wake of [...session.waiters]) wake();
+  }
+
+  #forget({ watches }: Session, answerId: number): void {
+    const watch = watches.get(answerId);
+    if (watch === undefined) return;
+    watches.delete(answerId);
+    this.#watchCount -= 1;
+    watch.validity.listener = undefined;
+    watch.release();
+  }
+}

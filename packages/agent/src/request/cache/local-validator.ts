@@ -1,0 +1,58 @@
+import type { Clock } from '@konsul/runtime';
+import type { ServerRole } from '../server-role.js';
+import type { CacheValidator, Freshness, Validity } from './cache-validator.js';
+import type { ReadWatch } from './watched-read.js';
+
+const AT_LEADER: Freshness = { lastContactMs: 0, isLeaderKnown: true };
+
+/** The parts of a server that decide whether a cached answer may still be served. */
+export interface LocalValidatorOptions {
+  readonly role: ServerRole;
+  readonly clock: Clock;
+  /** Whether this server would answer the same read from its own state now. */
+  readonly mayAnswer: () => boolean;
+  readonly admit: () => void;
+}
+
+/** Tells whether a cached answer that this server read from its own state is still valid. */
+export class LocalValidator implements CacheValidator {
+  readonly validity: Validity;
+  readonly admit: () => void;
+  readonly #watch: ReadWatch;
+  readonly #options: LocalValidatorOptions;
+
+  constructor(watch: ReadWatch, options: LocalValidatorOptions) {
+    this.validity = watch.validity;
+    this.admit = options.admit;
+    this.#watch = watch;
+    this.#options = options;
+  }
+
+  check(): Freshness | undefined {
+    const { role, clock, mayAnswer } = this.#options;
+    if (this.validity.status !== 'current' || !mayAnswer()) return undefined;
+    const { expiresAtWallMs } = this.#watch;
+    if (expiresAtWallMs !== Infinity && expiresAtWallMs <= clock.wallMs()) return undefined;
+    // On the leader, return a constant freshness, because reading `lastContactMs` costs more than
+    // all other checks together.
+    if (role.isReadyLeader) return AT_LEADER;
+    return { lastContactMs: role.lastContactMs ?? 0, isLeaderKnown: role.isLeaderKnown };
+  }
+
+  confirm(): Promise<Freshness | undefined> {
+    return Promise.resolve(this.check());
+  }
+
+  follow(): () => void {
+    const { role, mayAnswer } = this.#options;
+    // If this server loses the leadership, wake the waiting requests so that they ask the new
+    // leader.
+    return role.onLeaderChanged(() => {
+      if (!mayAnswer()) this.release();
+    });
+  }
+
+  release(): void {
+    this.#watch.release();
+  }
+}

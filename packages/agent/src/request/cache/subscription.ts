@@ -1,0 +1,232 @@
+import type { Clock, Rng } from '@konsul/runtime';
+import type { ReadOptions } from '../requester.js';
+import type { Freshness, Validity } from './cache-validator.js';
+import type { Changes, ChangesRequest } from './changes-endpoint.js';
+import { randomName } from './random-name.js';
+
+/** The longest time for which one long poll waits for a change. */
+const WATCH_WAIT_MS = 30_000;
+/**
+ * How long requests wait for the server to confirm a cached answer before they send their own
+ * reads.
+ */
+const TIMEOUT_MS = 500;
+/**
+ * Once this many answers have been dropped from the cache, the server is told at once rather than
+ * with the next call.
+ */
+const FORGOTTEN_COUNT_MAX = 256;
+
+/** A point in time on this agent, taken just before a call is sent. */
+export interface Moment {
+  readonly atMs: number;
+  /** The number of writes through this agent that had finished by that time. */
+  readonly writeCount: number;
+}
+
+/**
+ * A server's confirmation that the cached answers were still current at or after a {@link Moment},
+ * with the freshness of that server's state.
+ */
+export interface Confirmation extends Moment, Freshness {}
+
+export interface SubscriptionOptions {
+  /** Whether the answers come from stale reads. If not, the leader tracks them. */
+  readonly isStale: boolean;
+  /** Calls `answerChanges`. */
+  readonly ask: (request: ChangesRequest, options: ReadOptions) => Promise<Changes & Freshness>;
+  readonly now: () => Moment;
+  readonly onEnded: () => void;
+  readonly clock: Clock;
+  readonly rng: Rng;
+}
+
+type Confirmed = (confirmation: Confirmation | undefined) => void;
+
+/**
+ * The set of cached answers that one server tracks for this agent. A single call confirms all of
+ * them, and a single long poll watches all of them. The subscription ends permanently if the server
+ * does not know its session.
+ */
+export class Subscription {
+  readonly name: string;
+  readonly isStale: boolean;
+  /** The last confirmation; undefined: there was none. */
+  confirmation: Confirmation | undefined;
+  readonly #options: SubscriptionOptions;
+  readonly #answers = new Map<number, Validity>();
+  #session: string | undefined;
+  #lastId = 0;
+  #seenCount = 0;
+  #forgotten: number[] = [];
+  #isEnded = false;
+  /** The promise shared by all requests that wait for the next confirmation call. */
+  #next: { readonly promise: Promise<Confirmation | undefined>; resolve: Confirmed } | undefined;
+  #confirming: 'no' | 'yes' | 'overdue' = 'no';
+  #followerCount = 0;
+  #usedAtMs = 0;
+  #watch: AbortController | undefined;
+
+  constructor(options: SubscriptionOptions) {
+    this.#options = options;
+    this.name = randomName(options.rng);
+    this.isStale = options.isStale;
+  }
+
+  /**
+   * Registers an answer before its read is sent, because a change report about it may arrive before
+   * the answer itself.
+   *
+   * @returns the answer's id.
+   */
+  add(validity: Validity): number {
+    this.#lastId += 1;
+    this.#answers.set(this.#lastId, validity);
+    return this.#lastId;
+  }
+
+  /**
+   * Records the session id that came with an answer. A different id than before ends the
+   * subscription.
+   * @returns whether the subscription is still active.
+   */
+  accept(session: string): boolean {
+    this.#session ??= session;
+    if (this.#session !== session) this.end();
+    return !this.#isEnded;
+  }
+
+  forget(answerId: number): void {
+    if (!this.#answers.delete(answerId) || this.#session === undefined) return;
+    this.#forgotten.push(answerId);
+    if (this.#answers.size === 0) this.#stopWatching();
+    else if (this.#forgotten.length >= FORGOTTEN_COUNT_MAX) void this.confirm();
+  }
+
+  /**
+   * Asks the server which answers have changed. Resolves once the answers reflect every change that
+   * the server had applied when this method was called. Resolves to undefined if the server did not
+   * confirm in time.
+   *
+   * All callers share the next call to the server. They must not join a call that is already in
+   * flight, since it may have missed a write that they know of.
+   */
+  confirm(): Promise<Confirmation | undefined> {
+    if (this.#isEnded || this.#confirming === 'overdue') return Promise.resolve(undefined);
+    if (this.#next !== undefined) return this.#next.promise;
+    let resolve: Confirmed = () => undefined;
+    const promise = new Promise<Confirmation | undefined>((settle) => {
+      resolve = settle;
+    });
+    this.#next = { promise, resolve };
+    if (this.#confirming === 'no') this.#confirmSoon();
+    return promise;
+  }
+
+  /** Keeps the long poll for changes running. @returns a function that withdraws this request. */
+  follow(): () => void {
+    this.#followerCount += 1;
+    this.noteUse(this.#options.clock.nowMs());
+    return () => {
+      this.#followerCount -= 1;
+    };
+  }
+
+  /** Records a use, which keeps the long poll for changes running for a while. */
+  noteUse(nowMs: number): void {
+    this.#usedAtMs = nowMs;
+    if (this.#watch === undefined && this.#answers.size > 0) void this.#keepWatching();
+  }
+
+  /** Ends the subscription, and marks all its answers as changed. */
+  end(): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#stopWatching();
+    this.#options.onEnded();
+    const answers = [...this.#answers.values()];
+    this.#answers.clear();
+    for (const validity of answers) validity.report('changed');
+  }
+
+  /**
+   * Sends the confirmation call at the end of this turn of the event loop, so that all requests of
+   * the turn share it.
+   */
+  #confirmSoon(): void {
+    this.#confirming = 'yes';
+    this.#options.clock.defer(() => void this.#confirmNext());
+  }
+
+  async #confirmNext(): Promise<void> {
+    const { clock } = this.#options;
+    const waiting = this.#takeNext();
+    const cancel = clock.schedule(clock.nowMs() + TIMEOUT_MS, () => {
+      this.#confirming = 'overdue';
+      waiting?.(undefined);
+      this.#takeNext()?.(undefined);
+    });
+    const confirmation = await this.#ask({}).catch(() => undefined);
+    cancel();
+    this.confirmation = confirmation ?? this.confirmation;
+    waiting?.(confirmation);
+    if (this.#next === undefined) this.#confirming = 'no';
+    else this.#confirmSoon();
+  }
+
+  #takeNext(): Confirmed | undefined {
+    const next = this.#next;
+    this.#next = undefined;
+    return next?.resolve;
+  }
+
+  async #keepWatching(): Promise<void> {
+    const watch = new AbortController();
+    const { signal } = watch;
+    this.#watch = watch;
+    try {
+      while (!signal.aborted && this.#isWatchWanted()) {
+        await this.#ask({ minIndex: 1, waitMs: WATCH_WAIT_MS, signal });
+      }
+    } catch {
+      // Without the long poll, waiting requests would miss changes. End the subscription, so that
+      // they read again and see the error themselves.
+      if (!signal.aborted) this.end();
+    }
+    if (this.#watch === watch) this.#watch = undefined;
+  }
+
+  #isWatchWanted(): boolean {
+    const unusedMs = this.#options.clock.nowMs() - this.#usedAtMs;
+    return this.#followerCount > 0 || unusedMs < WATCH_WAIT_MS;
+  }
+
+  #stopWatching(): void {
+    this.#watch?.abort();
+    this.#watch = undefined;
+  }
+
+  /**
+   * Fetches the server's change reports and applies them to the answers. Returns undefined if the
+   * subscription has ended.
+   */
+  async #ask(options: ReadOptions): Promise<Confirmation | undefined> {
+    const { ask, now, isStale } = this.#options;
+    const moment = now();
+    const forgotten = this.#forgotten;
+    this.#forgotten = [];
+    const names = { subscriber: this.name, session: this.#session ?? '' };
+    const reply = await ask({ ...names, isStale, seenCount: this.#seenCount, forgotten }, options);
+    if (!reply.isTracked) this.end();
+    if (this.#isEnded) return undefined;
+    this.#seenCount = Math.max(this.#seenCount, reply.reportCount);
+    for (const answerId of reply.outdated) this.#answers.get(answerId)?.report('outdated');
+    for (const answerId of reply.changed) {
+      const validity = this.#answers.get(answerId);
+      this.#answers.delete(answerId);
+      validity?.report('changed');
+    }
+    const { lastContactMs, isLeaderKnown } = reply;
+    return { ...moment, lastContactMs, isLeaderKnown };
+  }
+}

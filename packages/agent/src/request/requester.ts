@@ -1,0 +1,121 @@
+import type { CacheValidator, Freshness } from './cache/cache-validator.js';
+import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
+
+export type { Freshness };
+
+/** How strongly a read is guaranteed to see the newest state. */
+export type Consistency =
+  /** The leader answers from its own state, and relies on its lease. */
+  | 'default'
+  /** The leader first confirms with a quorum that it still leads. */
+  | 'consistent'
+  /** Any server answers from its own state. */
+  | 'stale';
+
+/** The options that every request has, whichever interface it arrived through. */
+export interface RequestOptions {
+  /** The datacenter that is to answer; absent: this one. */
+  readonly datacenter?: string;
+  /** The caller's token; empty: anonymous. */
+  readonly token?: string;
+  /** Aborting it ends the wait. A write that is under way may still happen. */
+  readonly signal?: AbortSignal;
+  /** Called if global data was written, but the datacenter that was asked does not hold it yet. */
+  readonly onPending?: () => void;
+  /** Called if a global write was turned into a rollout, with the rollout's id. */
+  readonly onRollout?: (id: string) => void;
+  /**
+   * Called if the answer lacks items that the caller may not see. It is not called for callers
+   * without a token.
+   */
+  readonly onTrimmed?: () => void;
+  /** Called with the other datacenters that the answer came through; the last one answered. */
+  readonly onRoute?: (route: readonly string[]) => void;
+}
+
+export interface ServeOptions extends RequestOptions {
+  /**
+   * The consistency mode. It matters only for endpoints that a follower may answer, either while
+   * there is no leader or if the caller accepts a stale answer.
+   */
+  readonly consistency?: Consistency;
+  /**
+   * Called with the freshness of the answer, for endpoints that a server other than the leader may
+   * answer.
+   */
+  readonly onFreshness?: (freshness: Freshness) => void;
+}
+
+/** The options of a read whose caller caches the answer. */
+export interface CacheOptions {
+  /**
+   * Called if the answer may be cached. It receives a `CacheValidator`, which tells whether the
+   * answer is still valid. The caller must release the validator, even if the read then fails. Not
+   * called for blocking queries, consistent reads or reads in other datacenters. Use it only for
+   * endpoints that watch all the state which their access rule reads.
+   */
+  readonly onValidator?: (validator: CacheValidator) => void;
+  /** The request was already counted against this agent's rate limit. */
+  readonly isAdmitted?: boolean;
+}
+
+export interface ReadOptions extends RequestOptions, CacheOptions {
+  readonly consistency?: Consistency;
+  /** Wait until the index of the result is greater than this; 0 or absent: answer at once. */
+  readonly minIndex?: number;
+  /**
+   * The longest wait for `minIndex`, at most 10 minutes. If absent or 0, it is 5 minutes. Jitter is
+   * added.
+   */
+  readonly waitMs?: number;
+  /**
+   * With `stale`: ask the leader if the answering server has not heard from it for longer than
+   * this.
+   */
+  readonly maxStaleMs?: number;
+  /**
+   * Whether to receive a long list in parts, which blocks the event loop less and needs little
+   * memory.
+   */
+  readonly inParts?: boolean;
+}
+
+/** A result, and how fresh it is. */
+export interface ReadAnswer<T> extends Freshness {
+  readonly value: T;
+  /** The parts of a long list that follow `value`. Only present if `inParts` asked for them. */
+  readonly rest?: AsyncIterable<T>;
+  /** Never 0. */
+  readonly index: number;
+  /** The consistency mode with which the read was actually answered. */
+  readonly consistency: 'leader' | 'consistent' | 'stale';
+  /** Whether `onTrimmed` was called. */
+  readonly isTrimmed?: boolean;
+}
+
+/**
+ * The single entry point for all requests, whichever interface they arrived through. A request is
+ * sent to the right datacenter, and there to the leader or to any server. That server checks the
+ * caller's rights, runs the endpoint, and waits for a change if the caller asked for that. Client
+ * agents limit the requests that they send.
+ *
+ * Rejections are {@link RequestError}s.
+ */
+export interface Requester {
+  read<Request, Response>(
+    endpoint: ReadEndpoint<Request, Response, unknown>,
+    request: Request,
+    options?: ReadOptions,
+  ): Promise<ReadAnswer<Response>>;
+  write<Request, Response>(
+    endpoint: WriteEndpoint<Request, Response>,
+    request: Request,
+    options?: RequestOptions,
+  ): Promise<Response>;
+  /** Asks a server about things outside the replicated state: leader, peers, pools, Raft. */
+  serve<Request, Response>(
+    endpoint: ServerEndpoint<Request, Response>,
+    request: Request,
+    options?: ServeOptions,
+  ): Promise<Response>;
+}

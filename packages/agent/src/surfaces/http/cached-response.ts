@@ -1,0 +1,66 @@
+import type { MetricLabels } from '@konsul/runtime';
+import type { Cacheable } from '../../request/cache/answer-cache.js';
+import type { CacheValidator, Freshness } from '../../request/cache/cache-validator.js';
+import type { WholeResponse } from './rendered-response.js';
+
+/**
+ * The memory overhead of a cached answer in addition to its body: its headers, watches and map
+ * entries.
+ */
+const OVERHEAD_BYTES = 3000;
+
+/** The request and the state from which a {@link CachedHttpResponse} was built. */
+export interface AnswerOrigin {
+  readonly key: string;
+  readonly validator: CacheValidator;
+  /** The version of the configuration at the time when the request began. */
+  readonly configVersion: unknown;
+  /** The labels of its route in the metric `api.http`. */
+  readonly labels: MetricLabels;
+}
+
+/**
+ * A cached response to a read. While it is valid, it is sent to requests with the same cache key.
+ */
+export class CachedHttpResponse implements Cacheable {
+  readonly response: WholeResponse;
+  readonly validator: CacheValidator;
+  readonly configVersion: unknown;
+  readonly labels: MetricLabels;
+  readonly index: number;
+  readonly bytes: number;
+  readonly #lastContactAt: number;
+  readonly #knownLeaderAt: number;
+
+  constructor(response: WholeResponse, { key, validator, configVersion, labels }: AnswerOrigin) {
+    const { head, body } = response;
+    const placeOf = (name: string): number =>
+      head.findIndex((text, at) => at % 2 === 0 && text === name) + 1;
+    this.response = response;
+    this.validator = validator;
+    this.configVersion = configVersion;
+    this.labels = labels;
+    this.index = Number(head[placeOf('X-Consul-Index')]);
+    this.bytes = OVERHEAD_BYTES + key.length + body.length;
+    this.#lastContactAt = placeOf('X-Consul-Lastcontact');
+    this.#knownLeaderAt = placeOf('X-Consul-Knownleader');
+  }
+
+  /** Writes the present age of the data into the headers. */
+  stamp({ lastContactMs, isLeaderKnown }: Freshness): void {
+    const { head } = this.response;
+    head[this.#lastContactAt] = String(Math.round(lastContactMs));
+    head[this.#knownLeaderAt] = isLeaderKnown ? 'true' : 'false';
+  }
+
+  hasContentOf({ response: other }: CachedHttpResponse): boolean {
+    const { status, body } = this.response;
+    if (status !== other.status) return false;
+    if (typeof body === 'string' || typeof other.body === 'string') return body === other.body;
+    return Buffer.compare(body, other.body) === 0;
+  }
+
+  release(): void {
+    this.validator.release();
+  }
+}

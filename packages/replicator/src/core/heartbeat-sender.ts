@@ -1,0 +1,106 @@
+import type { CoreParts } from './core-parts.js';
+import type { RequestMessage } from './messages.js';
+import { uniteNames } from './record.js';
+import { beatOf } from './role/hearing.js';
+import type { Freeze, RoleState } from './role-state.js';
+
+interface OpenCall {
+  readonly callId: number;
+  readonly lostAtMs: number;
+}
+
+/**
+ * Sends this datacenter's status calls to the others: heartbeats, `Ask` messages that collect their
+ * versions before this datacenter becomes the primary, and `Prove` messages that check that the
+ * next primary has all writes.
+ */
+export class HeartbeatSender {
+  readonly #parts: CoreParts;
+  /** The running call to each datacenter; there is at most one. */
+  readonly #calls: Map<string, OpenCall> = new Map();
+  #nextAtMs = Number.NEGATIVE_INFINITY;
+  #announced: RoleState | undefined;
+  #frozen: { readonly freeze: Freeze; readonly untilMs: number } | undefined;
+
+  constructor(parts: CoreParts) {
+    this.#parts = parts;
+  }
+
+  nextDeadlineMs(): number | undefined {
+    if (this.#parts.state.record === undefined) return undefined;
+    return Math.min(this.#nextAtMs, this.#frozen?.untilMs ?? Number.POSITIVE_INFINITY);
+  }
+
+  /**
+   * Removes a finished call.
+   *
+   * @returns the datacenter that was called, or undefined if the call is not one of this class's
+   * running calls.
+   */
+  finish(callId: number): string | undefined {
+    for (const [to, call] of this.#calls) {
+      if (call.callId !== callId) continue;
+      this.#calls.delete(to);
+      return to;
+    }
+    return undefined;
+  }
+
+  go(nowMs: number): void {
+    const { state, config } = this.#parts;
+    if (state.record === undefined) return;
+    const { record, closed, freeze } = state;
+    this.#watchFreeze(freeze, nowMs);
+    const announced = this.#announced;
+    const isNews =
+      announced?.record !== record ||
+      announced.closed?.question !== closed?.question ||
+      announced.freeze !== freeze;
+    if (!isNews && this.#nextAtMs > nowMs) return;
+    this.#announced = state;
+    this.#nextAtMs = nowMs + config.beatIntervalMs;
+    for (const datacenter of uniteNames(this.#parts.pool, record.members)) {
+      if (datacenter !== this.#parts.datacenter) this.#send(datacenter, nowMs, isNews);
+    }
+  }
+
+  /**
+   * Calls a datacenter. A call that reports a changed state replaces one that is still running; an
+   * ordinary heartbeat does so only after `callTimeoutMs`.
+   */
+  #send(datacenter: string, nowMs: number, isNews: boolean): void {
+    const open = this.#calls.get(datacenter);
+    if (open !== undefined) {
+      if (!isNews && open.lostAtMs > nowMs) return;
+      this.#parts.forgetCall(open.callId);
+    }
+    const message = this.#messageTo(datacenter);
+    if (message === undefined) return;
+    const callId = this.#parts.call(datacenter, message);
+    this.#calls.set(datacenter, { callId, lostAtMs: nowMs + this.#parts.config.callTimeoutMs });
+  }
+
+  #messageTo(datacenter: string): RequestMessage | undefined {
+    const { record, closed, freeze } = this.#parts.state;
+    if (record === undefined) return undefined;
+    const isHeard = closed?.heard.some((one) => one.datacenter === datacenter);
+    const isDoubted = this.#parts.doubted.delete(datacenter);
+    if (closed !== undefined && (isHeard !== true || isDoubted)) {
+      return { type: 'ask', record, question: closed.question };
+    }
+    if (freeze?.to !== datacenter) return beatOf(this.#parts.state);
+    const { id: federation, cuts, epoch, primary } = record;
+    return { type: 'prove', federation, claim: { cuts, epoch, primary }, token: freeze.token };
+  }
+
+  /** Cancels a planned change of the primary that takes too long, since it blocks global writes. */
+  #watchFreeze(freeze: Freeze | undefined, nowMs: number): void {
+    if (freeze === undefined) this.#frozen = undefined;
+    else if (this.#frozen?.freeze.token !== freeze.token) {
+      this.#frozen = { freeze, untilMs: nowMs + this.#parts.config.freezeMsMax };
+    } else if (this.#frozen.untilMs <= nowMs) {
+      this.#parts.commit(this.#parts.commandOf({ type: 'thaw', token: freeze.token }));
+      this.#frozen = { freeze, untilMs: nowMs + this.#parts.config.beatIntervalMs };
+    }
+  }
+}

@@ -1,0 +1,110 @@
+import { answerPull } from './answer-pull.js';
+import { isSameClaim } from './claim.js';
+import type { CoreParts } from './core-parts.js';
+import { covers } from './history.js';
+import type { Pull } from './messages.js';
+import { beatOf } from './role/hearing.js';
+import { isPrimary, type RoleState, seenBy } from './role-state.js';
+
+/** The longest time that a request for changes is held here, even if it asks for a longer wait. */
+const WAIT_MS_MAX = 600_000;
+
+interface WaitingPull {
+  readonly requestId: number;
+  readonly pull: Pull;
+  readonly untilMs: number;
+}
+
+/**
+ * Answers other datacenters' requests for changes. A request waits here while there are no changes.
+ */
+export class PullHandler {
+  readonly #parts: CoreParts;
+  /** The waiting requests, at most one for each datacenter: a new one replaces the old one. */
+  readonly #waiting: Map<string, WaitingPull> = new Map();
+  #isStale = false;
+
+  constructor(parts: CoreParts) {
+    this.#parts = parts;
+  }
+
+  nextDeadlineMs(): number | undefined {
+    if (!this.#parts.isSettled) return undefined;
+    let earliestMs: number | undefined;
+    for (const { untilMs } of this.#waiting.values()) {
+      if (earliestMs === undefined || untilMs < earliestMs) earliestMs = untilMs;
+    }
+    return earliestMs;
+  }
+
+  /**
+   * Answers a request for changes, or holds it until there are changes. If too many requests wait
+   * already, it gets an empty answer instead. The sender must have the same `Claim` about the
+   * primary as this datacenter.
+   */
+  serve(from: string, requestId: number, pull: Pull, nowMs: number): void {
+    const former = this.#waiting.get(from);
+    if (former !== undefined) this.#parts.respond(former.requestId, undefined);
+    this.#waiting.delete(from);
+    const waiting: WaitingPull = {
+      requestId,
+      pull,
+      untilMs: nowMs + Math.min(pull.waitMs, WAIT_MS_MAX),
+    };
+    if (pull.isRecovery) this.#parts.holdStill(pull.claim, nowMs);
+    if (this.#answer(waiting, nowMs)) return;
+    if (this.#waiting.size >= this.#parts.config.waitingPullsMax) {
+      this.#parts.respond(requestId, undefined);
+    } else this.#waiting.set(from, waiting);
+  }
+
+  /**
+   * Call this after each change of the data. The waiting requests are then checked at the end of
+   * this turn.
+   */
+  noteCommit(): void {
+    this.#isStale = true;
+  }
+
+  /** Answers the waiting requests for which there are changes, or whose time is over. */
+  go(nowMs: number): void {
+    for (const [from, waiting] of this.#waiting) {
+      if (!this.#isStale && waiting.untilMs > nowMs) continue;
+      if (this.#answer(waiting, nowMs)) this.#waiting.delete(from);
+    }
+    this.#isStale = false;
+  }
+
+  #answer({ requestId, pull, untilMs }: WaitingPull, nowMs: number): boolean {
+    const { state, config, datacenter } = this.#parts;
+    if (state.record === undefined || !isSameClaim(state.record, pull.claim)) {
+      // The primary has changed: answer with the current claim, so that the requester turns to the
+      // new primary.
+      this.#parts.respond(requestId, beatOf(state));
+      return true;
+    }
+    if (!this.#parts.isSettled) return false;
+    const mayAnswer = pull.isRecovery
+      ? hasSeen(state, pull)
+      : isPrimary(state, datacenter) && state.closed === undefined;
+    const answer = mayAnswer
+      ? answerPull(this.#parts, pull, { bytesMax: config.answerBytesMax, isLate: untilMs <= nowMs })
+      : undefined;
+    if (mayAnswer && answer === undefined) return false;
+    this.#parts.respond(requestId, answer);
+    return true;
+  }
+}
+
+/**
+ * Whether this state includes all versions that the requester has seen. A deposed Raft leader's
+ * state may lack some.
+ */
+function hasSeen(state: RoleState, { seen }: Pull): boolean {
+  const own = seenBy(state);
+  return seen.every(
+    (version) =>
+      covers(state.line, version) ||
+      own.some(({ run, index }) => run === version.run && index >= version.index),
+  );
+}
