@@ -17,10 +17,14 @@ interface Own {
 
 /**
  * Points the recorded checks at a loopback address where nothing listens. An agent runs its probes
- * as soon as it starts, and they must not leave the machine.
+ * as soon as it starts, and they must not leave the machine. Also lengthens their timeout: a probe
+ * runs only once here, and on a busy machine the rest of the start can delay it by seconds.
  */
 function aimedAtLoopback(text: string): string {
-  return text.replaceAll('10.1.0.5:', '127.0.8.5:');
+  return text
+    .replaceAll('10.1.0.5:', '127.0.8.5:')
+    .replaceAll('"timeoutMs": 3000', '"timeoutMs": 50000')
+    .replaceAll('"Timeout": "3s"', '"Timeout": "50s"');
 }
 
 async function unpackClient(
