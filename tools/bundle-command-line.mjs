@@ -18,7 +18,7 @@ const BUNDLED = /^(@konsul\/|zod$|jose$)/;
  * file.
  */
 const COMMON = [
-  /cli[\\/](program|http-transport|attempt|json-view|client-flags)\.ts$/,
+  /cli[\\/](program|http-transport|attempt|sorted-entries|client-flags)\.ts$/,
   /[\\/](config-host|clock|system-rng)\.ts$/,
   /command-line[\\/](process|flag-spec|format-table)\.ts$/,
 ];

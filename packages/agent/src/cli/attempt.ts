@@ -1,7 +1,5 @@
 import { type ApiError, isApiError } from '@konsul/client/fetch';
 import { AgentError } from '../errors.js';
-import type { ApiCall, CommandClient } from './http-client.js';
-import { JsonView } from './json-view.js';
 
 /**
  * Awaits a call. If it fails with an `AgentError` other than `INVALID_USAGE`, the error text is
@@ -11,9 +9,6 @@ export async function attempt<T>(words: string, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
-    if (isApiError(error, 'UNEXPECTED_RESPONSE')) {
-      throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${error.detail}`, { cause: error });
-    }
     if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
     throw new AgentError(error.code, `${words}: ${error.detail}`, { cause: error });
   }
@@ -23,11 +18,6 @@ export async function attempt<T>(words: string, work: Promise<T>): Promise<T> {
 export function apiErrorOf(error: unknown): ApiError | undefined {
   if (isApiError(error) && error.status !== undefined) return error;
   return error instanceof Error ? apiErrorOf(error.cause) : undefined;
-}
-
-/** Sends a call and returns its JSON answer. @throws AgentError whose text begins with `words`. */
-export async function view(words: string, client: CommandClient, call: ApiCall): Promise<JsonView> {
-  return new JsonView(await attempt(words, client.json(call)));
 }
 
 /**

@@ -21,8 +21,8 @@ test('dots in the name of a key are not treated as steps in a path', async () =>
     http: nodeHttpTransport,
   });
   try {
-    for (const path of ['kv/a/../b', 'kv/.', 'kv/..a/b.']) {
-      await client.sendUntyped({ method: 'PUT', path, query: { flags: '7' } });
+    for (const key of ['a/../b', '.', '..a/b.']) {
+      await client.call('PUT /v1/kv/*key', { params: { key }, query: { flags: 7 } });
     }
   } finally {
     server.close();

@@ -11,34 +11,13 @@ import {
 import type { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../errors.js';
 import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';
-import type { HttpRequest, HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
+import type { HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
 import { bareToken, PASTED_ALONG, readToken } from './token-text.js';
 
-/** A call of the HTTP API. */
-export interface ApiCall {
-  readonly method?: HttpRequest['method'];
-  /** The path after `/v1/`. The caller must percent-encode any text that comes from a user. */
+/** The path of a request after `/v1/`, percent-encoded, and its query parameters. */
+interface Target {
   readonly path: string;
-  /** Query parameters. Undefined ones are left out; `true` gives a name without a value. */
-  readonly query?: Readonly<Record<string, string | true | readonly string[] | undefined>>;
-  readonly body?: Uint8Array | string;
-  /** Send no token, even if flags or environment variables contain one. */
-  readonly isAnonymous?: boolean;
-  /** Statuses besides 200 that do not count as errors. */
-  readonly accepts?: readonly number[];
-  /** The call fails if no data arrives for this long. Default: no limit. */
-  readonly timeoutMs?: number;
-  /**
-   * Receives the body of an answer with status 200 in pieces. The body in the result is then empty.
-   */
-  readonly onData?: (bytes: Uint8Array) => void;
-  /** Aborts the call, which then rejects. */
-  readonly signal?: AbortSignal;
-}
-
-/** An answer with a status that the command accepts. */
-export interface ApiAnswer extends HttpResponse {
-  readonly hidden: HiddenParts;
+  readonly query: Readonly<Record<string, readonly string[]>>;
 }
 
 /** Environment variables, and access to token files. */
@@ -82,7 +61,7 @@ export class CommandClient extends ApiClient {
   #areHiddenPartsReported = false;
 
   constructor(flags: FlagValues, environment: ClientEnvironment) {
-    super((request) => this.#exchange(request));
+    super((request) => this.exchange(request));
     this.#flags = flags;
     this.#environment = environment;
   }
@@ -114,7 +93,12 @@ export class CommandClient extends ApiClient {
     return hiddenParts(answer, await this.#token());
   }
 
-  async #exchange(request: ApiRequest): Promise<HttpResponse> {
+  /**
+   * Sends a request that another library has built, and resolves with the answer whatever its status.
+   *
+   * @throws AgentError `UNREACHABLE` if there is no answer.
+   */
+  async exchange(request: ApiRequest): Promise<HttpResponse> {
     const { method, target, body, timeoutMs, onData, signal } = request;
     const token = request.token === '' ? undefined : (request.token ?? (await this.#token()));
     const auth = this.#setting('http-auth', 'HTTP_AUTH');
@@ -145,42 +129,6 @@ export class CommandClient extends ApiClient {
   }
 
   /**
-   * Sends a call.
-   *
-   * @throws AgentError `UNREACHABLE` if there is no answer, or `UNEXPECTED_RESPONSE` if its status
-   * is neither 200 nor in `call.accepts`.
-   */
-  async sendUntyped(call: ApiCall): Promise<ApiAnswer> {
-    const token = call.isAnonymous === true ? undefined : await this.#token();
-    const auth = this.#setting('http-auth', 'HTTP_AUTH');
-    const url = this.#url(call);
-    const response = await this.#environment.http({
-      method: call.method ?? 'GET',
-      url,
-      socketPath: this.#socketPath(),
-      ...(DOTS.test(call.path) ? { target: this.#target(call.path) + url.search } : {}),
-      headers: {
-        ...(token === undefined ? {} : { 'X-Consul-Token': token }),
-        ...(auth === undefined ? {} : { Authorization: `Basic ${base64(auth)}` }),
-      },
-      body: call.body,
-      tls: this.#tls(),
-      ...(call.timeoutMs === undefined ? {} : { timeoutMs: call.timeoutMs }),
-      ...(call.onData === undefined ? {} : { onData: call.onData }),
-      ...(call.signal === undefined ? {} : { signal: call.signal }),
-    });
-    if (response.status === 200 || call.accepts?.includes(response.status) === true) {
-      const hidden = hiddenParts(response, token);
-      this.#reportHiddenParts(call, hidden);
-      return { ...response, hidden };
-    }
-    const error = unexpected(response);
-    if (response.status !== 403 || token === undefined || !PASTED_ALONG.test(token)) throw error;
-    const detail = `${error.detail}; the token has quotes or spaces in it`;
-    throw new AgentError(error.code, detail, { cause: error });
-  }
-
-  /**
    * Reads the token without sending a call, so that an unreadable token file is not mistaken for
    * an agent that does not answer. @throws AgentError `INVALID_USAGE`.
    */
@@ -192,16 +140,11 @@ export class CommandClient extends ApiClient {
     });
   }
 
-  /** Sends a call and reads its JSON answer. @throws the same errors as {@link send}. */
-  async json(call: ApiCall): Promise<unknown> {
-    return readJson(await this.sendUntyped(call));
-  }
-
   /**
    * Warns that access control has, or may have, hidden parts of an answer. The warning is printed
    * only once, since a command may request many lists, or the same one repeatedly.
    */
-  #reportHiddenParts({ path, query }: ApiCall, hidden: HiddenParts): void {
+  #reportHiddenParts({ path, query }: Target, hidden: HiddenParts): void {
     if (this.#areHiddenPartsReported || (hidden === 'unknown' && !asksForList(path, query))) return;
     const warning = hiddenPartsWarning(hidden);
     if (warning === undefined) return;
@@ -209,18 +152,16 @@ export class CommandClient extends ApiClient {
     this.#environment.stderr?.(`${warning}\n`);
   }
 
-  #url(call: ApiCall): URL {
+  #url(call: Target): URL {
     const url = new URL(`${this.#base()}/v1/${call.path}`);
     const common = {
       dc: this.#flags.text('datacenter'),
       ns: this.#flags.text('namespace'),
       partition: this.#flags.text('partition'),
-      stale: this.#flags.isOn('stale') ? (true as const) : undefined,
+      stale: this.#flags.isOn('stale') ? '' : undefined,
     };
     for (const [name, value] of Object.entries({ ...common, ...call.query })) {
-      if (value === undefined) continue;
-      const texts = value === true ? [''] : typeof value === 'string' ? [value] : value;
-      for (const text of texts) url.searchParams.append(name, text);
+      for (const text of [value ?? []].flat()) url.searchParams.append(name, text);
     }
     return url;
   }
@@ -301,24 +242,6 @@ export class CommandClient extends ApiClient {
   #variable(name: string): string | undefined {
     const { env } = this.#environment;
     return env[`KONSUL_${name}`] || env[`CONSUL_${name}`] || undefined;
-  }
-}
-
-/**
- * Reads a JSON answer. Large numbers in fields named `Flags` become texts, because JavaScript's
- * numbers would round them.
- */
-export function readJson(response: HttpResponse): unknown {
-  const text = Buffer.from(response.body).toString();
-  // This pattern can only match a field name, never the content of a string, because JSON escapes
-  // the quotes inside strings.
-  const exact = text.replace(/"Flags":(\s*)(\d{16,})/g, '"Flags":$1"$2"');
-  try {
-    return text.trim() === '' ? null : JSON.parse(exact);
-  } catch (cause) {
-    throw new AgentError('UNEXPECTED_RESPONSE', 'the agent answered with malformed JSON', {
-      cause,
-    });
   }
 }
 

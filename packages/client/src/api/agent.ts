@@ -23,7 +23,7 @@ export interface AgentMember {
 /** The identity of an agent. */
 export interface AgentSelfConfig {
   readonly Datacenter: string;
-  readonly PrimaryDatacenter: string;
+  readonly PrimaryDatacenter?: string;
   readonly NodeName: string;
   readonly NodeID: string;
   readonly Revision: string;

@@ -39,7 +39,7 @@ export interface CatalogService extends Omit<Node, 'Meta'> {
   readonly ServiceMeta: TextMap | null;
   readonly ServicePort: number;
   readonly ServicePorts?: readonly ServicePort[];
-  readonly ServiceSocketPath: string;
+  readonly ServiceSocketPath?: string;
   readonly ServiceEnableTagOverride: boolean;
   readonly ServiceProxy: ServiceProxy;
   readonly ServiceConnect: ServiceConnect;

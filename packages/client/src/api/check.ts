@@ -21,10 +21,10 @@ export interface HealthCheck extends RaftIndexes {
   /** How the check tests, such as `ttl` or `http`. */
   readonly Type: string;
   /** Empty unless an agent runs the check at intervals. */
-  readonly Interval: Duration;
-  readonly Timeout: Duration;
+  readonly Interval?: Duration;
+  readonly Timeout?: Duration;
   /** The port by which a proxy exposes the check; 0 for none. */
-  readonly ExposedPort: number;
+  readonly ExposedPort?: number;
   readonly Definition: HealthCheckDefinition;
 }
 

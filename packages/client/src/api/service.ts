@@ -115,7 +115,7 @@ export interface Upstream {
   /** The permissions of that socket, in octal digits. */
   readonly LocalBindSocketMode?: string;
   /** Free-form settings, whose meaning depends on the proxy program. */
-  readonly Config?: Readonly<Record<string, unknown>>;
+  readonly Config?: Readonly<Record<string, unknown>> | null;
   readonly MeshGateway?: MeshGatewayConfig;
 }
 

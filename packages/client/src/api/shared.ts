@@ -36,8 +36,8 @@ export interface ReadMetadata {
   readonly KnownLeader: boolean;
   /** `leader`, `consistent`, `stale` or empty. */
   readonly ConsistencyLevel: string;
-  readonly NotModified: boolean;
-  readonly Backend: number;
+  readonly NotModified?: boolean;
+  readonly Backend?: number;
 }
 
 /** The query parameters of every route. */

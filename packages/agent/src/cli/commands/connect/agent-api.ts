@@ -1,9 +1,6 @@
-import { Buffer } from 'node:buffer';
+import { Answer } from '@konsul/client/fetch';
 import type { AgentApi } from '@konsul/discovery';
 import type { CommandClient } from '../../http-client.js';
-
-/** Statuses that the callers of {@link agentApi} handle themselves. */
-const HANDLED = [400, 403, 404, 429, 500, 503];
 
 /**
  * Adapts the command line's API client to the interface by which proxies and gateways call the
@@ -12,19 +9,23 @@ const HANDLED = [400, 403, 404, 429, 500, 503];
 export function agentApi(client: CommandClient, address: string): AgentApi {
   return {
     address,
-    async send({ method = 'GET', path, body, signal }) {
-      const url = new URL(path, 'http://agent');
-      const { status, headers, ...answer } = await client.sendUntyped({
-        ...{ method, signal, accepts: HANDLED },
-        path: url.pathname.replace(/^\/v1\//, ''),
-        query: Object.fromEntries(url.searchParams),
-        ...(body === undefined ? {} : { body }),
-      });
+    async send({ method = 'GET', path: target, body, signal }) {
+      const defaults = {
+        token: undefined,
+        headers: {},
+        timeoutMs: undefined,
+        onData: undefined,
+        isBackground: false,
+      };
+      const answer = new Answer(
+        await client.exchange({ ...defaults, method, target, body, signal }),
+      );
       return {
-        status,
-        index: Number(headers['x-consul-index'] ?? 0),
-        hash: String(headers['x-consul-contenthash'] ?? ''),
-        text: Buffer.from(answer.body).toString(),
+        status: answer.status,
+        index: answer.index,
+        hash: answer.position.hash ?? '',
+        text: answer.text(),
+        code: answer.header('X-Konsul-Error'),
       };
     },
   };

@@ -15,7 +15,10 @@ export function checkView(check: HealthCheck | Omit<HealthCheck, keyof Indexed>)
     CheckID: check.checkId,
     Name: check.name,
     Status: check.status,
-    ...plainView(catalogCheckFields, check),
+    ...(plainView(catalogCheckFields, check) satisfies PlainIn<
+      api.HealthCheck,
+      typeof catalogCheckFields
+    >),
     ServiceName: check.serviceName,
     ServiceTags: check.serviceTags,
     Definition: definitionView(check.probe),

@@ -17,6 +17,7 @@ import type { ServiceInstance } from './services.js';
 type Part = Partial<api.AgentService>;
 type FlatPart = Partial<api.CatalogService>;
 type PlainPart = PlainIn<api.AgentService, typeof serviceFields>;
+type FlatPlainPart = PlainIn<api.CatalogService, typeof serviceFields, 'Service'>;
 
 /** A service instance in the form of `/catalog/node` and the health endpoints. */
 export function nodeServiceView(service: NodeService, addresses: AddressView): api.NodeService {
@@ -71,7 +72,7 @@ export function serviceNodeView(
     ServiceMeta: service.meta,
     ServicePort: port,
     ...(ports && ({ ServicePorts: portsView(ports) } satisfies FlatPart)),
-    ...plainView(serviceFields, service, 'Service'),
+    ...(plainView(serviceFields, service, 'Service') satisfies FlatPlainPart),
     ServiceProxy: proxyView(service.proxy),
     ServiceConnect: connectView(service),
     ...(locality && ({ ServiceLocality: localityView(locality) } satisfies FlatPart)),
