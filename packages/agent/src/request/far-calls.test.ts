@@ -133,7 +133,7 @@ describe('a call to another datacenter', () => {
     failures.set('hub2', allSilent);
     expect(await send(callOf(kvGet))).toMatchObject({
       code: 'NO_PATH_TO_DATACENTER',
-      routes: [
+      routeFailures: [
         { type: 'no-link', datacenter: 'dc3' },
         {
           type: 'relay-refuses',
