@@ -12,7 +12,7 @@ import {
 } from '../src/features/operations/snapshots/server/state-images.js';
 import { stateRules, stateSchema } from '../src/features/state-machine.js';
 import { Turns } from '../src/request/turns.js';
-import type { CommandResult } from '../src/store/command-result.js';
+import type { CommandResult } from '../src/store/command-failure.js';
 import { encodeSnapshot } from '../src/store/snapshot.js';
 import { treeOf } from '../src/store/state.js';
 import { HttpHarness } from './http/http-harness.js';

@@ -8,7 +8,7 @@ import {
   type SwimConfig,
   wanConfig,
 } from './core/config.js';
-import { isMemberName, NAME_BYTES_MAX } from './core/member-name.js';
+import { isMemberName, NAME_BYTES_MAX } from './core/member.js';
 import { refuseOption } from './errors.js';
 
 /** A named set of defaults. */

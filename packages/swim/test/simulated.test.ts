@@ -2,8 +2,7 @@ import type { SimulatedMember, SimulatedProtocol } from '@konsul/simulation';
 import { expect, expectTypeOf, test } from 'vitest';
 import { isSwimError, Keyring } from '../src/index.js';
 import { packetType } from '../src/simulated/packet-type.js';
-import { protocol } from '../src/simulated/simulated-swim.js';
-import { tuningFromText } from '../src/simulated/tuning-from-text.js';
+import { protocol, tuningFromText } from '../src/simulated/simulated-swim.js';
 import {
   createMemberlistCodec,
   type MemberlistCodecOptions,

@@ -4,7 +4,7 @@ import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '
 import type { Client } from '../cluster/client.js';
 import { watchClocks } from '../cluster/clock-watch.js';
 import { type AgentContext, LAN_AREA_ID } from '../cluster/gossip/pools.js';
-import { reportLeadership } from '../cluster/leader-metrics.js';
+import { reportLeadership } from '../cluster/raft-metrics.js';
 import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
@@ -32,8 +32,7 @@ import type { Admission } from '../request/admission.js';
 import { type AgentAuthorizer, type Authorizer, openAuthorizer } from '../request/authorizer.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { Endpoint } from '../request/endpoint.js';
-import { createLiveBucket } from '../request/live-bucket.js';
-import { createRequestLimits } from '../request/request-limits.js';
+import { createLiveBucket, createRequestLimits } from '../request/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';

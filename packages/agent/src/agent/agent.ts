@@ -1,4 +1,5 @@
-import type { TlsCredentials } from '@konsul/rpc';
+import type { FederationRouter } from '@konsul/federation-router';
+import type { ConnectionPool, TlsCredentials } from '@konsul/rpc';
 import { randomUuid } from '@konsul/runtime';
 import { Client } from '../cluster/client.js';
 import { openKeyrings } from '../cluster/gossip/keyrings.js';
@@ -20,13 +21,15 @@ import { Prober } from '../features/operations/explain/server/prober.js';
 import { FarServers } from '../features/operations/operator/server/far-servers.js';
 import { pingServer } from '../features/operations/operator/server/ping.js';
 import { createLocalServices } from '../machine/local-services.js';
+import type { LocalServicesRuntime } from '../machine/local-services-options.js';
+import type { OwnProxies } from '../machine/proxies/own-proxies.js';
 import { RequestError } from '../request/request-error.js';
 import { Turns } from '../request/turns.js';
-import { createDnsListeners } from '../surfaces/dns/dns-listeners.js';
-import { createHttpListeners } from '../surfaces/http/http-listeners.js';
+import { createDnsListeners, type DnsListeners } from '../surfaces/dns/dns-listeners.js';
+import { createHttpListeners, type HttpListeners } from '../surfaces/http/http-listeners.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
+import type { Watches } from '../watch/watches.js';
 import type { AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
-import type { Parts } from './agent-parts.js';
 import { startOwnProxies } from './agent-proxies.js';
 import {
   compareClocks,
@@ -334,4 +337,16 @@ class RunningAgent implements AgentRun {
     await this.stop();
     this.#finish(exitCode);
   }
+}
+
+/** The parts of an agent in the order in which they were started. */
+export interface Parts {
+  readonly connections: ConnectionPool;
+  readonly router: FederationRouter;
+  readonly member: Server | Client;
+  readonly local: LocalServicesRuntime;
+  readonly http: HttpListeners;
+  readonly dns: DnsListeners;
+  readonly watches: Watches;
+  readonly proxies: OwnProxies;
 }

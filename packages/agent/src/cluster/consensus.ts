@@ -1,7 +1,7 @@
 import { isRaftError, type Raft } from '@konsul/raft';
 import { type Clock, type Endpoint, type Logger, parseEndpoint } from '@konsul/runtime';
 import { leaderOverloaded, RequestError } from '../request/request-error.js';
-import type { CommandResult } from '../store/command-result.js';
+import type { CommandResult } from '../store/command-failure.js';
 
 /** If a leader could not start its duties, it tries again after this time. */
 const RETRY_DELAY_MS = 1000;

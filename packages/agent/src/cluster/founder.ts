@@ -9,7 +9,7 @@ import {
 } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import { dialsWithTls } from '../config/tls-material.js';
-import type { CommandResult } from '../store/command-result.js';
+import type { CommandResult } from '../store/command-failure.js';
 import { awaitedBeginning, decideBootstrap, type FoundingServer } from './bootstrap-rule.js';
 import type { PoolMember } from './gossip/pool-member.js';
 

@@ -5,7 +5,7 @@ import { lockDelayTable } from '../features/data/sessions/lock-delays.js';
 import { sessionTable } from '../features/data/sessions/table.js';
 import { stateRules } from '../features/state-machine.js';
 import { Turns } from '../request/turns.js';
-import type { CommandResult } from '../store/command-result.js';
+import type { CommandResult } from '../store/command-failure.js';
 import { treeOf } from '../store/state.js';
 import { ReplicatedState, STEPS_PER_TURN } from './replicated-state.js';
 

@@ -1,4 +1,5 @@
 import {
+  type Configuration,
   createFileSnapshotStore,
   createMemoryLogStore,
   createMemorySnapshotStore,
@@ -10,17 +11,18 @@ import {
   type SnapshotStore,
   type WalLogStoreOptions,
 } from '@konsul/raft';
+import { allMembers } from '@konsul/raft/core';
 import { type ConnectionPool, createProtocolStreamTransport, type PortListener } from '@konsul/rpc';
-import { formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
 import { LOG_ENTRY_BYTES_MAX } from '../config/cross-checks.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { dialsWithTls } from '../config/tls-material.js';
-import type { CommandResult } from '../store/command-result.js';
+import type { CommandResult } from '../store/command-failure.js';
 import { DataAge } from './data-age.js';
+import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { AgentContext } from './gossip/pools.js';
 import { LeaderContact } from './leader-contact.js';
-import { presentEndpoint } from './moved-servers.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
 import { SnapshotSchedule } from './snapshot-schedule.js';
 
@@ -229,4 +231,26 @@ export function createDiskStores(
       disk,
     }),
   };
+}
+
+/**
+ * Translates a server's address in the Raft configuration to its current address, as gossip reports
+ * it for alive servers. Returns the address unchanged if gossip reports no other. Only a leader can
+ * store new addresses in the configuration. If all servers move at once, as containers do, they
+ * need this translation to elect a leader.
+ */
+function presentEndpoint(
+  endpoint: Endpoint,
+  configuration: Configuration,
+  members: readonly PoolMember[],
+): Endpoint {
+  const address = formatEndpoint(endpoint);
+  const id = allMembers(configuration).find((server) => server.address === address)?.id;
+  if (id === undefined) return endpoint;
+  const places = members.flatMap((member): readonly Endpoint[] => {
+    const tags = member.status === 'alive' ? decodeServerTags(member.tags) : undefined;
+    return tags?.id === id ? [{ host: member.endpoint.host, port: tags.rpcPort }] : [];
+  });
+  const isThere = places.some((place) => formatEndpoint(place) === address);
+  return isThere ? endpoint : (places[0] ?? endpoint);
 }

@@ -9,7 +9,7 @@ import { TurnBudget, type TurnLimits } from '@konsul/runtime';
 import type { Turns } from '../request/turns.js';
 import { PART_WEIGHT_MAX } from '../request/weight.js';
 import { applyInSteps } from '../store/apply-entry.js';
-import type { CommandResult } from '../store/command-result.js';
+import type { CommandResult } from '../store/command-failure.js';
 import { stateIndex } from '../store/index-offset.js';
 import { encodeSnapshot } from '../store/snapshot.js';
 import { SnapshotReader } from '../store/snapshot-reader.js';

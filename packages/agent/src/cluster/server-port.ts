@@ -8,7 +8,7 @@ import {
   type TlsCredentials,
 } from '@konsul/rpc';
 import type { AgentConfig } from '../config/agent-config.js';
-import { listenHost } from '../kit/listen-host.js';
+import { listenHost } from '../kit/open-listener.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { ServerFacts } from '../request/endpoint.js';
 import { answerEnvelopeCodec } from '../request/envelope-codec.js';

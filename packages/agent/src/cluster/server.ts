@@ -8,7 +8,6 @@ import type { RequestPath } from '../request/request-path.js';
 import type { ServerRole } from '../request/server-role.js';
 import { writtenFormat } from '../store/log-format.js';
 import { LOG_FORMAT } from '../version.js';
-import { allDone } from './all-done.js';
 import { Consensus } from './consensus.js';
 import { createServerRole } from './create-role.js';
 import {
@@ -26,6 +25,7 @@ import { ownCluster } from './gossip/own-cluster.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { AgentContext } from './gossip/pools.js';
 import { ServerPools } from './gossip/server-pools.js';
+import { allDone } from './promises.js';
 import { createRaftGroup, type RaftGroup } from './raft-group.js';
 import { RaftMembers } from './raft-members.js';
 import { createRepeater, type Repeater } from './repeater.js';

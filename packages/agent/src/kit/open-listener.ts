@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
 import { isSerfError } from '@konsul/serf';
 import { AgentError } from '../errors.js';
@@ -26,5 +28,25 @@ export async function openListener<Opened>(
     const place = typeof endpoint === 'string' ? endpoint : formatEndpoint(endpoint);
     const detail = `${surface} (${place}) cannot be opened: ${reason}`;
     throw new AgentError('LISTEN_FAILED', detail, { cause });
+  }
+}
+
+/**
+ * The address to bind for a configured one. As in Consul, `0.0.0.0` stands for all addresses of both
+ * IP versions, so it becomes `::` on a machine whose IPv6 sockets also take IPv4.
+ */
+export function listenHost(host: string): string {
+  return host === '0.0.0.0' && hasDualStack() ? '::' : host;
+}
+
+function hasDualStack(): boolean {
+  try {
+    const addresses = Object.values(networkInterfaces()).flat();
+    if (!addresses.some((entry) => entry?.family === 'IPv6')) return false;
+    if (process.platform === 'darwin' || process.platform === 'win32') return true;
+    // Node leaves it to the system whether a UDP socket on `::` takes IPv4.
+    return readFileSync('/proc/sys/net/ipv6/bindv6only', 'utf8').trim() === '0';
+  } catch {
+    return false;
   }
 }

@@ -1,5 +1,8 @@
-import { type CommandFailure, commandFailure } from '../store/command-failure.js';
-import type { CommandResult } from '../store/command-result.js';
+import {
+  type CommandFailure,
+  type CommandResult,
+  commandFailure,
+} from '../store/command-failure.js';
 
 /** Converts the result of a command into the answer to a write: whether its condition was met. */
 export function outcomeOf(result: CommandResult): boolean | CommandFailure {

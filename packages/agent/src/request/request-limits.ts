@@ -1,6 +1,5 @@
-import type { Clock, Logger, Metrics } from '@konsul/runtime';
+import { type Clock, type Logger, type Metrics, TokenBucket } from '@konsul/runtime';
 import type { Endpoint } from './endpoint.js';
-import { createLiveBucket } from './live-bucket.js';
 import { leaderOverloaded, RequestError } from './request-error.js';
 
 /** The request rates that a server accepts, per second; -1 means no limit. */
@@ -63,5 +62,31 @@ export function createRequestLimits(options: RequestLimitOptions): (endpoint: En
     if (access === 'write' && isLeader()) throw leaderOverloaded();
     const text = 'rate limit exceeded, try again later or against a different server';
     throw new RequestError('RATE_LIMITED', text);
+  };
+}
+
+/** A limit for events. A rate of 0 or less means no limit. */
+export interface Rate {
+  readonly perSecond: number;
+  readonly burst: number;
+}
+
+/**
+ * Makes a rate limiter whose rate may change at run time. After a change, its token bucket is full
+ * again.
+ *
+ * @returns a function that takes one token, and returns false if none is left.
+ */
+export function createLiveBucket(rateOf: () => Rate, clock: Clock): () => boolean {
+  let rate: Rate = { perSecond: 0, burst: 0 };
+  let bucket: TokenBucket | undefined;
+  return () => {
+    const { perSecond, burst } = rateOf();
+    if (perSecond !== rate.perSecond || burst !== rate.burst) {
+      rate = { perSecond, burst };
+      const size = { capacityCount: burst, refillMs: 1000 / perSecond, nowMs: clock.nowMs() };
+      bucket = perSecond > 0 ? new TokenBucket(size) : undefined;
+    }
+    return bucket?.take(clock.nowMs()) ?? true;
   };
 }

@@ -1,13 +1,27 @@
 import { isMalformed } from './codec.js';
-import { type CommandFailure, commandFailure } from './command-failure.js';
-import type { CommandResult } from './command-result.js';
+import { type CommandFailure, type CommandResult, commandFailure } from './command-failure.js';
 import { stateIndex } from './index-offset.js';
 import { noteFormat } from './log-format.js';
 import type { State } from './state.js';
 import type { StateSchema } from './state-schema.js';
 import { StateTransaction } from './state-transaction.js';
-import { UnknownCommandError } from './unknown-command-error.js';
 import type { TouchedKeys } from './watch-set.js';
+
+/**
+ * Thrown if the log contains a command that this release does not know and must not skip. The
+ * server must stop applying entries, or its state would differ from that of the other servers.
+ * Upgrading the server solves this.
+ */
+export class UnknownCommandError extends Error {
+  override readonly name = 'UnknownCommandError';
+  readonly code = 'UNKNOWN_COMMAND';
+
+  constructor(version: number, raftIndex: number) {
+    super(
+      `[UNKNOWN_COMMAND] log entry ${raftIndex} holds a command of format ${version} that this release does not know; upgrade this server`,
+    );
+  }
+}
 
 /** The result of applying a log entry. */
 export interface AppliedCommand {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { stateSchema } from '../features/state-machine.js';
-import { applyEntry } from './apply-entry.js';
+import { applyEntry, UnknownCommandError } from './apply-entry.js';
 import { type Command, defineCommand } from './command.js';
 import { entryOf } from './command-set.js';
 import { writtenFormat } from './log-format.js';
@@ -10,7 +10,6 @@ import { SnapshotReader } from './snapshot-reader.js';
 import { emptyState, type State } from './state.js';
 import { StateSchema } from './state-schema.js';
 import { defineTable, type Table } from './table.js';
-import { UnknownCommandError } from './unknown-command-error.js';
 
 interface Mark {
   readonly height: number;

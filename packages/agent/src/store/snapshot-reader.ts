@@ -1,5 +1,4 @@
 import type { Codec } from './codec.js';
-import { highestIndexOf, lowerIndexes } from './lower-indexes.js';
 import { demand, type NestableCodec } from './message-fields.js';
 import { type Numbered, readNumbered } from './numbered.js';
 import { SharingReader } from './sharing-reader.js';
@@ -16,6 +15,7 @@ import { SnapshotHash } from './snapshot-hash.js';
 import { emptyState, type State } from './state.js';
 import type { StateSchema } from './state-schema.js';
 import { StateTransaction } from './state-transaction.js';
+import type { AnyTable } from './table.js';
 
 /** The reason why a snapshot is refused. The reader cannot be used any more. */
 export interface SnapshotFailure {
@@ -197,4 +197,24 @@ export class SnapshotReader {
       written.sort(([left], [right]) => (left < right ? -1 : 1)),
     );
   }
+}
+
+/** The highest of a record's indexes; 0 if it has none. */
+function highestIndexOf(table: AnyTable, value: unknown): number {
+  const fields = value as Readonly<Record<string, unknown>>;
+  let highest = 0;
+  for (const name of table.indexFields) highest = Math.max(highest, Number(fields[name] ?? 0));
+  return highest;
+}
+
+/**
+ * Lowers a record's indexes to `indexMax` if they are higher. This is for records that come from
+ * another Raft log, if this log cannot continue above them. Otherwise later changes would get lower
+ * indexes than the record has, and blocking queries, which wait for a higher index, would miss them.
+ */
+export function lowerIndexes<Value>(table: AnyTable, value: Value, indexMax: number): Value {
+  if (highestIndexOf(table, value) <= indexMax) return value;
+  const fields = value as Readonly<Record<string, unknown>>;
+  const high = table.indexFields.filter((name) => Number(fields[name] ?? 0) > indexMax);
+  return { ...value, ...Object.fromEntries(high.map((name) => [name, indexMax])) };
 }

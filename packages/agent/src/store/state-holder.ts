@@ -1,6 +1,6 @@
 import type { AppliedCommand } from './apply-entry.js';
 import { applyEntry } from './apply-entry.js';
-import type { CommandResult } from './command-result.js';
+import type { CommandResult } from './command-failure.js';
 import { stateIndex } from './index-offset.js';
 import { emptyState, type State } from './state.js';
 import type { StateSchema } from './state-schema.js';

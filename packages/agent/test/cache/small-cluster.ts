@@ -12,7 +12,7 @@ import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../src/request/env
 import { toMethodError } from '../../src/request/remote-failure.js';
 import { RequestPath, type RequestPathOptions } from '../../src/request/request-path.js';
 import type { ServerRole } from '../../src/request/server-role.js';
-import type { CommandResult } from '../../src/store/command-result.js';
+import type { CommandResult } from '../../src/store/command-failure.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import type { WaitableWatchSet } from '../../src/store/watch-set.js';
 import { stillClock } from '../support/still-clock.js';

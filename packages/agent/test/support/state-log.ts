@@ -3,7 +3,7 @@ import type { GlobalWriteResult } from '../../src/features/global/federation/mes
 import { outcomeCodec } from '../../src/features/global/federation/requests/messages.js';
 import { applyCommand, stateSchema } from '../../src/features/state-machine.js';
 import type { GlobalEndpoint } from '../../src/request/global-rule.js';
-import type { CommandResult } from '../../src/store/command-result.js';
+import type { CommandResult } from '../../src/store/command-failure.js';
 import { demand } from '../../src/store/message.js';
 import { emptyState, type State } from '../../src/store/state.js';
 import { type Command, encodeCommand } from './commands.js';

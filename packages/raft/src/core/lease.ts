@@ -1,5 +1,6 @@
 import { quorumValue } from './quorum.js';
 import type { RaftState } from './raft-state.js';
+import type { LeaderRole } from './roles.js';
 
 /**
  * Computes the end of the leader's lease: no other server can be elected before then. The lease
@@ -27,4 +28,11 @@ export function leaseEndMs(state: RaftState): number | undefined {
   });
   const endMs = heldSinceMs + electionTimeoutMinMs / leaseClockRatioMax;
   return endMs > state.nowMs ? endMs : undefined;
+}
+
+/** The latest instant at which a quorum is known to have followed this leader. */
+export function quorumContactAtMs(state: RaftState, leader: LeaderRole): number {
+  return quorumValue(state.configuration, (id) =>
+    id === state.id ? state.nowMs : (leader.progress.get(id)?.contactAtMs ?? 0),
+  );
 }

@@ -1,7 +1,7 @@
 import { invariant } from '@konsul/runtime/core';
 import type { RoleChangeReason } from './effect.js';
 import { alignProgress, appendAsLeader } from './leader-log.js';
-import { quorumContactAtMs } from './quorum-contact.js';
+import { quorumContactAtMs } from './lease.js';
 import type { RaftState } from './raft-state.js';
 import { failForwardedReads, failLeaderReads } from './reads.js';
 import type { LeaderRole, RaftRole } from './roles.js';

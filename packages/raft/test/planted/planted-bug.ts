@@ -43,7 +43,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
   /** A server gives its vote before the vote is durable. */
   'vote-before-fsync': [
     {
-      file: 'handlers/on-vote-request.ts',
+      file: 'handlers/on-vote.ts',
       from: 'sendAfter(state.outbox.hardStatePosition, {',
       to: 'sendAfter(0, {',
     },
@@ -73,7 +73,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
   /** Logs are compared by index before term when voting. */
   'vote-compare-index-first': [
     {
-      file: 'handlers/on-vote-request.ts',
+      file: 'handlers/on-vote.ts',
       from: 'if (request.lastTerm !== lastTerm) return request.lastTerm > lastTerm;',
       to: `if (request.lastIndex === lastIndex) return request.lastTerm >= lastTerm;`,
     },
@@ -212,7 +212,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
   /** A server that grants a pre-vote restarts its own election timer. */
   'pre-vote-resets-timer': [
     {
-      file: 'handlers/on-vote-request.ts',
+      file: 'handlers/on-vote.ts',
       from: 'answer(state, request, { isGranted, term: isGranted ?',
       to: `if (isGranted) state.resetElectionTimer();
   answer(state, request, { isGranted, term: isGranted ?`,

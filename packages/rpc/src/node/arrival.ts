@@ -10,7 +10,7 @@ import {
   type PeerIdentity,
 } from '../core/index.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
-import { stopReading } from './handover.js';
+import { stopReading } from './sockets.js';
 
 /** An accepted socket whose hello has been read but not answered yet. */
 export interface Greeting {

@@ -28,8 +28,7 @@ import {
   gatewayRefusal,
   helloRefused,
 } from './dial-error.js';
-import { prepareSocket, stopReading } from './handover.js';
-import { streamOf } from './stream-socket.js';
+import { prepareSocket, stopReading, streamOf } from './sockets.js';
 import type { TlsCredentials } from './tls-options.js';
 import { isUnauthenticated } from './unauthenticated-peers.js';
 

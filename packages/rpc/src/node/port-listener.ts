@@ -30,12 +30,10 @@ import { type IdentityOptions, identityRule, resolveIdentity } from '../identity
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { Arrival, accept, type Greeting, refuse } from './arrival.js';
 import type { DialledConnection } from './dialer.js';
-import { prepareSocket } from './handover.js';
 import { watchIdle } from './idle-socket.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
 import { type Refusal, refusalOf, routeKey, unknownProtocol } from './route-rule.js';
-import { listening, remoteOf, socketKey } from './server-socket.js';
-import { socketOf, streamOf } from './stream-socket.js';
+import { listening, prepareSocket, remoteOf, socketKey, socketOf, streamOf } from './sockets.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
 
 export interface PortListenerOptions {

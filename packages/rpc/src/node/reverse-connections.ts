@@ -4,7 +4,7 @@ import { RpcError } from '../errors.js';
 import type { Peer } from './dialer.js';
 import { watchIdle } from './idle-socket.js';
 import type { AcceptedConnection } from './protocol-route.js';
-import { socketOf } from './stream-socket.js';
+import { socketOf } from './sockets.js';
 
 /**
  * The protocol of idle connections that a dial-only peer opens to us, so that we can call it in

@@ -1,7 +1,8 @@
 import { suggestion } from '../core/nearest-word.js';
 import type { Command, CommandCall, CommandTree } from './command.js';
+import type { FlagSpec } from './flag-spec.js';
 import { FlagValues } from './flag-values.js';
-import { commandHelp, groupHelp } from './help.js';
+import { formatTable } from './format-table.js';
 import { parseArguments } from './parse-arguments.js';
 
 /** A program with several commands. */
@@ -153,4 +154,26 @@ async function runCommand<Context>(
     stderr(text);
     return command.errorCode ?? 1;
   }
+}
+
+/** The help of one command: usage, description and flags. */
+function commandHelp(name: string, { usage, help, flags }: Command<never>): string {
+  const options = flags.length === 0 ? '' : `\n\n${describeFlags(flags)}`;
+  return `Usage: ${name} ${usage}\n\n  ${help}${options}\n`;
+}
+
+/** The help of a group of commands, or of the whole program. */
+function groupHelp(name: string, tree: CommandTree<never>): string {
+  const names = Object.keys(tree).sort();
+  const list = formatTable(
+    names.map((command) => [`    ${command}`, tree[command]?.synopsis ?? '']),
+  );
+  return `Usage: ${name} <command> [options]\n\nCommands:\n${list}\n`;
+}
+
+function describeFlags(flags: readonly FlagSpec[]): string {
+  const rows = flags
+    .filter(({ isHidden }) => isHidden !== true)
+    .map(({ name, kind, help }) => [`  -${name}${kind === 'boolean' ? '' : '=<value>'}`, help]);
+  return formatTable(rows);
 }

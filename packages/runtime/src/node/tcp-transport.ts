@@ -6,8 +6,8 @@ import type { Metrics } from '../metrics.js';
 import { plainAddress } from '../source-limits.js';
 import type { ByteStream, StreamTransport } from '../transport.js';
 import { hasDescriptorFor } from './descriptors.js';
-import { LISTEN_BACKLOG } from './listen-backlog.js';
 import { boundHost, requirePlace, sourceAddress } from './place.js';
+import { LISTEN_BACKLOG } from './server-port.js';
 import { socketStream } from './socket-stream.js';
 
 export interface TcpTransportOptions {

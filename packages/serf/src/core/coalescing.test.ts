@@ -1,9 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { CoalesceWindow } from './coalesce-window.js';
 import type { UserEvent } from './event.js';
+import { CoalesceWindow, MemberCoalescer, UserEventCoalescer } from './event-pipeline.js';
 import type { SerfMember } from './member.js';
-import { MemberCoalescer } from './member-coalescer.js';
-import { UserEventCoalescer } from './user-event-coalescer.js';
 
 const member = (name: string): SerfMember => ({
   name,

@@ -1,10 +1,100 @@
 import type { Deadline } from '@konsul/runtime/core';
-import { CoalesceWindow } from './coalesce-window.js';
 import type { SerfContext, SerfTimer } from './context.js';
-import type { MemberEvent, SerfEvent, UserEvent } from './event.js';
-import { MemberCoalescer } from './member-coalescer.js';
+import type { MemberEvent, MemberEventType, SerfEvent, UserEvent } from './event.js';
+import type { SerfMember } from './member.js';
 import type { SnapshotLog } from './snapshot-log.js';
-import { UserEventCoalescer } from './user-event-coalescer.js';
+
+/**
+ * Decides when a burst of events is over: no event came for `quiescentMs`, or the burst
+ * has lasted for `coalesceMs`.
+ *
+ * Source: Serf's coalesce loop.
+ */
+export class CoalesceWindow {
+  readonly #coalesceMs: number;
+  readonly #quiescentMs: number;
+  #openedAtMs: number | undefined;
+
+  constructor(options: { readonly coalesceMs: number; readonly quiescentMs: number }) {
+    this.#coalesceMs = options.coalesceMs;
+    this.#quiescentMs = options.quiescentMs;
+  }
+
+  /** Whether events are collected at all. */
+  get isEnabled(): boolean {
+    return this.#coalesceMs > 0 && this.#quiescentMs > 0;
+  }
+
+  /** Counts an event. @returns when the burst ends, if no further event comes. */
+  onEvent(nowMs: number): number {
+    this.#openedAtMs ??= nowMs;
+    return Math.min(this.#openedAtMs + this.#coalesceMs, nowMs + this.#quiescentMs);
+  }
+
+  close(): void {
+    this.#openedAtMs = undefined;
+  }
+}
+
+interface Latest {
+  readonly type: MemberEventType;
+  readonly member: SerfMember;
+}
+
+/**
+ * Combines a burst of member events into one event per type. Only the last event of each member
+ * counts. It is dropped if it has the same type as the last one that was delivered for this member,
+ * unless it is an update.
+ *
+ * Source: Serf's member coalescer.
+ */
+export class MemberCoalescer {
+  readonly #latest = new Map<string, Latest>();
+  readonly #delivered = new Map<string, MemberEventType>();
+
+  add(event: MemberEvent): void {
+    for (const member of event.members) this.#latest.set(member.name, { type: event.type, member });
+  }
+
+  /** Ends the burst. @returns the combined events. */
+  flush(): readonly MemberEvent[] {
+    const byType = new Map<MemberEventType, SerfMember[]>();
+    for (const [name, { type, member }] of this.#latest) {
+      if (this.#delivered.get(name) === type && type !== 'member-update') continue;
+      // The member is forgotten, so forget its last event too.
+      if (type === 'member-reap') this.#delivered.delete(name);
+      else this.#delivered.set(name, type);
+      const members = byType.get(type) ?? [];
+      members.push(member);
+      byType.set(type, members);
+    }
+    this.#latest.clear();
+    return [...byType].map(([type, members]) => ({ type, members }));
+  }
+}
+
+/**
+ * Keeps only the newest user events of each name in a burst: those with the latest Lamport time.
+ *
+ * Source: Serf's user event coalescer.
+ */
+export class UserEventCoalescer {
+  readonly #newest = new Map<string, UserEvent[]>();
+
+  add(event: UserEvent): void {
+    const known = this.#newest.get(event.name);
+    const knownTime = known?.[0]?.time ?? 0;
+    if (known === undefined || event.time > knownTime) this.#newest.set(event.name, [event]);
+    else if (event.time === knownTime) known.push(event);
+  }
+
+  /** Ends the burst. @returns the remaining events. */
+  flush(): readonly UserEvent[] {
+    const events = [...this.#newest.values()].flat();
+    this.#newest.clear();
+    return events;
+  }
+}
 
 /**
  * Carries events to the host. Member events first go to the snapshot. Member and user events may be

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { decodeText, suggestion, systemClock } from '@konsul/runtime';
@@ -11,10 +11,38 @@ import { runSimulation, type SimulationResult } from '../sim/run-simulation.js';
 import { simulationReport, summaryLines } from '../sim/simulation-report.js';
 import { integer } from '../sim/words.js';
 import type { SimulatedProtocol } from '../simulated-protocol.js';
-import { HELP } from './help.js';
 import { loadProtocol } from './load-protocol.js';
 import { progressLines } from './progress.js';
-import { makeReportFolder } from './report-folder.js';
+
+/** The text of `konsul-sim --help`. */
+const HELP = `konsul-sim: runs a cluster that a text file describes, on virtual time
+
+  konsul-sim run FILE [options]     run the file, print a summary, write a report with charts
+  konsul-sim check FILE             check the file and print a summary of it
+
+  --seed N           replaces the file's seed
+  --seeds N          runs the file N times, with this seed, the next one, and so on
+  --members N        replaces the number of members, in the same proportions
+  --protocol MODULE  the protocol: a file or package with an export 'protocol' that starts members
+                     (default @konsul/swim/simulated)
+  --out DIR          directory for the report (default FILE.report)
+
+A file has one statement per line; # begins a comment.
+
+  title Two sites, one of which is cut off
+  seed 7
+  duration 2m
+  members 60 in east                          named east-0, east-1, ...
+  members 40 in west join at 10s within 5s
+  link latency=uniform:0.2:1                  all links
+  link east - west latency=uniform:40:45      both ways; > is one way
+  matrix rtt.csv rtt ms                       measured latencies; each member gets the next row
+  set suspicionMultiplier 5                   an option of the protocol
+  at 30s kill east-3 east-4
+  at 40s leave west-1
+  at 50s for 20s partition east | west        any fault of a fault plan, for members or sites
+  at 80s for 5s links east > west lossRatio=0.3
+`;
 
 /** The outputs of the program; tests pass their own. */
 export interface Console {
@@ -257,4 +285,22 @@ async function run(
 
 function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/**
+ * Makes the report folder with its parents and tests that files can be written in it, before hours
+ * are spent on a run.
+ *
+ * Each directory of the path is made separately: with `recursive`, Node's `mkdirSync` hangs where
+ * the system refuses to make directories, such as under `/proc`.
+ */
+function makeReportFolder(folder: string): void {
+  const missing: string[] = [];
+  for (let at = resolve(folder); !existsSync(at); at = dirname(at)) missing.unshift(at);
+  for (const at of missing) mkdirSync(at);
+  // The path exists but is not a directory: let `mkdirSync` throw the system's own message.
+  if (!statSync(folder).isDirectory()) mkdirSync(folder);
+  const probe = join(folder, `.konsul-sim-${process.pid}`);
+  writeFileSync(probe, '');
+  rmSync(probe);
 }

@@ -4,8 +4,7 @@ import { formatAddress, isAddress, isSameAddress, isSameBytes } from './address.
 import { META_BYTES_MAX } from './config.js';
 import type { SwimContext } from './context.js';
 import type { SwimRejectReason } from './effect.js';
-import { isLive, type Member } from './member.js';
-import { isMemberName } from './member-name.js';
+import { isLive, isMemberName, type Member } from './member.js';
 import { MemberRecord, VERSION_BYTES } from './membership-table.js';
 import type { AddressBytes, AliveMessage, NodeStateRecord } from './messages.js';
 import { sendParts } from './packets.js';

@@ -1,5 +1,4 @@
 import { DeadlineQueue, type Endpoint, type Rng } from '@konsul/runtime/core';
-import type { AckWaiter } from './ack-waiter.js';
 import { AddressFilter } from './address-filter.js';
 import { BroadcastQueue } from './broadcast-queue.js';
 import type { SwimCodec } from './codec.js';
@@ -10,7 +9,7 @@ import type { MemberEvent, SwimEvent } from './event.js';
 import type { CommandId } from './input.js';
 import { LocalHealth } from './local-health.js';
 import { type MemberRecord, MembershipTable } from './membership-table.js';
-import type { PacketMessage, ProbeSource } from './messages.js';
+import type { AckMessage, PacketMessage, ProbeSource } from './messages.js';
 import { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 import type { SwimTimer } from './timer.js';
 
@@ -227,4 +226,17 @@ export class SwimContext {
     this.notify({ type: 'health-changed', score: this.health.score });
     this.measure('gauge', 'health.score', this.health.score);
   }
+}
+
+/** The callbacks for the answer to one ping. They are looked up by the ping's sequence number. */
+export interface AckWaiter {
+  /** An ack came. Called at most once. */
+  onAck(ack: AckMessage, receivedAtMs: number): void;
+  /** A relay reports that it got no ack. An ack may still come. */
+  onNack?(): void;
+  /**
+   * Called when our ping arrives at this member itself, which shows that the pinged address is one
+   * of our own. The ack still follows.
+   */
+  onOwnPing?(): void;
 }

@@ -4,7 +4,7 @@ import type { SwimContext } from './context.js';
 import { applyDead } from './dead-rule.js';
 import { HandOff, type News } from './hand-off.js';
 import type { SwimInput } from './input.js';
-import { isMemberName } from './member-name.js';
+import { isMemberName } from './member.js';
 import type { AckMessage, PacketMessage, PingMessage, UserMessage } from './messages.js';
 import { isForOther, onPing } from './ping.js';
 import type { PushPull } from './push-pull.js';

@@ -5,18 +5,50 @@ import {
   type Endpoint,
   type Rng,
   type StreamTransport,
+  unknownOption,
 } from '@konsul/runtime';
 import { resolveConfig, type SwimConfigInput } from '../config.js';
 import { parseAddress } from '../core/address.js';
+import { lanConfig } from '../core/config.js';
 import type { SwimEffect } from '../core/effect.js';
 import type { SwimEvent } from '../core/event.js';
 import type { SwimInput } from '../core/input.js';
 import { SwimCore } from '../core/swim-core.js';
-import { SwimError } from '../errors.js';
+import { refuseOption, SwimError } from '../errors.js';
 import { SwimIo } from '../node/swim-io.js';
 import { createMemberlistCodec, type MemberlistCodecOptions } from '../wire/memberlist-codec.js';
 import { packetType } from './packet-type.js';
-import { tuningFromText } from './tuning-from-text.js';
+
+/**
+ * Parses tuning options that are given as text, keyed by the configuration's field names. Numbers,
+ * `true` and `false` are converted. Any other text is passed on, so that `resolveConfig` can refuse
+ * it and name the allowed values.
+ *
+ * @throws SwimError INVALID_CONFIG for an unknown name.
+ */
+export function tuningFromText(
+  options: Readonly<Record<string, string>>,
+): Omit<SwimConfigInput, 'name'> {
+  const kinds: Record<string, unknown> = { ...lanConfig('any'), profile: 'lan' };
+  const settable = Object.keys(kinds).filter(
+    (key) => key === 'profile' || ['number', 'boolean'].includes(typeof kinds[key]),
+  );
+  const read = Object.entries(options).map(([key, text]): [string, unknown] => {
+    if (!settable.includes(key)) refuseOption(unknownOption(key, settable));
+    return [key, typeof kinds[key] === 'number' ? number(text) : (FLAGS.get(text) ?? text)];
+  });
+  return Object.fromEntries(read);
+}
+
+const FLAGS: ReadonlyMap<string, boolean> = new Map([
+  ['true', true],
+  ['false', false],
+]);
+
+function number(text: string): number | string {
+  const value = Number(text);
+  return text.trim() === '' || Number.isNaN(value) ? text : value;
+}
 
 /** The environment of a simulated member. Any simulator can provide an object with this shape. */
 export interface SimulatedSwimEnvironment {

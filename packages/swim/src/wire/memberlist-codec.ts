@@ -21,7 +21,7 @@ import { Keyring, keyringRule } from '../keyring.js';
 import { bufferView } from './buffer-view.js';
 import { type CodecLimits, resolveCodecLimits } from './codec-limits.js';
 import { compoundBytes, writeCompound } from './compound.js';
-import { compressedEnvelopeBytesMax } from './compression.js';
+import { Compression, compressedEnvelopeBytesMax } from './compression.js';
 import {
   type CipherKey,
   createRandomNonce,
@@ -35,6 +35,8 @@ import {
 import { checkLabel, LABEL_BYTES_MAX, labelPrefix } from './label.js';
 import { encodePacketMessage } from './message-codec.js';
 import { MESSAGE_TYPE } from './message-types.js';
+import { MsgpackReader } from './msgpack-reader.js';
+import { MsgpackWriter } from './msgpack-writer.js';
 import { CHECKSUM_HEADER_BYTES, PacketDecoder } from './packet-decoder.js';
 import {
   MemberlistStreamDecoder,
@@ -42,7 +44,29 @@ import {
   type StreamDecoderContext,
 } from './stream-decoder.js';
 import { encodeStreamMessage } from './stream-messages.js';
-import { sharedWorkspace, type Workspace } from './workspace.js';
+
+/** The buffers, tables and remembered strings that a codec uses during a call. */
+export interface Workspace {
+  readonly reader: MsgpackReader;
+  readonly writer: MsgpackWriter;
+  readonly compression: Compression;
+}
+
+let workspace: Workspace | undefined;
+
+/**
+ * The workspace that all codecs in this process share. Sharing is safe because each call of a codec
+ * ends before the next begins. It takes about 90 KB once instead of per member, and lets members
+ * share equal strings.
+ */
+function sharedWorkspace(): Workspace {
+  workspace ??= {
+    reader: new MsgpackReader(),
+    writer: new MsgpackWriter(),
+    compression: new Compression(),
+  };
+  return workspace;
+}
 
 const DEFAULT_PACKET_COMPRESSION_BYTES_MIN = 600;
 /**

@@ -29,3 +29,9 @@ export class MsgpackFields<Name extends string> {
     return this.sorted[index];
   }
 }
+
+/** Largest incarnation and sequence number. */
+export const UINT32_MAX = 0xffff_ffff;
+
+/** Largest port. */
+export const PORT_MAX = 0xffff;

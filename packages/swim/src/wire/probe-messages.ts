@@ -6,10 +6,9 @@ import type {
   PingMessage,
   ProbeSource,
 } from '../core/messages.js';
-import { PORT_MAX, UINT32_MAX } from './field-bounds.js';
 import { KEY, messageHead } from './field-keys.js';
 import { MESSAGE_TYPE } from './message-types.js';
-import { MsgpackFields } from './msgpack-fields.js';
+import { MsgpackFields, PORT_MAX, UINT32_MAX } from './msgpack-fields.js';
 import type { MsgpackReader } from './msgpack-reader.js';
 import type { MsgpackWriter } from './msgpack-writer.js';
 

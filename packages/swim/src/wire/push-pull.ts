@@ -1,9 +1,8 @@
 import { isAddress } from '../core/address.js';
 import type { NodeStateRecord, PushPullMessage, WireMemberState } from '../core/messages.js';
-import { PORT_MAX, UINT32_MAX } from './field-bounds.js';
 import { KEY } from './field-keys.js';
 import { MESSAGE_TYPE } from './message-types.js';
-import { MsgpackFields } from './msgpack-fields.js';
+import { MsgpackFields, PORT_MAX, UINT32_MAX } from './msgpack-fields.js';
 import type { MsgpackReader } from './msgpack-reader.js';
 import type { MsgpackWriter } from './msgpack-writer.js';
 

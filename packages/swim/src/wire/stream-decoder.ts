@@ -1,12 +1,50 @@
 import type { RejectReason, StreamDecoder, StreamDecoding, StreamSide } from '../core/codec.js';
+import { bufferView } from './buffer-view.js';
 import type { CodecLimits } from './codec-limits.js';
 import type { Compression } from './compression.js';
 import { type CipherKey, unseal } from './encryption.js';
-import { InputBuffer } from './input-buffer.js';
 import { checkLabel, LABEL_BYTES_MAX, LABEL_HEADER_BYTES } from './label.js';
 import { MESSAGE_TYPE } from './message-types.js';
 import type { MsgpackReader } from './msgpack-reader.js';
 import { STREAM_VALUE_BYTES_MAX, StreamMessageReader } from './stream-messages.js';
+
+/**
+ * Joins the bytes of a stream. A single piece is not copied. The buffer grows with the received bytes, never
+ * with a length that a peer announces.
+ */
+class InputBuffer {
+  #buffer: Buffer = Buffer.alloc(0);
+  #length = 0;
+
+  get lengthBytes(): number {
+    return this.#length;
+  }
+
+  /** All bytes so far. */
+  get bytes(): Buffer {
+    return this.#buffer.subarray(0, this.#length);
+  }
+
+  append(bytes: Uint8Array): void {
+    const start = this.#length;
+    this.#length += bytes.length;
+    if (start === 0) {
+      this.#buffer = bufferView(bytes);
+      return;
+    }
+    if (this.#length > this.#buffer.length) {
+      const grown = Buffer.allocUnsafeSlow(Math.max(this.#length, start * 2));
+      grown.set(this.#buffer.subarray(0, start));
+      this.#buffer = grown;
+    }
+    this.#buffer.set(bytes, start);
+  }
+
+  clear(): void {
+    this.#buffer = Buffer.alloc(0);
+    this.#length = 0;
+  }
+}
 
 /** The type byte and the length before an encrypted stream message. */
 export const STREAM_SEAL_HEADER_BYTES = 5;

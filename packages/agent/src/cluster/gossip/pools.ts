@@ -4,7 +4,7 @@ import type { Clock, Disk, Logger, MetricLabels, Metrics, Network, Rng } from '@
 import type { Serf, SerfMember, SerfOptions } from '@konsul/serf';
 import type { AgentConfig, SegmentConfig } from '../../config/agent-config.js';
 import type { GossipSettings } from '../../config/network-settings.js';
-import { listenHost } from '../../kit/listen-host.js';
+import { listenHost } from '../../kit/open-listener.js';
 import type { Tracer } from '../../request/tracer.js';
 import type { Turns } from '../../request/turns.js';
 import { lanTags, wideTags } from './agent-tags.js';

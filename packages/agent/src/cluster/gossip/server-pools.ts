@@ -1,8 +1,8 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
 import { openListener } from '../../kit/open-listener.js';
-import { allDone } from '../all-done.js';
 import { serversForSegment, serversToFlood } from '../flood-rule.js';
+import { allDone } from '../promises.js';
 import { lanTags } from './agent-tags.js';
 import { withoutFormerSegments } from './former-names.js';
 import { decodeServerTags } from './member-tags.js';

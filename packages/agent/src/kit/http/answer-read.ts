@@ -4,8 +4,8 @@ import { forgoRest } from '../../request/long-answer.js';
 import type { ReadAnswer } from '../../request/requester.js';
 import type { ApiRequest } from './api-request.js';
 import { type ApiResponse, json, withHeaders } from './api-response.js';
-import { freshnessHeaders } from './freshness-headers.js';
 import { HttpError, type HttpHeaders, toHttpError } from './http-error.js';
+import { freshnessHeaders } from './read-metadata.js';
 import { readOptionsOf } from './read-options.js';
 import type { AnswerContext } from './route.js';
 

@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import {
   type AclDemand,
@@ -16,11 +16,10 @@ import type {
   ServeOptions,
 } from '../../request/requester.js';
 import { type ByteString, fromByteString } from '../../store/byte-string.js';
-import { freshnessHeaders } from './freshness-headers.js';
 import { HttpError, type HttpHeaders } from './http-error.js';
 import { decodeJson, type JsonReader } from './json-decode.js';
+import { freshnessHeaders } from './read-metadata.js';
 import { type BodyLimit, readBody } from './request-body.js';
-import { shownToken } from './shown-token.js';
 import { percentDecode } from './url-path.js';
 
 /** The parts that make up a request. */
@@ -250,4 +249,14 @@ export class ApiRequest {
     const bytes = await this.bytes(JSON_BODY);
     return bytes.length === 0 ? reader.zero : decodeJson(bytes, reader);
   }
+}
+
+/**
+ * The token in a request: from the URL's query, from Consul's header, or from the header
+ * `Authorization`.
+ */
+export function shownToken(query: URLSearchParams, headers: IncomingHttpHeaders): string {
+  const own = headers['x-consul-token'];
+  const bearer = /^Bearer\s+(\S+)\s*$/i.exec(headers.authorization ?? '')?.[1];
+  return query.get('token') || (Array.isArray(own) ? own[0] : own) || (bearer ?? '');
 }

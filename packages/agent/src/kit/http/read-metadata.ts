@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
-import type { ReadAnswer } from '../../request/requester.js';
+import type { Freshness, ReadAnswer } from '../../request/requester.js';
+import type { HttpHeaders } from './http-error.js';
 
 /**
  * The metadata of a read, in the form in which some of Consul's responses repeat it in their body
@@ -18,5 +19,13 @@ export function readMetadata({
     ConsistencyLevel: consistency,
     NotModified: false,
     Backend: 0,
+  };
+}
+
+/** The headers of Consul's API that say how old the data in an answer is. */
+export function freshnessHeaders({ isLeaderKnown, lastContactMs }: Freshness): HttpHeaders {
+  return {
+    'X-Consul-Knownleader': String(isLeaderKnown),
+    'X-Consul-Lastcontact': String(Math.round(lastContactMs)),
   };
 }

@@ -1,14 +1,16 @@
+import { connect as connectTcp } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { dialReason, type Endpoint, formatEndpoint } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import { createDockerProbe } from './docker-probe.js';
 import { createGrpcProbe } from './grpc-probe.js';
-import { createH2PingProbe } from './h2ping-probe.js';
 import { createHttpProbe } from './http-probe.js';
+import { withHttp2Session } from './http2-session.js';
 import type { Probe } from './probe.js';
 import { parseGrpcAddress, parseProbeAddress } from './probe-target.js';
-import type { ProbeTls } from './probe-tls.js';
+import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 import { createScriptProbe } from './script-probe.js';
-import { createTcpProbe } from './tcp-probe.js';
 import { createUdpProbe } from './udp-probe.js';
 
 /** The settings and objects that a probe needs. */
@@ -69,4 +71,53 @@ function httpProbeOf(
 
 function tlsOf({ tlsSkipVerify, tlsServerName }: CheckRegistration, trust: MachineTrust): ProbeTls {
   return { skipsVerification: tlsSkipVerify ?? false, serverName: tlsServerName ?? '', trust };
+}
+
+/** Opens a TCP connection: passing if that succeeds and, with TLS, also the handshake. */
+function createTcpProbe(target: Endpoint, tls: ProbeTls | undefined): Probe {
+  const address = formatEndpoint(target);
+  return async (signal) => {
+    const { host, port } = target;
+    const secured = tls && (await tlsOptionsOf(tls, host));
+    return await new Promise((resolve, reject) => {
+      const socket = secured ? connectTls({ host, port, ...secured }) : connectTcp({ host, port });
+      const abort = (): void => {
+        socket.destroy(new Error('i/o timeout'));
+      };
+      signal.addEventListener('abort', abort);
+      socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
+        // Destroy the socket: if the server never closes its side, it would stay open.
+        socket.destroy();
+        resolve({ status: 'passing', output: `TCP connect ${address}: Success` });
+      });
+      // Errors after the connection was opened have no effect, because the promise is already settled.
+      socket.on('error', (error) => reject(new Error(dialReason(target, error))));
+      socket.once('close', () => {
+        signal.removeEventListener('abort', abort);
+        reject(new Error(`dial tcp ${address}: closed`));
+      });
+      if (signal.aborted) abort();
+    });
+  };
+}
+
+/** Sends an HTTP/2 PING frame: passing if it is answered. Source: RFC 9113 section 6.7. */
+function createH2PingProbe(target: Endpoint, tls: ProbeTls | undefined): Probe {
+  return (signal) =>
+    withHttp2Session(
+      { target, tls, signal },
+      (session) =>
+        new Promise((resolve, reject) => {
+          session.once('connect', () => {
+            // Send no ping if the session was destroyed in the same turn of the event loop: `ping`
+            // would throw an error that no code catches.
+            if (session.destroyed) return;
+            session.ping((error) => {
+              if (error === null) {
+                resolve({ status: 'passing', output: 'HTTP2 ping was successful' });
+              } else reject(new Error(`Failed to send ping: ${error.message}`));
+            });
+          });
+        }),
+    );
 }

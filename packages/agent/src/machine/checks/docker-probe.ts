@@ -4,8 +4,7 @@ import { systemReason } from '@konsul/runtime';
 import { OutputTail } from './check-output.js';
 import { callDocker, type DockerCall, dockerEndpoint } from './docker-client.js';
 import { DockerOutput } from './docker-output.js';
-import type { Probe } from './probe.js';
-import { programOutput, programStatus } from './program-result.js';
+import { type Probe, programOutput, programStatus } from './probe.js';
 
 /** Maximum length of Docker's answers about a program. */
 const ANSWER_BYTES_MAX = 1024 * 1024;

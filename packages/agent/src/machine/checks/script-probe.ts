@@ -3,8 +3,7 @@ import type { Readable } from 'node:stream';
 import { startReason } from '@konsul/runtime';
 import { hasProcessGroups, signalGroup } from '../../outgoing/process-group.js';
 import { OutputTail } from './check-output.js';
-import type { Probe } from './probe.js';
-import { programOutput, programStatus } from './program-result.js';
+import { type Probe, programOutput, programStatus } from './probe.js';
 
 /**
  * Runs a program: passing if it exits with 0, warning with 1, critical with anything else or after

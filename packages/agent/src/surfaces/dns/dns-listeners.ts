@@ -12,8 +12,7 @@ import {
 } from '@konsul/runtime';
 import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
-import { listenHost } from '../../kit/listen-host.js';
-import { openListener } from '../../kit/open-listener.js';
+import { listenHost, openListener } from '../../kit/open-listener.js';
 import type { Requester } from '../../request/requester.js';
 import { catalogBackends } from './catalog-backend.js';
 import { DnsCache } from './dns-cache.js';

@@ -1,7 +1,7 @@
 import { type Clock, type Rng, randomUuid } from '@konsul/runtime';
 import type { AuditSettings } from '../../config/access-settings.js';
 import { defaultTokenOf, type TokenHolder } from '../../config/own-tokens.js';
-import { shownToken } from '../../kit/http/shown-token.js';
+import { shownToken } from '../../kit/http/api-request.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
 import type { AuditTrail } from '../../telemetry/audit-trail.js';
 import type { Incoming } from './incoming.js';

@@ -9,11 +9,10 @@ import {
 import createRouter from 'find-my-way';
 import { defaultTokenOf } from '../../config/own-tokens.js';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
-import { ApiRequest } from '../../kit/http/api-request.js';
+import { ApiRequest, shownToken } from '../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../kit/http/api-response.js';
 import { errorHeader, HttpError, toHttpError } from '../../kit/http/http-error.js';
 import type { HttpMethod, Route } from '../../kit/http/route.js';
-import { shownToken } from '../../kit/http/shown-token.js';
 import { percentDecode } from '../../kit/http/url-path.js';
 import { RequestError } from '../../request/request-error.js';
 import { PROFILE_HINT } from '../profile-hint.js';

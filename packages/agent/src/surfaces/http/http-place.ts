@@ -9,7 +9,7 @@ import {
   serverPort,
 } from '@konsul/runtime';
 import type { UnixSocketSettings } from '../../config/network-settings.js';
-import { listenHost } from '../../kit/listen-host.js';
+import { listenHost } from '../../kit/open-listener.js';
 import { groupIdOf, userIdOf } from './system-ids.js';
 
 /** A Unix socket, with its owner and permissions. */

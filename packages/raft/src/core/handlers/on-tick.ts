@@ -1,8 +1,8 @@
 import { mayCampaign, startPreVote } from '../campaign.js';
 import { advanceCommit, driveMembership } from '../commit.js';
 import { beginHeartbeatRound, sendCommitNotices } from '../heartbeats.js';
+import { quorumContactAtMs } from '../lease.js';
 import { promoteLearners } from '../promotion.js';
-import { quorumContactAtMs } from '../quorum-contact.js';
 import type { RaftState } from '../raft-state.js';
 import { expireReads } from '../reads.js';
 import type { LeaderRole } from '../roles.js';

@@ -1,9 +1,11 @@
+import { availableParallelism, cpus } from 'node:os';
 import { type Clock, createTcpTransport, type Endpoint, formatEndpoint } from '@konsul/runtime';
 import type { Keyring } from '@konsul/swim';
 import type { SerfCodec } from '../../core/codec.js';
 import type { Tags } from '../../core/messages.js';
 import { SerfError } from '../../errors.js';
 import type { IpcBackend } from '../../ipc/ipc-backend.js';
+import type { IpcStats } from '../../ipc/ipc-response.js';
 import { IpcServer } from '../../ipc/ipc-server.js';
 import type { LogBook } from '../../ipc/log-book.js';
 import { reasonOf } from '../../ipc/reason-of.js';
@@ -18,10 +20,32 @@ import type { AgentSettings } from './agent-settings.js';
 import type { EventScript } from './event-script.js';
 import { loadKeyring } from './keyring-file.js';
 import { type AgentAddresses, resolveAddresses } from './resolve-addresses.js';
-import { runtimeStats } from './runtime-stats.js';
 import { ScriptRunner } from './script-runner.js';
 import { serfOptionsOf } from './serf-options.js';
 import { loadTagsFile, saveTagsFile } from './tags-file.js';
+
+/** Names that differ between Go and Node. */
+const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
+const SYSTEMS: Readonly<Record<string, string>> = { win32: 'windows', sunos: 'solaris' };
+
+/**
+ * Figures about the process, under the names of Serf's agent. In place of Go's goroutines, it counts the
+ * resources that keep the event loop running.
+ */
+function runtimeStats(scripts: readonly EventScript[]): IpcStats {
+  const handlers = scripts.map(({ filter, script }) => [`${filter.kind}:${filter.name}`, script]);
+  return {
+    runtime: {
+      os: SYSTEMS[process.platform] ?? process.platform,
+      arch: ARCHITECTURES[process.arch] ?? process.arch,
+      version: `node${process.versions.node}`,
+      max_procs: String(availableParallelism()),
+      goroutines: String(process.getActiveResourcesInfo().length),
+      cpu_count: String(cpus().length),
+    },
+    event_handlers: Object.fromEntries(handlers),
+  };
+}
 
 /** The options of an agent. */
 export interface SerfAgentOptions {

@@ -1,6 +1,6 @@
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import type { DemoStep } from './demo-step.js';
+import type { DemoStep } from './demo-model.js';
 import { runSteps, type StepsReport } from './run-steps.js';
 import { Screen } from './screen.js';
 import { demoNodes } from './tour-topology.js';

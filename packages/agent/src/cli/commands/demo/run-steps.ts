@@ -1,5 +1,5 @@
 import type { Clock } from '@konsul/runtime';
-import type { DemoStep, StepOutcome } from './demo-step.js';
+import type { DemoStep, StepOutcome } from './demo-model.js';
 import { formatSeconds, type Screen } from './screen.js';
 import type { DemoNode } from './topology.js';
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Command } from '../../../../test/support/commands.js';
 import { StateLog } from '../../../../test/support/state-log.js';
-import type { CommandResult } from '../../../store/command-result.js';
+import type { CommandResult } from '../../../store/command-failure.js';
 import { anonymousToken, builtInPolicies, emptyToken, managementPolicy } from './built-in.js';
 import type { TokenDefinition } from './model.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
-import type { CommandResult } from '../../../store/command-result.js';
+import type { CommandResult } from '../../../store/command-failure.js';
 import { allOf } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';

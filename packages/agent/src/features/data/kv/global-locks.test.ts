@@ -2,7 +2,7 @@ import type { FederationRecord } from '@konsul/replicator/core';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { keyWrite } from '../../../../test/support/primary-log.js';
 import { StateLog } from '../../../../test/support/state-log.js';
-import type { CommandResult } from '../../../store/command-result.js';
+import type { CommandResult } from '../../../store/command-failure.js';
 import { treeOf } from '../../../store/state.js';
 import { type ItemVersion, roleOf, versionTable } from '../../global/federation/table.js';
 import { EntryHistory } from '../../governance/global-history/entry-history.js';

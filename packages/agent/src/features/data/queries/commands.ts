@@ -6,7 +6,7 @@ import { flag, messageCodec, nested, text } from '../../../store/message.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import { refuseMember } from '../../global/federation/member-refusal.js';
-import { sessionTable } from '../sessions/table.js';
+import { type Session, sessionTable } from '../sessions/table.js';
 import {
   globalQueryKey,
   type PreparedQuery,
@@ -152,4 +152,16 @@ function findConflict(transaction: StateTransaction, query: QueryDefinition): st
 
 function missing(id: string): CommandFailure {
   return commandFailure('INVALID', `Cannot modify non-existent prepared query: '${id}'`);
+}
+
+/** Deletes the queries of a session that has ended. Yields once for each query. */
+export function* endQueriesOfSession(
+  transaction: StateTransaction,
+  session: Session,
+): Generator<undefined> {
+  const queries = transaction.table(queryTable);
+  for (const { value } of queries.entriesBy('session', tableKey(session.id))) {
+    queries.delete(queryTable.key(value));
+    yield;
+  }
 }

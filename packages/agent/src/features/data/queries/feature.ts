@@ -1,7 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import { sessionEndedHook } from '../sessions/end-sessions.js';
-import { deleteQueryCommand, setQueryCommand } from './commands.js';
-import { endQueriesOfSession } from './end-queries.js';
+import { deleteQueryCommand, endQueriesOfSession, setQueryCommand } from './commands.js';
 import {
   queryApply,
   queryExecute,

@@ -1,7 +1,6 @@
 import { itemKinds } from '@konsul/replicator/core';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
-import { definitionView } from './definition-view.js';
 import {
   GLOBAL_QUERIES,
   isNameless,
@@ -9,6 +8,7 @@ import {
   queryDefinitionCodec,
   queryTable,
 } from './table.js';
+import { definitionView } from './views.js';
 
 /** Prepared queries that exist in all datacenters. */
 export const globalQueries: GlobalKind<PreparedQuery> = recordKind({

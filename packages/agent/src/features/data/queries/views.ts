@@ -1,9 +1,16 @@
 import type * as api from '@konsul/client/api';
+import { orNull } from '../../../kit/http/or-null.js';
+import { plainView } from '../../../kit/plain-views.js';
 import { serviceHealthView } from '../catalog/check-view.js';
 import type { AddressView } from '../catalog/reachable-address.js';
-import { definitionView } from './definition-view.js';
 import type { QueryPiece } from './messages.js';
-import type { PreparedQuery } from './table.js';
+import {
+  type PreparedQuery,
+  type QueryDefinition,
+  queryFields,
+  queryServiceFields,
+  queryTemplateFields,
+} from './table.js';
 
 /** The JSON of a stored query. */
 export function queryView(query: PreparedQuery): api.PreparedQuery {
@@ -37,5 +44,35 @@ export function executionView(
     ConsistencyLevel: outcome?.consistency ?? '',
     NotModified: false,
     Backend: 0,
+  };
+}
+
+/**
+ * The definition of a query as JSON. The field `Global` only appears if it is true, since Consul
+ * does not have it.
+ */
+export function definitionView(
+  query: QueryDefinition,
+): Omit<api.PreparedQuery, keyof api.RaftIndexes> {
+  const { template, service } = query;
+  const { failover } = service;
+  return {
+    ...plainView(queryFields, query),
+    Template: plainView(queryTemplateFields, template),
+    Service: {
+      Service: service.service,
+      Failover: {
+        NearestN: failover.nearestCount,
+        Datacenters: orNull(failover.datacenters),
+        ...(failover.targets.length === 0
+          ? {}
+          : ({
+              Targets: failover.targets.map((datacenter) => ({ Datacenter: datacenter })),
+            } satisfies Partial<api.QueryFailover>)),
+      },
+      ...plainView(queryServiceFields, service),
+    },
+    DNS: { TTL: query.dnsTtl },
+    ...(query.isGlobal ? ({ Global: true } satisfies Partial<api.PreparedQuery>) : {}),
   };
 }

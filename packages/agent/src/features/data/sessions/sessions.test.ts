@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { checkWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
 import { tableKey } from '../../../store/byte-string.js';
-import type { CommandResult } from '../../../store/command-result.js';
+import type { CommandResult } from '../../../store/command-failure.js';
 import { treeOf } from '../../../store/state.js';
 import { emptyCheckProbe } from '../catalog/check-probe.js';
 import { checkTable } from '../catalog/table.js';

@@ -1,10 +1,9 @@
 import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, inField, json, jsonList } from '../../../kit/http/api-response.js';
-import { freshnessHeaders } from '../../../kit/http/freshness-headers.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { orNull } from '../../../kit/http/or-null.js';
-import { readMetadata } from '../../../kit/http/read-metadata.js';
+import { freshnessHeaders, readMetadata } from '../../../kit/http/read-metadata.js';
 import { consistencyOf } from '../../../kit/http/read-options.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { ReadAnswer } from '../../../request/requester.js';

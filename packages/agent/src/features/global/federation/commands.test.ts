@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { entryOf } from '../../../store/command-set.js';
-import { lowerIndexes } from '../../../store/lower-indexes.js';
+import { lowerIndexes } from '../../../store/snapshot-reader.js';
 import { emptyState, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
 import { applyCommand, stateSchema } from '../../state-machine.js';

@@ -1,7 +1,7 @@
 import type { FederationRecord, RoleAction, WriteOperation } from '@konsul/replicator/core';
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../../../../test/support/commands.js';
-import type { CommandResult } from '../../../store/command-result.js';
+import type { CommandResult } from '../../../store/command-failure.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { globalValue } from '../../data/kv/global-keys.js';
 import { kvTable } from '../../data/kv/table.js';

@@ -10,10 +10,8 @@ import {
   caSign,
   caSignIntermediate,
 } from './endpoints.js';
-import { globalRoots } from './global-roots.js';
-import { forgettingWrite, rootWrite } from './own-writes.js';
-import type { AuthorityContext } from './routes.js';
-import { authorityRoutes } from './routes.js';
+import { forgettingWrite, globalRoots, rootWrite } from './global-roots.js';
+import { type AuthorityContext, authorityRoutes } from './routes.js';
 import { authorityServer } from './server/authority-server.js';
 import { rootTable, settingsTable, signerTable } from './table.js';
 

@@ -1,7 +1,11 @@
 import { itemKinds } from '@konsul/replicator/core';
+import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
+import { count, fieldCodec } from '../../../store/message.js';
 import { recordKind } from '../../global/federation/record-kind.js';
-import { ROOT_PREFIX, type Root, rootContentCodec, rootTable } from './table.js';
+import { type OwnWrite, ownWrite } from '../../global/federation/requests/own-write.js';
+import { activateRoot, forgetRoots, type NewRoot } from './commands.js';
+import { ROOT_PREFIX, type Root, rootContentCodec, rootKey, rootTable } from './table.js';
 
 /**
  * Root certificates, which all datacenters trust. Their private keys stay in the datacenter that
@@ -22,3 +26,16 @@ export const globalRoots: GlobalKind<Root> = recordKind({
     Active: isActive,
   }),
 });
+
+/** Replaces the active root. Its signer is no global data, and needs a command of its own. */
+export const rootWrite: OwnWrite<NewRoot, boolean> = ownWrite(activateRoot, outcomeCodec, {
+  subjects: ({ root }) => [{ type: 'change', key: rootKey(root.id) }],
+  isMet: (isMet) => isMet,
+});
+
+/** Deletes former roots. */
+export const forgettingWrite: OwnWrite<{ readonly ids: readonly string[] }, number> = ownWrite(
+  forgetRoots,
+  fieldCodec(count(1)),
+  { subjects: ({ ids }) => ids.map((id) => ({ type: 'change', key: rootKey(id) })) },
+);

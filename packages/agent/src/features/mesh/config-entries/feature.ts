@@ -1,8 +1,7 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import { deleteEntry, setEntry } from './commands.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
-import { globalEntries } from './global-entries.js';
-import { firstEntryWrite } from './own-writes.js';
+import { firstEntryWrite, globalEntries } from './global-entries.js';
 import { configRoutes } from './routes.js';
 import { configServer } from './server/config-server.js';
 import { configTable } from './table.js';

@@ -1,4 +1,4 @@
-import { answerWithin } from '../../../cluster/answer-within.js';
+import { answerWithin } from '../../../cluster/promises.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';

@@ -1,4 +1,4 @@
-import type { DemoStep, StepOutcome } from '../demo-step.js';
+import type { DemoStep, StepOutcome } from '../demo-model.js';
 import type { DemoStage } from '../stage.js';
 import { parseTable, type TableRow } from '../table-text.js';
 import type { DemoNode } from '../topology.js';

@@ -1,5 +1,5 @@
 import type { AgentChild } from '../agent-child.js';
-import type { DemoStep, StepOutcome } from '../demo-step.js';
+import type { DemoStep, StepOutcome } from '../demo-model.js';
 import { formatSeconds } from '../screen.js';
 import type { DemoStage } from '../stage.js';
 import { SteadyWriter } from '../steady-writer.js';

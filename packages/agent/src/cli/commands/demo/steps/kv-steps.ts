@@ -1,4 +1,4 @@
-import type { DemoStep } from '../demo-step.js';
+import type { DemoStep } from '../demo-model.js';
 import type { DemoStage } from '../stage.js';
 import { demoNodes } from '../tour-topology.js';
 

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type * as api from '@konsul/client/api';
 import type { OrUndefined } from '@konsul/client/fetch';
-import type { DemoStep } from '../demo-step.js';
+import type { DemoStep } from '../demo-model.js';
 import { send } from '../requests.js';
 import type { DemoStage } from '../stage.js';
 import { clientOf, demoNodes } from '../tour-topology.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import type { DemoStep } from '../demo-step.js';
+import type { DemoStep } from '../demo-model.js';
 import { send } from '../requests.js';
 import type { DemoStage } from '../stage.js';
 import { clientOf, type DemoDatacenter, demoNodes } from '../tour-topology.js';

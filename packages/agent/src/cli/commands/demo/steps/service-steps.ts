@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import type { DecodedPacket } from 'dns-packet';
-import type { DemoStep, StepOutcome } from '../demo-step.js';
+import type { DemoStep, StepOutcome } from '../demo-model.js';
 import { addressesOf, dig, hasCount, namesPort, portsOf, send } from '../requests.js';
 import { abridge } from '../screen.js';
 import type { DemoStage } from '../stage.js';

@@ -1,5 +1,5 @@
 import type { ServiceAccount } from '../proof/identity.js';
-import { JWT_SHAPE, type KubernetesConfig } from '../proof/kubernetes-config.js';
+import { JWT_SHAPE, type KubernetesConfig } from '../proof/method-config.js';
 import type { FetchDocument } from './fetch-document.js';
 
 /** The annotation with which a service account names its service, if the two have different names. */

@@ -1,4 +1,4 @@
-import { allDone } from '../../../../cluster/all-done.js';
+import { allDone } from '../../../../cluster/promises.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { catalogDatacenters } from '../endpoints.js';

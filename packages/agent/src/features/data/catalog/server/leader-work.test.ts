@@ -7,7 +7,7 @@ import type { PoolMember, PoolMemberStatus } from '../../../../cluster/gossip/po
 import { PrunedMembers } from '../../../../cluster/gossip/pruned-members.js';
 import { RaftMembers, type RaftMembersOptions } from '../../../../cluster/raft-members.js';
 import { Turns } from '../../../../request/turns.js';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import { allOf } from '../../../../store/filtered.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';

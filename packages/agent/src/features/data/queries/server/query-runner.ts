@@ -1,5 +1,5 @@
 import { type Clock, type Logger, type Rng, shuffle } from '@konsul/runtime';
-import { answerWithin } from '../../../../cluster/answer-within.js';
+import { answerWithin } from '../../../../cluster/promises.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Consistency, ReadOptions, Requester } from '../../../../request/requester.js';
 import type { State } from '../../../../store/state.js';
@@ -7,11 +7,10 @@ import { catalogDatacenters } from '../../catalog/endpoints.js';
 import type { ServiceHealth } from '../../catalog/service-health.js';
 import type { GradualReturn } from '../../summary/gradual-return.js';
 import { queryInstances } from '../endpoints.js';
-import { failoverOrder } from '../failover-order.js';
 import type { InstancesRequest } from '../instances.js';
 import type { ExecuteRequest, QueryPiece } from '../messages.js';
 import { resolveQuery } from '../resolve.js';
-import type { PreparedQuery, QueryService } from '../table.js';
+import type { PreparedQuery, QueryFailover, QueryService } from '../table.js';
 
 /** The time limit for the answer of another datacenter. DNS clients do not wait much longer. */
 const DATACENTER_TIMEOUT_MS = 1500;
@@ -176,4 +175,18 @@ function instancesRequestOf(
     ownNode: request.node,
     seed,
   };
+}
+
+/**
+ * The datacenters in which a query continues if this one has no matching instances: first the
+ * nearest, then those that the query names. Duplicates and unknown datacenters are left out.
+ */
+function failoverOrder(
+  { nearestCount, datacenters, targets }: QueryFailover,
+  { own, known }: { readonly own: string; readonly known: readonly string[] },
+): readonly string[] {
+  const others = known.filter((datacenter) => datacenter !== own);
+  const named = [...datacenters, ...targets].map((name) => name.toLowerCase());
+  const wanted = [...others.slice(0, nearestCount), ...named];
+  return [...new Set(wanted)].filter((datacenter) => others.includes(datacenter));
 }

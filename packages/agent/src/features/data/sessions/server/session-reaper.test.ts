@@ -2,7 +2,7 @@ import { silentLogger, silentMetrics } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Command, encodeCommand } from '../../../../../test/support/commands.js';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import { treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { stateSchema } from '../../../state-machine.js';

@@ -6,19 +6,19 @@ import { isMalformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { emptyCheckProbe } from '../../catalog/check-probe.js';
 import type {
   CoveredDatacenter,
   GlobalLookup,
   GlobalPiece,
 } from '../../catalog/lookup-messages.js';
-import type { FailoverTarget } from '../../catalog/model.js';
+import type { FailoverTarget, HealthCheck } from '../../catalog/model.js';
 import { type ServiceHealth, worstOf } from '../../catalog/service-health.js';
 import { hasTags, instancesOfService, withChecks } from '../../catalog/services.js';
 import { serviceIndexOf } from '../../catalog/table.js';
 import type { GradualReturn } from '../gradual-return.js';
 import type { HeardSummary } from '../known-summaries.js';
-import { healthOfListed } from '../listed-instance.js';
-import { serviceSummaryCodec } from '../service-summary.js';
+import { type ListedInstance, serviceSummaryCodec } from '../service-summary.js';
 import type { SummaryFetcher } from './summary-fetcher.js';
 
 export interface InstanceFinderOptions {
@@ -206,4 +206,37 @@ const NOTHING = new Uint8Array(0);
 /** The name of the service in the form that summaries use as their key. */
 function keyOf({ service }: Pick<GlobalLookup, 'service'>): string {
   return serviceIndexOf(service, 0).service;
+}
+
+/**
+ * Converts an instance from another datacenter's summary into the catalogue's form. The summary has
+ * no individual checks, so one synthetic check represents them all.
+ */
+export function healthOfListed(
+  { node, service, hasWarning }: ListedInstance,
+  datacenter: string,
+): ServiceHealth {
+  const check: HealthCheck = {
+    node: node.node,
+    checkId: 'summary',
+    name: `Health in ${datacenter}`,
+    status: hasWarning ? 'warning' : 'passing',
+    notes: '',
+    output: '',
+    serviceId: service.id,
+    type: '',
+    interval: '',
+    timeout: '',
+    exposedPort: 0,
+    probe: emptyCheckProbe,
+    serviceName: service.service,
+    serviceTags: service.tags,
+    createIndex: 0,
+    modifyIndex: 0,
+  };
+  return {
+    node: { ...node, datacenter },
+    service: { ...service, node: node.node },
+    checks: [check],
+  };
 }

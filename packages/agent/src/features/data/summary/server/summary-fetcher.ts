@@ -1,4 +1,4 @@
-import { answerWithin } from '../../../../cluster/answer-within.js';
+import { answerWithin } from '../../../../cluster/promises.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { Requester } from '../../../../request/requester.js';

@@ -10,7 +10,7 @@ import type {
 } from '@konsul/replicator';
 import type { Cancel, Clock } from '@konsul/runtime';
 import type { GlobalKind } from '../../../../request/global-kind.js';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';

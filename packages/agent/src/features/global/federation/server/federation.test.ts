@@ -3,7 +3,7 @@ import { type Clock, hostOutputs, seededRng, silentLogger, systemClock } from '@
 import { VirtualClock } from '@konsul/simulation';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../../../../../../test-support/eventually.js';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import { treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { globalValue } from '../../../data/kv/global-keys.js';

@@ -3,7 +3,7 @@ import { commandError } from '../../../../request/command-error.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isFailure } from '../../../../store/apply-entry.js';
 import { isMalformed } from '../../../../store/codec.js';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf, formatOfEntry } from '../../../../store/command-set.js';
 import type { State } from '../../../../store/state.js';
 import { isSameBytes } from '../../../../store/structural-equality.js';

@@ -1,7 +1,9 @@
+import type { WriteOperation } from '@konsul/replicator';
 import type { Consensus } from '../../../../cluster/consensus.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import type { Federation } from '../../../global/federation/server/federation.js';
 import type { BoundsModule } from '../../global-bounds/server/bounds-server.js';
 
@@ -13,4 +15,18 @@ export interface RolloutParts extends Pick<ServerParts, 'holder' | 'formatBlocke
   readonly quotaUse?: BoundsModule['quotaUse'];
   /** The servers of other datacenters that are known through gossip. */
   readonly wideMembers: () => readonly PoolMember[];
+}
+
+/** The caller of an endpoint that writes global data. */
+export type Writer = Pick<RequestCaller, 'token' | 'onPending'>;
+
+/** Writes global data with a caller's rights. @returns false if a condition was not met. */
+export async function writeFor(
+  { federation }: RolloutParts,
+  operations: readonly WriteOperation[],
+  { token, onPending }: Writer,
+): Promise<boolean> {
+  const { isDone, isHeld } = await federation.write(operations, token);
+  if (isDone && !isHeld) onPending();
+  return isDone;
 }

@@ -32,9 +32,8 @@ import type { DatacenterReport } from '../reports.js';
 import { operationsOf } from '../requested-writes.js';
 import { PREFIX_KEYS, prefixSettingCodec, prefixTable } from '../table.js';
 import { membersProblem, scheduleProblem, waveOf, wavesOf } from '../waves.js';
-import type { RolloutParts } from './rollout-parts.js';
+import { type RolloutParts, type Writer, writeFor } from './rollout-parts.js';
 import type { Surveyor } from './surveyor.js';
-import { type Writer, writeFor } from './write-for.js';
 
 const ID = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
 const DESCRIPTION_LENGTH_MAX = 512;

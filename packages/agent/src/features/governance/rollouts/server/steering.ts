@@ -8,8 +8,7 @@ import type { SteerAction, SteerRequest } from '../messages.js';
 import { isActive, type RolloutRecord, withoutValues } from '../model.js';
 import { findRollout, revertOperations, takenBack, updateOperation } from '../records.js';
 import { rolloutKey } from '../table.js';
-import type { RolloutParts } from './rollout-parts.js';
-import { type Writer, writeFor } from './write-for.js';
+import { type RolloutParts, type Writer, writeFor } from './rollout-parts.js';
 
 /**
  * The pause before a retry. It lets a secondary replicate a record that has just changed in the

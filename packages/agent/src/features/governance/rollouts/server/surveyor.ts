@@ -1,5 +1,5 @@
-import { answerWithin } from '../../../../cluster/answer-within.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import { answerWithin } from '../../../../cluster/promises.js';
 import { causeTable } from '../../../../request/causes.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';

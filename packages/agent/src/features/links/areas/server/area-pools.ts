@@ -1,7 +1,6 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf';
-import { allDone } from '../../../../cluster/all-done.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import {
   joinReason,
@@ -11,16 +10,16 @@ import {
 } from '../../../../cluster/gossip/join-reason.js';
 import { buildOf, decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { type AgentContext, routeThrough } from '../../../../cluster/gossip/pools.js';
+import { allDone } from '../../../../cluster/promises.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { AreaJoinResult, AreaMember } from '../messages.js';
 import type { Area } from '../table.js';
-import { createAreaJoins } from './area-joins.js';
+import { createAreaJoins, joinOtherSide } from './area-joins.js';
 import type { AreaMemory } from './area-memory.js';
 import { planAreas } from './area-rule.js';
 import { Arrivals } from './arrivals.js';
 import type { FirstJoins } from './first-joins.js';
-import { joinOtherSide } from './join-other-side.js';
 
 /** How often the running pools are compared with the areas in the state, even if no watch fires. */
 const RECONCILE_INTERVAL_MS = 30_000;

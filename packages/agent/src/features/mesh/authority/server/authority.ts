@@ -5,7 +5,7 @@ import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import type { OwnWrite } from '../../../global/federation/requests/own-write.js';
@@ -13,8 +13,8 @@ import { accepted, type GlobalLog } from '../../../global/federation/server/writ
 import { isFederated, roleOf } from '../../../global/federation/table.js';
 import { activateRoot, configureAuthority, forgetRoots, replaceSigner } from '../commands.js';
 import { caFound } from '../endpoints.js';
+import { forgettingWrite, rootWrite } from '../global-roots.js';
 import type { AuthorityChange, SigningRequest } from '../messages.js';
-import { forgettingWrite, rootWrite } from '../own-writes.js';
 import {
   authoritySettings,
   defaultAuthority,

@@ -7,10 +7,9 @@ import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { explainName, explainRelay, statusCondition } from '../endpoints.js';
 import type { ServerCondition } from '../findings.js';
 import type { ConditionRequest } from '../messages.js';
-import { isDiskFull } from './disk-space.js';
 import { Explainer } from './explainer.js';
 import { Prober } from './prober.js';
-import { watchSelf } from './self-watch.js';
+import { isDiskFull, watchSelf } from './self-watch.js';
 
 const NO_DIAL_BACK: ConditionRequest = { backNode: '', backDatacenter: '' };
 

@@ -1,3 +1,4 @@
+import { timeoutSignal } from '@konsul/runtime';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
@@ -10,6 +11,7 @@ import { roleOf } from '../../../global/federation/table.js';
 import { areaServer } from '../../../links/areas/server/area-server.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { statusCondition } from '../endpoints.js';
 import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';
@@ -17,13 +19,34 @@ import { explanationOf } from '../explanation.js';
 import type { ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
+import { linkFailure } from './link-cause.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { JoinTarget, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
-import { probeRelayed } from './relayed-probe.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
 import { withFailover } from './service-failover.js';
+
+/** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
+const FAR_TIMEOUT_MS = 4000;
+
+/** Requests the status of a datacenter that is reached only through relaying datacenters. */
+async function probeRelayed(
+  { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
+  datacenter: string,
+  path: readonly string[],
+): Promise<Diagnosis> {
+  const server = { name: datacenter, address: path.join(' -> ') };
+  const signal = timeoutSignal(context.clock, FAR_TIMEOUT_MS);
+  const request = { backNode: '', backDatacenter: '' };
+  const finding = await requester()
+    .serve(statusCondition, request, { datacenter, signal })
+    .then(
+      (condition): ServerFinding => ({ ...server, condition }),
+      (error: unknown): ServerFinding => ({ ...server, failure: linkFailure(error) }),
+    );
+  return explainDatacenter({ datacenter, servers: [finding], joins: [], isRelayed: true });
+}
 
 /** Finds out whether a name is a datacenter, a service or a node, and what is wrong with it. */
 export class Explainer {

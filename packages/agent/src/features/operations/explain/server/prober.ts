@@ -1,13 +1,21 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { connect } from 'node:net';
 import type { FederationRouter, RouterServer } from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint, parseEndpoint, timeoutSignal } from '@konsul/runtime';
+import {
+  type Endpoint,
+  formatEndpoint,
+  parseEndpoint,
+  sourceAddress,
+  streamSocket,
+  timeoutSignal,
+} from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
-import { answerWithin } from '../../../../cluster/answer-within.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
 import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import { answerWithin } from '../../../../cluster/promises.js';
 import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
 import { askServer } from '../../../../request/ask-server.js';
 import { statusCondition } from '../endpoints.js';
@@ -20,7 +28,6 @@ import type {
   ServerFinding,
 } from '../findings.js';
 import { linkFailure } from './link-cause.js';
-import { touch } from './touch.js';
 
 const DIAL_TIMEOUT_MS = 2000;
 /**
@@ -287,4 +294,34 @@ export class Prober {
     });
     return (await Promise.all(joins)).flat();
   }
+}
+
+/**
+ * Opens a connection to a port and closes it without sending data. The operating system accepts the
+ * connection even if the listening process hangs.
+ *
+ * @returns the reason if the connection fails.
+ */
+function touch(
+  { host, port }: Endpoint,
+  { config, network }: Pick<AgentContext, 'config' | 'network'>,
+  timeoutMs: number,
+): Promise<LinkFailure | undefined> {
+  return new Promise((resolve) => {
+    const localAddress = sourceAddress(config.bindAddress, host);
+    const from = localAddress === undefined ? {} : { localAddress };
+    const socket =
+      network === undefined
+        ? connect({ host, port, timeout: timeoutMs, ...from })
+        : streamSocket(network.stream(0).connect({ host, port }, { timeoutMs }));
+    const end = (failure: LinkFailure | undefined): void => {
+      socket.destroy();
+      resolve(failure);
+    };
+    socket.once('connect', () => end(undefined));
+    socket.once('timeout', () =>
+      end({ cause: 'no-answer', detail: `no answer from port ${port} of ${host}` }),
+    );
+    socket.once('error', (error) => end(linkFailure(error)));
+  });
 }

@@ -2,7 +2,7 @@ import type { Raft } from '@konsul/raft';
 import { type Cancel, type Clock, crc32, type Logger, paceOf } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Turns } from '../../../../request/turns.js';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import {
   INDEX_OFFSET_FORMAT,
   indexOffset,

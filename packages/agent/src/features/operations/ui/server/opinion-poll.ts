@@ -1,6 +1,6 @@
 import { isRpcError, type Peer } from '@konsul/rpc';
-import { answerWithin } from '../../../../cluster/answer-within.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import { answerWithin } from '../../../../cluster/promises.js';
 import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
 import type { NoRequest } from '../../../../kit/plain-codecs.js';

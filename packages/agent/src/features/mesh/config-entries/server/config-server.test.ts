@@ -1,14 +1,14 @@
 import { seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
-import type { CommandResult } from '../../../../store/command-result.js';
+import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { stateSchema } from '../../../state-machine.js';
 import { deleteEntry, setEntry } from '../commands.js';
 import { configTable, entryKey, type JsonObject } from '../table.js';
-import { FirstEntries } from './first-entries.js';
+import { FirstEntries } from './config-server.js';
 
 const KIND = 'service-intentions';
 const configured = { kind: KIND, name: '*', sources: [{ name: '*', action: 'deny' }] };

@@ -1,0 +1,82 @@
+import type { Socket } from 'node:net';
+import {
+  type ByteStream,
+  type Endpoint,
+  plainAddress,
+  type ServerPort,
+  socketStream,
+} from '@konsul/runtime';
+import { RpcError } from '../errors.js';
+
+/**
+ * How long a connection may be idle before the operating system sends TCP keep-alive probes, in
+ * milliseconds.
+ */
+const SYSTEM_KEEP_ALIVE_MS = 15_000;
+
+/**
+ * Turns on TCP no-delay and keep-alive for a new socket, and ignores its `error` events, which
+ * would otherwise end the process. The owner learns of a failure through `close`.
+ */
+export function prepareSocket(socket: Socket): void {
+  socket.setNoDelay(true);
+  socket.setKeepAlive(true, SYSTEM_KEEP_ALIVE_MS);
+  socket.on('error', () => undefined);
+}
+
+/**
+ * Passes a socket whose first bytes have been read to its next reader: stops reading and puts the
+ * unused bytes back.
+ */
+export function stopReading(
+  socket: Socket,
+  onData: (bytes: Buffer) => void,
+  rest: Uint8Array,
+): void {
+  socket.off('data', onData);
+  socket.pause();
+  if (rest.length > 0) socket.unshift(rest);
+}
+
+/** Starts to listen. Rejects with RpcError `CLOSED` if the port is closed first. */
+export async function listening(port: ServerPort, at: Endpoint): Promise<Endpoint> {
+  try {
+    return await port.listen(at);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_SERVER_NOT_RUNNING') throw error;
+    throw new RpcError('CLOSED', 'the port was closed before it listened');
+  }
+}
+
+/**
+ * Returns a key that identifies a connection, even among several that this process has dialled to
+ * the same peer.
+ */
+export function socketKey({ remoteAddress, remotePort, localPort }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localPort}`;
+}
+
+export function remoteOf(socket: Socket): Endpoint {
+  return { host: plainAddress(socket.remoteAddress ?? 'unknown'), port: socket.remotePort ?? 0 };
+}
+
+/** Maps each stream to its socket, so that no public type has to expose Node's `Socket`. */
+const sockets = new WeakMap<ByteStream, Socket>();
+
+/** The stream of a connection after its handshake. {@link socketOf} finds its socket again. */
+export function streamOf(socket: Socket, remote: Endpoint): ByteStream {
+  const stream = socketStream(socket, remote);
+  sockets.set(stream, socket);
+  return stream;
+}
+
+/**
+ * The socket of a stream that this package made.
+ *
+ * @throws RpcError `INVALID_CONFIG` for any other stream.
+ */
+export function socketOf(stream: ByteStream): Socket {
+  const socket = sockets.get(stream);
+  if (socket !== undefined) return socket;
+  throw new RpcError('INVALID_CONFIG', 'the stream does not come from this package');
+}
