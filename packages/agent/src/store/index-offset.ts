@@ -7,13 +7,19 @@ import { defineTable, type Table } from './table.js';
 /** The log format of a state that has an offset. Older releases would compute other indexes. */
 export const INDEX_OFFSET_FORMAT = 4;
 
+/** The only row of {@link indexOffsetTable}. */
+export interface IndexOffset {
+  /** Invariant: above 0. Only a restore changes it, and never lowers it. */
+  readonly offset: number;
+}
+
 /**
  * Stores how far the indexes that clients see are ahead of the Raft log. A backup from another log
  * may have higher indexes than this log has reached. Blocking queries and fencing tokens need later
  * changes to get still higher ones, but Raft's log cannot skip entries. The table is empty until
  * such a backup is restored.
  */
-export const indexOffsetTable: Table<{ readonly offset: number }> = defineTable({
+export const indexOffsetTable: Table<IndexOffset> = defineTable({
   name: 'index-offsets',
   number: 80,
   isIndexed: false,

@@ -18,9 +18,13 @@ const evictionTargetRatio = 0.75;
  */
 export class RaftLog {
   readonly #terms: TermRuns;
-  /** The window (the entries in memory): `#entries[0]` has index `#windowFirstIndex`. */
+  /**
+   * The window (the entries in memory): `#entries[0]` has index `#windowFirstIndex`. Invariant: it
+   * reaches `lastIndex` without a gap, and evicts no entry before it is durable.
+   */
   #entries: Entry[] = [];
   #windowFirstIndex: number;
+  /** Invariant: the sum of `entryBytes` over `#entries`. */
   #windowBytes = 0;
   #durableIndex: number;
   #writingIndex: number;

@@ -37,7 +37,7 @@ export class Progress {
   state: ProgressState = 'probe';
   /**
    * The follower's log is durable and equal to the leader's up to here. It goes back only when the
-   * follower has lost its disk.
+   * follower has lost its disk. Invariant: `matchIndex` <= the leader's `lastIndex`.
    */
   matchIndex = 0;
   /**
@@ -46,19 +46,26 @@ export class Progress {
    * or an earlier one is just a delayed message.
    */
   matchRound = 0;
-  /** The next entry to send. In `replicate` it runs ahead of the acknowledgements. */
+  /**
+   * The next entry to send. In `replicate` it runs ahead of the acknowledgements. Invariant:
+   * `nextIndex` > `matchIndex`.
+   */
   nextIndex: number;
+  /** The appends that wait for an answer. Every change of `state` empties it. */
   readonly inflight: InflightWindow = new InflightWindow();
   /**
    * In state `probe`, where the leader sends one append at a time: true while it waits for the
    * answer.
    */
   isProbeSent = false;
-  /** The highest round the follower has answered. */
+  /**
+   * The highest round the follower has answered. It never falls, and never exceeds the leader's
+   * current round.
+   */
   answeredRound = 0;
   /**
    * The start time of the latest contact round that the follower has answered. The follower was in
-   * contact with the leader at that time or later.
+   * contact with the leader at that time or later. It never falls.
    */
   contactAtMs: number;
   /** The highest commit index that the follower has been told. */

@@ -55,8 +55,14 @@ export class RaftState {
   /** The time of the present call. */
   nowMs: number;
 
+  /** It never falls. */
   term: number;
+  /** The vote of `term`. Once cast, it stays until the term rises. */
   votedFor: string | undefined;
+  /**
+   * Invariant: `commitIndex` <= `log.lastIndex`. It never falls while the server runs, and may be
+   * ahead of `log.durableIndex`.
+   */
   commitIndex: number;
   role: RaftRole = { type: 'follower', leader: undefined };
   /** The leader and term that users were last notified of. */
@@ -86,13 +92,24 @@ export class RaftState {
    * while. Not in Ongaro's dissertation.
    */
   readonly votesFromMs: number;
-  /** This log is known to equal the log of the current term's leader up to here. */
+  /**
+   * This log is known to equal the log of the current term's leader up to here. It rises within a
+   * term, and is 0 when a term begins. A heartbeat commits nothing beyond it.
+   */
   matchedIndex = 0;
 
-  /** The last entry given to the state machine, and the last one it has applied. */
+  /**
+   * The last entry given to the state machine. Only committed entries that are durable here are
+   * given to it.
+   */
   applyingIndex: number;
+  /**
+   * The last entry that the state machine has applied. Invariant: `appliedIndex` <=
+   * `applyingIndex`.
+   */
   appliedIndex: number;
   applyingBatches: ApplyingBatch[] = [];
+  /** Invariant: the sum of the bytes in `applyingBatches`. */
   applyingBytes = 0;
   applyLoadId: number | undefined;
 

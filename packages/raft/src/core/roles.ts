@@ -60,6 +60,7 @@ export interface UncommittedBatch {
 /** Leads the current term. */
 export interface LeaderRole {
   readonly type: 'leader';
+  /** Invariant: one record for each member of the configuration in force, except this server. */
   readonly progress: Map<string, Progress>;
   /**
    * The index of the first entry of this leadership. A read may be answered, and the membership
@@ -83,7 +84,9 @@ export interface LeaderRole {
    * that message may still arrive at any time.
    */
   hasInvitedSuccessor: boolean;
+  /** Invariant: in log order, and each `lastIndex` is above the commit index. */
   uncommitted: UncommittedBatch[];
+  /** Invariant: the sum of the bytes in `uncommitted`. */
   uncommittedBytes: number;
 }
 

@@ -11,7 +11,7 @@ export interface Run extends Claim {
   readonly start: number;
   /**
    * This datacenter has all writes of the run up to this log index. 0 means that it may have none
-   * of them.
+   * of them. Invariant: `end` is 0 or at least `start`.
    */
   readonly end: number;
 }

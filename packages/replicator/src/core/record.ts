@@ -11,7 +11,7 @@ export interface FederationRecord extends Claim {
    * The secrets of the federation, newest first. Only the servers of members know them, so knowing
    * the newest one proves membership. Each removal of a datacenter adds a new secret. The older
    * ones let a member that was cut off during a removal recognise the record. Empty in messages
-   * that must not reveal the secrets.
+   * that must not reveal the secrets. Invariant: at most {@link SECRETS_MAX}.
    */
   readonly secrets: readonly string[];
   /** The names of the member datacenters, sorted. */

@@ -81,7 +81,12 @@ export interface Removal extends Claim {
 
 /** The role of a datacenter in its federation, as part of its replicated state. Immutable. */
 export interface RoleState {
+  /** Undefined outside a federation. */
   readonly record: FederationRecord | undefined;
+  /**
+   * The writes that this datacenter has. While a copy is unfinished, it claims no write of the
+   * source that it did not claim before.
+   */
   readonly line: RunHistory;
   /** The progress of copying from another datacenter; undefined when no copy is unfinished. */
   readonly catchUp: CatchUp | undefined;
@@ -90,7 +95,9 @@ export interface RoleState {
    * position can no longer be listed.
    */
   readonly horizon: Version | undefined;
+  /** Invariant: set only on the primary, and never together with `closed`. */
   readonly freeze: Freeze | undefined;
+  /** While it is set, this datacenter accepts no global write and begins no handover. */
   readonly closed: Closed | undefined;
   /**
    * The version assumed for all items written before the federation existed. Only used by hosts
@@ -102,7 +109,10 @@ export interface RoleState {
    * which still lists this datacenter, cannot make it a member again.
    */
   readonly removal?: Removal | undefined;
-  /** Increases with each change that makes older commands invalid. */
+  /**
+   * Increases with each change that makes older commands invalid. It never falls, even when the
+   * datacenter leaves its federation or restores a backup.
+   */
   readonly revision: number;
 }
 

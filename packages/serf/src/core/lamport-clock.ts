@@ -13,6 +13,7 @@ const LEAP_MAX = 2 ** 20;
  * rules of advance are Serf's.
  */
 export class LamportClock {
+  /** Invariant: above every time that `witness` has accepted. It never falls. */
   #time: number;
 
   /** Starts at 1, as Serf's clocks do after their first increment. */

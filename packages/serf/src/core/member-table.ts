@@ -34,7 +34,10 @@ export class MemberRecord {
     return this.#status;
   }
 
-  /** Lamport time of the latest intent about the member. */
+  /**
+   * Lamport time of the latest intent about the member. It never falls: an intent counts only if
+   * its time is higher.
+   */
   get statusTime(): number {
     return this.#statusTime;
   }
@@ -79,6 +82,10 @@ export class MemberRecord {
 /** All members that Serf knows. */
 export class MemberTable {
   readonly #byName = new Map<string, MemberRecord>();
+  /**
+   * Invariant: `#failed` and `#left` hold exactly the records with that status, in the order in
+   * which they got it.
+   */
   readonly #failed = new Set<MemberRecord>();
   readonly #left = new Set<MemberRecord>();
 

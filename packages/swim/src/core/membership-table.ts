@@ -35,12 +35,13 @@ export class MemberRecord {
   readonly name: string;
   /** The current suspicion. Set exactly while the state is `suspect`. */
   suspicion: Suspicion | undefined;
+  /** Set exactly while `suspicion` is. */
   suspicionDeadline: Deadline<SwimTimer> | undefined;
   /** Whether we have probed this member since it was added. */
   isProbed = false;
   /** When we last answered an outdated announcement of this member. */
   answeredStaleAtMs: number | undefined;
-  /** Index in the table's order. Only the table uses it. */
+  /** Only the table uses it. Invariant: `table.order[place]` is this record. */
   place = 0;
   #view: Member;
   #endpoint: Endpoint;
@@ -86,6 +87,7 @@ export class MemberRecord {
     return this.#view.versions;
   }
 
+  /** It falls only when a member that was gone returns at another address. */
   get incarnation(): number {
     return this.#view.incarnation;
   }
@@ -149,10 +151,16 @@ function wholeVersions(versions: VersionVector): VersionVector {
 
 /** All known members: by name, by address, and in the order in which they are probed. */
 export class MembershipTable {
+  /** Invariant: `#byName` and `#order` hold the same records, each once. */
   readonly #byName = new Map<string, MemberRecord>();
+  /**
+   * By address. Every record in it has that address now, but a record may be missing, since members
+   * can share an address.
+   */
   readonly #byPlace = new Map<string, MemberRecord>();
+  /** Invariant: the number of records in each state, so they add up to `size`. */
   readonly #counts: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
-  /** Dead members and members that left, longest gone first. */
+  /** Invariant: exactly the records in the states `dead` and `left`, longest gone first. */
   readonly #gone = new Set<MemberRecord>();
   #order: MemberRecord[] = [];
   /**

@@ -22,9 +22,15 @@ export interface KvPair extends Indexed {
    * bits.
    */
   readonly flags: bigint;
-  /** How many times the key was locked. */
+  /**
+   * How many times the key was locked. It rises by one when a session takes the free lock, and
+   * starts at 0 again only after the key was deleted.
+   */
   readonly lockIndex: number;
-  /** The session that holds the lock; empty: the key is not locked. */
+  /**
+   * The session that holds the lock; empty: the key is not locked. Invariant: it is set exactly
+   * while `lockTable` has a row for the key, which names the same session.
+   */
   readonly session: string;
 }
 
@@ -81,6 +87,10 @@ export const tombstoneTable: Table<Tombstone> = defineTable({
  */
 export interface HeldLock {
   readonly key: ByteString;
+  /**
+   * Invariant: between log entries this session exists, since the entry that ends it also frees its
+   * locks.
+   */
   readonly session: string;
 }
 

@@ -38,6 +38,7 @@ export const sessionFields = {
 export interface SessionDefinition extends PlainPart<typeof sessionFields> {
   /** The id of the session, a UUID. */
   readonly id: string;
+  /** Invariant: between log entries, the node of a stored session is in the catalogue. */
   readonly node: string;
   /**
    * Ids of checks on the session's node. The session ends when one of them becomes critical or is

@@ -70,6 +70,10 @@ export interface RolloutRecord {
   readonly changes: readonly RolloutChange[];
   /** The waves in the order in which they open. The last one matches every datacenter. */
   readonly waves: readonly Wave[];
+  /**
+   * Invariant: at most `waves.length`. Waves open in order and one at a time, so exactly the first
+   * `openWaveCount` of them have their `openedAtMs`.
+   */
   readonly openWaveCount: number;
   /** How long the watched datacenters must be healthy before the next wave opens. */
   readonly holdMs: number;
@@ -88,7 +92,10 @@ export interface RolloutRecord {
    * have the same id.
    */
   readonly startedAtMs: number;
-  /** When the rollout ended, in milliseconds since 1970; 0 if it has not ended. */
+  /**
+   * When the rollout ended, in milliseconds since 1970. Invariant: 0 exactly while `state` is
+   * `open` or `paused`.
+   */
   readonly endedAtMs: number;
 }
 
@@ -128,7 +135,10 @@ export interface LocalStatus extends Baseline {
   readonly startedAtMs: number;
   /** The index of this datacenter's log at which the wave arrived. */
   readonly atIndex: number;
-  /** The reason why this datacenter reverted the rollout. Empty while it serves the new values. */
+  /**
+   * The reason why this datacenter reverted the rollout. Empty while it serves the new values. Once
+   * set, it stays while the rollout is active, even if a new primary opens the wave again.
+   */
   readonly reason: string;
 }
 
