@@ -121,10 +121,10 @@ for (const { datacenter, areas } of everybody) {
   for (const [peerDatacenter, area] of areas) {
     // One address of each side is enough to join: gossip finds the other servers.
     const sides = [datacenter, peerDatacenter];
-    const doors = everybody.filter(
+    const seeds = everybody.filter(
       (server) => server.id === 'a' && sides.includes(server.datacenter),
     );
-    await area.join(doors.map(({ address }) => address));
+    await area.join(seeds.map(({ address }) => address));
   }
 }
 

@@ -12,7 +12,7 @@ interface Beat {
   readonly count: number;
 }
 
-const TELL_EVERY_MS = 200;
+const REPORT_EVERY_MS = 200;
 const SILENT_MS = 3_000;
 const LEFT = Number.MAX_SAFE_INTEGER;
 
@@ -48,7 +48,7 @@ export const protocol: SimulatedProtocol = {
       const met = others.map((member) => (beats.get(member) as Beat).endpoint);
       const peer = pick(rng, [...met, ...seeds]);
       if (peer !== undefined) datagrams.send(peer, Buffer.from(JSON.stringify([...beats])));
-      clock.schedule(clock.nowMs() + TELL_EVERY_MS, report);
+      clock.schedule(clock.nowMs() + REPORT_EVERY_MS, report);
     };
     datagrams
       .listen((_from, bytes) => {

@@ -41,7 +41,7 @@ export class Cluster {
    * Two counts: how often a member suspected another one after its own probe failed, and how often
    * a member declared another one gone.
    */
-  get verdicts() {
+  get accusations() {
     return { suspicions: this.#suspicions, deaths: this.#deaths };
   }
 

@@ -76,10 +76,10 @@ async function disturb(command, { disturbance, settings, seed }) {
     await proxy.ask({ cmd: 'open' });
     await cluster.join();
     await sleep(SETTLE_MS);
-    const before = cluster.verdicts;
+    const before = cluster.accusations;
     await proxy.ask({ cmd: 'faults', of: disturbance });
     await sleep(faultMs);
-    const after = cluster.verdicts;
+    const after = cluster.accusations;
     return {
       suspicions: after.suspicions - before.suspicions,
       deaths: after.deaths - before.deaths,

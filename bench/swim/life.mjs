@@ -78,12 +78,12 @@ async function live(command, n, { broadcasts, kills, steadyMs, port }) {
   try {
     await cluster.join();
     await sleep(SETTLE_MS);
-    const before = cluster.verdicts.suspicions;
+    const before = cluster.accusations.suspicions;
     const { packetsPerMs } = await cluster.use(QUIET_MS);
     const heard = [];
     for (let i = 0; i < broadcasts; i += 1) heard.push(await cluster.broadcast(i, packetsPerMs));
     const { cpuMs, rssMb } = await cluster.use(steadyMs);
-    const falseSuspicions = cluster.verdicts.suspicions - before;
+    const falseSuspicions = cluster.accusations.suspicions - before;
     const victims = Array.from({ length: kills }, (_, index) => n - 1 - index);
     const deaths = await cluster.kill(victims);
     return {

@@ -13,7 +13,7 @@ import { ReleaseRecordings } from '../../../test-support/release-recordings.js';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
 import { defaultSettings } from '../src/config/defaults.js';
 import { aclAuthorizer } from '../src/features/access/acl/authorizer.js';
-import { checkView } from '../src/features/data/catalog/check-view.js';
+import { checkView } from '../src/features/data/catalog/node-views.js';
 import { autopilotSettings } from '../src/features/operations/autopilot/endpoints.js';
 import {
   type StoredSettings,

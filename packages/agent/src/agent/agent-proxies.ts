@@ -1,6 +1,6 @@
 import type { AgentApi } from '@konsul/discovery';
 import { SidecarProxy } from '@konsul/mesh';
-import type { AgentContext } from '../cluster/gossip/pools.js';
+import type { AgentContext } from '../cluster/agent-context.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { OwnProxies } from '../machine/proxies/own-proxies.js';

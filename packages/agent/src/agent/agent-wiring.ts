@@ -1,9 +1,10 @@
 import { ApiClient } from '@konsul/client/fetch';
 import type { FederationRouter } from '@konsul/federation-router';
 import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '@konsul/rpc';
+import type { AgentContext } from '../cluster/agent-context.js';
 import type { Client } from '../cluster/client.js';
 import { watchClocks } from '../cluster/clock-watch.js';
-import { type AgentContext, LAN_AREA_ID } from '../cluster/gossip/pools.js';
+import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { reportLeadership } from '../cluster/raft-metrics.js';
 import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';

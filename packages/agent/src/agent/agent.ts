@@ -1,10 +1,10 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, TlsCredentials } from '@konsul/rpc';
 import { randomUuid } from '@konsul/runtime';
+import type { AgentContext } from '../cluster/agent-context.js';
 import { Client } from '../cluster/client.js';
 import { openKeyrings } from '../cluster/gossip/keyrings.js';
 import { decodeServerTags } from '../cluster/gossip/member-tags.js';
-import type { AgentContext } from '../cluster/gossip/pools.js';
 import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
 import { Server } from '../cluster/server.js';

@@ -1,7 +1,8 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
+import type { AgentContext } from '../cluster/agent-context.js';
 import type { Client } from '../cluster/client.js';
-import { type AgentContext, LAN_AREA_ID } from '../cluster/gossip/pools.js';
+import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { Server } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { createAgentControl } from '../control/agent-control.js';

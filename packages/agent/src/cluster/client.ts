@@ -2,8 +2,9 @@ import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
 import { openListener } from '../kit/open-listener.js';
 import type { Requester } from '../request/requester.js';
+import type { AgentContext } from './agent-context.js';
 import { announcedClusterId } from './gossip/cluster-identity.js';
-import { type AgentContext, createLanPool, LAN_AREA_ID, routeThrough } from './gossip/pools.js';
+import { createLanPool, LAN_AREA_ID, routeThrough } from './gossip/pools.js';
 
 /**
  * Direct connections to other datacenters, for a client that reaches no server of its own

@@ -1,10 +1,10 @@
 import type { Raft } from '@konsul/raft';
 import type { Serf } from '@konsul/serf';
+import type { AgentContext } from './agent-context.js';
 import { successorFor, type VoterDisk, whyNoSpace } from './full-disk-rule.js';
 import { withoutFormerNames } from './gossip/former-names.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { AgentContext } from './gossip/pools.js';
 import { createRepeater, type Repeater } from './repeater.js';
 
 /**

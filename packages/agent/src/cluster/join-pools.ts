@@ -1,8 +1,8 @@
 import type { Cancel } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
+import type { AgentContext } from './agent-context.js';
 import { findingPool } from './finding-pool.js';
 import { decodeServerTags } from './gossip/member-tags.js';
-import type { AgentContext } from './gossip/pools.js';
 import { keepServers } from './keep-servers.js';
 import { retryJoin } from './retry-join.js';
 

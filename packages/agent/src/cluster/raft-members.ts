@@ -1,12 +1,12 @@
 import type { Configuration, MembershipChange, Raft } from '@konsul/raft';
 import { formatEndpoint } from '@konsul/runtime';
 import { writtenFormat } from '../store/log-format.js';
+import type { AgentContext } from './agent-context.js';
 import { admissionBlocker } from './format-gate.js';
 import { clusterConflict } from './gossip/cluster-identity.js';
 import { withoutFormerNames } from './gossip/former-names.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { AgentContext } from './gossip/pools.js';
 import { LeaderWork } from './leader-work.js';
 import type { ServerParts } from './server-module.js';
 

@@ -1,6 +1,6 @@
 import type { Metrics } from '@konsul/runtime';
 import type { ServerRole } from '../request/server-role.js';
-import type { AgentContext } from './gossip/pools.js';
+import type { AgentContext } from './agent-context.js';
 import { createRepeater } from './repeater.js';
 
 /** The gauges are set at intervals, because `onLeaderChanged` does not report a lost leader. */

@@ -3,7 +3,7 @@ import {
   type FederationRouter,
   type RouterServer,
 } from '@konsul/federation-router';
-import type { AgentContext } from './gossip/pools.js';
+import type { AgentContext } from './agent-context.js';
 
 /**
  * Makes the router of an agent, which chooses the server for each request. It regards a server as

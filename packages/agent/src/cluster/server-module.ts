@@ -7,9 +7,9 @@ import type { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
 import type { RequestCaller, ServerRole } from '../request/server-role.js';
 import type { StateHolder } from '../store/state-holder.js';
+import type { AgentContext } from './agent-context.js';
 import type { Consensus } from './consensus.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { AgentContext } from './gossip/pools.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { RaftGroup } from './raft-group.js';
 

@@ -16,7 +16,7 @@ import { REQUEST_METHOD } from '../request/forwarder.js';
 import { answerInParts, LONG_REQUEST_METHOD } from '../request/long-call.js';
 import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
-import type { AgentContext } from './gossip/pools.js';
+import type { AgentContext } from './agent-context.js';
 
 /**
  * Creates the listener for the single port of a server, which is used for calls, Raft and the

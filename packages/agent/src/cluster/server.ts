@@ -8,6 +8,7 @@ import type { RequestPath } from '../request/request-path.js';
 import type { ServerRole } from '../request/server-role.js';
 import { writtenFormat } from '../store/log-format.js';
 import { LOG_FORMAT } from '../version.js';
+import type { AgentContext } from './agent-context.js';
 import { Consensus } from './consensus.js';
 import { createServerRole } from './create-role.js';
 import {
@@ -23,7 +24,6 @@ import { wideTags } from './gossip/agent-tags.js';
 import type { ClusterIdentity } from './gossip/cluster-identity.js';
 import { ownCluster } from './gossip/own-cluster.js';
 import type { PoolMember } from './gossip/pool-member.js';
-import type { AgentContext } from './gossip/pools.js';
 import { ServerPools } from './gossip/server-pools.js';
 import { allDone } from './promises.js';
 import { createRaftGroup, type RaftGroup } from './raft-group.js';

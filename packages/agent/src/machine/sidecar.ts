@@ -4,7 +4,7 @@ import type { PortSettings } from '../config/network-settings.js';
 import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../features/data/catalog/mesh.js';
 import type { ServiceDefinition, ServiceProxy } from '../features/data/catalog/model.js';
-import { proxySettings } from '../features/data/catalog/proxy-view.js';
+import { proxySettings } from '../features/data/catalog/service-view.js';
 
 const SUFFIX = '-sidecar-proxy';
 const LISTENING_INTERVAL_MS = 10_000;

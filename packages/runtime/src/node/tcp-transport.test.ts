@@ -37,14 +37,14 @@ it('a transport bound by a host name reports the resolved address', async () => 
   expect(['127.0.0.1', '::1']).toContain(endpoint.host);
 });
 
-interface Told {
+interface Reported {
   readonly stream: ByteStream;
   readonly words: string[];
   /** Resolves when the stream has reported this event. */
   until(word: string): Promise<void>;
 }
 
-function listenTo(stream: ByteStream): Told {
+function listenTo(stream: ByteStream): Reported {
   const words: string[] = [];
   const waiting: { word: string; resolve: () => void }[] = [];
   const report = (word: string): void => {
@@ -63,9 +63,9 @@ function listenTo(stream: ByteStream): Told {
   return { stream, words, until };
 }
 
-async function connectPair(): Promise<{ client: Told; server: Told }> {
-  let accept: ((server: Told) => void) | undefined;
-  const accepted = new Promise<Told>((resolve) => {
+async function connectPair(): Promise<{ client: Reported; server: Reported }> {
+  let accept: ((server: Reported) => void) | undefined;
+  const accepted = new Promise<Reported>((resolve) => {
     accept = resolve;
   });
   const endpoint = await create().listen((stream) => accept?.(listenTo(stream)));

@@ -1,6 +1,6 @@
 import type { DataDirectory } from '../../config/data-directory.js';
+import type { AgentContext } from '../agent-context.js';
 import { ClusterIdentity, clusterIdOf } from './cluster-identity.js';
-import type { AgentContext } from './pools.js';
 
 /** Creates this server's {@link ClusterIdentity} from its configuration and data directory. */
 export function ownCluster(

@@ -1,36 +1,17 @@
 import { type AreaTransportOptions, createAreaTransport } from '@konsul/area-transport';
 import { attachPool, type FederationRouter, type RouterServer } from '@konsul/federation-router';
-import type { Clock, Disk, Logger, MetricLabels, Metrics, Network, Rng } from '@konsul/runtime';
+import type { MetricLabels } from '@konsul/runtime';
 import type { Serf, SerfMember, SerfOptions } from '@konsul/serf';
 import type { AgentConfig, SegmentConfig } from '../../config/agent-config.js';
 import type { GossipSettings } from '../../config/network-settings.js';
 import { listenHost } from '../../kit/open-listener.js';
-import type { Tracer } from '../../request/tracer.js';
-import type { Turns } from '../../request/turns.js';
+import type { AgentContext } from '../agent-context.js';
 import { lanTags, wideTags } from './agent-tags.js';
 import { clusterConflict, namesakeConflict } from './cluster-identity.js';
-import type { Keyrings, PersistedKeyring } from './keyrings.js';
+import type { PersistedKeyring } from './keyrings.js';
 import { decodeServerTags, gatewaysOf, isDialOnly } from './member-tags.js';
 import { idConflict, lanRefusal, serverPoolRefusal } from './merge-rule.js';
 import { createReportedPool } from './reported-pool.js';
-
-/** The objects that are needed to create any gossip pool of an agent. */
-export interface AgentContext {
-  readonly config: AgentConfig;
-  readonly nodeId: string;
-  readonly keyrings: Keyrings;
-  readonly clock: Clock;
-  readonly rng: Rng;
-  readonly disk: Disk;
-  /** If it is absent, the agent uses the machine's sockets. */
-  readonly network?: Network | undefined;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  /** Sends traces. If it is absent, the agent sends none. */
-  readonly tracer?: Tracer | undefined;
-  /** Divides long work into turns of the event loop. */
-  readonly turns: Turns;
-}
 
 /** The router's id for the LAN pool. */
 export const LAN_AREA_ID = 'lan';

@@ -1,6 +1,7 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
 import { openListener } from '../../kit/open-listener.js';
+import type { AgentContext } from '../agent-context.js';
 import { serversForSegment, serversToFlood } from '../flood-rule.js';
 import { allDone } from '../promises.js';
 import { lanTags } from './agent-tags.js';
@@ -8,7 +9,6 @@ import { withoutFormerSegments } from './former-names.js';
 import { decodeServerTags } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 import {
-  type AgentContext,
   createLanPool,
   createSegmentPool,
   createWanPool,

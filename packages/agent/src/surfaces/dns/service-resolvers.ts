@@ -1,6 +1,6 @@
 import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
-import { serviceHealthView } from '../../features/data/catalog/check-view.js';
 import { serviceHealthSchema } from '../../features/data/catalog/filter-schemas.js';
+import { serviceHealthView } from '../../features/data/catalog/node-views.js';
 import { type ServiceHealth, worstOf } from '../../features/data/catalog/service-health.js';
 import { configGet } from '../../features/mesh/config-entries/endpoints.js';
 import { canonicalContent } from '../../features/mesh/config-entries/read-entry.js';

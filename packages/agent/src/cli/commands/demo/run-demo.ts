@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { type Clock, systemClock } from '@konsul/runtime';
+import { AgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';
-import { boundedHttp } from './bounded-http.js';
+import type { HttpTransport } from '../../http-transport.js';
 import { describeAgents } from './closing.js';
 import { DemoCluster } from './demo-cluster.js';
 import { makeDemoDirectory, removeLeftovers } from './demo-directory.js';
@@ -159,4 +160,23 @@ function showAgents({ screen, model, program }: DemoOptions, cluster: DemoCluste
   for (const command of model.commandsToTry(cluster, program)) screen.line(`  ${command}`);
   screen.line();
   screen.line(`${colors.bold('Ctrl-C')} stops everything and removes its data.`);
+}
+
+/**
+ * Wraps a transport so that each request has a time limit. When the limit is reached, the promise
+ * rejects; the request keeps running, but its result is ignored.
+ */
+function boundedHttp(http: HttpTransport, clock: Clock, timeoutMs: number): HttpTransport {
+  return (request) =>
+    new Promise((resolve, reject) => {
+      const cancel = clock.schedule(clock.nowMs() + timeoutMs, () =>
+        reject(
+          new AgentError(
+            'UNREACHABLE',
+            `no answer from ${request.url.host} within ${timeoutMs} ms`,
+          ),
+        ),
+      );
+      http(request).then(resolve, reject).finally(cancel);
+    });
 }

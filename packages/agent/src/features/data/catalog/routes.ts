@@ -27,7 +27,7 @@ import { listInstances } from './instance-routes.js';
 import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
 import { catalogConnectNodes } from './mesh-endpoints.js';
 import type { NodePart } from './messages.js';
-import { nodeView } from './node-view.js';
+import { nodeView } from './node-views.js';
 import { nodeServiceView, serviceNodeView } from './service-view.js';
 
 const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };

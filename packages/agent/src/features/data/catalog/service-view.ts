@@ -8,9 +8,10 @@ import {
   type NodeService,
   nodeFields,
   type ServiceDefinition,
+  type ServiceProxy,
 } from './model.js';
-import { proxyView } from './proxy-view.js';
 import { type AddressView, nodeAddress, serviceAddress } from './reachable-address.js';
+import { said } from './said.js';
 import type { ServiceInstance } from './services.js';
 
 // The compiler does not check the names in a spread, so optional fields are compared with these.
@@ -141,4 +142,27 @@ function addressViews(
 
 function isEmpty(map: object): boolean {
   return Object.keys(map).length === 0;
+}
+
+/**
+ * The settings of a proxy in the form of the API. A service that is not a proxy gets the empty
+ * fields that clients expect.
+ */
+function proxyView(given: ServiceProxy | undefined): api.ServiceProxy {
+  return {
+    ...said<api.ServiceProxy>({
+      DestinationServiceName: given?.destinationServiceName ?? '',
+      DestinationServiceID: given?.destinationServiceId ?? '',
+    }),
+    Mode: '',
+    MeshGateway: {},
+    Expose: {},
+    ...proxySettings(given),
+  };
+}
+
+/** All settings of a proxy except for the service that it serves. */
+export function proxySettings(given: ServiceProxy | undefined): api.ServiceProxy {
+  const { settings = '' } = given ?? {};
+  return settings === '' ? {} : (JSON.parse(settings) as api.ServiceProxy);
 }

@@ -5,11 +5,11 @@ import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
-import { checkView, serviceHealthView } from '../catalog/check-view.js';
 import { checkSchema, serviceHealthSchema } from '../catalog/filter-schemas.js';
 import { listInstances } from '../catalog/instance-routes.js';
 import { filterOf, nodesRequestOf } from '../catalog/list-query.js';
 import { healthConnectNodes } from '../catalog/mesh-endpoints.js';
+import { checkView, serviceHealthView } from '../catalog/node-views.js';
 import {
   healthChecksInState,
   healthNodeChecks,

@@ -1,7 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { orNull } from '../../../kit/http/or-null.js';
 import { plainView } from '../../../kit/plain-views.js';
-import { serviceHealthView } from '../catalog/check-view.js';
+import { serviceHealthView } from '../catalog/node-views.js';
 import type { AddressView } from '../catalog/reachable-address.js';
 import type { QueryPiece } from './messages.js';
 import {

@@ -4,10 +4,10 @@ import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { AclRight } from '../../../request/access-rule.js';
 import { checkRegistrationBody, statusOf, ttlReportBody } from '../../data/catalog/check-body.js';
-import { checkView } from '../../data/catalog/check-view.js';
 import { checkSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
+import { checkView } from '../../data/catalog/node-views.js';
 import type { AgentRouteContext } from './local-agent.js';
 import { demandOwn, listOwn, onCheck, toRegisterCheck, unknownCheck } from './local-rights.js';
 

@@ -1,5 +1,5 @@
 import type { Replicator } from '@konsul/replicator';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 
 /** Time between two attempts. */
 const RETRY_INTERVAL_MS = 1000;

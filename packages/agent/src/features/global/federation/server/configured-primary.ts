@@ -1,6 +1,6 @@
 import type { Replicator } from '@konsul/replicator';
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { roleOf } from '../table.js';

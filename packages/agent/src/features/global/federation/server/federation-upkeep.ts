@@ -6,8 +6,8 @@ import {
   type Pace,
   paceOf,
 } from '@konsul/runtime';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { TombstoneClock } from '../../../../cluster/tombstone-clock.js';
 import type { GlobalKind } from '../../../../request/global-kind.js';

@@ -9,10 +9,10 @@ import {
   type WriteOperation,
 } from '@konsul/replicator';
 import type { Cancel } from '@konsul/runtime';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
 import type { StateHolder } from '../../../../store/state-holder.js';

@@ -1,5 +1,5 @@
 import type { Claim, Version } from '@konsul/replicator';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type {
   Committed,
   GlobalCaller,

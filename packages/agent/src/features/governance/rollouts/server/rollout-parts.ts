@@ -1,7 +1,7 @@
 import type { WriteOperation } from '@konsul/replicator';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import type { Federation } from '../../../global/federation/server/federation.js';

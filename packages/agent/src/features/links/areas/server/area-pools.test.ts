@@ -10,7 +10,7 @@ import type { Serf, SerfEvents, SerfMember } from '@konsul/serf';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { serverMember } from '../../../../../test/support/pool-members.js';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Area } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';

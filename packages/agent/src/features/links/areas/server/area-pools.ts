@@ -1,6 +1,7 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import {
   joinReason,
@@ -9,7 +10,7 @@ import {
   withPortHint,
 } from '../../../../cluster/gossip/join-reason.js';
 import { buildOf, decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
-import { type AgentContext, routeThrough } from '../../../../cluster/gossip/pools.js';
+import { routeThrough } from '../../../../cluster/gossip/pools.js';
 import { allDone } from '../../../../cluster/promises.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { RequestError } from '../../../../request/request-error.js';

@@ -5,7 +5,7 @@ import {
   type Reach,
 } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import type { RelayRefusal } from '../../../../request/relay-rule.js';
 import type { Relay, Relays } from '../../../../request/relays.js';

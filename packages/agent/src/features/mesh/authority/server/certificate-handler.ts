@@ -4,7 +4,7 @@ import {
   type PortListener,
   type RpcHandler,
 } from '@konsul/rpc';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../../../request/forwarder.js';

@@ -1,7 +1,7 @@
 import type { RouterServer } from '@konsul/federation-router';
 import { createConnectionPool, isRpcError } from '@konsul/rpc';
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { agentTokenOf } from '../../../../config/own-tokens.js';
 import { loadTrust } from '../../../../config/tls-material.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../../request/envelope-codec.js';

@@ -12,9 +12,9 @@ import {
   timeoutSignal,
 } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
 import { answerWithin } from '../../../../cluster/promises.js';
 import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
 import { askServer } from '../../../../request/ask-server.js';

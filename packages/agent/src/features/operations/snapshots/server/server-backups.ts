@@ -1,4 +1,4 @@
-import type { AgentContext } from '../../../../cluster/gossip/pools.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Server } from '../../../../cluster/server.js';
 import { BACKUP_CHECK_ID } from '../../../../config/backup-service.js';
 import type { DataDirectory } from '../../../../config/data-directory.js';

@@ -13,11 +13,11 @@ import {
   formatEndpoint,
 } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
+import type { AgentContext } from '../../../../../cluster/agent-context.js';
 import {
   acceptsReverseConnections,
   isDialOnly,
 } from '../../../../../cluster/gossip/member-tags.js';
-import type { AgentContext } from '../../../../../cluster/gossip/pools.js';
 import type { Area } from '../../table.js';
 import type { AreaMemory } from '../area-memory.js';
 import { type ReverseEffect, type ReverseInput, ReversePlan } from './reverse-plan.js';

@@ -18,8 +18,8 @@ import { CountingMetrics } from '@konsul/runtime/testing';
 import type { SerfEvents, SerfMember } from '@konsul/serf';
 import { afterEach, expect, test } from 'vitest';
 import { serverMember } from '../../../../../../test/support/pool-members.js';
+import type { AgentContext } from '../../../../../cluster/agent-context.js';
 import { encodeDialTags } from '../../../../../cluster/gossip/member-tags.js';
-import type { AgentContext } from '../../../../../cluster/gossip/pools.js';
 import { acceptReverseConnections } from './accept-reverse.js';
 import { offerReverseConnections, type ReverseOptions } from './offer-reverse.js';
 

@@ -1,9 +1,15 @@
 import type * as api from '@konsul/client/api';
 import { filledView, type PlainIn, plainView } from '../../../kit/plain-views.js';
 import type { Indexed } from '../../../store/indexed.js';
-import { type CheckProbe, catalogCheckFields, type HealthCheck, probeFields } from './model.js';
-import { nodeView } from './node-view.js';
-import type { AddressView } from './reachable-address.js';
+import {
+  type CatalogNode,
+  type CheckProbe,
+  catalogCheckFields,
+  type HealthCheck,
+  nodeFields,
+  probeFields,
+} from './model.js';
+import { type AddressView, nodeAddress } from './reachable-address.js';
 import { said } from './said.js';
 import type { ServiceHealth } from './service-health.js';
 import { nodeServiceView } from './service-view.js';
@@ -47,5 +53,19 @@ function definitionView(probe: CheckProbe): api.HealthCheckDefinition {
       Header: probe.header,
       ...(probe.settings === undefined ? {} : (JSON.parse(probe.settings) as object)),
     }),
+  };
+}
+
+/** A node in the form of the API. */
+export function nodeView(node: CatalogNode, addresses: AddressView): api.Node {
+  return {
+    ...plainView(nodeFields, node),
+    Node: node.node,
+    Address: nodeAddress(node, addresses),
+    Datacenter: node.datacenter,
+    TaggedAddresses: node.taggedAddresses,
+    Meta: node.meta,
+    CreateIndex: node.createIndex,
+    ModifyIndex: node.modifyIndex,
   };
 }

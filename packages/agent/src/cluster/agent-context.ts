@@ -1,0 +1,23 @@
+import type { Clock, Disk, Logger, Metrics, Network, Rng } from '@konsul/runtime';
+import type { AgentConfig } from '../config/agent-config.js';
+import type { Tracer } from '../request/tracer.js';
+import type { Turns } from '../request/turns.js';
+import type { Keyrings } from './gossip/keyrings.js';
+
+/** What all parts of one agent share: its configuration and identity, its host and its telemetry. */
+export interface AgentContext {
+  readonly config: AgentConfig;
+  readonly nodeId: string;
+  readonly keyrings: Keyrings;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly disk: Disk;
+  /** If it is absent, the agent uses the machine's sockets. */
+  readonly network?: Network | undefined;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** Sends traces. If it is absent, the agent sends none. */
+  readonly tracer?: Tracer | undefined;
+  /** Divides long work into turns of the event loop. */
+  readonly turns: Turns;
+}
