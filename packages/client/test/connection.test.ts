@@ -65,6 +65,20 @@ test('an address may have a path and a password, which no message shows', async 
   });
 });
 
+test.each(['ann:secret@a:99999', 'ftp://ann:secret@a', 'ann:se/cret@a', 'ann:100%secret@a'])(
+  'the refusal of the address %s names the cause, and not the password',
+  (address) => {
+    expect(() => clientOf({ address })).toThrow(/^\[INVALID_ARGUMENT\] address (?!.*cret)/);
+  },
+);
+
+test('a password without a user is sent, and no message shows it', async () => {
+  const address = await listen(createServer(echo));
+  expect(await clientOf({ address: `:secret@${address}` }).call(LEADER)).toContain(btoa(':secret'));
+  const call = clientOf({ address: `:secret@127.0.0.1:${await freePort()}` }).call(LEADER);
+  await expect(call).rejects.toThrow('the agent at http://127.0.0.1:');
+});
+
 test('a Unix socket gets a key with dots unchanged, and fetch refuses such a key', async () => {
   const path = await listen(createServer(echo), join(folder, 'agent.sock'));
   const call = { params: { key: 'a/../b' } };
@@ -111,6 +125,7 @@ test('TLS verifies the agent, and shows the certificate of the caller', async ()
 test.each<[ClientOptions, string]>([
   [{ address: 'ftp://a' }, 'address must be like'],
   [{ address: 'http://127.0.0.1:1', tls: {} }, 'tls has no effect'],
+  [{ address: 'unix:///a.sock', tls: {} }, 'tls has no effect'],
   [{ tls: { ca: 'ca.pem' } }, 'tls.ca holds no certificate in PEM form'],
   [{ tls: { cert: 'x' } }, "the client's key is missing"],
   [{ tls: { cert: 'x', key: 'y' } }, 'a certificate or key cannot be used'],
@@ -138,6 +153,42 @@ test('a call ends with its signal, its time limit, an error of onData, or the cl
   server.once('request', () => void client.close());
   await expect(client.call(LEADER)).rejects.toMatchObject({ code: 'CLOSED' });
   await expect(client.call(LEADER)).rejects.toMatchObject({ code: 'CLOSED' });
+});
+
+test('a time limit is a number of milliseconds, and may be infinite', async () => {
+  const address = `http://${await listen(createServer(echo))}`;
+  for (const client of [clientOf({ address }), new ApiClient(fetchTransport({ address }))]) {
+    for (const timeoutMs of [-1, Number.NaN, '5s' as never])
+      await expect(client.call(LEADER, { timeoutMs })).rejects.toThrow('timeoutMs must be');
+    for (const timeoutMs of [0, 60_000.5, 2 ** 40, Number.POSITIVE_INFINITY])
+      expect(await client.call(LEADER, { timeoutMs })).toContain('leader');
+  }
+});
+
+test('a token function that hangs or gives no text ends only its call', async () => {
+  const address = await listen(createServer(echo));
+  const client = clientOf({ address, token: () => new Promise(() => undefined) });
+  await expect(client.call(LEADER, { timeoutMs: 20 })).rejects.toThrow('no token within 20 ms');
+  const closed = expect(client.call(LEADER)).rejects.toMatchObject({ code: 'CLOSED' });
+  await Promise.all([client.close(), closed]);
+  await expect(clientOf({ address, token: () => undefined as never }).call(LEADER)).rejects.toThrow(
+    '[INVALID_ARGUMENT] the token must be a text',
+  );
+});
+
+test('a watch outlasts a token function that fails once', async () => {
+  let count = 0;
+  const client = clientOf({
+    address: await listen(createServer((_, response) => response.end(`{"web":["${count}"]}`))),
+    token: () => (++count === 2 ? Promise.reject(new Error('the vault is sealed')) : 't'),
+  });
+  const errors: unknown[] = [];
+  const watch = client.watch('GET /v1/catalog/services', {
+    onError: (error) => errors.push(error),
+  });
+  expect((await watch.next()).value).toEqual({ web: ['1'] });
+  expect((await watch.next()).value).toEqual({ web: ['3'] });
+  expect(errors).toMatchObject([{ detail: 'the token function has failed: the vault is sealed' }]);
 });
 
 test('an answer that is cut off or is no JSON counts as a failure', async () => {

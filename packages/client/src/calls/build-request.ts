@@ -3,10 +3,13 @@ import type { UntypedOptions } from './call-options.js';
 import { stringifyJson } from './json.js';
 import type { HttpRequest } from './transport.js';
 
+/** The longest delay of a timer. */
+const TIMEOUT_MS_MAX = 0x7fffffff;
+
 /**
  * Turns a call into an HTTP request.
  *
- * @throws ApiError `INVALID_ARGUMENT` if the name is none of a route, or a part of the path is missing.
+ * @throws ApiError `INVALID_ARGUMENT` for a wrong name of a route, part of the path, or time limit.
  */
 export function buildRequest(name: string, options: UntypedOptions): HttpRequest {
   const [, method, path = '', fixed] =
@@ -26,10 +29,19 @@ export function buildRequest(name: string, options: UntypedOptions): HttpRequest
     headers,
     body: isSentAsItIs(body) ? body : stringifyJson(body),
     signal,
-    timeoutMs,
+    timeoutMs: timeLimitOf(timeoutMs),
     isBackground: options.isBackground === true,
     onData,
   };
+}
+
+/** @returns a delay that timers accept, or undefined for no limit. */
+function timeLimitOf(timeoutMs: unknown = 0): number | undefined {
+  if (typeof timeoutMs !== 'number' || !(timeoutMs >= 0)) {
+    const detail = `timeoutMs must be a number of at least 0; it is ${String(timeoutMs)}`;
+    throw new ApiError('INVALID_ARGUMENT', detail);
+  }
+  return timeoutMs === 0 || timeoutMs > TIMEOUT_MS_MAX ? undefined : Math.ceil(timeoutMs);
 }
 
 function isSentAsItIs(body: unknown): body is HttpRequest['body'] {

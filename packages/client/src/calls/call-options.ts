@@ -7,7 +7,7 @@ export interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** The token for this call; empty for none. Default: that of the client. */
   readonly token?: string | undefined;
-  /** The call fails with `UNREACHABLE` if no data arrives for this long. Default: no limit. */
+  /** The call fails with `UNREACHABLE` if no data arrives for this long. Default 0: no limit. */
   readonly timeoutMs?: number | undefined;
   /** The call does not keep the process running, and waits for no free connection. */
   readonly isBackground?: boolean | undefined;

@@ -47,7 +47,7 @@ export interface ConnectionSettings {
     | { readonly host: string; readonly port: string | undefined };
   /** The path before `/v1/`, for an agent behind a proxy; no slash at its end. */
   readonly pathPrefix: string;
-  readonly token: () => string | Promise<string>;
+  readonly token: NonNullable<ConnectionOptions['token']>;
   /** `user:password`, for a proxy before the agent. */
   readonly auth: string | undefined;
   /** Undefined for plain HTTP. */
@@ -64,36 +64,46 @@ export function connectionSettings(options: ConnectionOptions): ConnectionSettin
       .map((name) => ({ name, value: env[name]?.trim() ?? '' }))
       .find(({ value }) => value !== '');
   const address = options.address?.trim() || (variable('HTTP_ADDR')?.value ?? '127.0.0.1:8500');
-  const given =
+  const token =
     options.token ?? fileOf(variable('HTTP_TOKEN_FILE')) ?? variable('HTTP_TOKEN')?.value ?? '';
-  const token = typeof given === 'function' ? given : (): string => given;
   const auth = variable('HTTP_AUTH')?.value;
   const socketPath = /^unix:(?:\/\/)?(.+)$/i.exec(address)?.[1];
   if (socketPath !== undefined) {
+    if (options.tls !== undefined)
+      throw new ApiError('INVALID_ARGUMENT', 'tls has no effect with a Unix socket');
     return { address, place: { socketPath }, pathPrefix: '', token, auth, tls: undefined };
   }
   const usesTls =
     options.tls !== undefined || /^(1|t|true)$/i.test(variable('HTTP_SSL')?.value ?? '');
-  const url = urlOf(address, usesTls);
+  const { url, login } = parseAddress(address, usesTls);
   if (options.tls !== undefined && url.protocol === 'http:') {
     throw new ApiError('INVALID_ARGUMENT', `tls has no effect with ${url.origin}; use https://`);
   }
   return {
-    address: url.username === '' ? address : url.origin,
+    address: login === undefined ? address : url.origin,
     place: { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port || undefined },
     pathPrefix: url.pathname.replace(/(\/v1)?\/*$/, ''),
     token,
-    auth: url.username === '' ? auth : decodeURIComponent(`${url.username}:${url.password}`),
+    auth: login ?? auth,
     tls: url.protocol === 'https:' ? tlsSettings(options.tls ?? {}, variable) : undefined,
   };
 }
 
-function urlOf(address: string, usesTls: boolean): URL {
+/** @returns also the `user:password` in the address, if it has one. */
+function parseAddress(address: string, usesTls: boolean): { url: URL; login: string | undefined } {
   const text = address.includes('://') ? address : `${usesTls ? 'https' : 'http'}://${address}`;
-  if (/^https?:/i.test(text) && URL.canParse(text)) return new URL(text);
+  try {
+    const url = new URL(text);
+    const login = decodeURIComponent(`${url.username}:${url.password}`);
+    if (/^https?:$/.test(url.protocol)) return { url, login: login === ':' ? undefined : login };
+  } catch {
+    // This error is not passed on as a cause, since it holds the password.
+  }
+  const shown = address.replace(/^(\w+:\/\/)?.*@/s, '$1***@');
+  const hint = shown === address ? '' : ', with a percent-encoded password';
   throw new ApiError(
     'INVALID_ARGUMENT',
-    `address must be like http://127.0.0.1:8500 or unix:///run/konsul.sock; it is "${address}"`,
+    `address must be like http://127.0.0.1:8500 or unix:///run/konsul.sock${hint}; it is "${shown}"`,
   );
 }
 

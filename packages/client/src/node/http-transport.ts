@@ -2,7 +2,8 @@ import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
-import { trustAnchors } from '@konsul/runtime';
+import { systemClock, trustAnchors } from '@konsul/runtime';
+import { linkedController, sleepUntil } from '../calls/timers.js';
 import type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
 import { ApiError } from '../errors.js';
 import {
@@ -23,6 +24,8 @@ export interface HttpTransport {
 export interface HttpTransportOptions extends ConnectionOptions {
   /** The limit of an answer that is not streamed to `onData`. Default 256 MiB. */
   readonly answerBytesMax?: number | undefined;
+  /** Further calls wait for a free connection, unless they block or are in the background. Default 32. */
+  readonly connectionCountMax?: number | undefined;
 }
 
 /** An agent accepts 200 connections from one address, which several programs may share. */
@@ -39,16 +42,19 @@ const BLOCKING = /[?&](index|hash)=/;
  */
 export function createHttpTransport(options: HttpTransportOptions = {}): HttpTransport {
   const settings = connectionSettings(options);
-  const { answerBytesMax = ANSWER_BYTES_MAX } = options;
+  const { answerBytesMax = ANSWER_BYTES_MAX, connectionCountMax = CONNECTION_COUNT_MAX } = options;
   const common = { keepAlive: true, timeout: IDLE_MS_MAX, ...tlsOptions(settings) };
   const { Agent, request: start } = settings.tls === undefined ? http : https;
-  const limited = new Agent({ ...common, maxSockets: CONNECTION_COUNT_MAX });
+  const limited = new Agent({ ...common, maxSockets: connectionCountMax });
   // Blocking queries would fill a limited pool, and heartbeats must not queue behind a bulk write.
   const unlimited = new Agent({ ...common, maxFreeSockets: CONNECTION_COUNT_MAX });
 
   const send: Transport = async (request) => {
     const { method, target, body } = request;
-    const token = (request.token ?? (await settings.token())).trim();
+    const given: unknown = request.token ?? (await askForToken(settings, request));
+    if (typeof given !== 'string')
+      throw new ApiError('INVALID_ARGUMENT', `the token must be a text; it is ${typeof given}`);
+    const token = given.trim();
     const begin = (): http.ClientRequest =>
       start({
         ...settings.place,
@@ -70,6 +76,29 @@ export function createHttpTransport(options: HttpTransportOptions = {}): HttpTra
     unlimited.destroy();
   };
   return { address: settings.address, send, close };
+}
+
+/** The caller's function may ask a remote store, so it may fail or hang like the agent. */
+async function askForToken(
+  { token }: ConnectionSettings,
+  { signal, timeoutMs }: HttpRequest,
+): Promise<string> {
+  if (typeof token === 'string') return token;
+  const asking = linkedController(signal);
+  const ask = async (): Promise<string> => await token();
+  const limit = async (): Promise<never> => {
+    await sleepUntil(systemClock, systemClock.nowMs() + (timeoutMs ?? Infinity), asking.signal);
+    throw new Error(`no token within ${timeoutMs} ms`);
+  };
+  try {
+    return await Promise.race([ask(), limit()]);
+  } catch (cause) {
+    signal?.throwIfAborted();
+    const words = cause instanceof Error ? cause.message : String(cause);
+    throw new ApiError('UNREACHABLE', `the token function has failed: ${words}`, { cause });
+  } finally {
+    asking.abort(null);
+  }
 }
 
 function exchange(

@@ -106,6 +106,8 @@ function connect(
   try {
     return createHttpTransport({
       ...{ address, env, answerBytesMax: ANSWER_BYTES_MAX },
+      // Reads of a datacenter that is down would fill a pool, and delay all other calls.
+      connectionCountMax: Number.POSITIVE_INFINITY,
       token: token === undefined ? undefined : String(token),
       tls: usesTls ? { ca: authorityPem || undefined } : undefined,
     });

@@ -54,15 +54,12 @@ export class FollowedValue {
   readonly #world: FollowWorld;
   readonly #followed: FollowedPath;
   readonly #stopping = new AbortController();
-  readonly #attempts: AsyncGenerator<Attempt<Found>, void>;
+  #attempts: AsyncGenerator<Attempt<Found>, void>;
 
   constructor(world: FollowWorld, followed: FollowedPath) {
     this.#world = world;
     this.#followed = followed;
-    const { clock, rng } = world;
-    const { retryMsMax = RETRY_MS_MAX } = followed;
-    const options = { signal: this.#stopping.signal, clock, rng, retryMsMax };
-    this.#attempts = blockingQuery((blocking, signal) => this.#read(blocking, signal), options);
+    this.#attempts = this.#newAttempts();
   }
 
   /**
@@ -71,6 +68,8 @@ export class FollowedValue {
    * @throws DiscoveryError AGENT_UNREACHABLE if there is no first value within 10 s.
    */
   async start(): Promise<void> {
+    // A repeated start must not pause first: the pause would not keep the process running.
+    this.#attempts = this.#newAttempts();
     const { value: attempt } = await this.#attempts.next();
     if (attempt === undefined)
       throw new DiscoveryError('AGENT_UNREACHABLE', 'the reads were stopped');
@@ -88,6 +87,13 @@ export class FollowedValue {
   /** Ends the reads. */
   stop(): void {
     this.#stopping.abort();
+  }
+
+  #newAttempts(): AsyncGenerator<Attempt<Found>, void> {
+    const { clock, rng } = this.#world;
+    const { retryMsMax = RETRY_MS_MAX } = this.#followed;
+    const options = { signal: this.#stopping.signal, clock, rng, retryMsMax };
+    return blockingQuery((blocking, signal) => this.#read(blocking, signal), options);
   }
 
   async #follow(): Promise<void> {
