@@ -162,6 +162,36 @@ describe('a registration', () => {
     }),
   );
 
+  test('has an id of its own for each address and port, also those of its definition', () =>
+    inDatacenter(async ({ konsul }) => {
+      const name = 'orders';
+      await konsul.register({ name, port: 80, address: '10.9.0.1' });
+      await konsul.register({ name, port: 80, address: 'fd00::2' });
+      await konsul.register({ name, definition: { Port: 81 } });
+      await konsul.register({ name, definition: { ID: 'own' } });
+      expect(Object.keys(await konsul.call('GET /v1/agent/services')).sort()).toEqual([
+        'orders-10.9.0.1-80',
+        'orders-81',
+        'orders-fd00::2-80',
+        'own',
+      ]);
+    }));
+
+  test('leaves no instance if its signal aborts the health function or the request', () =>
+    inDatacenter(async ({ konsul, federation }) => {
+      for (const isAsking of [true, false]) {
+        const controller = new AbortController();
+        const health = (): true => {
+          if (isAsking) controller.abort('late');
+          else void federation.sleep(0).then(() => controller.abort('late'));
+          return true;
+        };
+        const { signal } = controller;
+        await expect(konsul.register({ name: 'orders', health, signal })).rejects.toBe('late');
+        expect(await konsul.call('GET /v1/agent/services')).toEqual({});
+      }
+    }));
+
   test('is refused with the reason', () =>
     inDatacenter(async ({ konsul, federation }) => {
       await expect(konsul.register({ name: 'a', ttl: 10 })).rejects.toThrow(
@@ -212,7 +242,10 @@ describe('a lock', () => {
       async ({ konsul, other, federation }) => {
         await konsul.kv.put('data', 'precious');
         await expect(konsul.lock('data')).rejects.toThrow('the key "data" exists and is no lock');
-        await expect(konsul.lock('l', { ttl: '2s' })).rejects.toThrow(/TTL/);
+        const short = konsul.lock('l', { ttl: '2s' });
+        await expect(Promise.race([short, federation.sleep(1000)])).rejects.toThrow(
+          /ttl is below the servers' session_ttl_min: .*between \[10s/,
+        );
         const far = federation.agent('dc2').createClient();
         await expect(far.lock('global/l')).rejects.toThrow(/primary/);
         expect((await other.kv.get('data'))?.text).toBe('precious');

@@ -1,7 +1,7 @@
 import type { Cancel } from '@konsul/runtime';
 import { sleepUntil } from '../calls/timers.js';
 import { RETRY_MS_MIN } from '../core/query-pace.js';
-import { ApiError } from '../errors.js';
+import { ApiError, isApiError } from '../errors.js';
 import type { Context } from './context.js';
 
 /** The servers cut a longer lock delay to this. */
@@ -46,11 +46,17 @@ export class Lease {
     const delayMs = Math.min(ttlMs, LOCK_DELAY_MS_MAX);
     const leaseMs = delayMs * LEASE_SHARE;
     const sentAtMs = context.clock.nowMs();
-    const { ID } = await context.api.call('PUT /v1/session/create', {
+    const creating = context.api.call('PUT /v1/session/create', {
       body: { Name: name, TTL: `${ttlMs}ms`, LockDelay: `${delayMs}ms`, Behavior: 'release' },
       timeoutMs: Math.ceil(leaseMs),
       isBackground: true,
       signal,
+    });
+    const { ID } = await creating.catch((cause: unknown) => {
+      // Servers answer with the status of an outage, which would be repeated.
+      if (!isApiError(cause) || !cause.detail.includes('Invalid Session TTL')) throw cause;
+      const detail = `ttl is below the servers' session_ttl_min: ${cause.detail}`;
+      throw new ApiError('INVALID', detail, { cause });
     });
     const lease = new Lease(context, ID, leaseMs);
     lease.#extend(sentAtMs);

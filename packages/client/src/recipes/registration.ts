@@ -18,7 +18,7 @@ import { RetryPolicy } from './retry.js';
 export interface RegisterOptions {
   /** The name of the service. */
   readonly name: string;
-  /** Unique on this agent. Default: name and port, such as `orders-8080`. */
+  /** Unique on this agent. Default: name, address and port, as far as known, such as `orders-8080`. */
   readonly id?: string | undefined;
   /** A server on which `listen` was called. It gives the port, and the address if it is bound to one. */
   readonly server?: Server | undefined;
@@ -74,6 +74,8 @@ const RULES: OptionRules<RegisterOptions> = {
 const BEATS_PER_TTL = 3;
 /** A long TTL must not delay the return after a restart of the agent. */
 const BEAT_MS_MAX = 10_000;
+/** Node waits for every attempt to connect, so attempts without a pause would keep the process running. */
+const PAUSE_MS_MIN = 100;
 
 type Health = { readonly Status: 'passing' | 'critical'; readonly Output: string };
 
@@ -84,8 +86,13 @@ export async function register(context: Context, options: RegisterOptions): Prom
   try {
     const bound = options.server && (await boundAddress(context, options.server, starting.signal));
     const isAnyAddress = bound === undefined || ['::', '0.0.0.0'].includes(bound.address);
-    const { port = bound?.port, address = isAnyAddress ? undefined : bound.address } = options;
-    const heartbeat = new Heartbeat(context, { ...options, port, address });
+    const { definition } = options;
+    const heartbeat = new Heartbeat(context, {
+      ...options,
+      id: options.id ?? definition?.ID,
+      port: options.port ?? bound?.port ?? definition?.Port,
+      address: options.address ?? (isAnyAddress ? definition?.Address : bound.address),
+    });
     await heartbeat.start(starting.signal);
     return heartbeat;
   } finally {
@@ -126,8 +133,9 @@ class Heartbeat implements Registration {
   #forget: () => void = () => undefined;
 
   constructor(context: Context, options: RegisterOptions) {
-    const { name, port, ttl = '10s' } = options;
-    this.id = options.id ?? (port === undefined ? name : `${name}-${port}`);
+    const { id, name, address, port, ttl = '10s' } = options;
+    // Containers that share an agent often have the same port.
+    this.id = id || [name, address, port].filter(Boolean).join('-');
     this.#context = context;
     this.#options = options;
     this.#ttlMs = millisecondsOf(ttl);
@@ -135,7 +143,11 @@ class Heartbeat implements Registration {
 
   async start(signal: AbortSignal): Promise<void> {
     const policy = new RetryPolicy(this.#context);
-    const first = policy.repeat(signal, async () => this.#register(await this.#health(signal)));
+    const first = policy.repeat(signal, async () => {
+      const health = await this.#health(signal);
+      signal.throwIfAborted();
+      await this.#register(health);
+    });
     this.#beating = first.then(
       () => this.#beat(),
       () => undefined,
@@ -146,6 +158,10 @@ class Heartbeat implements Registration {
       this.#forget();
       throw error;
     });
+    // The request itself is not aborted, because it could then arrive after the deregistration.
+    if (!signal.aborted) return;
+    await this.deregister();
+    throw signal.reason;
   }
 
   deregister(): Promise<boolean> {
@@ -179,7 +195,8 @@ class Heartbeat implements Registration {
     const { clock, logger } = this.#context;
     const { signal } = this.#ending;
     for (let startedAtMs = clock.nowMs(); ; ) {
-      await sleepUntil(clock, startedAtMs + this.#beatMs, signal);
+      const nextAtMs = Math.max(startedAtMs + this.#beatMs, clock.nowMs() + PAUSE_MS_MIN);
+      await sleepUntil(clock, nextAtMs, signal);
       startedAtMs = clock.nowMs();
       const health = signal.aborted ? undefined : await this.#health(signal);
       if (health === undefined || signal.aborted) return;
@@ -223,8 +240,8 @@ class Heartbeat implements Registration {
         ...definition,
         ID: this.id,
         Name: name,
-        Port: port ?? definition?.Port,
-        Address: address ?? definition?.Address,
+        Port: port,
+        Address: address,
         Tags: tags ?? definition?.Tags,
         Meta: meta ?? definition?.Meta,
         Checks: [heartbeat, ...(definition?.Checks ?? [])],

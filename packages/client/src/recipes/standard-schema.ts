@@ -22,7 +22,7 @@ export interface StandardSchema<Value> {
  * Checks the value of a key, first as JSON and then as text: people store `on` as often as `"on"`.
  *
  * @param bytes undefined if the key does not exist.
- * @throws ApiError `INVALID_VALUE`. It quotes nothing of the value, which may be a secret.
+ * @throws ApiError `INVALID_VALUE`. Only the schema's own messages may quote the value.
  */
 export async function validateValue<Value>(
   key: string,
