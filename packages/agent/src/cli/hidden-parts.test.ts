@@ -26,3 +26,20 @@ test.each([
   const whole = await new FakeHost({ [`GET /v1/${path}`]: denying }).run(...words, '-token=x');
   expect(whole.stderr).not.toMatch(/complete/);
 });
+
+/** A host whose token file is a pipe, as with `-token-file <(command)`: a second read gets nothing. */
+function withPipedToken(token: string, exported: object): FakeHost {
+  const host = new FakeHost({ 'GET /v1/kv/?recurse=true': exported });
+  const reads = [token];
+  host.readFile = async () => Buffer.from(reads.pop() ?? '');
+  return host;
+}
+
+test('a command of one call reads its token file once, since it may be a pipe', async () => {
+  const whole = await withPipedToken('x', denying).run('kv', 'export', '-token-file=pipe');
+  expect(whole).toMatchObject({ code: 0, stderr: '' });
+  const refusing = withPipedToken('x', { status: 403, text: 'Permission denied' });
+  const refused = await refusing.run('kv', 'export', '-token-file=pipe');
+  expect(refused.stderr).toContain('Permission denied');
+  expect(refused.stderr).not.toContain('no token');
+});

@@ -57,6 +57,8 @@ class CommandAnswer<Body> extends Answer<Body> {
 export class CommandClient extends ApiClient {
   readonly #flags: FlagValues;
   readonly #environment: ClientEnvironment;
+  /** The token of the latest call. Its file may be a pipe, which cannot be read again. */
+  #sentToken: string | undefined;
   #isEmptinessReported = false;
   #areHiddenPartsReported = false;
 
@@ -80,8 +82,7 @@ export class CommandClient extends ApiClient {
       if (!isApiError(cause)) throw cause;
       if (cause.status === undefined)
         throw new AgentError('INVALID_USAGE', cause.detail, { cause });
-      const isPasted =
-        cause.status === 403 && PASTED_ALONG.test(options.token ?? (await this.#token()) ?? '');
+      const isPasted = cause.status === 403 && PASTED_ALONG.test(this.#sentToken ?? '');
       const hint = isPasted ? '; the token has quotes or spaces in it' : '';
       const detail = `Unexpected response code: ${cause.status} (${cause.detail})${hint}`;
       throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
@@ -89,8 +90,8 @@ export class CommandClient extends ApiClient {
   }
 
   /** Whether access control has removed something from an answer to this client. */
-  async hiddenPartsOf(answer: HttpResponse): Promise<HiddenParts> {
-    return hiddenParts(answer, await this.#token());
+  hiddenPartsOf(answer: HttpResponse): HiddenParts {
+    return hiddenParts(answer, this.#sentToken);
   }
 
   /**
@@ -101,6 +102,7 @@ export class CommandClient extends ApiClient {
   async exchange(request: ApiRequest): Promise<HttpResponse> {
     const { method, target, body, timeoutMs, onData, signal } = request;
     const token = request.token === '' ? undefined : (request.token ?? (await this.#token()));
+    this.#sentToken = token;
     const auth = this.#setting('http-auth', 'HTTP_AUTH');
     const [path = '', search] = target.slice('/v1/'.length).split('?');
     const given = new URLSearchParams(search);

@@ -8,8 +8,7 @@ import { uniqueMap } from './unique-map.js';
 
 /**
  * The tables of a replicated state, the commands that change it, and the hooks that they call.
- * The store knows nothing else
- * about the agent's features.
+ * The store knows nothing else about the agent's features.
  */
 export class StateSchema {
   /** The tables, in the order in which snapshots contain their records. */

@@ -1,6 +1,7 @@
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
+import { jsonText } from '../../json-output.js';
 
 /** Flags of commands that show objects of access control. */
 export const outputFlags: readonly FlagSpec[] = [
@@ -20,7 +21,7 @@ export function show<Value>(
   render: Render<Value>,
 ): number {
   const format = flags.text('format') ?? 'pretty';
-  if (format === 'json') say(JSON.stringify(value, undefined, 4));
+  if (format === 'json') say(jsonText(value, 4));
   else say(render(value, flags.isOn('meta')));
   return 0;
 }

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type * as api from '@konsul/client/api';
+import { jsonText } from '../../json-output.js';
 import type { Render } from './output.js';
 
 /** A name and its value. A row with an undefined value is left out. */
@@ -166,7 +167,7 @@ export const renderMethod: Render<api.AclAuthMethod> = (view, hasMeta) => {
     ['TokenLocality', view.TokenLocality || undefined],
     ...metaRows(view, hasMeta),
   ]);
-  return `${head}Config:\n${JSON.stringify(view.Config, undefined, 2)}`;
+  return `${head}Config:\n${jsonText(view.Config, 2)}`;
 };
 
 /** Renders a list of auth methods, without their configurations. */

@@ -5,6 +5,7 @@ import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { readText } from '../../given-data.js';
+import { jsonText } from '../../json-output.js';
 
 /** `connect ca get-config`. Source: Consul's command of that name. */
 export const caGetConfig: CliCommand = {
@@ -15,7 +16,7 @@ export const caGetConfig: CliCommand = {
     refuseMore(positionals, 0);
     const call = client.call('GET /v1/connect/ca/configuration');
     const config = await attempt('Error querying CA configuration', call);
-    say(JSON.stringify(config, undefined, '\t'));
+    say(jsonText(config, '\t'));
     return 0;
   },
 };

@@ -1,4 +1,5 @@
 import type { CommandContext } from '../../command.js';
+import { jsonText } from '../../json-output.js';
 import { ANSWERS, type CapturedAnswer, type CaptureTarget } from './capture-targets.js';
 
 /** Maximum size of the captured log. Further lines are only counted. */
@@ -117,5 +118,5 @@ export class Capture {
 }
 
 function jsonFile(value: unknown): string {
-  return `${JSON.stringify(value, null, 4)}\n`;
+  return `${jsonText(value, 4)}\n`;
 }

@@ -27,7 +27,7 @@ export const kvExport: CliCommand = {
     // are strings because JavaScript's numbers would round them. The pattern cannot match
     // any other line.
     say(json.replace(/^\t\t"flags": "(\d+)"/gm, '\t\t"flags": $1'));
-    const hidden = await client.hiddenPartsOf(response);
+    const hidden = client.hiddenPartsOf(response);
     // The client has printed the reason as a warning.
     if (hidden === 'unknown') return (await mayRead(client, prefix)) ? 0 : 1;
     return hidden === 'some' ? 1 : 0;

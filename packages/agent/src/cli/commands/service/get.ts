@@ -10,6 +10,7 @@ import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
+import { jsonText } from '../../json-output.js';
 
 const COLUMNS = ['Datacenter', 'Node', 'ID', 'Address', 'Status'];
 
@@ -45,7 +46,7 @@ export const serviceGet: CliCommand = {
       },
     });
     const instances = await attempt('Error reading the service', call);
-    if (flags.text('format') === 'json') say(JSON.stringify(instances, undefined, 2));
+    if (flags.text('format') === 'json') say(jsonText(instances, 2));
     else if (instances.length === 0) say(`No instance of ${JSON.stringify(name)} was found.`);
     else say(formatTable([COLUMNS, ...instances.map(rowOf)]));
     const unknown = await unknownDatacenters(client, flags.text('failover'));

@@ -107,7 +107,7 @@ export class Mirror {
     return {
       index: Number.isSafeInteger(index) && index > 0 ? index : 0,
       isLeaderKnown: response.header('X-Consul-KnownLeader')?.toLowerCase() !== 'false',
-      hidden: await source.hiddenPartsOf(response),
+      hidden: source.hiddenPartsOf(response),
       tree: treeOf(response, fromPrefix),
     };
   }
