@@ -67,3 +67,13 @@ test('a name that no advert can carry is refused', () => {
     /INVALID_CONFIG.*localDatacenter must be 1 to 63 .*"eu.west"/,
   );
 });
+
+test('an isRefusal that throws counts as no refusal', async () => {
+  const isRefusal = (): boolean => {
+    throw new TypeError('a defect of the caller');
+  };
+  const { b, pass, down } = createChain({ isRefusal });
+  down.add('c');
+  await pass(2000);
+  expect(b.failuresOf('c')).toMatchObject([{ type: 'not-connected', server: 's.c' }]);
+});

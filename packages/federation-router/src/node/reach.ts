@@ -211,7 +211,17 @@ class ReachDriver implements Reach {
       const adverts = this.#read(neighbour.server.datacenter, answer);
       this.#driver?.input({ type: 'answered', heartbeatId, adverts });
     } catch (error) {
-      this.#driver?.input(inputOf(heartbeatId, error, this.#options.isRefusal?.(error) === true));
+      this.#driver?.input(inputOf(heartbeatId, error, this.#isRefusal(error)));
+    }
+  }
+
+  /** Nobody awaits a heartbeat, so an error of the caller's function would end the process. */
+  #isRefusal(failure: unknown): boolean {
+    try {
+      return this.#options.isRefusal?.(failure) === true;
+    } catch (error) {
+      this.#logger.error('isRefusal threw; the heartbeat counts as missed', { error });
+      return false;
     }
   }
 
