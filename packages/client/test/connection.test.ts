@@ -155,6 +155,21 @@ test('a call ends with its signal, its time limit, an error of onData, or the cl
   await expect(client.call(LEADER)).rejects.toMatchObject({ code: 'CLOSED' });
 });
 
+test('fetch passes on an error of onData, ends that stream, and shows no token', async () => {
+  const server = createServer((_, response) => response.write('x'));
+  const client = new ApiClient(fetchTransport({ address: `http://${await listen(server)}` }));
+  await expect(client.call(LEADER, { token: 'secret\nsecret' })).rejects.toThrow(
+    /^\[INVALID_ARGUMENT\] the token or a header cannot be sent$/,
+  );
+  const ended = once(server, 'request').then(([, response]) => once(response, 'close'));
+  const reason = new Error('enough');
+  const onData = (): never => {
+    throw reason;
+  };
+  await expect(client.request('GET /v1/snapshot', { onData })).rejects.toBe(reason);
+  await ended;
+});
+
 test('a time limit is a number of milliseconds, and may be infinite', async () => {
   const address = `http://${await listen(createServer(echo))}`;
   for (const client of [clientOf({ address }), new ApiClient(fetchTransport({ address }))]) {

@@ -34,30 +34,53 @@ export function fetchTransport(options: FetchTransportOptions): Transport {
       body: (body ?? null) as string | null,
       signal: signal && limit ? AbortSignal.any([signal, limit]) : (signal ?? limit ?? null),
     };
-    try {
-      return await readResponse(await (options.fetch ?? fetch)(base + target, init), request);
-    } catch (cause) {
+    checkHeaders(init.headers);
+    const unreachable = (cause: Error): never => {
       signal?.throwIfAborted();
-      const reason = limit?.aborted ? 'no answer in time' : (cause as Error).message;
+      const reason = limit?.aborted ? 'no answer in time' : cause.message;
       throw new ApiError('UNREACHABLE', `the agent at ${base} does not answer: ${reason}`, {
         cause,
       });
-    }
+    };
+    const response = await (options.fetch ?? fetch)(base + target, init).catch(unreachable);
+    return await readResponse(response, request, unreachable);
   };
 }
 
-async function readResponse(response: Response, { onData }: HttpRequest): Promise<HttpResponse> {
+function checkHeaders(headers: Record<string, string>): void {
+  try {
+    new Headers(headers);
+  } catch {
+    // This error is not passed on as a cause, since it quotes the token.
+    throw new ApiError('INVALID_ARGUMENT', 'the token or a header cannot be sent');
+  }
+}
+
+async function readResponse(
+  response: Response,
+  { onData }: HttpRequest,
+  unreachable: (cause: Error) => never,
+): Promise<HttpResponse> {
   const { status } = response;
   const headers: Record<string, string> = {};
   response.headers.forEach((value, name) => {
     headers[name] = value;
   });
-  if (status !== 200 || onData === undefined) {
-    return { status, headers, body: new Uint8Array(await response.arrayBuffer()) };
+  if (status !== 200 || onData === undefined || response.body === null) {
+    return {
+      status,
+      headers,
+      body: new Uint8Array(await response.arrayBuffer().catch(unreachable)),
+    };
   }
-  const reader = response.body?.getReader();
-  for (let part = await reader?.read(); part?.done === false; part = await reader?.read()) {
-    onData(part.value);
+  const reader = response.body.getReader();
+  try {
+    for (;;) {
+      const part = await reader.read().catch(unreachable);
+      if (part.done) return { status, headers, body: new Uint8Array() };
+      onData(part.value);
+    }
+  } finally {
+    reader.cancel().catch(() => undefined);
   }
-  return { status, headers, body: new Uint8Array() };
 }
