@@ -41,7 +41,7 @@ function describeTests() {
   const lines = TESTS.map(
     ([name, minutes, subject]) => `  ${name.padEnd(width)}  ${minutes} min  ${subject}\n`,
   );
-  const more = 'interop/README.md describes the tests and their arguments.';
+  const more = 'interop/e2e/README.md describes the tests and their arguments.';
   return `Usage: npm run e2e -- NAME [ARGUMENTS]\n\n${lines.join('')}\n${more}\n`;
 }
 

@@ -1,6 +1,6 @@
 // Breaks clusters of real agents in many ways, and asks `konsul explain` for the cause each time:
 //   npm run e2e -- explain [--only NAME]
-// See "The explain test" in ../README.md. Ends with 1 when a cause is not named in time.
+// See "The explain test" in README.md. Ends with 1 when a cause is not named in time.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

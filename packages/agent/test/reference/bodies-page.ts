@@ -1,39 +1,94 @@
+import { readFileSync } from 'node:fs';
 import { apiSchemas, BYTES, referredName, type Schema } from './api-schemas.js';
-import { code, table } from './markdown.js';
+import { code, page, table } from './markdown.js';
+
+/** The title of each file of `@konsul/client/api`, which gets a page of the same name. */
+export const TOPICS: Readonly<Record<string, string>> = {
+  kv: 'keys',
+  session: 'sessions',
+  txn: 'transactions',
+  'agent-services': "an agent's services and checks",
+  service: 'services and proxies',
+  check: 'checks',
+  catalog: 'the catalogue',
+  health: 'health',
+  query: 'prepared queries',
+  event: 'events',
+  coordinate: 'network coordinates',
+  acl: 'policies, roles and tokens',
+  'auth-methods': 'auth methods and logins',
+  'config-entries': 'config entries',
+  intentions: 'intentions',
+  connect: 'certificates of services',
+  federation: 'the federation',
+  'global-data': 'history and size of global data',
+  rollouts: 'rollouts',
+  areas: 'network areas',
+  agent: 'the agent',
+  operator: 'Raft, autopilot and gossip keys',
+  status: 'status and snapshots',
+  internal: 'explain and the web interface',
+  shared: 'basic types',
+};
 
 const INTRODUCTION = `# Bodies of the HTTP API
 
-This page shows the request and the response of each [route](agent-http-api.md). \`npm run docs:reference\` generates it,
+These pages show the request and the response of each [route](agent-http-api.md). \`npm run docs:reference\` generates them,
 and the [OpenAPI document](openapi.json), from the types of [\`@konsul/client\`](../packages/client/README.md).
 
 The name of a call is the first argument of the client's \`call\`. In it, \`:name\` stands for one segment of the path, and
 \`*name\` for the rest. A field with \`?\` may be missing. Later releases may add fields.
 `;
 
-/** Every call with its bodies, and every type with its fields. */
-export function bodiesPage(): string {
-  const { calls, definitions } = apiSchemas();
-  const rows = calls.map(({ name, body, response, errorResponse, description = '' }) => [
-    code(name),
-    body === undefined ? '' : typeText(body),
-    response === undefined ? '' : typeText(response),
-    `${description}${errorResponse === undefined ? '' : ` The body is then ${typeText(errorResponse)}.`}`.trim(),
-  ]);
-  const lines = [
-    INTRODUCTION,
-    '## Calls',
-    '',
-    ...table(['call', 'request', 'response', 'notes'], rows),
-    '## Types',
-    '',
-    ...Object.entries(definitions).flatMap(([name, schema]) => typeSection(name, schema)),
+const sources = Object.keys(TOPICS).map((topic) => ({
+  topic,
+  text: readFileSync(new URL(`../../../client/src/api/${topic}.ts`, import.meta.url), 'utf8'),
+}));
+
+/** The topic whose file declares a call or a type. */
+function topicOf(name: string): string {
+  const declarations = [
+    `  '${name}':`,
+    `interface ${name} `,
+    `interface ${name}\n`,
+    `type ${name} =`,
   ];
-  return `${lines.join('\n').trimEnd()}\n`;
+  const source = sources.find(({ text }) => declarations.some((one) => text.includes(one)));
+  if (source === undefined) throw new Error(`the file that declares ${name} is not in TOPICS`);
+  return source.topic;
+}
+
+/** The list of the topics. */
+export function bodiesPage(): string {
+  const links = Object.entries(TOPICS).map(([topic, title]) => `- [${title}](http/${topic}.md)`);
+  return page([INTRODUCTION, ...links]);
+}
+
+/** The calls of a topic with their bodies, and its types with their fields. */
+export function topicPage(topic: string): string {
+  const { calls, definitions } = apiSchemas();
+  const rows = calls
+    .filter(({ name }) => topicOf(name) === topic)
+    .map(({ name, body, response, errorResponse, description = '' }) => [
+      code(name),
+      body === undefined ? '' : typeText(body),
+      response === undefined ? '' : typeText(response),
+      `${description}${errorResponse === undefined ? '' : ` The body is then ${typeText(errorResponse)}.`}`.trim(),
+    ]);
+  const types = Object.entries(definitions).filter(([name]) => topicOf(name) === topic);
+  return page([
+    `# HTTP bodies: ${TOPICS[topic]}`,
+    '',
+    'This page is generated. [The list of topics](../agent-http-bodies.md) explains its notation.',
+    '',
+    ...(rows.length === 0 ? [] : table(['call', 'request', 'response', 'notes'], rows)),
+    ...types.flatMap(([name, schema]) => typeSection(name, schema)),
+  ]).replaceAll(`](${topic}.md#`, '](#');
 }
 
 function typeSection(name: string, schema: Schema): readonly string[] {
   const head = [
-    `### ${name}`,
+    `## ${name}`,
     '',
     ...(schema.description === undefined ? [] : [schema.description, '']),
   ];
@@ -53,7 +108,7 @@ function fieldName(field: string, { required = [] }: Schema): string {
 function typeText(schema: Schema): string {
   const { type = 'any', anyOf, items, properties, additionalProperties: values } = schema;
   const name = referredName(schema);
-  if (name !== undefined) return `[${name}](#${name.toLowerCase()})`;
+  if (name !== undefined) return `[${name}](${topicOf(name)}.md#${name.toLowerCase()})`;
   if (schema.format === BYTES.format) return 'bytes';
   const words = schema.enum ?? (schema.const === undefined ? undefined : [schema.const]);
   if (words !== undefined) return words.map((word) => code(JSON.stringify(word))).join(', ');

@@ -3,13 +3,13 @@ import { defaultSettings } from '../../src/config/defaults.js';
 import { agentKeys } from '../../src/config/schema/agent-keys.js';
 import type { Key, KeyList } from '../../src/config/schema/key-list.js';
 import { shortDuration } from '../../src/config/schema/values.js';
-import { code, table } from './markdown.js';
+import { code, page, table } from './markdown.js';
 
 const INTRODUCTION = `# Configuration of the agent
 
-This page lists every key of a configuration file. Each block of keys has its own table, after the table of the block
-that contains it. \`npm run docs:reference\`
-generates this page from the program's schema.
+This page and three others list every key of a configuration file: [blocks](agent-configuration-blocks.md) such as
+\`tls\` and \`acl\`, [services, checks and watches](agent-configuration-services.md), and
+[older and ignored keys](agent-configuration-consul.md). \`npm run docs:reference\` generates them from the program's schema.
 
 The ending of a file's name gives its format: \`.json\`, \`.hcl\`, or \`.yaml\` and \`.yml\`. \`-config-format\` sets one format
 for all files, whatever their names. In a directory, the agent reads only \`.json\` and \`.hcl\` files, unless
@@ -39,37 +39,70 @@ interface Block {
   readonly defaults: unknown;
 }
 
-/** Everything that a configuration file may hold, with meaning, default and effect. */
+const BACK = '[The main page](agent-configuration.md) has the other keys, and the rules for files.';
+const NESTING =
+  'Each block has its own table, after that of the block that contains it. ↻ marks keys that take effect on a reload.';
+const DEFINITIONS = /^(services?|checks?|watches)\b/;
+
+/** The keys outside of blocks, with meaning and default. */
 export function configurationPage(): string {
-  const lines: string[] = [INTRODUCTION, '## Settings', ''];
+  const root = { path: '', keys: agentKeys, defaults: defaultSettings };
+  return page([INTRODUCTION, '## Settings', '', ...describe(root)]);
+}
+
+/** The blocks of settings. */
+export function blocksPage(): string {
+  return page([
+    '# Configuration: blocks',
+    '',
+    `${NESTING}\n${BACK}`,
+    '',
+    ...blockSections((path) => !DEFINITIONS.test(path)),
+  ]);
+}
+
+/** The blocks that define services, checks and watches. */
+export function definitionsPage(): string {
+  const title = '# Configuration: services, checks and watches';
+  return page([
+    title,
+    '',
+    `${NESTING}\n${BACK}`,
+    '',
+    ...blockSections((path) => DEFINITIONS.test(path)),
+  ]);
+}
+
+/** The keys that are accepted for the sake of Consul's files. */
+export function consulKeysPage(): string {
+  return page([
+    ...['# Configuration: older and ignored keys', '', BACK, ''],
+    ...['## Older spellings', '', 'Each of these keys has the same effect as the newer key.', ''],
+    ...table(['key', 'newer key'], olderRows(agentKeys, '')),
+    ...['## Keys without effect', ''],
+    'Konsul accepts these keys of Consul so that existing files load, but ignores them. The agent and `konsul validate`\nwarn about such a key, unless its value asks for nothing or for what Konsul does anyway. The keys marked "refused"\nare an exception: turning one on makes the configuration invalid.',
+    '',
+    ...table(['key', 'what it is', 'why it has no effect'], idleRows(agentKeys, '')),
+  ]);
+}
+
+function blockSections(isWanted: (path: string) => boolean): readonly string[] {
+  const lines: string[] = [];
   const described = new Map<KeyList, string>();
-  const open: Block[] = [{ path: '', keys: agentKeys, defaults: defaultSettings }];
+  const root = { path: '', keys: agentKeys, defaults: defaultSettings };
+  const open = innerBlocks(root).filter(({ path }) => isWanted(path));
   for (let block = open.shift(); block !== undefined; block = open.shift()) {
-    const { path } = block;
-    if (path !== '') lines.push(`### ${code(path)}`, '');
+    lines.push(`## ${code(block.path)}`, '');
     const known = described.get(block.keys);
     if (known !== undefined && isSame(block.defaults)) {
       lines.push(`The keys of ${code(known)}.`, '');
       continue;
     }
-    described.set(block.keys, path);
+    described.set(block.keys, block.path);
     lines.push(...describe(block));
     open.unshift(...innerBlocks(block));
   }
-  lines.push(
-    '## Older spellings',
-    '',
-    'Each of these keys has the same effect as the newer key.',
-    '',
-  );
-  lines.push(...table(['key', 'newer key'], olderRows(agentKeys, '')));
-  lines.push('## Keys without effect', '');
-  lines.push(
-    'Konsul accepts these keys of Consul so that existing files load, but ignores them. The agent and `konsul validate`\nwarn about such a key, unless its value asks for nothing or for what Konsul does anyway. The keys marked "refused"\nare an exception: turning one on makes the configuration invalid.',
-    '',
-  );
-  lines.push(...table(['key', 'what it is', 'why it has no effect'], idleRows(agentKeys, '')));
-  return `${lines.join('\n').trimEnd()}\n`;
+  return lines;
 }
 
 /** Whether a block has no defaults of its own: it is in a list, or all its settings are unset. */

@@ -1,13 +1,13 @@
 import { allRoutes } from '../../src/features/registry.js';
 import type { HttpMethod, Route } from '../../src/kit/http/route.js';
 import { errorCodes } from './error-codes.js';
-import { code, table } from './markdown.js';
+import { code, page, table } from './markdown.js';
 import { clusterParameters, ownParameters, readParameters } from './query-parameters.js';
 import { parametersOf, probeContext } from './route-probe.js';
 
 const INTRODUCTION = `# HTTP API of the agent
 
-This page lists every route with the query parameters that it reads. \`npm run docs:reference\` generates this page from the program.
+This page lists every route with [the query parameters](agent-http-parameters.md) that it reads. \`npm run docs:reference\` generates this page from the program.
 Requests and answers are those of Consul's API, with [these differences](coming-from-consul.md#http).
 [A second page](agent-http-bodies.md) shows their bodies, and an [OpenAPI document](openapi.json) has both.
 
@@ -16,7 +16,7 @@ In a route, a name with a colon such as \`:id\` stands for one segment of the pa
 other method that the table does not list for the route gets status 405.
 
 Without \`acl.enabled\`, the API needs no token: everyone who can reach it may read and write. With \`acl.enabled\`,
-callers need [these rights](agent-http-rights.md). [Two settings](agent-configuration.md) restrict all callers, whatever
+callers need [these rights](agent-http-rights.md). [Two settings](agent-configuration-blocks.md#http_config) restrict all callers, whatever
 their token: \`http_config.allow_write_http_from\` accepts writes only from the listed networks, and
 \`http_config.block_endpoints\` refuses all requests to the listed path prefixes.
 `;
@@ -44,18 +44,9 @@ export async function httpApiPage(): Promise<string> {
     INTRODUCTION,
     '## Routes',
     '',
-    'A route with `index` in the column "waits for" supports blocking queries: a GET with `?index=` waits until the data\nhas changed or the waiting time is over. Such a route also accepts the [parameters of reads](#parameters-of-reads).\nA route with `hash` in that column waits in the same way, but compares a hash of its response instead of an index.',
+    'A route with `index` in the column "waits for" supports blocking queries: a GET with `?index=` waits until the data\nhas changed or the waiting time is over. Such a route also accepts the [parameters of reads](agent-http-parameters.md#parameters-of-reads).\nA route with `hash` in that column waits in the same way, but compares a hash of its response instead of an index.',
     '',
     ...table(['route', 'methods', 'what it does', 'parameters', 'waits for'], rows),
-    '## Parameters of reads',
-    '',
-    ...meanings(readParameters),
-    '## Parameters of all requests that servers answer',
-    '',
-    ...meanings(clusterParameters),
-    '## Other parameters',
-    '',
-    ...meanings(ownParameters),
     '## Errors',
     '',
     'An answer with an error status has its reason as text, and a code in the header `X-Konsul-Error`. Programs should\ndecide by the code. Later releases may add codes.',
@@ -65,7 +56,20 @@ export async function httpApiPage(): Promise<string> {
       errorCodes().map(([name, meaning]) => [code(name), meaning]),
     ),
   ];
-  return `${lines.join('\n').trimEnd()}\n`;
+  return page(lines);
+}
+
+/** The meanings of the query parameters. */
+export function parametersPage(): string {
+  return page([
+    '# Query parameters of the HTTP API',
+    '',
+    'This page explains the parameters that [the routes](agent-http-api.md) read. `npm run docs:reference` generates it.',
+    '',
+    ...['## Parameters of reads', '', ...meanings(readParameters)],
+    ...['## Parameters of all requests that servers answer', '', ...meanings(clusterParameters)],
+    ...['## Other parameters', '', ...meanings(ownParameters)],
+  ]);
 }
 
 /** Every query parameter that at least one route reads. */

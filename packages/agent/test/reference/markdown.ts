@@ -11,3 +11,7 @@ export function table(
 export function code(text: string): string {
   return `\`${text}\``;
 }
+
+export function page(lines: readonly string[]): string {
+  return `${lines.join('\n').trimEnd()}\n`;
+}

@@ -1,8 +1,13 @@
-import { bodiesPage } from './bodies-page.js';
+import { bodiesPage, TOPICS, topicPage } from './bodies-page.js';
 import { causesPage } from './causes-page.js';
 import { commandsPage } from './commands-page.js';
-import { configurationPage } from './configuration-page.js';
-import { httpApiPage } from './http-api-page.js';
+import {
+  blocksPage,
+  configurationPage,
+  consulKeysPage,
+  definitionsPage,
+} from './configuration-page.js';
+import { httpApiPage, parametersPage } from './http-api-page.js';
 import { metricsPage } from './metrics-page.js';
 import { openApiDocument } from './openapi.js';
 import { rightsPage } from './rights-page.js';
@@ -17,9 +22,17 @@ export interface ReferencePage {
 /** Every generated page. `npm run docs:reference` writes them. */
 export const referencePages: readonly ReferencePage[] = [
   { path: 'docs/agent-configuration.md', render: configurationPage },
+  { path: 'docs/agent-configuration-blocks.md', render: blocksPage },
+  { path: 'docs/agent-configuration-services.md', render: definitionsPage },
+  { path: 'docs/agent-configuration-consul.md', render: consulKeysPage },
   { path: 'docs/agent-commands.md', render: commandsPage },
   { path: 'docs/agent-http-api.md', render: httpApiPage },
   { path: 'docs/agent-http-bodies.md', render: bodiesPage },
+  ...Object.keys(TOPICS).map((topic) => ({
+    path: `docs/http/${topic}.md`,
+    render: () => topicPage(topic),
+  })),
+  { path: 'docs/agent-http-parameters.md', render: parametersPage },
   { path: 'docs/openapi.json', render: openApiDocument },
   { path: 'docs/agent-http-rights.md', render: rightsPage },
   { path: 'docs/agent-metrics.md', render: metricsPage },
