@@ -53,5 +53,5 @@ export type ResponseErrorCode =
   | 'UPGRADE_REQUIRED'
   /** The status reports the health of a service or of the servers, and the body has the details. */
   | 'UNHEALTHY'
-  /** Every other failure. */
+  /** Every other failure. Some invalid requests have it too, because Consul answers them with 500. */
   | 'INTERNAL';
