@@ -65,7 +65,7 @@ const questions: readonly (readonly [name: string, request: unknown])[] = [
     'PreparedQuery.Instances',
     { service: query, near: 'alpha', nearAddress: '', ownNode: '', seed: 7 },
   ],
-  ['Area.List', everywhere],
+  ['Area.List', {}],
   ['Area.Get', { name: 'area-1' }],
   ['Session.List', { name: '' }],
   ['Session.List', { name: 'Alpha' }],
