@@ -40,7 +40,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: client
-          image: konsul:0.1.0
+          image: konsul:0.2.0
           args:
             - agent
             - -datacenter=$(DATACENTER)

@@ -47,7 +47,7 @@ spec:
       # the gateway and stops after it.
       initContainers:
         - name: client
-          image: konsul:0.1.0
+          image: konsul:0.2.0
           restartPolicy: Always
           args: [agent, "-datacenter=$(DATACENTER)", "-advertise=$(POD_IP)"]
           env:
@@ -73,7 +73,7 @@ spec:
             - { name: security, mountPath: /consul/security, readOnly: true }
       containers:
         - name: gateway
-          image: konsul:0.1.0
+          image: konsul:0.2.0
           args: [gateway]
           env:
             - name: DATACENTER

@@ -63,7 +63,7 @@ spec:
                 labelSelector: { matchLabels: { app: konsul-server } }
       containers:
         - name: server
-          image: konsul:0.1.0
+          image: konsul:0.2.0
           args:
             - agent
             - -datacenter=$(DATACENTER)
