@@ -1,4 +1,4 @@
-// Runs a long test with real processes: npm run e2e -- NAME [ARGUMENTS]
+// Runs a long test of whole agents: npm run e2e -- NAME [ARGUMENTS]
 import { fileURLToPath } from 'node:url';
 import { prepare } from './prepare.mjs';
 
@@ -15,8 +15,14 @@ const TESTS = [
   [
     'processes',
     3,
-    'the slow test files that start processes: clusters, demo, guides, campaign',
+    'the slow test files that start processes: clusters, demo, examples, guides, campaign',
     [VITEST, 'run', '--config', 'tools/suite/processes.config.ts'],
+  ],
+  [
+    'federations',
+    3,
+    'the slow test files of whole federations: global writes, promotions, rollouts',
+    [VITEST, 'run', '--config', 'tools/suite/federations.config.ts'],
   ],
   ['production', 4, 'every route, command and runbook in a secured federation with much data'],
   ['authorities', 2, 'certificates of every kind of authority'],

@@ -8,8 +8,10 @@ function runE2e(...words: string[]): { status: number | null; stdout: string; st
   return spawnSync(process.execPath, [script, ...words], { encoding: 'utf8' });
 }
 
-const programs = readdirSync(`${rootDirectory}interop/e2e`).map((file) => file.replace('.mjs', ''));
-const names = ['processes', ...programs].sort();
+const programs = readdirSync(`${rootDirectory}interop/e2e`).flatMap(
+  (file) => /^(.+)\.mjs$/.exec(file)?.[1] ?? [],
+);
+const names = ['processes', 'federations', ...programs].sort();
 
 test('without a name, every end-to-end test is listed with its duration', () => {
   const { status, stdout } = runE2e();

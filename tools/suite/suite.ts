@@ -1,4 +1,4 @@
-// `npm test` and `npm run e2e -- processes` divide all test files between them.
+// `npm test`, `npm run e2e -- processes` and `npm run e2e -- federations` divide all test files between them.
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 import { rootDirectory } from '../checkout.js';
 import { packageTests } from '../package-tests.js';
@@ -21,8 +21,14 @@ export const PROCESS_TESTS = [
   'packages/agent/test/cluster/**/*.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',
   'packages/agent/test/federation/one-sided-areas.test.ts',
-  'examples/guides.test.ts',
-  'examples/raft-kv.test.ts',
+  'examples/*.test.ts',
+];
+
+/** The slow tests of whole federations inside one process. Each starts several agents. */
+export const FEDERATION_TESTS = [
+  'packages/agent/test/{promotion,rollouts,sim}/*.test.ts',
+  'packages/agent/test/federation/{closed-areas,explain-hubs,global-rights,global-writes}.test.ts',
+  'packages/agent/test/federation/{hubs,shared-access,write-paths,writes-in-rollouts}.test.ts',
 ];
 
 /** Many tests wait half of their time, so two cores need four workers to stay busy. */

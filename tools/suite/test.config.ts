@@ -1,11 +1,15 @@
-import { PROCESS_TESTS, suite, TEST_FOLDERS, testsIn } from './suite.js';
+import { FEDERATION_TESTS, PROCESS_TESTS, suite, TEST_FOLDERS, testsIn } from './suite.js';
 
 const runtime = testsIn(['packages/runtime']);
 /** These tests force many garbage collections, which are slow in a worker that has run agents. */
 const fuzz = ['packages/*/test/wire-fuzz.test.ts', 'test-support/fuzz-campaign.test.ts'];
 
 export default suite([
-  { name: 'all', include: testsIn(TEST_FOLDERS), exclude: [...runtime, ...fuzz, ...PROCESS_TESTS] },
+  {
+    name: 'all',
+    include: testsIn(TEST_FOLDERS),
+    exclude: [...runtime, ...fuzz, ...PROCESS_TESTS, ...FEDERATION_TESTS],
+  },
   { name: 'fuzz', include: fuzz },
   { name: 'runtime', include: runtime, hasRealClock: true },
 ]);

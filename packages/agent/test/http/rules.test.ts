@@ -454,7 +454,9 @@ describe('failures', () => {
   test('an overload of the leader leads to 503', async () => {
     const detail =
       'rate limit exceeded for operation that can only be performed by the leader, try again later';
-    api.requester.failure = new RequestError('RATE_LIMITED', detail);
+    api.requester.failure = new RequestError('RATE_LIMITED', detail, {
+      reason: 'LEADER_RATE_LIMITED',
+    });
     expect(await api.put('/v1/kv/a', 'x')).toMatchObject({ status: 503, body: detail });
   });
 
