@@ -1,5 +1,5 @@
 // Tests the web interface of real agents in Chromium. Run it after `npm run build`:
-//   node interop/web-interface.mjs [--pictures FOLDER]
+//   node interop/web-interface.mjs [--only closed|outages] [--pictures FOLDER]
 // Ends with 1 when a check fails, and prints SKIPPED when there is no Chromium.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -8,6 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
+import { createClosedFederation } from './web-interface/closed-federation.mjs';
+import * as closed from './web-interface/closed-steps.mjs';
 import { createCluster, ROOT } from './web-interface/cluster.mjs';
 import * as daily from './web-interface/daily-steps.mjs';
 import * as outage from './web-interface/outage-steps.mjs';
@@ -17,8 +19,18 @@ import { Visitor } from './web-interface/visitor.mjs';
 
 const CHROMIUM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
 
-/** Each step continues with the state that the steps before it left. */
-const steps = [
+const closedSteps = [
+  closed.makePolicy,
+  closed.makeRole,
+  closed.makeToken,
+  closed.writeIntentions,
+  closed.createKey,
+  closed.rollOutKey,
+  closed.useMenuOnPhone,
+  closed.followConsulLink,
+];
+
+const outageSteps = [
   outage.findCause,
   outage.noticeCertificate,
   daily.editAgainstOther,
@@ -38,10 +50,25 @@ const steps = [
   outage.loseOwnAgent,
 ];
 
+/** Each tour has its own agents. A step continues with the state that the steps before it left. */
+const tours = {
+  closed: { create: createClosedFederation, steps: closedSteps },
+  outages: { create: createCluster, steps: outageSteps },
+};
+
 async function main() {
-  const { values: options } = parseArgs({ options: { pictures: { type: 'string' } } });
+  const { values } = parseArgs({
+    options: { only: { type: 'string' }, pictures: { type: 'string' } },
+  });
+  for (const name of values.only === undefined ? Object.keys(tours) : [values.only]) {
+    assert(Object.hasOwn(tours, name), `--only takes one of ${Object.keys(tours).join(', ')}`);
+    await takeTour(tours[name], values.pictures);
+  }
+}
+
+async function takeTour({ create, steps }, pictureFolder) {
   const directory = await mkdtemp(join(tmpdir(), 'konsul-web-interface-'));
-  const cluster = await createCluster(directory);
+  const cluster = await create(directory);
   const browser = await chromium.launch({
     executablePath: CHROMIUM,
     args: ['--disable-background-networking', '--disable-component-update', '--disable-sync'],
@@ -49,7 +76,7 @@ async function main() {
   let visitor;
   try {
     await cluster.start();
-    visitor = await Visitor.open(browser, cluster.servers[0], options.pictures);
+    visitor = await Visitor.open(browser, cluster.servers[0], pictureFolder);
     await visitor.sees('Access control is on, and you have no token.');
     await visitor.logIn(ROOT);
     for (const step of steps) {

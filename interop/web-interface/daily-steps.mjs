@@ -44,7 +44,7 @@ export async function searchByKeyboard(visitor, { servers: [agent] }) {
     await page.keyboard.type('gk');
     assert.equal(await page.evaluate(() => location.hash), '#/keys');
   });
-  await visitor.sees('3 keys.');
+  await visitor.sees('2 folders, 1 key');
   await page.keyboard.type('/old-database');
   await visitor.sees('No keys found.');
   for (const key of ['Tab', 'Space', 'Shift+Tab']) await page.keyboard.press(key);

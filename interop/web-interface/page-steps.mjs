@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { eventually } from '../releases/agent-process.mjs';
-import { DESKTOP } from './visitor.mjs';
+import { DESKTOP, PHONE } from './visitor.mjs';
 
 const VIEWS = [
   ...['now', 'changes', 'services', 'services/web', 'servers', 'map', 'nodes', 'nodes/server-1'],
@@ -17,11 +17,16 @@ export async function checkLooks(visitor) {
   for (const view of VIEWS) await checkView(visitor, view);
 }
 
+export async function checkView(visitor, view) {
+  await visitor.turnTo(view);
+  await checkPage(visitor, view.replace('/', '-'));
+}
+
 /**
- * Checks that a view passes axe's accessibility rules in light and dark mode, fits on a phone, and
+ * Checks that the open page passes axe's accessibility rules in light and dark mode, fits on a phone, and
  * explains its red status marks.
  */
-export async function checkView(visitor, view) {
+export async function checkPage(visitor, name) {
   const { page } = visitor;
   if (await page.evaluate(() => globalThis.axe === undefined)) {
     // Inject axe with `evaluate`, to which the page's Content Security Policy does not apply.
@@ -29,24 +34,22 @@ export async function checkView(visitor, view) {
       await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
     );
   }
-  const name = view.replace('/', '-');
-  await visitor.turnTo(view);
   for (const colorScheme of ['dark', 'light']) {
     await page.emulateMedia({ colorScheme });
     const { violations } = await page.evaluate(() => globalThis.axe.run());
     const found = violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
-    assert.deepEqual(found, [], `${view}, ${colorScheme}`);
-    await visitor.takePicture(`${name}-${colorScheme}`);
+    assert.deepEqual(found, [], `${name}, ${colorScheme}`);
+    await visitor.takePicture(`${name}-${colorScheme}`, { fullPage: true });
   }
   const isExplained = (await page.locator('.explanation').count()) > 0;
   const unlinked = await page.locator('span.mark.bad').allTextContents();
-  assert(isExplained || unlinked.length === 0, `${view} does not explain: ${unlinked}`);
-  await page.setViewportSize({ width: 375, height: 740 });
+  assert(isExplained || unlinked.length === 0, `${name} does not explain: ${unlinked}`);
+  await page.setViewportSize(PHONE);
   const surplus = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-  assert(surplus <= 0, `${view} is too wide for a phone by ${surplus} pixels`);
-  await visitor.takePicture(`${name}-phone`);
+  assert(surplus <= 0, `${name} is too wide for a phone by ${surplus} pixels`);
+  await visitor.takePicture(`${name}-phone`, { fullPage: true });
   await page.setViewportSize(DESKTOP);
-  assert(waitingCount(visitor) <= 1, `${view} has several requests that wait`);
+  assert(waitingCount(visitor) <= 1, `${name} has several requests that wait`);
 }
 
 function waitingCount({ pending }) {

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
 export const DESKTOP = { width: 1280, height: 800 };
+export const PHONE = { width: 375, height: 740 };
 
 export class Visitor {
   /** Script errors, console messages, and requests to any address but the agent's. */
@@ -88,9 +89,10 @@ export class Visitor {
     await logOut.waitFor();
   }
 
-  async takePicture(name) {
+  /** @param options - further options of Playwright's `screenshot`. */
+  async takePicture(name, options = {}) {
     if (this.#pictureFolder === undefined) return;
     await mkdir(this.#pictureFolder, { recursive: true });
-    await this.page.screenshot({ path: join(this.#pictureFolder, `${name}.png`) });
+    await this.page.screenshot({ ...options, path: join(this.#pictureFolder, `${name}.png`) });
   }
 }

@@ -6,33 +6,45 @@ import { useOnce } from './data/once';
 import { chosenDatacenter, linkTo, type Place, usePlace } from './data/place';
 import { Empty, Facts } from './parts/page';
 import { useShortcuts } from './parts/shortcuts';
-import { menu, views } from './views';
+import { menu, pageAt, viewAt, views } from './views';
 
 /** The whole interface: the menu and the view that the URL selects. */
 export function App(): JSX.Element {
   const { view, name } = usePlace();
   const place = { view: view || 'now', name };
   const [token, setToken] = useState(storedToken());
+  const [isMenuOpen, setMenuOpen] = useState(false);
   const keepToken = (secret: string): void => {
     storeToken(secret);
     setToken(secret);
   };
   useShortcuts(views);
   useEffect(() => {
-    const title = views.find((one) => one.name === place.view)?.title;
-    document.title = [name, title, 'Konsul'].filter(Boolean).join(' · ');
+    document.title = [name, viewAt(place)?.title, 'Konsul'].filter(Boolean).join(' · ');
+    setMenuOpen(false);
   }, [place.view, name]);
   return (
     <>
       <button class="skip" type="button" onClick={() => document.getElementById('main')?.focus()}>
         Skip the menu
       </button>
-      <header>
+      <header class={isMenuOpen ? 'open' : ''}>
         <a class="brand" href={linkTo('now')}>
           Konsul
         </a>
         <Datacenters view={place.view} />
-        <Menu current={place.view} />
+        <button
+          class="menu"
+          type="button"
+          aria-expanded={isMenuOpen}
+          onClick={() => setMenuOpen(!isMenuOpen)}
+        >
+          <svg class="sign" viewBox="0 0 16 16" aria-hidden="true">
+            <path d={isMenuOpen ? 'M3.5 3.5l9 9M12.5 3.5l-9 9' : 'M2 4h12M2 8h12M2 12h12'} />
+          </svg>
+          Menu
+        </button>
+        <Menu current={viewAt(place)?.name} onChoose={() => setMenuOpen(false)} />
         <div class="account">
           <a href={linkTo('keyboard')}>Keyboard</a>
           {token === '' ? (
@@ -61,8 +73,8 @@ function Page({
 }): JSX.Element {
   if (place.view === 'log-in') return <LogIn onToken={onToken} />;
   if (place.view === 'keyboard') return <Keyboard />;
-  const view = views.find(({ name }) => name === place.view);
-  if (view === undefined) {
+  const Shown = pageAt(place);
+  if (Shown === undefined) {
     return (
       <>
         <h1>No such page</h1>
@@ -70,18 +82,27 @@ function Page({
       </>
     );
   }
-  const Shown = place.name === '' ? view.List : (view.One ?? view.List);
   return <Shown name={place.name} />;
 }
 
-function Menu({ current }: { readonly current: string }): JSX.Element {
+function Menu({
+  current,
+  onChoose,
+}: {
+  readonly current: string | undefined;
+  readonly onChoose: () => void;
+}): JSX.Element {
   return (
     <nav aria-label="Views">
       {Object.entries(menu).map(([group, entries]) => (
         <ul key={group} aria-label={group}>
           {entries.map(({ name, title }) => (
             <li key={name}>
-              <a href={linkTo(name)} aria-current={name === current ? 'page' : undefined}>
+              <a
+                href={linkTo(name)}
+                aria-current={name === current ? 'page' : undefined}
+                onClick={onChoose}
+              >
                 {title}
               </a>
             </li>

@@ -4,6 +4,7 @@ import './styles/base.css';
 import './styles/frame.css';
 import './styles/controls.css';
 import './styles/lists.css';
+import './styles/access.css';
 import './styles/keys.css';
 import './styles/map.css';
 

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
 import { Intentions } from './access/intentions';
+import { Policies, Policy } from './access/policies';
+import { Role, Roles } from './access/roles';
 import { Token } from './access/token';
 import { Tokens } from './access/tokens';
 import { Node } from './catalog/node';
@@ -10,6 +12,7 @@ import { Changes } from './cluster/changes';
 import { FederationMap } from './cluster/map';
 import { Now } from './cluster/now';
 import { Servers } from './cluster/servers';
+import type { Place } from './data/place';
 import { KeyEditor } from './keys/key-editor';
 import { Keys } from './keys/keys';
 import { Sessions } from './keys/sessions';
@@ -43,9 +46,31 @@ export const menu: Readonly<Record<string, readonly View[]>> = {
     { name: 'keys', title: 'Keys', letter: 'k', List: Keys, One: KeyEditor },
     { name: 'rollouts', title: 'Rollouts', letter: 'r', List: Rollouts, One: OneRollout },
     { name: 'sessions', title: 'Sessions', letter: 'e', List: Sessions },
+  ],
+  Access: [
     { name: 'intentions', title: 'Intentions', letter: 'i', List: Intentions },
     { name: 'tokens', title: 'Tokens', letter: 't', List: Tokens, One: Token },
+    { name: 'policies', title: 'Policies', letter: 'p', List: Policies, One: Policy },
+    { name: 'roles', title: 'Roles', letter: 'l', List: Roles, One: Role },
   ],
 };
 
 export const views: readonly View[] = Object.values(menu).flat();
+
+/** Pages that belong to an entry of the menu, by the first segments of their URLs. */
+const subviews = new Map<string, { readonly of: string; readonly Page: View['List'] }>([
+  ['folder', { of: 'keys', Page: Keys }],
+  ['new-key', { of: 'keys', Page: ({ name }) => <KeyEditor name={name} isNew /> }],
+]);
+
+/** The entry of the menu that a place belongs to. */
+export function viewAt({ view }: Place): View | undefined {
+  return views.find(({ name }) => name === (subviews.get(view)?.of ?? view));
+}
+
+/** The page that shows a place. */
+export function pageAt(place: Place): View['List'] | undefined {
+  const view = viewAt(place);
+  if (place.name === '') return view?.List;
+  return subviews.get(place.view)?.Page ?? view?.One ?? view?.List;
+}

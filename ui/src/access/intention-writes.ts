@@ -24,14 +24,15 @@ export async function changeIntention(
   ends: Ends,
   known: api.Intention | undefined,
   change: 'allow' | 'deny' | 'delete',
+  description = known?.Description,
 ): Promise<void> {
-  const { Description, Meta, ModifyIndex = 0 } = known ?? {};
+  const { Meta, ModifyIndex = 0 } = known ?? {};
   const query = { ...queryOf(ends), cas: ModifyIndex };
   const isDone = await (change === 'delete'
     ? client.call('DELETE /v1/connect/intentions/exact', { query })
     : client.call('PUT /v1/connect/intentions/exact', {
         query,
-        body: { Action: change, Description, Meta },
+        body: { Action: change, Description: description, Meta },
       }));
   if (isDone) return;
   throw new Error(

@@ -6,10 +6,11 @@ import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { matching } from '../data/words';
 import { Confirmed, Field, Problem, Search } from '../parts/controls';
-import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
 import { changeIntention, keyOf, queryOf } from './intention-writes';
+import { NewIntention } from './new-intention';
+import { Rule } from './rule';
 
 /** The result of checking a connection. */
 interface Checked {
@@ -26,6 +27,7 @@ interface Checked {
 export function Intentions({ name }: { readonly name: string }): JSX.Element {
   const live = useLive('GET /v1/connect/intentions', { query: { stale: true } });
   const [sought, setSought] = useState(name);
+  const [isCreating, setCreating] = useState(false);
   const action = useAction();
   const all = live.value ?? [];
   const remove = (one: api.Intention): JSX.Element => (
@@ -42,36 +44,41 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
       <Head title="Intentions" live={live}>
         Rules for connections between services. The first one that matches decides.
       </Head>
-      {live.value !== undefined && <Decision />}
+      {isCreating && <NewIntention intentions={all} onClose={() => setCreating(false)} />}
+      {live.value !== undefined && !isCreating && (
+        <>
+          <Decision />
+          <div class="tools">
+            {all.length > 0 && (
+              <Search label="Search intentions" value={sought} onChange={setSought} />
+            )}
+            <button class="main" type="button" onClick={() => setCreating(true)}>
+              New intention
+            </button>
+          </div>
+        </>
+      )}
       {live.value?.length === 0 && (
         <Empty>There is no intention, so the default decides about every connection.</Empty>
       )}
       <Problem action={action} />
       {all.length > 0 && (
-        <>
-          <Search label="Search intentions" value={sought} onChange={setSought} />
-          <Rows
-            label="Intentions"
-            items={matching(
-              all,
-              sought,
-              (one) => `${one.SourceName} ${one.DestinationName} ${one.Action}`,
-            )}
-            keyOf={keyOf}
-            columns={[
-              { title: 'From', cell: ({ SourceName }) => SourceName },
-              { title: 'To', cell: ({ DestinationName }) => DestinationName },
-              {
-                title: 'Rule',
-                cell: ({ Action = 'by request' }) => (
-                  <Mark tone={Action === 'allow' ? 'good' : 'quiet'}>{Action}</Mark>
-                ),
-              },
-              { title: 'Description', cell: (one) => one.Description, isWide: true, isExtra: true },
-              { title: 'Action', cell: remove, isNumber: true },
-            ]}
-          />
-        </>
+        <Rows
+          label="Intentions"
+          items={matching(
+            all,
+            sought,
+            (one) => `${one.SourceName} ${one.DestinationName} ${one.Action}`,
+          )}
+          keyOf={keyOf}
+          columns={[
+            { title: 'From', cell: ({ SourceName }) => SourceName },
+            { title: 'To', cell: ({ DestinationName }) => DestinationName },
+            { title: 'Rule', cell: ({ Action }) => <Rule action={Action} /> },
+            { title: 'Description', cell: (one) => one.Description, isWide: true, isExtra: true },
+            { title: 'Action', cell: remove, isNumber: true },
+          ]}
+        />
       )}
     </>
   );
@@ -106,8 +113,9 @@ function Decision(): JSX.Element {
   };
   return (
     <div class="card">
+      <h2>May one service connect to another?</h2>
       <form
-        class="inline"
+        class="fields"
         onSubmit={(event) => {
           event.preventDefault();
           void action.run(check);
@@ -115,9 +123,7 @@ function Decision(): JSX.Element {
       >
         <Field label="Source" value={source} onChange={setSource} />
         <Field label="Destination" value={destination} onChange={setDestination} />
-        <button class="main" type="submit">
-          Check
-        </button>
+        <button type="submit">Check</button>
       </form>
       {answer?.key === keyOf(ends) && (
         <div class="actions">

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
@@ -6,15 +7,17 @@ import { linkTo } from '../data/place';
 import { momentOf } from '../data/words';
 import { Confirmed, Problem } from '../parts/controls';
 import { Empty, Facts, Head } from '../parts/page';
-import { grantsOf } from './token-answer';
+import { GrantList } from './grant-fields';
+import { EditToken } from './token-form';
 
-/** One token, by its accessor: the rules that apply to it, and a way to revoke it. */
+/** One token, by its accessor: the rules that apply to it, and ways to edit and revoke it. */
 export function Token({ name }: { readonly name: string }): JSX.Element {
   const params = { accessor: name };
   const live = useLive('GET /v1/acl/token/*accessor?expanded=true', {
     params,
     query: { stale: true },
   });
+  const [isEditing, setEditing] = useState(false);
   const action = useAction();
   const token = live.value;
   const head = (
@@ -28,6 +31,14 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
       </>
     );
   }
+  if (isEditing) {
+    return (
+      <>
+        {head}
+        <EditToken token={token} onClose={() => setEditing(false)} />
+      </>
+    );
+  }
   const revoke = async (): Promise<void> => {
     await client.call('DELETE /v1/acl/token/*accessor', { params });
     location.hash = linkTo('tokens');
@@ -38,7 +49,6 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
       <Facts
         facts={{
           Accessor: token.AccessorID,
-          Rights: grantsOf(token),
           Valid: token.Local ? 'in this datacenter' : 'in all datacenters',
           'Auth method': token.AuthMethod ?? '',
           Created: momentOf(token.CreateTime),
@@ -46,11 +56,15 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
         }}
       />
       <div class="actions">
+        <button class="main" type="button" onClick={() => setEditing(true)}>
+          Edit
+        </button>
         <Confirmed label="Revoke" onConfirm={() => action.run(revoke)}>
           Revoke this token? Every program that uses it is refused from then on.
         </Confirmed>
         <Problem action={action} />
       </div>
+      <GrantList holder={token} />
       {token.ExpandedPolicies?.map(({ ID, Name, Rules }) => (
         <section key={ID}>
           <h2>{Name}</h2>

@@ -5,6 +5,7 @@ import {
   type BlockingParameters,
   type CallOptions,
   fetchTransport,
+  type HttpResponse,
   isApiError,
   type UntypedOptions,
 } from '@konsul/client/fetch';
@@ -12,6 +13,7 @@ import { chosenDatacenter } from './place';
 
 const TOKEN_KEY = 'konsul-token';
 const REASON_LENGTH_MAX = 500;
+const FRAGILE_PATH = /(^|\/)\.\.?(\/|$)|^\/|\/\//;
 
 /** The token of this tab. Other tabs and later visits do not have it. */
 export function storedToken(): string {
@@ -40,9 +42,10 @@ class PageClient extends ApiClient {
 
   protected override send<Body>(name: string, options: UntypedOptions): Promise<Answer<Body>> {
     const { dc = chosenDatacenter() }: CommonQuery = options.query ?? {};
-    // Send the rest of a path as one segment, with its slashes encoded. Browsers would otherwise
-    // remove `.` and `..` from a key, and so name another one.
-    const route = Object.values(options.params ?? {}).includes('') ? name : name.replace('*', ':');
+    // Browsers remove `.` and `..` from a path, and proxies merge slashes, so that it would name
+    // another key. Only then encode the slashes, because some proxies refuse `%2F`.
+    const isFragile = Object.values(options.params ?? {}).some((one) => FRAGILE_PATH.test(one));
+    const route = isFragile ? name.replace('*', ':') : name;
     return super.send(route, { ...options, query: { ...options.query, dc: dc || undefined } });
   }
 }
@@ -51,9 +54,22 @@ class PageClient extends ApiClient {
  * Calls the agent that served this page, with the token of this tab. `dc` defaults to the
  * datacenter in the page's URL; an empty one stands for the agent's own.
  */
-export const client = new PageClient((request) =>
-  fetchTransport({ address: agentAddress(), token: storedToken })(request),
-);
+export const client = new PageClient(async (request) => {
+  const response = await fetchTransport({ address: agentAddress(), token: storedToken })(request);
+  if (!isFromProxy(response)) return response;
+  throw new Error(
+    `A proxy answered with status ${response.status} in place of the agent. It must pass on all paths below ${agentAddress()}v1/.`,
+  );
+});
+
+/**
+ * Whether something else than the agent made an answer, whose status then says nothing about the data
+ * or the token. The agent marks its errors with a header, and its API sends no HTML.
+ */
+function isFromProxy({ status, headers }: HttpResponse): boolean {
+  if (Object.keys(headers).some((name) => /^x-[ck]onsul-/.test(name))) return false;
+  return status !== 200 || String(headers['content-type']).startsWith('text/html');
+}
 
 /** The agent names the API's root `/v1/` in the page's `<meta name=api>`. */
 function agentAddress(): string {

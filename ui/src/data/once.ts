@@ -18,7 +18,7 @@ export function useOnce<T>(read: (signal: AbortSignal) => Promise<T>, version = 
   useEffect(() => {
     const end = new AbortController();
     read(end.signal).then(
-      (value) => setResult({ value }),
+      (value) => end.signal.aborted || setResult({ value }),
       (error: Error) => end.signal.aborted || setResult({ error }),
     );
     return () => end.abort();
@@ -38,6 +38,18 @@ export function useRound(intervalMs: number, isOn: boolean): number {
     return () => clearInterval(timer);
   }, [intervalMs, isOn]);
   return round;
+}
+
+const TYPING_PAUSE_MS = 250;
+
+/** Follows a typed text, but changes only once the user has paused. */
+export function useSettled(text: string): string {
+  const [settled, setSettled] = useState(text);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(text), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+  return settled;
 }
 
 /** A write that the user starts. */

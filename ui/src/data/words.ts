@@ -1,6 +1,6 @@
 /** A number with its noun: `1 server`, `2 servers`. */
-export function countOf(count: number, noun: string): string {
-  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+export function countOf(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count.toLocaleString('en')} ${count === 1 ? noun : plural}`;
 }
 
 const UNITS = [
@@ -51,4 +51,27 @@ export function matching<Item>(
     const text = textOf(item).toLowerCase();
     return words.every((word) => text.includes(word));
   });
+}
+
+/** The names in a typed list, with commas or spaces between them. */
+export function namesIn(text: string): string[] {
+  return text.split(/[\s,]+/).filter((name) => name !== '');
+}
+
+const DURATION_PART =
+  /(\d+(?:\.\d+)?) *(d(?:ays?)?|h(?:ours?)?|m(?:in(?:ute)?s?)?|s(?:ec(?:ond)?s?)?)(?![a-z]) */g;
+
+/**
+ * A typed length of time as a duration of the API: `1 hour 30 min` becomes `1h30m`.
+ *
+ * @throws Error with a message for the user if the text is no length of time.
+ */
+export function durationIn(typed: string): string {
+  const text = typed.trim().toLowerCase();
+  if (text === '' || text.replace(DURATION_PART, '') !== '') {
+    throw new Error(`"${typed.trim()}" is no length of time. Write for example 90s, 5m or 1h30m.`);
+  }
+  return text.replace(DURATION_PART, (_, count: string, [unit]: string) =>
+    unit === 'd' ? `${Number(count) * 24}h` : `${count}${unit}`,
+  );
 }

@@ -1,36 +1,44 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
 import { Problem } from '../parts/controls';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { Difference } from './difference-list';
-import { textOf, withLineEndsOf, writeOver } from './key-value';
+import { type Draft, DraftEditor } from './draft-editor';
+import { FolderPath } from './folder-path';
+import { isGlobal, textOf, writeOver } from './key-value';
+
+interface KeyProps {
+  readonly name: string;
+  /** Opens the editor at once, unless the key exists. */
+  readonly isNew?: boolean;
+}
 
 /**
  * The page of one key: shows its value, and edits it without overwriting somebody else's change.
  */
-export function KeyEditor({ name }: { readonly name: string }): JSX.Element {
+export function KeyEditor({ name, isNew = false }: KeyProps): JSX.Element {
   // Browsers remove `.` and `..` from a URL's path, so a request for such a key would go to another
   // route.
   if (name === '.' || name === '..') {
     return <Empty command={`konsul kv get ${name}`}>A browser cannot read this key. Run:</Empty>;
   }
-  return <Key name={name} />;
+  return <Key name={name} isNew={isNew} />;
 }
 
-function Key({ name }: { readonly name: string }): JSX.Element {
+function Key({ name, isNew }: Required<KeyProps>): JSX.Element {
   // Use a stale read, which also works without a leader. That is safe, because the servers refuse a
   // write that is based on an outdated value.
   const live = useLive('GET /v1/kv/*key', { params: { key: name }, query: { stale: true } });
   const [pair] = live.value ?? [];
   return (
     <>
-      <Head title={name} within={['keys', 'Keys']} live={live}>
-        {name.startsWith('global/') && 'This key is global: a change reaches every datacenter.'}
+      <FolderPath name={name} />
+      <Head title={name} live={live}>
+        {isGlobal(name) && 'This key is global: a change reaches every datacenter.'}
       </Head>
       {pair?.Session && (
         <p class="notice">
@@ -40,15 +48,9 @@ function Key({ name }: { readonly name: string }): JSX.Element {
           Its program may not expect a change.
         </p>
       )}
-      {live.asOfMs > 0 && <Value name={name} present={pair} />}
+      {live.asOfMs > 0 && <Value name={name} isNew={isNew} present={pair} />}
     </>
   );
-}
-
-/** An unsaved edit: the entry as it was when editing began, and the edited text. */
-interface Draft {
-  readonly base: api.KvPair | undefined;
-  readonly text: string;
 }
 
 /**
@@ -60,14 +62,15 @@ interface Step {
   readonly text: string | undefined;
 }
 
-interface ValueProps {
-  readonly name: string;
+interface ValueProps extends Required<KeyProps> {
   /** The entry as it is now; undefined if the key does not exist. */
   readonly present: api.KvPair | undefined;
 }
 
-function Value({ name, present }: ValueProps): JSX.Element {
-  const [draft, setDraft] = useState<Draft>();
+function Value({ name, isNew, present }: ValueProps): JSX.Element {
+  const [draft, setDraft] = useState<Draft | undefined>(
+    isNew && present === undefined ? { base: undefined, text: '' } : undefined,
+  );
   const [last, setLast] = useState<Step>();
   const action = useAction();
   const text = present === undefined ? '' : textOf(present);
@@ -135,7 +138,8 @@ function Value({ name, present }: ValueProps): JSX.Element {
           </div>
         </>
       ) : (
-        <Editor
+        <DraftEditor
+          name={name}
           draft={draft}
           present={present}
           onChange={setDraft}
@@ -143,59 +147,6 @@ function Value({ name, present }: ValueProps): JSX.Element {
         />
       )}
       <Problem action={action} />
-    </>
-  );
-}
-
-interface EditorProps {
-  readonly draft: Draft;
-  readonly present: api.KvPair | undefined;
-  readonly onChange: (draft: Draft | undefined) => void;
-  readonly onSave: () => Promise<void>;
-}
-
-/** The draft, and what saving it would change. */
-function Editor({ draft, present, onChange, onSave }: EditorProps): JSX.Element {
-  const { base, text } = draft;
-  const isOvertaken = base?.ModifyIndex !== present?.ModifyIndex;
-  const presentText = present === undefined ? '' : (textOf(present) ?? '');
-  const maySave = !isOvertaken && (text !== presentText || present === undefined);
-  const field = useRef<HTMLTextAreaElement>(null);
-  useEffect(() => field.current?.focus(), []);
-  return (
-    <>
-      <textarea
-        ref={field}
-        onKeyDown={({ key, ctrlKey, metaKey }) => {
-          if (key === 'Enter' && (ctrlKey || metaKey) && maySave) void onSave();
-        }}
-        aria-label="Value"
-        spellcheck={false}
-        rows={Math.min(24, Math.max(6, text.split('\n').length + 1))}
-        value={text}
-        onInput={(event) => {
-          const typed = withLineEndsOf(presentText, event.currentTarget.value);
-          onChange({ base, text: typed });
-        }}
-      />
-      {isOvertaken && (
-        <p class="notice" role="alert">
-          <Mark tone="warning">Somebody else has changed this key since you began.</Mark> The lines
-          below compare your text with their value.{' '}
-          <button type="button" onClick={() => onChange({ base: present, text })}>
-            Keep my text
-          </button>
-        </p>
-      )}
-      <Difference before={presentText} after={text} />
-      <div class="actions">
-        <button class="main" type="button" disabled={!maySave} onClick={() => onSave()}>
-          Save
-        </button>
-        <button type="button" onClick={() => onChange(undefined)}>
-          Cancel
-        </button>
-      </div>
     </>
   );
 }

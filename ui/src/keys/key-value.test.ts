@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { writeOver } from './key-value';
+import { changeOf, textOf, writeOver } from './key-value';
 
 const pair = { Key: 'a/b', Value: '', Flags: 7, LockIndex: 0, CreateIndex: 3, ModifyIndex: 12 };
 const fetch = vi.fn(async () => new Response('true'));
@@ -20,7 +20,7 @@ afterEach(() => vi.unstubAllGlobals());
 test('a write names the index that was read, keeps the flags, and bypasses the cache', async () => {
   await writeOver(pair.Key, pair, { text: 'new' });
   expect(fetch).toHaveBeenCalledWith(
-    'http://agent/v1/kv/a%2Fb?cas=12&flags=7',
+    'http://agent/v1/kv/a/b?cas=12&flags=7',
     expect.objectContaining({ method: 'PUT', body: 'new', cache: 'no-store' }),
   );
 });
@@ -31,4 +31,10 @@ test('a write keeps all digits of large flags, and dots between the slashes of a
     'http://agent/v1/kv/a%2F..%2Fb?cas=12&flags=2305843009213693953',
     expect.anything(),
   );
+});
+
+test('a rollout of a key keeps its flags, names the index that was read, and carries any text', () => {
+  const { Value = '', ...rest } = changeOf(pair.Key, pair, 'größe 😀');
+  expect(rest).toEqual({ Key: 'a/b', Flags: 7, Index: 12 });
+  expect(textOf({ Value })).toBe('größe 😀');
 });

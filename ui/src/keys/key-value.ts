@@ -1,6 +1,11 @@
 import type * as api from '@konsul/client/api';
 import { client } from '../data/api';
 
+/** Whether a key belongs to the data that all datacenters share. */
+export function isGlobal(name: string): boolean {
+  return name.startsWith('global/');
+}
+
 /** A value as text; undefined if it is binary, which editing would damage. */
 export function textOf({ Value }: Pick<api.KvPair, 'Value'>): string | undefined {
   const bytes = Uint8Array.from(atob(Value ?? ''), (character) => character.charCodeAt(0));
@@ -48,4 +53,15 @@ export async function writeOver(
     : client.request('PUT /v1/kv/*key', { params, query: { cas, flags }, body: text }));
   if (answer.json()) return answer.header('X-Konsul-Rollout');
   throw new Error('Nothing was changed: somebody else has just written this key.');
+}
+
+/** The change of a rollout that has the effect and the condition of {@link writeOver}. */
+export function changeOf(
+  name: string,
+  read: api.KvPair | undefined,
+  text: string,
+): api.RolloutChangeDefinition & { readonly Key: string } {
+  const bytes = Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte));
+  const Value = btoa(bytes.join(''));
+  return { Key: name, Value, Flags: read?.Flags ?? 0, Index: read?.ModifyIndex ?? 0 };
 }

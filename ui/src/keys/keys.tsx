@@ -1,21 +1,147 @@
 import type * as api from '@konsul/client/api';
-import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
+import { useSettled } from '../data/once';
 import { linkTo } from '../data/place';
 import { countOf, sizeOf } from '../data/words';
-import { Choice, Search } from '../parts/controls';
-import { Empty, Head } from '../parts/page';
+import { Choice, Field, Search } from '../parts/controls';
+import { Form } from '../parts/form';
+import { Empty, Freshness } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
+import { FolderPath } from './folder-path';
 
-/** A search is sent to the agent once the user has stopped typing for this long. */
-const TYPING_PAUSE_MS = 250;
+/**
+ * The keys and folders within the folder `name`, which is empty or ends with a slash. A search covers
+ * the keys of all folders.
+ */
+export function Keys({ name: folder }: { readonly name: string }): JSX.Element {
+  const [typed, setTyped] = useState('');
+  const [isInValues, setInValues] = useState(false);
+  const [isCreating, setCreating] = useState(false);
+  const sought = useSettled(typed.trim());
+  return (
+    <>
+      {folder !== '' && <FolderPath name={folder} />}
+      <h1>{folder || 'Keys'}</h1>
+      {isCreating && <NewKey folder={folder} onClose={() => setCreating(false)} />}
+      <div class="tools">
+        <Search label="Search all keys" value={typed} onChange={setTyped} />
+        <Choice label="Search values, too" isOn={isInValues} onChange={setInValues} />
+        {!isCreating && (
+          <button class="main" type="button" onClick={() => setCreating(true)}>
+            New key
+          </button>
+        )}
+      </div>
+      {sought === '' ? (
+        <Folder folder={folder} />
+      ) : (
+        <Found sought={sought} isInValues={isInValues} />
+      )}
+    </>
+  );
+}
+
+function NewKey({
+  folder,
+  onClose,
+}: {
+  readonly folder: string;
+  readonly onClose: () => void;
+}): JSX.Element {
+  const [name, setName] = useState(folder);
+  const open = async (): Promise<void> => {
+    const key = name.trim().replace(/^\/+/, '');
+    if (key === '' || key.endsWith('/'))
+      throw new Error('Add the name of the key after the slash.');
+    location.hash = linkTo('new-key', key);
+  };
+  return (
+    <Form title="New key" verb="Continue" onSubmit={open} onCancel={onClose}>
+      <Field
+        label="Name"
+        hint="Slashes make folders. A key below global/ reaches all datacenters."
+        value={name}
+        onChange={setName}
+      />
+    </Form>
+  );
+}
+
+const SIGNS = {
+  folder: 'M1.75 3.25h4.5l1.5 1.75h6.5v8h-12.5z',
+  keys: 'M3.5 1.75h6l3 3v9.5h-9zM6 8h4M6 11h4',
+};
+
+function Entry({
+  view,
+  name,
+  children,
+}: {
+  readonly view: keyof typeof SIGNS;
+  readonly name: string;
+  readonly children: ComponentChildren;
+}): JSX.Element {
+  return (
+    <a class="entry" href={linkTo(view, name)}>
+      <svg class="sign" viewBox="0 0 16 16" aria-hidden="true">
+        <path d={SIGNS[view]} />
+      </svg>
+      {children}
+    </a>
+  );
+}
+
+function Folder({ folder }: { readonly folder: string }): JSX.Element {
+  const live = useLive('GET /v1/kv/*key?keys', {
+    params: { key: folder },
+    query: { stale: true, separator: '/' },
+  });
+  // A key may have the name of the folder itself.
+  const isFolder = (name: string): boolean => name.endsWith('/') && name !== folder;
+  const folders = (live.value ?? []).filter(isFolder);
+  const keys = (live.value ?? []).filter((name) => !isFolder(name));
+  const cell = (name: string): JSX.Element => (
+    <>
+      <Entry view={isFolder(name) ? 'folder' : 'keys'} name={name}>
+        {name.slice(folder.length) || name}
+      </Entry>
+      {name === 'global/' && isFolder(name) && <span class="small"> in all datacenters</span>}
+    </>
+  );
+  const counts = [
+    ...(folders.length > 0 ? [countOf(folders.length, 'folder')] : []),
+    ...(keys.length > 0 ? [countOf(keys.length, 'key')] : []),
+  ];
+  return (
+    <>
+      <Freshness live={live} />
+      {live.asOfMs > 0 && counts.length === 0 && (
+        <Empty command={`konsul kv put ${folder || 'app/'}greeting hello`}>
+          No keys are visible here. Choose “New key”, or run:
+        </Empty>
+      )}
+      {counts.length > 0 && (
+        <Rows
+          label="Keys"
+          items={[...folders, ...keys]}
+          keyOf={(name) => name}
+          columns={[{ title: counts.join(', '), cell }]}
+        />
+      )}
+    </>
+  );
+}
 
 const keyColumn: Column<api.UiKey> = {
   title: 'Key',
   cell: ({ Key, Locked }) => (
     <>
-      <a href={linkTo('keys', Key)}>{Key}</a> {Locked && <span class="small">locked</span>}
+      <Entry view="keys" name={Key}>
+        {Key}
+      </Entry>{' '}
+      {Locked && <span class="small">locked</span>}
     </>
   ),
 };
@@ -31,34 +157,25 @@ const sizeColumn: Column<api.UiKey> = {
   isExtra: true,
 };
 
-/** All keys, with a search over their whole names and, on demand, their values. */
-export function Keys(): JSX.Element {
-  const [typed, setTyped] = useState('');
-  const [sought, setSought] = useState('');
-  const [isInValues, setInValues] = useState(false);
-  useEffect(() => {
-    const timer = setTimeout(() => setSought(typed.trim()), TYPING_PAUSE_MS);
-    return () => clearTimeout(timer);
-  }, [typed]);
+function Found({
+  sought,
+  isInValues,
+}: {
+  readonly sought: string;
+  readonly isInValues: boolean;
+}): JSX.Element {
   const live = useLive('GET /v1/internal/ui/keys', {
     query: { stale: true, search: sought, values: isInValues },
   });
   const { Count = 0, Keys: found = [] } = live.value ?? {};
-  const isNew = sought !== '' && !found.some(({ Key }) => Key === sought);
   return (
     <>
-      <Head title="Keys" live={live}>
-        {live.value !== undefined && summaryOf(Count, found.length, sought)}
-      </Head>
-      <div class="tools">
-        <Search label="Search or name a key" value={typed} onChange={setTyped} />
-        <Choice label="Search values, too" isOn={isInValues} onChange={setInValues} />
-        {isNew && <a href={linkTo('keys', sought)}>Create {sought}</a>}
-      </div>
-      {live.value?.Count === 0 && sought === '' && (
-        <Empty command="konsul kv put app/greeting hello">
-          Enter a name above to create the first key, or run:
-        </Empty>
+      <Freshness live={live} />
+      {live.value !== undefined && (
+        <p class="small" role="status">
+          {Count === 0 ? 'No keys' : countOf(Count, 'key')} found.
+          {found.length < Count && ` The first ${found.length.toLocaleString('en')} are listed.`}
+        </p>
       )}
       {found.length > 0 && (
         <Rows
@@ -70,10 +187,4 @@ export function Keys(): JSX.Element {
       )}
     </>
   );
-}
-
-function summaryOf(count: number, shownCount: number, sought: string): string {
-  const all = `${count === 0 ? 'No keys' : countOf(count, 'key')}${sought === '' ? '' : ' found'}.`;
-  if (shownCount === count) return all;
-  return `${all} The first ${shownCount.toLocaleString('en')} are listed; the search covers all.`;
 }

@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import type { Action } from '../data/once';
 
 interface TextProps {
@@ -26,19 +26,47 @@ export function Search({ label, value, onChange }: TextProps): JSX.Element {
   );
 }
 
+interface FieldProps extends TextProps {
+  readonly isOptional?: boolean;
+  readonly placeholder?: string;
+  /** A short explanation below the field. */
+  readonly hint?: string;
+  /** Values that the browser offers. Others can be typed, too. */
+  readonly suggestions?: readonly string[];
+}
+
 /** A text field of a form, with its label. */
-export function Field({ label, value, onChange }: TextProps): JSX.Element {
+export function Field(props: FieldProps): JSX.Element {
+  const { label, value, onChange, isOptional = false, hint, suggestions } = props;
+  const id = useId();
   return (
-    <label>
-      {label}
+    <div class="field">
+      <label for={id}>{label}</label>
       <input
-        required
+        id={id}
+        required={!isOptional}
+        placeholder={props.placeholder ?? (isOptional ? 'optional' : '')}
+        aria-describedby={hint && `${id}-hint`}
+        list={suggestions && `${id}-list`}
         autocomplete="off"
+        autocapitalize="off"
         spellcheck={false}
         value={value}
         onInput={(event) => onChange(event.currentTarget.value)}
       />
-    </label>
+      {hint && (
+        <span id={`${id}-hint`} class="small">
+          {hint}
+        </span>
+      )}
+      {suggestions && (
+        <datalist id={`${id}-list`}>
+          {suggestions.map((one) => (
+            <option key={one} value={one} />
+          ))}
+        </datalist>
+      )}
+    </div>
   );
 }
 

@@ -42,8 +42,8 @@ export function Rollouts(): JSX.Element {
       </Head>
       {live.value?.length === 0 && (
         <Empty command="konsul rollout start -wave=dc2 -wave='*' -hold=5m global/app=@app.json">
-          There is no rollout. This one tries a value in dc2 first, and takes it back if a check
-          fails:
+          There is no rollout. Edit a <a href={linkTo('folder', 'global/')}>global key</a> and
+          choose “Save as rollout”, or run:
         </Empty>
       )}
       {all.length > 0 && (

@@ -48,6 +48,34 @@ test('other paths lead to the interface, and none of them hides the API', async 
   expect(await api.get('/v1/status')).toMatchObject({ status: 404 });
 });
 
+test.each([
+  ['dc1', ''],
+  ['dc1/overview/server-status', '#/servers'],
+  ['dc1/services', '#/services'],
+  ['_default/~default/dc2/services/web/instances/a/web-1/health-checks', '?dc=dc2#/services/web'],
+  ['dc1/nodes/edge-1/health-checks', '#/nodes/edge-1'],
+  ['dc1/kv', '#/keys'],
+  ['dc1/kv/app/', '#/folder/app%2F'],
+  ['dc1/kv/app/create', '#/folder/app%2F'],
+  ['dc1/kv/edit/edit', '#/keys/edit'],
+  ['dc2/kv/app/gr%C3%B6%C3%9Fe%20100%25/edit', '?dc=dc2#/keys/app%2Fgr%C3%B6%C3%9Fe%20100%25'],
+  ['dc1/kv/app%2Fport/edit', '#/keys/app%2Fport'],
+  ['dc1/intentions/create', '#/intentions'],
+  ['dc1/acls', '#/tokens'],
+  ['dc1/acls/policies/create', '#/policies'],
+  ['dc1/acls/roles/1234', '#/roles/1234'],
+])("Consul's link %s leads to its page, also below the prefix of a proxy", async (link, page) => {
+  const { status, headers } = await api.get(`/tools/konsul/${link}`);
+  expect(status).toBe(307);
+  const pages = 'http://proxy/prefix/tools/konsul/';
+  expect(new URL(String(headers['Location']), pages + link).href).toBe(pages + page);
+});
+
+test.each(['dc2', 'assets/a-2.js', 'dc1/unknown', 'dc1/constructor', 'v1/services'])(
+  '%s is no link of Consul',
+  async (path) => expect(await api.get(`/tools/konsul/${path}`)).toMatchObject({ status: 404 }),
+);
+
 test('a search covers all keys, and its answer stays short', async () => {
   for (let at = 0; at < 1003; at += 1) await api.put(`/v1/kv/app/${at}/Port`, `${8000 + at}`);
   const all = parse(await api.get('/v1/internal/ui/keys?search=port'));

@@ -64,9 +64,14 @@ export class ApiRequest {
     this.signal = parts.signal;
   }
 
+  /** The part of the path after the route's prefix, with its escapes. */
+  get rawTail(): string {
+    return this.#parts.parameters['*'] ?? '';
+  }
+
   /** The part of the path after the route's prefix, as bytes. */
   get tailBytes(): ByteString {
-    return percentDecode(this.#parts.parameters['*'] ?? '') ?? '';
+    return percentDecode(this.rawTail) ?? '';
   }
 
   /** The part of the path after the route's prefix. */

@@ -2,6 +2,7 @@ import { type ApiResponse, text } from '../../../kit/http/api-response.js';
 import { errorHeader } from '../../../kit/http/http-error.js';
 import type { Route } from '../../../kit/http/route.js';
 import type { RouteContext } from '../../route-context.js';
+import { placeOfConsulLink } from './consul-links.js';
 
 /** A file of the web interface. */
 export interface PageFile {
@@ -46,7 +47,13 @@ export function pageRoutes({ config }: RouteContext): readonly Route[] {
   const pages: Route = {
     path: `${root}*`,
     summary: 'The pages of the web interface.',
-    methods: { GET: async ({ tail }) => answerFile(await loadPages(), tail, root) },
+    methods: {
+      async GET({ tail, rawTail }) {
+        const place = placeOfConsulLink(tail, config.datacenter);
+        if (place === undefined) return answerFile(await loadPages(), tail, root);
+        return redirect(`./${'../'.repeat(rawTail.split('/').length - 1)}${place}`);
+      },
+    },
   };
   if (root === '/') return [pages];
   return [
@@ -56,15 +63,16 @@ export function pageRoutes({ config }: RouteContext): readonly Route[] {
   ];
 }
 
-/**
- * Makes a route that redirects.
- * @param target - a relative path, so that it also works behind a proxy that adds a path prefix.
- */
+/** @param target - a relative URL, so that it also works behind a proxy that adds a path prefix. */
+function redirect(target: string): ApiResponse {
+  return { type: 'empty', status: 307, headers: { Location: target } };
+}
+
 function redirection(path: string, target: string): Route {
   return {
     path,
     summary: 'Leads to the web interface.',
-    methods: { GET: () => ({ type: 'empty', status: 307, headers: { Location: target } }) },
+    methods: { GET: () => redirect(target) },
   };
 }
 

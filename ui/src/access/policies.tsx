@@ -1,0 +1,90 @@
+import type * as api from '@konsul/client/api';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { client } from '../data/api';
+import { useLive } from '../data/follow';
+import { useAction } from '../data/once';
+import { linkTo } from '../data/place';
+import { Confirmed, Problem } from '../parts/controls';
+import { Empty, Facts, Head } from '../parts/page';
+import type { Column } from '../parts/rows';
+import { AclList } from './acl-list';
+import { PolicyForm } from './policy-form';
+
+/** The ids of the built-in policies, whose rules cannot be changed. */
+const BUILT_IN = /^00000000-0000-0000-0000-00000000000[12]$/;
+
+function datacentersOf({ Datacenters }: api.AclPolicyListEntry): string {
+  return Datacenters?.join(', ') || 'all';
+}
+
+const columns: readonly Column<api.AclPolicyListEntry>[] = [
+  {
+    title: 'Policy',
+    cell: ({ ID, Name }) => <a href={linkTo('policies', ID)}>{Name}</a>,
+    isWide: true,
+  },
+  { title: 'Description', cell: (one) => one.Description, isExtra: true },
+  { title: 'Datacenters', cell: datacentersOf, isNumber: true },
+];
+
+export function Policies(): JSX.Element {
+  return (
+    <AclList
+      title="Policies"
+      noun="policy"
+      purpose="A policy is a set of rules, which tokens and roles refer to."
+      live={useLive('GET /v1/acl/policies', { query: { stale: true } })}
+      columns={columns}
+      keyOf={({ ID }) => ID}
+      textOf={({ Name, Description }) => `${Name} ${Description}`}
+      NewForm={PolicyForm}
+    />
+  );
+}
+
+/** One policy, by its id. */
+export function Policy({ name }: { readonly name: string }): JSX.Element {
+  const params = { id: name };
+  const live = useLive('GET /v1/acl/policy/*id', { params, query: { stale: true } });
+  const [isEditing, setEditing] = useState(false);
+  const action = useAction();
+  const policy = live.value;
+  const remove = async (): Promise<void> => {
+    await client.call('DELETE /v1/acl/policy/*id', { params });
+    location.hash = linkTo('policies');
+  };
+  return (
+    <>
+      <Head title={policy?.Name ?? name} within={['policies', 'Policies']} live={live}>
+        {policy?.Description || undefined}
+      </Head>
+      {policy === undefined && live.asOfMs > 0 && <Empty>There is no such policy.</Empty>}
+      {policy && isEditing && <PolicyForm policy={policy} onClose={() => setEditing(false)} />}
+      {policy && !isEditing && (
+        <>
+          <Facts facts={{ ID: policy.ID, Datacenters: datacentersOf(policy) }} />
+          {policy.Rules.trim() === '' ? (
+            <Empty>This policy has no rules.</Empty>
+          ) : (
+            <pre class="value">{policy.Rules.trim()}</pre>
+          )}
+          {BUILT_IN.test(policy.ID) ? (
+            <p class="small">This policy is built in, so its rules cannot be changed.</p>
+          ) : (
+            <div class="actions">
+              <button class="main" type="button" onClick={() => setEditing(true)}>
+                Edit
+              </button>
+              <Confirmed label="Delete" onConfirm={() => action.run(remove)}>
+                Delete the policy {policy.Name}? Its rules stop applying to all tokens and roles
+                that have it.
+              </Confirmed>
+            </div>
+          )}
+          <Problem action={action} />
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,75 @@
+import type * as api from '@konsul/client/api';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { client } from '../data/api';
+import { linkTo } from '../data/place';
+import { namesIn } from '../data/words';
+import { CodeEditor } from '../parts/code-editor';
+import { Field } from '../parts/controls';
+import { Form } from '../parts/form';
+import { Overtaken } from './overtaken';
+
+const EXAMPLE = `service "web" {
+  policy = "write"
+}
+key_prefix "web/" {
+  policy = "read"
+}`;
+
+interface PolicyFormProps {
+  /** The policy as it is now; undefined for a new one. */
+  readonly policy?: api.AclPolicy;
+  readonly onClose: () => void;
+}
+
+/** Creates or changes a policy. The rules come last, so that the agent's error is next to them. */
+export function PolicyForm({ policy, onClose }: PolicyFormProps): JSX.Element {
+  const [name, setName] = useState(policy?.Name ?? '');
+  const [description, setDescription] = useState(policy?.Description ?? '');
+  const [datacenters, setDatacenters] = useState(policy?.Datacenters?.join(', ') ?? '');
+  const [rules, setRules] = useState(policy?.Rules ?? '');
+  const save = async (): Promise<void> => {
+    const body = {
+      Name: name.trim(),
+      Description: description.trim(),
+      Datacenters: namesIn(datacenters),
+      Rules: rules,
+    };
+    const { ID } = await (policy === undefined
+      ? client.call('PUT /v1/acl/policy', { body })
+      : client.call('PUT /v1/acl/policy/*id', { params: { id: policy.ID }, body }));
+    onClose();
+    location.hash = linkTo('policies', ID);
+  };
+  return (
+    <Form
+      title={policy ? 'Edit the policy' : 'New policy'}
+      verb={policy ? 'Save' : 'Create'}
+      onSubmit={save}
+      onCancel={onClose}
+    >
+      <div class="fields">
+        <Field label="Name" value={name} onChange={setName} />
+        <Field
+          label="In datacenters"
+          isOptional
+          placeholder="all"
+          value={datacenters}
+          onChange={setDatacenters}
+        />
+      </div>
+      <Field label="Description" isOptional value={description} onChange={setDescription} />
+      <div>
+        Rules <span class="small">in HCL or JSON</span>
+        <CodeEditor
+          label="Rules"
+          placeholder={EXAMPLE}
+          value={rules}
+          onChange={setRules}
+          onSave={({ form }) => form?.requestSubmit()}
+        />
+      </div>
+      <Overtaken hash={policy?.Hash} />
+    </Form>
+  );
+}

@@ -1,0 +1,33 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { client, isAclOff, isDenied, reasonOf } from './api';
+
+function readKey(status: number, headers: Record<string, string>): Promise<unknown> {
+  vi.stubGlobal('fetch', async () => new Response('<html>', { status, headers }));
+  return client.find('GET /v1/kv/*key', { params: { key: 'app/port' } });
+}
+
+beforeEach(() => {
+  vi.stubGlobal('sessionStorage', { getItem: () => null });
+  vi.stubGlobal('location', { search: '' });
+  vi.stubGlobal('document', {
+    baseURI: 'http://proxy/',
+    querySelector: () => ({ content: 'v1/' }),
+  });
+});
+
+afterEach(() => vi.unstubAllGlobals());
+
+test.each([200, 401, 403, 404, 502])(
+  "a proxy's page with status %i is not taken for the agent's answer",
+  async (status) => {
+    const error = await readKey(status, { 'Content-Type': 'text/html' }).catch((thrown) => thrown);
+    expect(error).toBeInstanceOf(Error);
+    expect(reasonOf(error as Error)).toContain(`A proxy answered with status ${status}`);
+    expect([isDenied(error), isAclOff(error)]).toEqual([false, false]);
+  },
+);
+
+test("the agent's own 404 means that there is no such key, also from an older release", async () => {
+  expect(await readKey(404, { 'X-Konsul-Error': 'NOT_FOUND' })).toBeUndefined();
+  expect(await readKey(404, { 'X-Consul-Index': '7' })).toBeUndefined();
+});
