@@ -35,10 +35,11 @@ interface Proposal {
 async function propose(key: string, signal: AbortSignal): Promise<Proposal> {
   const [prefixes, federation] = await Promise.all([
     client.call('GET /v1/rollout-prefixes', { signal }).catch(() => []),
-    client.call('GET /v1/operator/federation', { signal }).catch(async () => ({
-      Members: await client.call('GET /v1/catalog/datacenters', { signal }).catch(() => []),
-      Primary: '',
-    })),
+    client.call('GET /v1/operator/federation', { signal }).catch(async () => {
+      // This list needs no rights, but does not tell the primary. Spare the own datacenter instead.
+      const names = await client.call('GET /v1/catalog/datacenters', { signal }).catch(() => []);
+      return { Members: [...names].sort(), Primary: names[0] ?? '' };
+    }),
   ]);
   return { proposed: proposedSchedule(key, prefixes, federation), datacenters: federation.Members };
 }
