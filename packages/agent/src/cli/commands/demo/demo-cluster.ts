@@ -18,6 +18,8 @@ const PROBE_TIMEOUT_MS = 2000;
 const ALIVE = 1;
 const NO_LEADER = 'waits for a leader';
 
+type Board = Pick<ProgressBoard, 'update'>;
+
 export interface DemoClusterOptions extends DemoSite {
   /** The directory for the agents' data and logs. */
   readonly directory: string;
@@ -69,8 +71,13 @@ export class DemoCluster {
     return agent;
   }
 
+  /** The processes of these agents. */
+  childrenOf(nodes: readonly DemoNode[]): readonly AgentChild[] {
+    return this.children.filter(({ node }) => nodes.some(({ label }) => label === node.label));
+  }
+
   logTail(node: DemoNode): Promise<readonly string[]> {
-    const child = this.children.find((each) => each.node.label === node.label);
+    const [child] = this.childrenOf([node]);
     return child?.logTail() ?? Promise.resolve([]);
   }
 
@@ -79,7 +86,7 @@ export class DemoCluster {
    *
    * Rejects if an agent has ended, or is not ready after two minutes.
    */
-  async untilReady(board: ProgressBoard, signal: AbortSignal): Promise<void> {
+  async untilReady(board: Board, signal: AbortSignal): Promise<void> {
     await Promise.all(this.children.map((child) => this.#untilReady(child, board, signal)));
   }
 
@@ -88,10 +95,10 @@ export class DemoCluster {
     await Promise.all(this.children.map((child) => child.stop()));
   }
 
-  async #untilReady(child: AgentChild, board: ProgressBoard, signal: AbortSignal): Promise<void> {
+  async #untilReady(child: AgentChild, board: Board, signal: AbortSignal): Promise<void> {
     const { node, pid, place } = child;
     const { label } = node;
-    const { address } = place;
+    const address = httpAddressOf(place);
     const memberCount = poolOf(node, this.topology).length;
     let state = 'waits for its HTTP port';
     const isReady = await waitUntil(

@@ -7,6 +7,8 @@ export interface DemoModel {
   readonly topology: DemoTopology;
   /** The title of the first step, which starts the agents. */
   readonly opening: string;
+  /** The explanation of the first step. */
+  readonly explanation?: readonly string[];
   /** The steps after the first one. */
   readonly steps: readonly DemoStep<DemoStage>[];
   /**
@@ -28,6 +30,8 @@ export interface StepOutcome {
 /** One step of the demo: it shows a feature and checks the result. */
 export interface DemoStep<Stage> {
   readonly title: string;
+  /** Lines below the title that explain the step's words to a newcomer. */
+  readonly explanation?: readonly string[];
   /** The expected result, as one sentence without a full stop. */
   readonly expectation: string;
   /** The agents whose logs are shown if the step fails. */

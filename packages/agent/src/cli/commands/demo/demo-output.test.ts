@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { describeProgram } from './closing.js';
 import { formatAnswer } from './dns-lookup.js';
 import { ProgressBoard, READY } from './progress-board.js';
-import { abridge, formatSeconds, Screen } from './screen.js';
+import { formatSeconds, Screen } from './screen.js';
 import { parseTable } from './table-text.js';
 
 function createScreen(isTerminal: boolean): { readonly screen: Screen; text(): string } {
@@ -23,7 +23,7 @@ const waiting = {
   state: 'waits for a leader',
 };
 
-test('without a terminal, progress is one line per change', () => {
+test('without a terminal, progress is one line for each process', () => {
   const { screen, text } = createScreen(false);
   const clock = new VirtualClock();
   const board = new ProgressBoard(screen, clock);
@@ -32,8 +32,7 @@ test('without a terminal, progress is one line per change', () => {
   clock.advanceTo(1300);
   board.update({ ...waiting, state: READY });
   expect(text().split('\n')).toEqual([
-    '  dc1 server-1  127.0.1.1   pid 7   0.0 s  waits for a leader',
-    '  dc1 server-1  127.0.1.1   pid 7   1.3 s  ready',
+    '   dc1 server-1  pid 7  127.0.1.1',
     '',
   ]);
 });
@@ -68,11 +67,9 @@ test('without a terminal there are no colours', () => {
   expect(text).toBe('plain\n');
 });
 
-test('durations and long lines are shortened', () => {
+test('durations are rounded', () => {
   expect(formatSeconds(1250)).toBe('1.3 s');
   expect(formatSeconds(431, 2)).toBe('0.43 s');
-  expect(abridge('short', 10)).toBe('short');
-  expect(abridge('a long line', 6)).toBe('a long... (11 characters)');
 });
 
 test('a printed table can be read again', () => {

@@ -63,6 +63,11 @@ export function formatAnswer({ answers, additionals }: DecodedPacket): string {
     .join('\n\n');
 }
 
+/** The data of the answers, as `dig +short` prints it. */
+export function formatShortAnswer({ answers = [] }: DecodedPacket): string {
+  return answers.flatMap((record) => dataOf(record) ?? []).join('\n');
+}
+
 function rowOf(record: Answer): string[][] {
   const data = dataOf(record);
   const ttl = 'ttl' in record ? String(record.ttl ?? 0) : '0';

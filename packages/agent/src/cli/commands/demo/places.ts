@@ -138,7 +138,6 @@ export function agentArguments(
     '-retry-interval=1s',
     '-ui',
     ...joins,
-    ...(node.isServer ? [] : ['-hcl=connect { run_proxies = true }']),
     ...segmentSettings(node, site).map((setting) => `-hcl=${setting}`),
     // An agent need not announce to its gossip pools that it leaves, since the demo stops all
     // agents at once.

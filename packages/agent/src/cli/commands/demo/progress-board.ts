@@ -5,6 +5,7 @@ import { formatSeconds, type Screen } from './screen.js';
 /** The state of a starting process. */
 export interface StartProgress {
   readonly label: string;
+  /** The URL of its HTTP API. */
   readonly address: string;
   readonly pid: number;
   /** The next thing that the process is waiting for, or `ready`. */
@@ -13,7 +14,7 @@ export interface StartProgress {
 
 /**
  * Shows one line for each starting process. On a terminal, all lines are updated with every change.
- * Other outputs get a new line for each change.
+ * Other outputs get each line once, without the state.
  */
 export class ProgressBoard {
   readonly #screen: Screen;
@@ -29,25 +30,25 @@ export class ProgressBoard {
   }
 
   update(progress: StartProgress): void {
-    if (this.#rows.get(progress.label)?.state === progress.state) return;
+    const former = this.#rows.get(progress.label);
+    if (former?.state === progress.state) return;
     const sinceMs = this.#clock.nowMs() - this.#startedAtMs;
     this.#rows.set(progress.label, { ...progress, sinceMs });
-    const lines = this.#lines();
     if (this.#screen.isTerminal) {
+      const lines = this.#lines();
       this.#screen.redraw(lines, this.#drawnCount);
       this.#drawnCount = lines.length;
-      return;
+    } else if (former === undefined) {
+      this.#screen.line(`   ${progress.label}  pid ${progress.pid}  ${progress.address}`);
     }
-    const position = [...this.#rows.keys()].indexOf(progress.label);
-    this.#screen.line(lines[position]);
   }
 
   #lines(): string[] {
     const { colors } = this.#screen;
     const rows = [...this.#rows.values()].map(({ label, address, pid, state, sinceMs }) => [
-      `  ${label}`,
-      address.padEnd('127.0.1.14'.length),
+      `   ${label}`,
       `pid ${pid}`,
+      address,
       formatSeconds(sinceMs).padStart('10.0 s'.length),
       state === READY ? colors.green(state) : state,
     ]);

@@ -1,5 +1,5 @@
 import type { DecodedPacket } from 'dns-packet';
-import { formatAnswer, lookUp } from './dns-lookup.js';
+import { formatAnswer, formatShortAnswer, lookUp } from './dns-lookup.js';
 import type { CommandTarget, DemoStage } from './stage.js';
 
 /**
@@ -20,12 +20,20 @@ export async function send(
 
 type Packet = Pick<DecodedPacket, 'answers'>;
 
+interface Question {
+  readonly name: string;
+  readonly type: 'A' | 'SRV';
+  readonly isWanted: (packet: Packet) => boolean;
+  /** Whether to show only the data of the answers, as `dig +short` does. */
+  readonly isShort?: boolean;
+}
+
 export function hasCount(count: number): (packet: Packet) => boolean {
   return ({ answers = [] }) => answers.length === count;
 }
 
-export function namesPort(port: number): (packet: Packet) => boolean {
-  return (packet) => portsOf(packet).join() === String(port);
+export function namesPort(...ports: number[]): (packet: Packet) => boolean {
+  return (packet) => portsOf(packet).join() === ports.join();
 }
 
 export function portsOf({ answers }: Packet): readonly number[] {
@@ -40,11 +48,7 @@ export function portsOf({ answers }: Packet): readonly number[] {
 export async function dig(
   stage: DemoStage,
   agent: CommandTarget,
-  {
-    name,
-    type,
-    isWanted,
-  }: { name: string; type: 'A' | 'SRV'; isWanted: (packet: Packet) => boolean },
+  { name, type, isWanted, isShort = false }: Question,
 ): Promise<DecodedPacket> {
   const { address, ports } = stage.cluster.places(stage.nodeOf(agent));
   const port = ports.dns;
@@ -54,11 +58,8 @@ export async function dig(
     packet = await lookUp({ address, port, name, type }, stage.clock);
     return undefined;
   });
-  const suffix = type === 'A' ? '' : ` ${type}`;
-  stage.show(agent, `dig @${address} -p ${port} ${name}${suffix}`, formatAnswer(packet));
+  const suffix = `${type === 'A' ? '' : ` ${type}`}${isShort ? ' +short' : ''}`;
+  const answer = isShort ? formatShortAnswer(packet) : formatAnswer(packet);
+  stage.show(agent, `dig @${address} -p ${port} ${name}${suffix}`, answer);
   return packet;
-}
-
-export function addressesOf(records: DecodedPacket['answers']): string[] {
-  return (records ?? []).flatMap((record) => (record.type === 'A' ? [record.data] : []));
 }

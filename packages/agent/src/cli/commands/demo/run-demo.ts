@@ -4,7 +4,6 @@ import { type Clock, systemClock } from '@konsul/runtime';
 import { AgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';
 import type { HttpTransport } from '../../http-transport.js';
-import { describeAgents } from './closing.js';
 import { DemoCluster } from './demo-cluster.js';
 import { makeDemoDirectory, removeLeftovers } from './demo-directory.js';
 import type { DemoModel, DemoStep } from './demo-model.js';
@@ -66,7 +65,7 @@ export async function runDemo(options: DemoOptions): Promise<number> {
     walk = walkThrough({ ...options, clock }, { cluster, interrupt: interrupt.signal });
     const exitCode = await Promise.race([walk, interrupted]);
     if (options.isOnce || interrupt.signal.aborted) return exitCode;
-    showAgents(options, cluster);
+    showNextSteps(options, cluster);
     await interrupted;
     return exitCode;
   } finally {
@@ -121,10 +120,11 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-function startStep({ opening, topology }: DemoModel): DemoStep<DemoStage> {
+function startStep({ opening, explanation = [], topology }: DemoModel): DemoStep<DemoStage> {
   return {
     title: opening,
-    expectation: 'every agent knows a leader and all members of its gossip pool',
+    explanation,
+    expectation: 'every agent knows its leader and the agents that it can reach',
     agents: topology.nodes,
     async run({ cluster, screen, clock, signal }) {
       for (const node of topology.nodes) {
@@ -141,24 +141,20 @@ function conclusion({ heldCount, stepCount }: StepsReport, tookMs: number, scree
   const { colors } = screen;
   const took = formatSeconds(tookMs);
   return heldCount === stepCount
-    ? colors.green(colors.bold(`All ${stepCount} steps hold, in ${took}.`))
-    : colors.red(colors.bold(`${heldCount} of ${stepCount} steps hold, in ${took}.`));
+    ? colors.green(colors.bold(`All ${stepCount} steps passed, in ${took}.`))
+    : colors.red(colors.bold(`${heldCount} of ${stepCount} steps passed, in ${took}.`));
 }
 
-/** Prints the agents, and commands that the user can try with them. */
-function showAgents({ screen, model, program }: DemoOptions, cluster: DemoCluster): void {
+/** Prints what the user can try with the running agents. */
+function showNextSteps({ screen, model, program }: DemoOptions, cluster: DemoCluster): void {
   const { colors } = screen;
-  screen.line();
-  screen.line(describeAgents(cluster.children));
   screen.line();
   const [first] = cluster.children;
   if (first !== undefined) {
     screen.line(`${colors.bold('In a browser:')} ${httpAddressOf(first.place)}/ui/`);
-    screen.line();
   }
   screen.line(colors.bold('From another terminal:'));
   for (const command of model.commandsToTry(cluster, program)) screen.line(`  ${command}`);
-  screen.line();
   screen.line(`${colors.bold('Ctrl-C')} stops everything and removes its data.`);
 }
 

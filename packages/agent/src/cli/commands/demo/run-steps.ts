@@ -32,6 +32,7 @@ export async function runSteps<Stage>(
   for (const [position, step] of steps.entries()) {
     screen.line();
     screen.line(screen.colors.bold(`${position + 1}. ${step.title}`));
+    for (const line of step.explanation ?? []) screen.line(`   ${line}`);
     const startedAtMs = clock.nowMs();
     const outcome = await outcomeOf(step, stage);
     const took = screen.colors.dim(`(${formatSeconds(clock.nowMs() - startedAtMs)})`);

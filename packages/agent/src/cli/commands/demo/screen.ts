@@ -53,9 +53,3 @@ export class Screen {
 export function formatSeconds(durationMs: number, digits = 1): string {
   return `${(durationMs / 1000).toFixed(digits)} s`;
 }
-
-/** Shortens a long line, and adds its original length. */
-export function abridge(text: string, lengthMax: number): string {
-  if (text.length <= lengthMax) return text;
-  return `${text.slice(0, lengthMax)}... (${text.length} characters)`;
-}

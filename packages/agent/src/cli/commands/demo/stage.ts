@@ -75,6 +75,38 @@ export class DemoStage {
     return result;
   }
 
+  /** Runs and shows a command whose output does not matter to the story. Rejects if it fails. */
+  async prepare(agent: CommandTarget, ...argv: string[]): Promise<void> {
+    this.show(agent, `konsul ${argv.join(' ')} > /dev/null`, '');
+    const { exitCode, text } = await this.ask(this.nodeOf(agent), ...argv);
+    if (exitCode !== 0) throw new Error(text);
+  }
+
+  /** Repeats a command, and shows nothing, until it prints a text or the time is up. */
+  async untilPrinted(agent: CommandTarget, argv: readonly string[], text: string): Promise<void> {
+    const node = this.nodeOf(agent);
+    await this.until(async () => (await this.ask(node, ...argv)).text === text || undefined);
+  }
+
+  /** Kills agents, and shows it. @param who - describes them to the reader. */
+  async kill(nodes: readonly DemoNode[], who: string): Promise<void> {
+    const children = this.cluster.childrenOf(nodes);
+    await Promise.all(children.map((child) => child.kill()));
+    const command = `kill -9 ${children.map(({ pid }) => pid).join(' ')}   # ${who}`;
+    this.screen.line(`${this.screen.colors.cyan('$')} ${command}`);
+  }
+
+  /** Starts killed agents again, shows it, and waits until all agents are ready. */
+  async restart(nodes: readonly DemoNode[]): Promise<void> {
+    this.signal.throwIfAborted();
+    this.cluster.restart(nodes);
+    const started = this.cluster
+      .childrenOf(nodes)
+      .map(({ node, pid }) => `${node.label} (pid ${pid})`);
+    this.screen.line(`Started again: ${started.join(', ')}.`);
+    await this.cluster.untilReady({ update: () => undefined }, this.signal);
+  }
+
   /** Runs a command with one agent, and shows nothing. */
   async ask(node: DemoNode, ...argv: string[]): Promise<CommandLineResult> {
     this.signal.throwIfAborted();

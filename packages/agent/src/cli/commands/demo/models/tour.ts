@@ -1,32 +1,38 @@
 import type { DemoModel } from '../demo-model.js';
 import { httpAddressOf } from '../places.js';
-import { areaSteps } from '../steps/area-steps.js';
+import { CURRENCY_KEY } from '../shop.js';
 import { failoverStep } from '../steps/failover-step.js';
-import { federationSteps } from '../steps/federation-steps.js';
-import { kvSteps } from '../steps/kv-steps.js';
-import { meshStep } from '../steps/mesh-step.js';
-import { serviceSteps } from '../steps/service-steps.js';
+import { federateStep, promotionStep } from '../steps/federation-steps.js';
+import { healthStep } from '../steps/health-step.js';
+import { rolloutStep } from '../steps/rollout-step.js';
+import { explainStep, globalNameStep } from '../steps/service-steps.js';
 import { clientOf, tourTopology } from '../tour-topology.js';
 
-/** A demo in which two datacenters are joined, lose a leader and share global data. */
+/** The default demo: two datacenters survive a series of failures, and end up healthy. */
 export const tour: DemoModel = {
   topology: tourTopology,
-  opening: 'Two datacenters of three servers and a client agent each are started',
-  steps: [...areaSteps, ...kvSteps, ...serviceSteps, failoverStep, ...federationSteps, meshStep],
-  commandsToTry({ children, places }, program) {
-    const one = places(clientOf('dc1'));
-    const other = places(clientOf('dc2'));
-    const here = `-http-addr=${httpAddressOf(one)}`;
-    const there = `-http-addr=${httpAddressOf(other)}`;
+  opening: 'Two datacenters start on this machine',
+  explanation: [
+    'Each has four agents: three servers, which store its data and elect a leader, and a client,',
+    'which runs beside your services. "(dc1) $" marks a command that is sent to the client of dc1.',
+  ],
+  steps: [
+    federateStep,
+    promotionStep,
+    rolloutStep,
+    globalNameStep,
+    explainStep,
+    failoverStep,
+    healthStep,
+  ],
+  commandsToTry({ places }, program) {
+    const place = places(clientOf('dc1'));
     return [
-      `${program} members ${here}`,
-      `${program} operator area members ${here}`,
-      `${program} operator raft list-peers ${there}`,
-      `${program} kv put ${here} -datacenter=dc2 greeting hi`,
-      `${program} kv get ${there} greeting`,
-      `curl '${httpAddressOf(one)}/v1/health/service/web?dc=dc2&pretty'`,
-      `dig @${one.address} -p ${one.ports.dns} web.service.dc2.consul SRV`,
-      `tail -f ${children[0]?.logPath ?? ''}`,
+      `export KONSUL_HTTP_ADDR=${httpAddressOf(place)}`,
+      `${program} datacenter list`,
+      `${program} service get -all-datacenters shop`,
+      `${program} rollout start -wave=dc1 -hold=5s -wait ${CURRENCY_KEY}=CHF`,
+      `${program} -help`,
     ];
   },
 };

@@ -16,10 +16,11 @@ const IN_FLIGHT_COUNT_MAX = 100;
 const SETTLED_WRITE_COUNT = 100;
 const KEY_PREFIX = 'failover/';
 
-/** Kills the leader of dc2 while dc1 writes to dc2. */
+/** Kills the leader of dc2 while dc1 writes to dc2, and starts it again. */
 export const failoverStep: DemoStep<DemoStage> = {
-  title: 'The leader of dc2 is killed while dc1 writes to dc2',
-  expectation: 'another server takes over, and every acknowledged write is there',
+  title: 'No write is lost when a leader dies',
+  explanation: ['dc1 writes up to 100 keys a second to dc2, whose leader is killed meanwhile.'],
+  expectation: 'another server took over, and every acknowledged write is there',
   agents: [...serversOf('dc2'), clientOf('dc1')],
   async run(stage) {
     const leader = await findLeader(stage);
@@ -42,8 +43,7 @@ async function killAndWatch(
 ): Promise<StepOutcome> {
   const { clock, cluster, screen } = stage;
   const killedAtMs = clock.nowMs();
-  await leader.kill();
-  stage.show('dc2', `kill -9 ${leader.pid}   # the leader, ${leader.node.name}`, '');
+  await stage.kill([leader.node], `the leader, ${leader.node.label}`);
   const successor = await untilReplaced(stage, leader);
   if (successor === undefined) return { holds: false, saw: 'no other leader' };
   const count = writer.acknowledged.length + SETTLED_WRITE_COUNT;
@@ -61,12 +61,13 @@ async function killAndWatch(
   const outcome = `${writer.acknowledged.length} writes acknowledged, ${lostCount} of them lost`;
   const failed = writer.failedCount === 1 ? '1 was' : `${writer.failedCount} were`;
   screen.line(`${screen.colors.bold(outcome)} (${failed} not acknowledged).`);
+  await stage.restart([leader.node]);
   return { holds: lostCount === 0 && gap !== undefined, saw: outcome };
 }
 
 /** The process of the server that is the leader of dc2. */
 async function findLeader(stage: DemoStage): Promise<AgentChild | undefined> {
-  const { text } = await stage.konsul('dc2', 'operator', 'raft', 'list-peers');
+  const { text } = await stage.ask(clientOf('dc2'), 'operator', 'raft', 'list-peers');
   const leader = parseTable(text).find((peer) => peer['State'] === 'leader');
   return stage.cluster.childAt(leader?.['Address'] ?? '');
 }
@@ -119,6 +120,5 @@ async function countKept(stage: DemoStage, writer: SteadyWriter): Promise<number
   const listing = ['kv', 'get', '-datacenter=dc2', '-keys', KEY_PREFIX];
   const { text } = await stage.ask(clientOf('dc1'), ...listing);
   const kept = new Set(text.split('\n'));
-  stage.show('dc1', `konsul ${listing.join(' ')} | wc -l`, String(kept.size));
   return writer.acknowledged.filter(({ key }) => kept.has(key)).length;
 }

@@ -1,64 +1,46 @@
 import type * as api from '@konsul/client/api';
 import type { DemoStep } from '../demo-model.js';
-import { send } from '../requests.js';
+import { CURRENCY_KEY, shopIn } from '../shop.js';
 import type { DemoStage } from '../stage.js';
-import { clientOf, type DemoDatacenter, demoNodes } from '../tour-topology.js';
+import { clientOf, demoNodes } from '../tour-topology.js';
 
-const KEY = 'global/shop/currency';
-const SHOP = JSON.stringify({
-  Name: 'shop',
-  Check: { TTL: '1h', Status: 'passing' },
-} satisfies api.AgentServiceRegistration);
+const START = ['rollout', 'start', '-id=typo', '-wave=dc1', `${CURRENCY_KEY}=EURO`];
 
-/** Shows how a value that crashes a service is rolled back before it gets past the first wave. */
+/** Shows how a value that breaks a service is rolled back before it gets past the first wave. */
 export const rolloutStep: DemoStep<DemoStage> = {
-  title: 'A bad global value goes out in waves, and crashes a service in dc2',
-  expectation: 'dc2 takes the value back by itself, and dc1 never sees it',
+  title: 'A bad change rolls itself back',
+  explanation: [
+    'The service "shop" runs in both datacenters, and fails its health check on an unknown currency.',
+    'A rollout changes global data in waves, here dc1 first, and watches the health checks.',
+  ],
+  expectation: 'the old value is back in dc1, its shop has recovered, and dc2 never served EURO',
   agents: demoNodes,
   async run(stage) {
-    await stage.konsul('dc2', 'kv', 'put', KEY, 'EUR');
-    await send(stage, 'dc2', { path: '/v1/agent/service/register', body: SHOP });
-    const before = await read(stage, 'dc1');
-    await stage.konsul(
-      'dc1',
-      'rollout',
-      'start',
-      '-id=bad',
-      '-wave=dc2',
-      '-hold=1m',
-      `${KEY}=EURO`,
-    );
-    if (!(await becomes(stage, 'EURO'))) return { holds: false, saw: 'dc2 never got the value' };
-    await stage.konsul('dc2', 'kv', 'get', KEY);
-    await stage.konsul('dc1', 'kv', 'get', KEY);
-    stage.screen.line('The service "shop" in dc2 reads the value, and fails its check:');
-    await send(stage, 'dc2', { path: '/v1/agent/check/fail/service:shop?note=no+such+currency' });
-    const isBack = await becomes(stage, 'EUR');
-    await stage.konsul('dc2', 'kv', 'get', KEY);
-    await stage.until(async () => {
-      const { text } = await stage.ask(clientOf('dc1'), 'rollout', 'list');
-      return text.includes('halted') || undefined;
+    for (const shop of [shopIn(stage, 'dc1'), shopIn(stage, 'dc2')]) await shop.start();
+    for (const name of ['dc1', 'dc2']) {
+      if (!(await shopIn(stage, name).untilHealthy())) throw new Error(`no healthy shop in ${name}`);
+    }
+    const before = await indexInSecondWave(stage);
+    await stage.prepare('dc1', ...START);
+    const reason = await stage.until(async () => {
+      const { text } = await stage.http(clientOf('dc1'), '/v1/rollout/typo');
+      const { State, Reason }: api.Rollout = JSON.parse(text);
+      return State === 'halted' ? Reason : undefined;
     });
-    const { text } = await stage.konsul('dc1', 'rollout', 'list');
-    const after = await read(stage, 'dc1');
-    // The key's index would have risen if dc1 had served the new value even for a moment.
-    const isUntouched = after.value === 'EUR' && after.index === before.index;
-    await stage.http(clientOf('dc2'), '/v1/agent/service/deregister/shop', { method: 'PUT' });
-    return { holds: isBack && isUntouched && text.includes('no such currency'), saw: text };
+    await stage.konsul('dc1', 'rollout', 'list');
+    await stage.untilPrinted('dc1', ['kv', 'get', CURRENCY_KEY], 'EUR');
+    const { text } = await stage.konsul('dc1', 'kv', 'get', CURRENCY_KEY);
+    const isBack = text === 'EUR' && (await shopIn(stage, 'dc1').untilHealthy());
+    const isUntouched = (await indexInSecondWave(stage)) === before;
+    return {
+      holds: isBack && isUntouched && reason?.includes('shop') === true,
+      saw: `${reason ?? 'no rollback'}; dc1 recovered: ${isBack}; dc2 untouched: ${isUntouched}`,
+    };
   },
 };
 
-async function read(
-  stage: DemoStage,
-  datacenter: DemoDatacenter,
-): Promise<{ readonly value: string; readonly index: string | null }> {
-  const { text, headers } = await stage.http(clientOf(datacenter), `/v1/kv/${KEY}?raw`);
-  return { value: text, index: headers.get('X-Consul-Index') };
-}
-
-/** Waits until dc2 serves a value. @returns whether it did in time. */
-async function becomes(stage: DemoStage, value: string): Promise<boolean> {
-  const isThere = async (): Promise<true | undefined> =>
-    (await read(stage, 'dc2')).value === value || undefined;
-  return (await stage.until(isThere)) === true;
+/** The key's index in dc2. It rises if dc2 serves another value, even for a moment. */
+async function indexInSecondWave(stage: DemoStage): Promise<string | null> {
+  const { headers } = await stage.http(clientOf('dc2'), `/v1/kv/${CURRENCY_KEY}`);
+  return headers.get('X-Consul-Index');
 }

@@ -1,0 +1,41 @@
+import type { DemoStep } from '../demo-model.js';
+import type { DemoStage } from '../stage.js';
+import { clientOf, type DemoDatacenter, demoNodes } from '../tour-topology.js';
+
+const DATACENTERS: readonly DemoDatacenter[] = ['dc1', 'dc2'];
+
+/** Waits until the cluster has recovered from the other steps, and shows that it has. */
+export const healthStep: DemoStep<DemoStage> = {
+  title: 'Everything is healthy again',
+  expectation: 'all agents are alive, all health checks pass, and explain finds no fault',
+  agents: demoNodes,
+  async run(stage) {
+    let faults: readonly string[] = [];
+    await stage.until(async () => {
+      faults = (await Promise.all(DATACENTERS.map((name) => faultsIn(stage, name)))).flat();
+      return faults.length === 0 || undefined;
+    });
+    for (const name of DATACENTERS) {
+      const { exitCode, text } = await stage.konsul(name, 'explain');
+      if (exitCode !== 0) return { holds: false, saw: text };
+    }
+    return { holds: faults.length === 0, saw: faults.join('; ') };
+  },
+};
+
+/** Describes everything that is not healthy, as the client agent of a datacenter sees it. */
+async function faultsIn(stage: DemoStage, datacenter: DemoDatacenter): Promise<readonly string[]> {
+  const node = clientOf(datacenter);
+  const commands = [
+    ...[...DATACENTERS, 'shop'].map((name) => ['explain', name]),
+    ['cluster', 'status'],
+  ];
+  const results = await Promise.all(commands.map((argv) => stage.ask(node, ...argv)));
+  const critical = await stage.http(node, '/v1/health/state/critical');
+  const absent = await stage.ask(node, 'members', '-status=failed|left|leaving');
+  return [
+    ...results.filter(({ exitCode }) => exitCode !== 0).map(({ text }) => text),
+    ...(critical.text.trim() === '[]' ? [] : [`critical checks: ${critical.text}`]),
+    ...(absent.exitCode === 0 ? [absent.text] : []),
+  ];
+}
