@@ -12,11 +12,13 @@ export const clientFlags: readonly FlagSpec[] = valueFlags({
   'tls-server-name': 'Name expected in the certificate of the agent.',
   token: 'ACL token.',
   'token-file': 'File that holds the ACL token.',
-});
+}).map((flag) => ({ ...flag, section: 'Connection options' }));
 
 /** The flags of commands whose requests the agent forwards to servers. */
 export const serverFlags: readonly FlagSpec[] = [
   ...clientFlags,
-  ...valueFlags({ datacenter: 'Datacenter to ask.' }),
-  ...booleanFlags({ stale: 'Let any server answer, even if its data is stale.' }),
+  ...[
+    ...valueFlags({ datacenter: 'Datacenter to ask.' }),
+    ...booleanFlags({ stale: 'Let any server answer, even if its data is stale.' }),
+  ].map((flag) => ({ ...flag, section: 'Datacenter options' })),
 ];

@@ -235,7 +235,7 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/debug.js')).debug,
   },
   demo: {
-    synopsis: 'Runs two datacenters on this machine and federates them',
+    synopsis: 'Shows what Konsul does, with two datacenters on this machine',
     load: async () => (await import('./commands/demo.js')).demo,
   },
   event: {

@@ -6,6 +6,7 @@ import type { ConfigHost } from '../config/config-host.js';
 import type { CommandClient } from './http-client.js';
 import type { HttpTransport } from './http-transport.js';
 import type { ProgramCall, RunningProgram } from './run-program.js';
+import type { Suggestions } from './suggestions.js';
 
 /** An agent that runs in this process. */
 export interface RunningAgent {
@@ -88,6 +89,7 @@ export interface CliHost extends CommandProcess, Timers {
 export interface CommandContext extends CommandCall {
   readonly host: CliHost;
   readonly client: CommandClient;
+  readonly suggestions: Suggestions;
   /** Runs another command line, with the functions of `host`. @returns its exit code. */
   readonly runCommandLine: (argv: readonly string[], host: CliHost) => Promise<number>;
 }

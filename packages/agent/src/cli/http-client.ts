@@ -8,7 +8,7 @@ import {
   isApiError,
   type UntypedOptions,
 } from '@konsul/client/fetch';
-import type { FlagValues } from '@konsul/runtime/command-line';
+import { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../errors.js';
 import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';
 import type { HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
@@ -87,6 +87,29 @@ export class CommandClient extends ApiClient {
       const detail = `Unexpected response code: ${cause.status} (${cause.detail})${hint}`;
       throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
     }
+  }
+
+  /**
+   * A client for lookups that the user has not asked for. It sends the token of this client's latest
+   * call, prints no warnings, and gives up after `timeoutMs`. If `isLocal`, it ignores `-datacenter`.
+   */
+  forLookups({
+    timeoutMs,
+    isLocal,
+  }: {
+    readonly timeoutMs: number;
+    readonly isLocal: boolean;
+  }): CommandClient {
+    const values = new Map(this.#flags.all());
+    if (isLocal) values.delete('datacenter');
+    if (this.#sentToken !== undefined) values.set('token', [this.#sentToken]);
+    const { env, readFile, http } = this.#environment;
+    const signal = AbortSignal.timeout(timeoutMs);
+    return new CommandClient(new FlagValues(values), {
+      env,
+      readFile,
+      http: (request) => http({ ...request, signal }),
+    });
   }
 
   /** Whether access control has removed something from an answer to this client. */

@@ -2,6 +2,7 @@ import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { silentLogger, systemReason, trustAnchors } from '@konsul/runtime';
 import { AgentError } from '../errors.js';
 import { findOutgoingRoute } from '../outgoing/outgoing-route.js';
+import { isNobodyThere, NoAgentError } from './no-agent.js';
 import { readNamedFile } from './read-named-file.js';
 
 /** A request to an agent. */
@@ -208,7 +209,10 @@ function unreachable(request: HttpRequest, cause: Error, proxy?: string): AgentE
     request.socketPath === undefined
       ? reasonOf(request, cause, proxy)
       : `dial unix ${request.socketPath}: ${systemReason(cause)}`;
-  return new AgentError('UNREACHABLE', `${verb} "${request.url.href}": ${reason}`, { cause });
+  const detail = `${verb} "${request.url.href}": ${reason}`;
+  return proxy === undefined && isNobodyThere(cause)
+    ? new NoAgentError(request.socketPath ?? request.url.host, detail, { cause })
+    : new AgentError('UNREACHABLE', detail, { cause });
 }
 
 function reasonOf({ url, tls }: HttpRequest, cause: Error, proxy?: string): string {

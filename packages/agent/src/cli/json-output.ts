@@ -1,3 +1,6 @@
+import { type FlagSpec, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../errors.js';
+
 /** The least number with 16 digits. Readers of JSON may round numbers of that length. */
 const LONG_NUMBER_MIN = 1e15;
 
@@ -12,4 +15,20 @@ export function jsonText(answer: unknown, indent?: number | string): string {
     return isLong || typeof value === 'bigint' ? String(value) : value;
   };
   return JSON.stringify(answer, exact, indent);
+}
+
+/** The flag that chooses the form of the output. */
+export const formatFlag: readonly FlagSpec[] = valueFlags({ format: 'pretty, or json for tools.' });
+
+/** Whether `-format` asks for JSON. Throws if it is neither `json` nor `pretty`. */
+export function wantsJson(flags: FlagValues): boolean {
+  const format = flags.text('format')?.toLowerCase() ?? 'pretty';
+  if (format === 'json' || format === 'pretty') return format === 'json';
+  throw new AgentError('INVALID_USAGE', `-format must be pretty or json, got ${format}`);
+}
+
+/** Prints an answer for `-format=json`. @returns the exit code 0. */
+export function sayJson(say: (line: string) => void, answer: unknown): number {
+  say(jsonText(answer, 2));
+  return 0;
 }

@@ -627,7 +627,7 @@ describe('the program', () => {
   test('without a command the program prints all commands', async () => {
     const { code, stderr } = await run({});
     expect(code).toBe(127);
-    expect(stderr).toMatch(/^Usage: konsul <command> \[options\]\n\nCommands:\n {4}acl /);
+    expect(stderr).toMatch(/^Usage: konsul <command> \[options\]\n\nFirst steps:\n {4}demo /);
     expect((await run({}, 'kv')).stderr).toMatch(/^Usage: konsul kv <command>/);
   });
 

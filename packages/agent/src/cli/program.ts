@@ -1,9 +1,15 @@
 import { runProgram } from '@konsul/runtime/command-line';
 import { AgentError, isAgentError } from '../errors.js';
+import { apiErrorOf } from './attempt.js';
 import type { CliHost, CommandContext } from './command.js';
 import { commandTree } from './command-tree.js';
 import { consulCommands } from './consul-commands.js';
+import { examples } from './examples.js';
+import { helpGroups } from './help-groups.js';
 import { CommandClient } from './http-client.js';
+import { datacenterNames } from './name-lists.js';
+import { noAgentAdvice } from './no-agent.js';
+import { Suggestions } from './suggestions.js';
 
 /**
  * Runs a command line.
@@ -12,22 +18,39 @@ import { CommandClient } from './http-client.js';
  * @returns the exit code. Wrong arguments and errors of an agent result in a non-zero exit code,
  * not in a rejection.
  */
-export function runCli(argv: readonly string[], host: CliHost): Promise<number> {
-  return runProgram<CommandContext>(argv, {
+export async function runCli(argv: readonly string[], host: CliHost): Promise<number> {
+  const suggestions = new Suggestions();
+  let context: CommandContext | undefined;
+  let isAgentSilent = false;
+  const exitCode = await runProgram<CommandContext>(argv, {
     name: 'konsul',
     commands: commandTree,
+    groups: helpGroups,
+    examples,
     foreignCommands: consulCommands,
     areFlagsMixed: true,
     stdout: host.stdout,
     stderr: host.stderr,
     contextOf: (call) => {
-      return { ...call, host, client: new CommandClient(call.flags, host), runCommandLine: runCli };
+      const client = new CommandClient(call.flags, host);
+      context = { ...call, host, client, suggestions, runCommandLine: runCli };
+      return context;
     },
     fail: (problem) => {
       throw new AgentError('INVALID_USAGE', problem);
     },
-    explain,
+    explain: (error, command) => {
+      isAgentSilent = isAgentError(error, 'UNREACHABLE');
+      if (apiErrorOf(error)?.code === 'NO_PATH_TO_DATACENTER') {
+        suggestions.notFound(datacenterNames, context?.flags.text('datacenter')?.toLowerCase());
+      }
+      return explain(error, command);
+    },
   });
+  if (context === undefined || isAgentSilent) return exitCode;
+  for (const line of await suggestions.lines(context.client, exitCode !== 0))
+    context.complain(line);
+  return exitCode;
 }
 
 /**
@@ -45,6 +68,7 @@ function explain(error: unknown, command: string): string | undefined {
     return `${error.message.replace(/^\[\w+\] /, '')}\n`;
   }
   if (!isAgentError(error)) return undefined;
+  if (error.code === 'UNREACHABLE') return `${error.detail}\n${noAgentAdvice(error)}`;
   const isUsage = error.code === 'INVALID_USAGE';
   return isUsage ? `${error.detail}\n\nFor help: ${command} -help\n` : `${error.detail}\n`;
 }

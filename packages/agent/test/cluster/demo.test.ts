@@ -4,6 +4,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ApiClient, fetchTransport } from '@konsul/client/fetch';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const PROGRAM = fileURLToPath(new URL('../../bin/konsul.mjs', import.meta.url));
@@ -11,6 +12,8 @@ const PROGRAM = fileURLToPath(new URL('../../bin/konsul.mjs', import.meta.url));
 const SMALL = ['--model', 'areas'];
 const SMALL_AGENT_COUNT = 3;
 const POLL_INTERVAL_MS = 50;
+/** The number of the status "alive" in the API. */
+const ALIVE = 1;
 
 interface Run {
   readonly demo: ChildProcess;
@@ -48,7 +51,7 @@ function runDemo(...flags: string[]): Run {
 }
 
 function pidsIn(text: string): number[] {
-  return [...new Set([...text.matchAll(/ pid (\d+) /g)].map(([, pid]) => Number(pid)))];
+  return [...new Set([...text.matchAll(/\bpid (\d+)/g)].map(([, pid]) => Number(pid)))];
 }
 
 function isRunning(pid: number): boolean {
@@ -85,12 +88,40 @@ async function untilDone(
   return text();
 }
 
-test('every step of the demo succeeds, and nothing is left behind', async () => {
-  const text = await untilDone([], { steps: 17, agents: 8 });
-  expect(text).toContain('(dc1) $ konsul kv put -datacenter=dc2 hello world\nSuccess!');
-  expect(text).toMatch(/No write succeeded for \d+\.\d\d s/);
-  expect(text).toMatch(/\d+ writes acknowledged, 0 of them lost/);
-  expect(text).toMatch(/Global keys were written again \d+\.\d s after the loss/);
+test('the demo tells its story in at most 120 lines, and ends with everything green', async () => {
+  const { demo, exitCode, text } = runDemo();
+  await until(() => /Ctrl-C|^✘/m.test(text()) || demo.exitCode !== null);
+  expect(text()).toContain('All 8 steps passed');
+  for (const [, datacenter, address] of text().matchAll(/(dc\d) client-1 +pid \d+ +(http\S+)/g)) {
+    const client = new ApiClient(fetchTransport({ address: address ?? '' }));
+    const checks = await client.call('GET /v1/health/state/*state', { params: { state: 'any' } });
+    // Four agents and the shop.
+    expect(
+      checks.map(({ Status }) => Status),
+      datacenter,
+    ).toEqual(Array(5).fill('passing'));
+    const members = await client.call('GET /v1/agent/members');
+    expect(
+      members?.map(({ Status }) => Status),
+      datacenter,
+    ).toEqual([ALIVE, ALIVE, ALIVE, ALIVE]);
+    for (const name of ['dc1', 'dc2', 'shop']) {
+      const { Causes } = await client.call('GET /v1/internal/explain/*name', { params: { name } });
+      expect(Causes, `${name} in ${datacenter}`).toEqual([]);
+    }
+  }
+  demo.kill('SIGINT');
+  expect(await exitCode).toBe(0);
+
+  expect(text().match(/client-1 +pid/g)).toHaveLength(2);
+  expect(text().split('\n').length).toBeLessThanOrEqual(120);
+  expect(text()).toMatch(/Global keys were written again \d+\.\d s after the loss/);
+  expect(text()).toMatch(/\d+ writes acknowledged, 0 of them lost/);
+  const [, whileDead = ''] = /# every server of dc1\n(.*?)Started again: dc1/s.exec(text()) ?? [];
+  expect(whileDead).toContain('(dc2) $');
+  expect(whileDead).not.toContain('(dc1) $');
+  expect(pidsIn(text()).filter(isRunning)).toEqual([]);
+  expect(await readdir(directory)).toEqual([]);
 });
 
 // `npm run e2e -- demo` runs the demos of the other network models.

@@ -1,6 +1,7 @@
+import { helpGroups } from '../../src/cli/help-groups.js';
 import { bodiesPage, TOPICS, topicPage } from './bodies-page.js';
 import { causesPage } from './causes-page.js';
-import { commandsPage } from './commands-page.js';
+import { commandGroupPage, commandsPage } from './commands-page.js';
 import {
   blocksPage,
   configurationPage,
@@ -26,6 +27,10 @@ export const referencePages: readonly ReferencePage[] = [
   { path: 'docs/agent-configuration-services.md', render: definitionsPage },
   { path: 'docs/agent-configuration-consul.md', render: consulKeysPage },
   { path: 'docs/agent-commands.md', render: commandsPage },
+  ...helpGroups.map((group) => ({
+    path: `docs/commands/${group.page}.md`,
+    render: () => commandGroupPage(group),
+  })),
   { path: 'docs/agent-http-api.md', render: httpApiPage },
   { path: 'docs/agent-http-bodies.md', render: bodiesPage },
   ...Object.keys(TOPICS).map((topic) => ({

@@ -9,6 +9,8 @@ export interface FlagSpec {
   readonly kind: 'boolean' | 'value' | 'list';
   /** One line for the command's help. */
   readonly help: string;
+  /** The heading below which the help lists a flag that many commands share. */
+  readonly section?: string;
   /** Accept the flag but leave it out of the help. Default false. */
   readonly isHidden?: boolean;
 }

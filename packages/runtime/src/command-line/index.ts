@@ -6,6 +6,8 @@ export { booleanFlags, listFlags, valueFlags } from './flag-spec.js';
 export type { GivenFlag } from './flag-values.js';
 export { FlagValues } from './flag-values.js';
 export { formatTable } from './format-table.js';
+export type { CommandGroup } from './help.js';
+export { examplesOf } from './help.js';
 export type { ParsedArguments } from './parse-arguments.js';
 export { parseArguments } from './parse-arguments.js';
 export type { CommandProcess, ProcessSignal, SignalOptions } from './process.js';

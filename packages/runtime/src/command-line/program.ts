@@ -1,8 +1,7 @@
 import { suggestion } from '../core/nearest-word.js';
 import type { Command, CommandCall, CommandTree } from './command.js';
-import type { FlagSpec } from './flag-spec.js';
 import { FlagValues } from './flag-values.js';
-import { formatTable } from './format-table.js';
+import { type CommandGroup, commandHelp, groupedHelp, treeHelp } from './help.js';
 import { parseArguments } from './parse-arguments.js';
 
 /** A program with several commands. */
@@ -11,6 +10,10 @@ export interface Program<Context> {
   readonly name: string;
   /** The program's commands. If one of them is `version`, the flags `-v` and `--version` run it. */
   readonly commands: CommandTree<Context>;
+  /** The sections of the program's help. Default: one list of all commands, by the alphabet. */
+  readonly groups?: readonly CommandGroup[];
+  /** Whole command lines, with the program's name. The help of a command shows those that call it. */
+  readonly examples?: readonly string[];
   /**
    * Commands that users know from another program but that this one lacks, such as `kv watch`. Each
    * name maps to a text that says why the command is missing, or what to use instead.
@@ -103,15 +106,18 @@ interface DeadEnd {
 }
 
 function endWithoutCommand(
-  { name: program, stdout, stderr }: Pick<Program<never>, 'name' | 'stdout' | 'stderr'>,
+  program: Pick<Program<never>, 'name' | 'groups' | 'examples' | 'stdout' | 'stderr'>,
   { name, tree, word }: DeadEnd,
 ): number {
+  const { groups, examples = [], stdout, stderr } = program;
+  const isTop = name === program.name;
+  const help = isTop && groups ? groupedHelp(name, tree, groups) : treeHelp(name, tree, examples);
   if (word !== undefined && HELP.test(word)) {
-    stdout(groupHelp(name, tree));
+    stdout(help);
     return 0;
   }
-  stderr(word === undefined ? groupHelp(name, tree) : unknownCommand(name, tree, word));
-  return name === program ? EXIT_UNKNOWN_COMMAND : EXIT_UNKNOWN_SUBCOMMAND;
+  stderr(word === undefined ? help : unknownCommand(name, tree, word));
+  return isTop ? EXIT_UNKNOWN_COMMAND : EXIT_UNKNOWN_SUBCOMMAND;
 }
 
 /**
@@ -138,7 +144,7 @@ async function runCommand<Context>(
       { areFlagsMixed, dataAt: command.dataAt, programAt: command.programAt },
     );
     if (isHelpAsked) {
-      stdout(commandHelp(name, command));
+      stdout(commandHelp(name, command, program.examples ?? []));
       return 0;
     }
     const call: CommandCall = {
@@ -154,26 +160,4 @@ async function runCommand<Context>(
     stderr(text);
     return command.errorCode ?? 1;
   }
-}
-
-/** The help of one command: usage, description and flags. */
-function commandHelp(name: string, { usage, help, flags }: Command<never>): string {
-  const options = flags.length === 0 ? '' : `\n\n${describeFlags(flags)}`;
-  return `Usage: ${name} ${usage}\n\n  ${help}${options}\n`;
-}
-
-/** The help of a group of commands, or of the whole program. */
-function groupHelp(name: string, tree: CommandTree<never>): string {
-  const names = Object.keys(tree).sort();
-  const list = formatTable(
-    names.map((command) => [`    ${command}`, tree[command]?.synopsis ?? '']),
-  );
-  return `Usage: ${name} <command> [options]\n\nCommands:\n${list}\n`;
-}
-
-function describeFlags(flags: readonly FlagSpec[]): string {
-  const rows = flags
-    .filter(({ isHidden }) => isHidden !== true)
-    .map(({ name, kind, help }) => [`  -${name}${kind === 'boolean' ? '' : '=<value>'}`, help]);
-  return formatTable(rows);
 }

@@ -5,6 +5,7 @@ import { AgentError } from '../../errors.js';
 import { attempt, refuseMore, unchecked } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
+import { formatFlag, sayJson, wantsJson } from '../json-output.js';
 import { sortedEntries } from '../sorted-entries.js';
 
 const WORDS = 'error';
@@ -22,6 +23,7 @@ export const keyring: CliCommand = {
   help: 'Lists or changes the keys that encrypt gossip, in the WAN pools, the LAN pools and the segments of all known datacenters.',
   flags: [
     ...clientFlags,
+    ...formatFlag,
     ...booleanFlags({
       list: 'List all keys, and how many members hold each.',
       'list-primary': 'List the keys that members encrypt with.',
@@ -47,6 +49,8 @@ export const keyring: CliCommand = {
     const [change] = changes;
     if (change === undefined)
       return await list(context, lists[0] === 'list' ? 'Keys' : 'PrimaryKeys');
+    if (wantsJson(flags))
+      throw new AgentError('INVALID_USAGE', '-format=json is for -list and -list-primary');
     say(`==> ${change.says}`);
     const call = client.request(`${change.method} /v1/operator/keyring`, {
       query: queryOf(context),
@@ -58,10 +62,12 @@ export const keyring: CliCommand = {
 };
 
 async function list(context: CommandContext, field: 'Keys' | 'PrimaryKeys'): Promise<number> {
-  const { client, say } = context;
-  say('==> Gathering installed encryption keys...');
+  const { client, flags, say } = context;
+  const isJson = wantsJson(flags);
+  if (!isJson) say('==> Gathering installed encryption keys...');
   const call = client.call('GET /v1/operator/keyring', { query: queryOf(context) });
   const pools = await attempt(WORDS, call);
+  if (isJson) return sayJson(say, pools);
   const wanCount = pools.filter((pool) => pool.WAN).length;
   for (const pool of pools) {
     say(`\n${poolName(pool, wanCount)}:`);

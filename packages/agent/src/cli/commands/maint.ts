@@ -3,6 +3,8 @@ import { AgentError } from '../../errors.js';
 import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
+import { formatFlag, sayJson, wantsJson } from '../json-output.js';
+import { serviceIds } from '../name-lists.js';
 import { sortedEntries } from '../sorted-entries.js';
 
 /** Ids of the checks that put a node or service into maintenance. */
@@ -15,6 +17,7 @@ export const maint: CliCommand = {
   help: 'Turns maintenance mode of a node or of one of its services on or off. The mode adds a critical check, so that DNS and queries for healthy instances leave the node or service out. The mode survives a restart of the agent. Without -enable and -disable, the command lists what is in maintenance on this agent.',
   flags: [
     ...clientFlags,
+    ...formatFlag,
     ...booleanFlags({ enable: 'Begin maintenance.', disable: 'End maintenance.' }),
     ...valueFlags({
       reason: 'Human-readable reason; becomes the notes of the check.',
@@ -22,7 +25,7 @@ export const maint: CliCommand = {
     }),
   ],
   async run(context) {
-    const { client, flags, positionals, say } = context;
+    const { client, flags, positionals, suggestions, say } = context;
     refuseMore(positionals, 0);
     const [isEnabled, isDisabled] = [flags.isOn('enable'), flags.isOn('disable')];
     const [reason, service] = [flags.text('reason'), flags.text('service')];
@@ -34,6 +37,9 @@ export const maint: CliCommand = {
       if (service !== undefined) throw misuse('Service requires either -enable or -disable');
       return await list(context);
     }
+    if (wantsJson(flags))
+      throw misuse('-format=json is for the list, without -enable and -disable');
+    suggestions.ifFailed(serviceIds, service);
     const subject = service === undefined ? 'node' : 'service';
     const query = { enable: isEnabled ? 'true' : 'false', reason } as const;
     const words = `Error ${isEnabled ? 'enabling' : 'disabling'} ${subject} maintenance`;
@@ -53,11 +59,19 @@ export const maint: CliCommand = {
   },
 };
 
-async function list({ client, say }: CommandContext): Promise<number> {
+async function list({ client, flags, say }: CommandContext): Promise<number> {
+  const isJson = wantsJson(flags);
   const checks = await attempt('Error getting checks', client.call('GET /v1/agent/checks'));
-  for (const [id, check] of sortedEntries(checks)) {
+  const found = sortedEntries(checks).filter(
+    ([id]) => id === NODE_CHECK || id.startsWith(SERVICE_CHECK),
+  );
+  if (isJson)
+    return sayJson(
+      say,
+      found.map(([, check]) => check),
+    );
+  for (const [id, check] of found) {
     const isNode = id === NODE_CHECK;
-    if (!isNode && !id.startsWith(SERVICE_CHECK)) continue;
     say(isNode ? `Node:\n  Name:   ${check.Node}` : `Service:\n  ID:     ${check.ServiceID}`);
     say(`  Reason: ${check.Notes}\n`);
   }

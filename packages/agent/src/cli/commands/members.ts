@@ -4,6 +4,7 @@ import { AgentError } from '../../errors.js';
 import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
+import { formatFlag, sayJson, wantsJson } from '../json-output.js';
 import { sortedEntries } from '../sorted-entries.js';
 
 const STATUS_WORDS: readonly string[] = ['none', 'alive', 'leaving', 'left', 'failed'];
@@ -21,6 +22,7 @@ export const members: CliCommand = {
   help: 'Lists the members of the cluster with their states, as one agent knows them.',
   flags: [
     ...clientFlags,
+    ...formatFlag,
     ...booleanFlags({
       detailed: 'Show all tags.',
       wan: 'List the members of the WAN pool, which are servers. The agent must be a server.',
@@ -33,6 +35,7 @@ export const members: CliCommand = {
   ],
   async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
     const pattern = statusPattern(flags.text('status') ?? '.*');
     const isWan = flags.isOn('wan');
     const call = client.call('GET /v1/agent/members', {
@@ -47,6 +50,11 @@ export const members: CliCommand = {
       .map(readMember)
       .filter((member) => pattern.test(member.status))
       .sort(compareMembers);
+    if (isJson)
+      sayJson(
+        say,
+        shown.map(({ answer }) => answer),
+      );
     if (shown.length === 0) {
       const isNarrowed = ['filter', 'segment'].some((name) => flags.text(name) !== undefined);
       const isAllHidden = (list ?? []).length === 0 && !isNarrowed;
@@ -54,12 +62,14 @@ export const members: CliCommand = {
       else complain(isAllHidden ? ALL_HIDDEN : 'No members match.');
       return EXIT_NO_MATCH;
     }
-    say(formatTable(flags.isOn('detailed') ? detailedRows(shown) : standardRows(shown)));
+    if (!isJson)
+      say(formatTable(flags.isOn('detailed') ? detailedRows(shown) : standardRows(shown)));
     return 0;
   },
 };
 
 interface Member {
+  readonly answer: api.AgentMember;
   readonly name: string;
   readonly address: string;
   readonly status: string;
@@ -81,6 +91,7 @@ function readMember(member: api.AgentMember): Member {
   const host = member.Addr;
   const tags = new Map(sortedEntries(member.Tags));
   return {
+    answer: member,
     name: member.Name,
     address: `${host.includes(':') ? `[${host}]` : host}:${member.Port}`,
     status: STATUS_WORDS[member.Status] ?? 'unknown',

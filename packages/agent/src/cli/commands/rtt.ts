@@ -7,6 +7,7 @@ import { type Positions, sharedSegment } from '../../features/data/catalog/node-
 import { attempt } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
+import { memberNames } from '../name-lists.js';
 
 const WORDS = 'Error getting coordinates';
 
@@ -32,6 +33,7 @@ export const rtt: CliCommand = {
     const missing = [first, second].find((_name, at) => places[at] === undefined);
     const [from, to] = places;
     if (missing !== undefined || from === undefined || to === undefined) {
+      context.suggestions.notFound(memberNames(isWan), missing);
       complain(`Could not find a coordinate for node ${JSON.stringify(missing)}`);
       return 1;
     }

@@ -4,6 +4,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
+import { authMethodNames } from '../../name-lists.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import {
   type AccessObjects,
@@ -25,7 +26,11 @@ const methods: AccessObjects<api.AclAuthMethod, api.AclAuthMethodListEntry> = {
   read: (client, name) => client.call('GET /v1/acl/auth-method/*name', { params: { name } }),
   remove: (client, name) => client.call('DELETE /v1/acl/auth-method/*name', { params: { name } }),
   list: ({ client }) => client.call('GET /v1/acl/auth-methods'),
-  find: async (context) => required(context, 'name'),
+  async find(context) {
+    const name = required(context, 'name');
+    context.suggestions.ifFailed(authMethodNames, name);
+    return name;
+  },
   render: renderMethod,
   renderAll: renderMethods,
 };

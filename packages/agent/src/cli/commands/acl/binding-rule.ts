@@ -3,6 +3,7 @@ import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
+import { authMethodNames } from '../../name-lists.js';
 import { fullId, kinds } from './lookup.js';
 import {
   type AccessObjects,
@@ -72,6 +73,7 @@ export const bindingRuleCreate: CliCommand = shownCommand({
       BindType: 'service',
       ...contentOf(context),
     };
+    context.suggestions.ifFailed(authMethodNames, body.AuthMethod);
     return () => context.client.call('PUT /v1/acl/binding-rule', { body });
   },
 });

@@ -2,6 +2,7 @@ import type * as api from '@konsul/client/api';
 import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
+import { policyNames, roleNames } from '../../name-lists.js';
 import { fullId, kinds } from './lookup.js';
 import { defined } from './object-commands.js';
 import { type FilledTemplate, readTemplateFile } from './template-file.js';
@@ -78,6 +79,10 @@ async function linksOf(
 ): Promise<readonly Partial<api.AclLink>[]> {
   const ids: Partial<api.AclLink>[] = [];
   for (const id of given(`${word}-id`)) ids.push({ ID: await fullId(context, kinds[word], id) });
+  context.suggestions.ifFailed(
+    word === 'policy' ? policyNames : roleNames,
+    ...given(`${word}-name`),
+  );
   return [...given(`${word}-name`).map((name): Partial<api.AclLink> => ({ Name: name })), ...ids];
 }
 

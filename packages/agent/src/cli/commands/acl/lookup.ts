@@ -2,6 +2,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
+import { policyNames, roleNames } from '../../name-lists.js';
 
 /** A kind of ACL object that commands can find by a prefix of its id. */
 interface Kind {
@@ -68,6 +69,7 @@ export async function idOrName(context: CommandContext, word: 'policy' | 'role')
   if (name === '') {
     throw new AgentError('INVALID_USAGE', 'Must specify either the -id or -name parameters');
   }
+  context.suggestions.ifFailed(word === 'policy' ? policyNames : roleNames, name);
   const found = await attempt(
     `Error determining ${word} ID`,
     attempt(

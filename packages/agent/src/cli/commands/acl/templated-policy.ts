@@ -4,6 +4,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
+import { templateNames } from '../../name-lists.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import { templateVariable } from './grants.js';
 import { checkFormat, outputFlags, type Render, required, show } from './output.js';
@@ -54,6 +55,7 @@ export const templatedPolicyRead: CliCommand = {
     refuseMore(context.positionals, 0);
     checkFormat(context);
     const params = { name: required(context, 'name') };
+    context.suggestions.ifFailed(templateNames, params.name);
     const call = context.client.call('GET /v1/acl/templated-policy/name/*name', { params });
     const found = await attempt('Error reading templated policy', call);
     return show(context, found, renderTemplate);

@@ -3,6 +3,8 @@ import { booleanFlags, formatTable, listFlags, valueFlags } from '@konsul/runtim
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
+import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { serviceNames } from '../../name-lists.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import { nodeMetaQuery } from './node-meta.js';
 
@@ -16,6 +18,7 @@ export const catalogNodes: CliCommand = {
   help: 'Lists all nodes of a datacenter.',
   flags: [
     ...serverFlags,
+    ...formatFlag,
     ...booleanFlags({ detailed: 'Show ids in full, tagged addresses and meta.' }),
     ...listFlags({ 'node-meta': 'Only nodes with this key=value.' }),
     ...valueFlags({
@@ -24,8 +27,9 @@ export const catalogNodes: CliCommand = {
       service: 'Only nodes with this service.',
     }),
   ],
-  async run({ client, flags, positionals, say, complain }) {
+  async run({ client, flags, positionals, suggestions, say, complain }) {
     refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
     const service = flags.text('service');
     const query = {
       near: flags.text('near'),
@@ -38,6 +42,8 @@ export const catalogNodes: CliCommand = {
         ? client.call('GET /v1/catalog/nodes', { query })
         : client.call('GET /v1/catalog/service/*name', { params: { name: service }, query }),
     );
+    if (nodes.length === 0) suggestions.notFound(serviceNames, service);
+    if (isJson) return sayJson(say, nodes);
     if (nodes.length === 0) {
       complain('No nodes match the given query - try expanding your search.');
       return 0;

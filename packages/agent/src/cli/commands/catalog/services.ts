@@ -3,6 +3,8 @@ import { booleanFlags, formatTable, listFlags, valueFlags } from '@konsul/runtim
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
+import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { nodeNames } from '../../name-lists.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import { nodeMetaQuery } from './node-meta.js';
 
@@ -12,12 +14,14 @@ export const catalogServices: CliCommand = {
   help: 'Lists all services of a datacenter.',
   flags: [
     ...serverFlags,
+    ...formatFlag,
     ...booleanFlags({ tags: 'Show the tags of each service.' }),
     ...listFlags({ 'node-meta': 'Only services of nodes with this key=value.' }),
     ...valueFlags({ node: 'Only services of this node.' }),
   ],
-  async run({ client, flags, positionals, say }) {
+  async run({ client, flags, positionals, suggestions, say }) {
     refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
     const node = flags.text('node');
     const query = { 'node-meta': nodeMetaQuery(flags) };
     const services = await attempt(
@@ -28,13 +32,15 @@ export const catalogServices: CliCommand = {
             .call('GET /v1/catalog/node/*name', { params: { name: node } })
             .then(servicesOfNode),
     );
+    if (services.length === 0) suggestions.notFound(nodeNames, node);
+    const tagged = services.map(([name, tags]) => [name, [...new Set(tags)].sort()] as const);
+    if (isJson) return sayJson(say, Object.fromEntries(tagged));
     if (services.length === 0) {
       say('No services match the given query - try expanding your search.');
       return 0;
     }
     if (!flags.isOn('tags')) for (const [name] of services) say(name);
-    else
-      say(formatTable(services.map(([name, tags]) => [name, [...new Set(tags)].sort().join(',')])));
+    else say(formatTable(tagged.map(([name, tags]) => [name, tags.join(',')])));
     return 0;
   },
 };

@@ -1,15 +1,19 @@
 import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { kindNamed } from '../../../features/mesh/config-entries/kinds.js';
+import { kindNamed, kindNames } from '../../../features/mesh/config-entries/kinds.js';
 import { attempt, refuseMore, unchecked } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { jsonText } from '../../json-output.js';
+import { formatFlag, jsonText, sayJson, wantsJson } from '../../json-output.js';
+import { entryNames } from '../../name-lists.js';
+import type { NameList } from '../../suggestions.js';
 import { readEntryFile } from './entry-text.js';
 
 const kindFlag = valueFlags({ kind: 'Kind of the entry, such as service-defaults.' });
 const nameFlag = valueFlags({ name: 'Name of the entry.' });
+
+const kinds: NameList = { word: 'kind', read: async () => kindNames() };
 
 function required(flags: FlagValues, name: string): string {
   const text = flags.text(name) ?? '';
@@ -26,9 +30,11 @@ export const configRead: CliCommand = {
   usage: '-kind=KIND -name=NAME [options]',
   help: 'Prints a config entry.',
   flags: [...serverFlags, ...kindFlag, ...nameFlag],
-  async run({ client, flags, positionals, say }) {
+  async run({ client, flags, positionals, suggestions, say }) {
     refuseMore(positionals, 0);
     const params = { kind: required(flags, 'kind'), name: required(flags, 'name') };
+    suggestions.ifFailed(kinds, params.kind);
+    suggestions.ifFailed(entryNames(params.kind), params.name);
     const words = `Error reading config entry ${Object.values(params).map(encodeURIComponent).join('/')}`;
     const call = client.call('GET /v1/config/:kind/:name', { params });
     say(jsonText(await attempt(words, call), 4));
@@ -40,12 +46,15 @@ export const configRead: CliCommand = {
 export const configList: CliCommand = {
   usage: '-kind=KIND [options]',
   help: 'Lists the names of all entries of a kind.',
-  flags: [...serverFlags, ...kindFlag],
-  async run({ client, flags, positionals, say }) {
+  flags: [...serverFlags, ...kindFlag, ...formatFlag],
+  async run({ client, flags, positionals, suggestions, say }) {
     refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
     const kind = required(flags, 'kind');
+    suggestions.ifFailed(kinds, kind);
     const call = client.call('GET /v1/config/:kind', { params: { kind } });
     const entries = await attempt(`Error listing config entries for kind "${kind}"`, call);
+    if (isJson) return sayJson(say, entries);
     for (const entry of entries) say(entry.Name);
     return 0;
   },
@@ -62,7 +71,7 @@ export const configWrite: CliCommand = {
       'modify-index': 'Index that -cas compares with; 0: the entry must not exist.',
     }),
   ],
-  async run({ client, flags, host, positionals, say, complain }) {
+  async run({ client, flags, host, positionals, suggestions, say, complain }) {
     const [path, ...more] = positionals;
     if (path === undefined || more.length > 0) {
       throw new AgentError(
@@ -71,13 +80,14 @@ export const configWrite: CliCommand = {
       );
     }
     const entry = await readEntryFile(path, host);
+    const kind = String(entry['Kind'] ?? entry['kind']);
+    suggestions.ifFailed(kinds, kind);
     const query = conditionOf(flags);
     const call = client.request('PUT /v1/config', {
       query,
       body: unchecked<api.ConfigEntryDefinition>(entry),
     });
     const answer = await attempt('Error writing config entry', call);
-    const kind = String(entry['Kind'] ?? entry['kind']);
     const name = `${kind}/${String(entry['Name'] ?? entry['name'] ?? '')}`.replace(/\/$/, '');
     if (answer.json() === false) {
       complain(`Config entry not updated: ${name} was changed meanwhile`);
@@ -108,6 +118,7 @@ export const configDelete: CliCommand = {
     const { client, flags, positionals, say, complain } = context;
     refuseMore(positionals, 0);
     const params = await entryToDelete(context);
+    context.suggestions.ifFailed(kinds, params.kind);
     const name = `${params.kind}/${params.name}`;
     const query = conditionOf(flags);
     const call = client.call('DELETE /v1/config/:kind/:name', { params, query });

@@ -3,6 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { apiErrorOf, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
+import { datacenterNames } from '../../name-lists.js';
 import { type Member, memberOf } from '../cluster/member.js';
 import { changeFlags, report, statusOf } from './federation-status.js';
 import { planUnion, type UnionStep } from './union-plan.js';
@@ -39,6 +40,7 @@ async function federate(context: CommandContext): Promise<number> {
   const own = await statusOf(client);
   const ownName = own.Datacenter;
   const named = flags.text('secondary')?.toLowerCase();
+  context.suggestions.ifFailed(datacenterNames, primary, named);
   const secondary = named ?? ownName;
   const placeOf = (name: string): string | undefined => (name === ownName ? undefined : name);
   const before = secondary === ownName ? own : await statusOf(client, secondary);

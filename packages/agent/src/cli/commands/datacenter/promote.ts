@@ -4,6 +4,7 @@ import { AgentError } from '../../../errors.js';
 import { unchecked } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
+import { datacenterNames } from '../../name-lists.js';
 import { warnOfCutOff } from './cut-off.js';
 import {
   change,
@@ -39,6 +40,7 @@ export const datacenterPromote: CliCommand = {
   async run(context) {
     const { client, flags, positionals } = context;
     const dc = otherThanAsked(positionals, flags.text('datacenter'));
+    context.suggestions.ifFailed(datacenterNames, dc);
     const before = await statusOf(client, dc);
     const own = before.Datacenter;
     const primary = before.Primary;

@@ -10,6 +10,8 @@ import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
+import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { intentionEnds } from '../../name-lists.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import { readEntryFile } from '../config/entry-text.js';
 
@@ -137,8 +139,9 @@ export const intentionDelete: CliCommand = {
   usage: '[options] SRC DST | ID',
   help: 'Deletes the intention for two services.',
   flags: serverFlags,
-  async run({ client, positionals, say }) {
+  async run({ client, positionals, suggestions, say }) {
     const place = placeOf(positionals);
+    if (!('id' in place)) suggestions.ifFailed(intentionEnds, ...positionals);
     const call =
       'id' in place
         ? client.call('DELETE /v1/connect/intentions/:id', { params: place })
@@ -154,8 +157,9 @@ export const intentionGet: CliCommand = {
   usage: '[options] SRC DST | ID',
   help: 'Shows the intention for two services.',
   flags: serverFlags,
-  async run({ client, positionals, say }) {
+  async run({ client, positionals, suggestions, say }) {
     const place = placeOf(positionals);
+    if (!('id' in place)) suggestions.ifFailed(intentionEnds, ...positionals);
     const call =
       'id' in place
         ? client.call('GET /v1/connect/intentions/:id', { params: place })
@@ -178,11 +182,13 @@ export const intentionGet: CliCommand = {
 export const intentionList: CliCommand = {
   usage: '[options]',
   help: 'Lists the intentions in their order of precedence.',
-  flags: serverFlags,
-  async run({ client, positionals, say }) {
+  flags: [...serverFlags, ...formatFlag],
+  async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
     const call = client.call('GET /v1/connect/intentions');
     const all = await attempt('Failed to retrieve the intentions list', call);
+    if (isJson) return sayJson(say, all);
     if (all.length === 0) {
       say('There are no intentions.');
       return 0;
@@ -205,12 +211,14 @@ export const intentionMatch: CliCommand = {
   help: 'Shows the intentions with a service as destination, or as source.',
   flags: [
     ...serverFlags,
+    ...formatFlag,
     ...booleanFlags({
       destination: 'Match the service as destination. Default.',
       source: 'Match the service as source.',
     }),
   ],
-  async run({ client, flags, positionals, say }) {
+  async run({ client, flags, positionals, suggestions, say }) {
+    const isJson = wantsJson(flags);
     const [name = ''] = positionals;
     refuseMore(positionals, 1);
     if (name === '') {
@@ -225,7 +233,10 @@ export const intentionMatch: CliCommand = {
     const by = flags.isOn('source') ? 'source' : 'destination';
     const call = client.call('GET /v1/connect/intentions/match', { query: { by, name } });
     const found = await attempt('Error matching the intention', call);
-    for (const one of Object.values(found).flatMap((list) => list ?? [])) say(lineOf(one));
+    const matches = Object.values(found).flatMap((list) => list ?? []);
+    if (matches.length === 0) suggestions.notFound(intentionEnds, name);
+    if (isJson) return sayJson(say, matches);
+    for (const one of matches) say(lineOf(one));
     return 0;
   },
 };

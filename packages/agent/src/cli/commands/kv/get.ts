@@ -4,7 +4,9 @@ import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { type CommandClient, unexpected } from '../../http-client.js';
-import { type ApiKvPair, globalKey, pairsOf, readKey, requireKey } from './pair.js';
+import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { keysBeside } from '../../name-lists.js';
+import { type ApiKvPair, encoded, globalKey, pairsOf, readKey, requireKey } from './pair.js';
 
 const WORDS = 'Error querying Konsul agent';
 const DETAIL_GAP_WIDTH = 6;
@@ -15,6 +17,7 @@ export const kvGet: CliCommand = {
   help: 'Prints the value of a key or, with -recurse, all keys below a prefix with their values. If a single KEY does not exist or may not be read, the command prints global/KEY instead, if that exists; -recurse and -keys have no such fallback.',
   flags: [
     ...serverFlags,
+    ...formatFlag,
     ...booleanFlags({
       base64: 'Print the value in base64.',
       detailed: 'Also print the flags, the indexes and the session of the key.',
@@ -36,9 +39,10 @@ export const kvGet: CliCommand = {
 };
 
 async function getPair(
-  { client, flags, host, say, complain }: CommandContext,
+  { client, flags, host, suggestions, say, complain }: CommandContext,
   key: string,
 ): Promise<number> {
+  const isJson = wantsJson(flags);
   // First look for a key of this datacenter: it wins over a global key with the same name.
   const own = await lookUp(client, key);
   const { pair } = own.pair === undefined ? await lookUp(client, globalKey(key)) : own;
@@ -46,12 +50,15 @@ async function getPair(
     // If both reads are refused, report the refusal for the key that the user asked for. The
     // refusal for the global key is expected if the token only covers the requested key.
     if (own.refusal !== undefined) throw own.refusal;
+    // Scripts poll for missing keys, and a folder may be large, so only a terminal gets a suggestion.
+    if (host.progress !== undefined) suggestions.notFound(keysBeside(key), key);
     complain(`Error! No key exists at: ${key}`);
     return 1;
   }
   if (own.refusal !== undefined) {
     complain(`Warning: ${key} of this datacenter may not be read; this is the global key`);
   }
+  if (isJson) return sayJson(say, encoded(pair));
   if (flags.isOn('detailed')) say(detailed(pair, flags.isOn('base64')));
   else if (flags.isOn('base64')) say(pair.value.toString('base64'));
   else {
@@ -78,19 +85,24 @@ async function lookUp(client: CommandClient, key: string): Promise<Found> {
 }
 
 async function listKeys({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
+  const isJson = wantsJson(flags);
   const query = { separator: flags.text('separator') ?? '/' };
   const call = client.find('GET /v1/kv/*key?keys', { params: { key: prefix }, query });
-  for (const key of (await attempt(WORDS, call)) ?? []) say(key);
+  const keys = (await attempt(WORDS, call)) ?? [];
+  if (isJson) return sayJson(say, keys);
+  for (const key of keys) say(key);
   return 0;
 }
 
 async function listPairs({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
+  const isJson = wantsJson(flags);
   const call = client.request('GET /v1/kv/*key', {
     params: { key: prefix },
     query: { recurse: true },
     accepts: [404],
   });
   const pairs = pairsOf(await attempt(WORDS, call));
+  if (isJson) return sayJson(say, pairs.map(encoded));
   const isBase64 = flags.isOn('base64');
   if (flags.isOn('detailed')) {
     if (pairs.length > 0) say(pairs.map((pair) => detailed(pair, isBase64)).join('\n\n'));

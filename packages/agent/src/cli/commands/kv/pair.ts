@@ -35,6 +35,19 @@ function decoded(pair: api.KvPair): ApiKvPair {
   };
 }
 
+/** A key in the form of the HTTP API, with its value in base64. */
+export function encoded(pair: ApiKvPair): api.KvPair {
+  return {
+    Key: pair.key,
+    Value: pair.value.length === 0 ? null : pair.value.toString('base64'),
+    Flags: pair.flags,
+    CreateIndex: pair.createIndex,
+    ModifyIndex: pair.modifyIndex,
+    LockIndex: pair.lockIndex,
+    ...(pair.session === '' ? {} : { Session: pair.session }),
+  };
+}
+
 /**
  * The single key in the arguments of a command. Removes a leading slash, which people write by
  * habit.

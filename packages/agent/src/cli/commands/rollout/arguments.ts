@@ -22,9 +22,6 @@ export const scheduleFlags: readonly FlagSpec[] = [
   }),
 ];
 
-/** The flag that chooses the form of the output. */
-export const formatFlag: readonly FlagSpec[] = valueFlags({ format: 'pretty, or json for tools.' });
-
 /** The fields of a request that {@link scheduleFlags} set. */
 export function scheduleOf(flags: FlagValues): api.RolloutSchedule {
   const hold = flags.text('hold')?.trim();
@@ -37,13 +34,6 @@ export function scheduleOf(flags: FlagValues): api.RolloutSchedule {
     ...(hold === undefined ? {} : ({ Hold: hold } satisfies api.RolloutSchedule)),
     AllowOlder: flags.isOn('allow-older'),
   };
-}
-
-/** Whether `-format` asks for JSON. Throws if it is neither `json` nor `pretty`. */
-export function wantsJson(flags: FlagValues): boolean {
-  const format = flags.text('format')?.toLowerCase() ?? 'pretty';
-  if (format === 'json' || format === 'pretty') return format === 'json';
-  throw new AgentError('INVALID_USAGE', `-format must be pretty or json, got ${format}`);
 }
 
 /** The id of a rollout, which is the command's only argument. */

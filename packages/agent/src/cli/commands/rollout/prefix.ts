@@ -3,8 +3,9 @@ import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
+import { formatFlag, wantsJson } from '../../json-output.js';
 import { readKey } from '../kv/pair.js';
-import { formatFlag, scheduleFlags, scheduleOf, wantsJson } from './arguments.js';
+import { scheduleFlags, scheduleOf } from './arguments.js';
 import { wavesText } from './render.js';
 
 function prefixOf(positionals: readonly string[]): string {

@@ -2,8 +2,10 @@ import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
+import { formatFlag, wantsJson } from '../../json-output.js';
+import { rolloutIds } from '../../name-lists.js';
 import { sortedEntries } from '../../sorted-entries.js';
-import { formatFlag, rolloutId, wantsJson } from './arguments.js';
+import { rolloutId } from './arguments.js';
 import { follow } from './follow.js';
 import { changesText, datacentersText, headText, rolloutRow } from './render.js';
 
@@ -40,6 +42,7 @@ export const rolloutShow: CliCommand = {
     const { client, flags, positionals, say, complain } = context;
     const params = { id: rolloutId(positionals) };
     const isJson = wantsJson(flags);
+    context.suggestions.ifFailed(rolloutIds, params.id);
     const report = isJson ? complain : say;
     const code = flags.isOn('wait') ? await follow(context, params.id, report) : 0;
     const words = 'Error reading the rollout';

@@ -3,7 +3,9 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { formatFlag, scheduleFlags, scheduleOf, wantsJson } from './arguments.js';
+import { formatFlag, wantsJson } from '../../json-output.js';
+import { datacenterNames } from '../../name-lists.js';
+import { scheduleFlags, scheduleOf } from './arguments.js';
 import { changeFlags, changesOf } from './changes.js';
 import { follow } from './follow.js';
 import { changesText, datacentersText } from './render.js';
@@ -40,6 +42,8 @@ export const rolloutStart: CliCommand = {
     if (changes.length === 0) {
       throw new AgentError('INVALID_USAGE', 'Missing a change, such as global/KEY=DATA');
     }
+    const waves = flags.list('wave').flatMap((wave) => wave.split(','));
+    context.suggestions.ifFailed(datacenterNames, ...waves.filter((name) => !name.includes('*')));
     const call = client.call('PUT /v1/rollout', {
       query: { 'dry-run': isDryRun },
       body: {

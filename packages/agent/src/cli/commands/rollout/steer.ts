@@ -2,6 +2,7 @@ import type * as api from '@konsul/client/api';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
+import { rolloutIds } from '../../name-lists.js';
 import { rolloutId } from './arguments.js';
 import { progressOf } from './render.js';
 
@@ -20,8 +21,9 @@ function steerCommand(
     usage: '[options] ID',
     help,
     flags: serverFlags,
-    async run({ client, positionals, say }) {
+    async run({ client, positionals, suggestions, say }) {
       const params = { id: rolloutId(positionals) };
+      suggestions.ifFailed(rolloutIds, params.id);
       const rollout = await attempt(
         failure,
         client.call(`PUT /v1/rollout/:id/${action}`, { params }),

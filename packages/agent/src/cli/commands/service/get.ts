@@ -11,6 +11,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
 import { jsonText } from '../../json-output.js';
+import { globalServiceNames, serviceNames } from '../../name-lists.js';
 
 const COLUMNS = ['Datacenter', 'Node', 'ID', 'Address', 'Status'];
 
@@ -30,7 +31,7 @@ export const serviceGet: CliCommand = {
       format: 'pretty, or json for tools.',
     }),
   ],
-  async run({ client, flags, positionals, say, complain }) {
+  async run({ client, flags, positionals, suggestions, say, complain }) {
     refuseMore(positionals, 1);
     const [name] = positionals;
     if (name === undefined || name === '') {
@@ -51,6 +52,9 @@ export const serviceGet: CliCommand = {
     else say(formatTable([COLUMNS, ...instances.map(rowOf)]));
     const unknown = await unknownDatacenters(client, flags.text('failover'));
     if (unknown.length > 0) complain(`-failover names unknown datacenters: ${unknown.join(', ')}`);
+    const isLocal = !flags.isOn('all-datacenters') && flags.text('failover') === undefined;
+    if (instances.length === 0)
+      suggestions.notFound(isLocal ? serviceNames : globalServiceNames, name);
     return instances.length === 0 ? 1 : 0;
   },
 };

@@ -3,6 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
+import { serviceIds } from '../../name-lists.js';
 import { servicesOfFiles } from './service-files.js';
 
 /** `services deregister`. Source: Consul's command of that name. */
@@ -10,7 +11,7 @@ export const servicesDeregister: CliCommand = {
   usage: '[options] [FILE...]',
   help: 'Removes services from the agent: those that the given files define, or the one that -id names. A service that is defined in the configuration files of the agent is registered again at the next reload or restart.',
   flags: [...serverFlags, ...valueFlags({ id: 'Id of the service.' })],
-  async run({ client, flags, host, positionals, say }) {
+  async run({ client, flags, host, positionals, suggestions, say }) {
     const id = flags.text('id');
     if ((id === undefined) === (positionals.length === 0)) {
       const detail =
@@ -26,7 +27,10 @@ export const servicesDeregister: CliCommand = {
     for (const service of ids) {
       const call = client.call('PUT /v1/agent/service/deregister/*id', { params: { id: service } });
       const words = `Error deregistering service ${JSON.stringify(service)}`;
-      await attempt(words, call);
+      await attempt(words, call).catch((error: unknown) => {
+        suggestions.notFound(serviceIds, service);
+        throw error;
+      });
       say(`Deregistered service: ${service}`);
     }
     return 0;

@@ -79,3 +79,8 @@ const entryKinds: Readonly<Record<string, EntryKind>> = {
 export function kindNamed(name: string): EntryKind | undefined {
   return Object.hasOwn(entryKinds, name) ? entryKinds[name] : undefined;
 }
+
+/** The names of all kinds. */
+export function kindNames(): readonly string[] {
+  return Object.keys(entryKinds);
+}

@@ -11,14 +11,16 @@ export const rolloutStep: DemoStep<DemoStage> = {
   title: 'A bad change rolls itself back',
   explanation: [
     'The service "shop" runs in both datacenters, and fails its health check on an unknown currency.',
-    'A rollout changes global data in waves, here dc1 first, and watches the health checks.',
+    'A rollout changes global data in waves, here dc1 first. If a check fails, the rollout halts',
+    'and the old value returns.',
   ],
   expectation: 'the old value is back in dc1, its shop has recovered, and dc2 never served EURO',
   agents: demoNodes,
   async run(stage) {
     for (const shop of [shopIn(stage, 'dc1'), shopIn(stage, 'dc2')]) await shop.start();
     for (const name of ['dc1', 'dc2']) {
-      if (!(await shopIn(stage, name).untilHealthy())) throw new Error(`no healthy shop in ${name}`);
+      if (!(await shopIn(stage, name).untilHealthy()))
+        throw new Error(`no healthy shop in ${name}`);
     }
     const before = await indexInSecondWave(stage);
     await stage.prepare('dc1', ...START);

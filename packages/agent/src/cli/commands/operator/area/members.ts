@@ -4,6 +4,7 @@ import { formatTable } from '@konsul/runtime/command-line';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../../command.js';
+import { formatFlag, sayJson, wantsJson } from '../../../json-output.js';
 import { areaFlags, areaId } from './area-id.js';
 
 const HEAD = ['Area', 'Node', 'Address', 'Status', 'Build', 'Protocol', 'DC', 'RTT'];
@@ -13,16 +14,18 @@ const WORDS = 'Error getting members of area';
 export const areaMembers: CliCommand = {
   usage: '[options]',
   help: 'Lists the servers of one network area, or of all.',
-  flags: [...serverFlags, ...areaFlags],
+  flags: [...serverFlags, ...areaFlags, ...formatFlag],
   async run(context) {
     refuseMore(context.positionals, 0);
-    const rows: string[][] = [];
+    const isJson = wantsJson(context.flags);
+    const all: (api.AreaMember & { readonly Area: string })[] = [];
     for (const id of await chosenAreas(context)) {
       const call = context.client.call('GET /v1/operator/area/:id/members', { params: { id } });
       const members = await attempt(WORDS, call);
-      rows.push(...members.map((member) => row(id, member)).sort(byName));
+      all.push(...members.map((member) => ({ Area: id, ...member })).sort(byName));
     }
-    context.say(formatTable([HEAD, ...rows]));
+    if (isJson) return sayJson(context.say, all);
+    context.say(formatTable([HEAD, ...all.map((member) => row(member.Area, member))]));
     return 0;
   },
 };
@@ -35,8 +38,8 @@ async function chosenAreas(context: CommandContext): Promise<string[]> {
   return areas.map((area) => area.ID);
 }
 
-function byName([, left = '']: readonly string[], [, right = '']: readonly string[]): number {
-  return left < right ? -1 : 1;
+function byName(left: api.AreaMember, right: api.AreaMember): number {
+  return left.Name < right.Name ? -1 : 1;
 }
 
 function row(id: string, member: api.AreaMember): string[] {

@@ -3,6 +3,7 @@ import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
+import { formatFlag, sayJson, wantsJson } from '../../../json-output.js';
 
 const HEAD = ['Node', 'ID', 'Address', 'State', 'Voter', 'RaftProtocol'];
 /**
@@ -16,13 +17,16 @@ export const raftListPeers: CliCommand = {
   help: 'Lists the servers of the Raft configuration.',
   flags: [
     ...serverFlags,
+    ...formatFlag,
     ...booleanFlags({ detailed: 'Has no effect: the progress of each server is always shown.' }),
   ],
-  async run({ client, positionals, say }) {
+  async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
     const words = 'Error getting peers: Failed to retrieve raft configuration';
     const answer = await attempt(words, client.call('GET /v1/operator/raft/configuration'));
     const servers = answer.Servers;
+    if (isJson) return sayJson(say, servers);
     // Some agents do not report the servers' indexes.
     const hasIndex = servers.some((server) => server.LastIndex !== undefined);
     const leader = servers.find((server) => server.Leader);

@@ -4,6 +4,7 @@ import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
+import { formatFlag, sayJson, wantsJson } from '../../../json-output.js';
 import { sortedEntries } from '../../../sorted-entries.js';
 
 /** Spaces between columns. Source: Consul's command. */
@@ -18,6 +19,7 @@ export const usageInstances: CliCommand = {
   help: 'Counts nodes, services and their instances. As in Consul, "billable" instances are all except servers, proxies and gateways; Konsul bills nothing.',
   flags: [
     ...serverFlags,
+    ...formatFlag,
     ...booleanFlags({
       'all-datacenters': 'Count in every datacenter that can be reached.',
       billable: 'Count only billable instances.',
@@ -26,13 +28,19 @@ export const usageInstances: CliCommand = {
   ],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
     const [isBillable, isConnect] = [flags.isOn('billable'), flags.isOn('connect')];
     if (isBillable && isConnect) {
       throw new AgentError('INVALID_USAGE', 'Cannot specify both -billable and -connect flags');
     }
+    if (isJson && (isBillable || isConnect)) {
+      const detail = '-format=json has all counts; leave out -billable and -connect';
+      throw new AgentError('INVALID_USAGE', detail);
+    }
     const isGlobal = flags.isOn('all-datacenters');
     const call = client.call('GET /v1/operator/usage', { query: { global: isGlobal } });
     const usage = sortedEntries((await attempt('Error fetching usage information', call)).Usage);
+    if (isJson) return sayJson(say, Object.fromEntries(usage));
     if (!isConnect) {
       say(`Billable Service Instances Total: ${sum(usage, 'BillableServiceInstances')}`);
       for (const [datacenter, counts] of usage) {
