@@ -20,12 +20,11 @@ export function commandHelp(
   { usage, help, flags }: Command<never>,
   examples: readonly string[],
 ): string {
-  return joined([
-    `Usage: ${name} ${usage}`,
-    `  ${help}`,
-    ...exampleSection(name, examples),
-    ...flagSections(flags),
-  ]);
+  const sections = [...exampleSection(name, examples), ...flagSections(flags)];
+  // A lone table of flags needs no heading.
+  const shown =
+    sections.length === 1 ? sections.map((text) => text.replace(/^Options:\n/, '')) : sections;
+  return joined([`Usage: ${name} ${usage}`, `  ${help}`, ...shown]);
 }
 
 /** The help that lists the commands of a tree by the alphabet. */
