@@ -11,7 +11,8 @@ import {
 import { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../errors.js';
 import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';
-import type { HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
+import type { HttpRequest, HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
+import { NoAgentError } from './no-agent.js';
 import { bareToken, PASTED_ALONG, readToken } from './token-text.js';
 
 /** The path of a request after `/v1/`, percent-encoded, and its query parameters. */
@@ -59,6 +60,7 @@ export class CommandClient extends ApiClient {
   readonly #environment: ClientEnvironment;
   /** The token of the latest call. Its file may be a pipe, which cannot be read again. */
   #sentToken: string | undefined;
+  #addressWithoutAgent: string | undefined;
   #isEmptinessReported = false;
   #areHiddenPartsReported = false;
 
@@ -87,6 +89,11 @@ export class CommandClient extends ApiClient {
       const detail = `Unexpected response code: ${cause.status} (${cause.detail})${hint}`;
       throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
     }
+  }
+
+  /** The agent's address, if the latest call has found nothing listening there. */
+  get addressWithoutAgent(): string | undefined {
+    return this.#addressWithoutAgent;
   }
 
   /**
@@ -131,7 +138,7 @@ export class CommandClient extends ApiClient {
     const given = new URLSearchParams(search);
     const query = Object.fromEntries([...given.keys()].map((name) => [name, given.getAll(name)]));
     const url = this.#url({ path, query });
-    const response = await this.#environment.http({
+    const response = await this.#transmit({
       method,
       url,
       socketPath: this.#socketPath(),
@@ -163,6 +170,16 @@ export class CommandClient extends ApiClient {
       const detail = `The token file ${this.#tokenFile()} cannot be read: ${cause.message}`;
       throw new AgentError('INVALID_USAGE', detail, { cause });
     });
+  }
+
+  async #transmit(request: HttpRequest): Promise<HttpResponse> {
+    this.#addressWithoutAgent = undefined;
+    try {
+      return await this.#environment.http(request);
+    } catch (error) {
+      if (error instanceof NoAgentError) this.#addressWithoutAgent = error.address;
+      throw error;
+    }
   }
 
   /**

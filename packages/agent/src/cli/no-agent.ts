@@ -20,13 +20,10 @@ export function isNobodyThere({ code = '', path }: NodeJS.ErrnoException): boole
   return path === undefined && NOBODY_THERE.test(code);
 }
 
-/** Says in plain words that no agent answers, and what to do. Empty for any other error. */
-export function noAgentAdvice(error: unknown): string {
-  if (!(error instanceof NoAgentError)) {
-    return error instanceof Error ? noAgentAdvice(error.cause) : '';
-  }
+/** Says in plain words that no agent answers at an address, and what to do. */
+export function noAgentAdvice(address: string): string {
   return `
-No agent answers at ${error.address}.
+No agent answers at ${address}.
   To start one for trying things out:  konsul agent -dev
   To use one that runs elsewhere:      add -http-addr=HOST:PORT, or set KONSUL_HTTP_ADDR
 `;

@@ -47,6 +47,9 @@ export async function runCli(argv: readonly string[], host: CliHost): Promise<nu
       return explain(error, command);
     },
   });
+  const address = exitCode === 0 ? undefined : context?.client.addressWithoutAgent;
+  // `explain` names this cause itself.
+  if (address !== undefined && argv[0] !== 'explain') host.stderr(noAgentAdvice(address));
   if (context === undefined || isAgentSilent) return exitCode;
   for (const line of await suggestions.lines(context.client, exitCode !== 0))
     context.complain(line);
@@ -68,7 +71,6 @@ function explain(error: unknown, command: string): string | undefined {
     return `${error.message.replace(/^\[\w+\] /, '')}\n`;
   }
   if (!isAgentError(error)) return undefined;
-  if (error.code === 'UNREACHABLE') return `${error.detail}\n${noAgentAdvice(error)}`;
   const isUsage = error.code === 'INVALID_USAGE';
   return isUsage ? `${error.detail}\n\nFor help: ${command} -help\n` : `${error.detail}\n`;
 }

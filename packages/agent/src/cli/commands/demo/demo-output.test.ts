@@ -31,10 +31,7 @@ test('without a terminal, progress is one line for each process', () => {
   board.update(waiting);
   clock.advanceTo(1300);
   board.update({ ...waiting, state: READY });
-  expect(text().split('\n')).toEqual([
-    '   dc1 server-1  pid 7  127.0.1.1',
-    '',
-  ]);
+  expect(text().split('\n')).toEqual(['   dc1 server-1  pid 7  127.0.1.1', '']);
 });
 
 test('on a terminal, progress is drawn over itself', () => {

@@ -1,8 +1,8 @@
 import type { DemoStep } from '../demo-model.js';
 import { dig, namesPort } from '../requests.js';
+import { shopIn } from '../shop.js';
 import type { DemoStage } from '../stage.js';
 import { clientOf } from '../tour-topology.js';
-import { shopIn } from '../shop.js';
 
 /** Finds the shop by its global name, before and after the near one crashes. */
 export const globalNameStep: DemoStep<DemoStage> = {
