@@ -198,6 +198,7 @@ export async function rollOutKey(visitor, { servers }) {
   await visitor.fill('Hold time', '1 hour');
   await visitor.fill('Description', 'Larger pool');
   await visitor.sees('Order: oregon, then singapore, then frankfurt.');
+  await visitor.takePicture('web-rollout', { fullPage: true });
   await checkPage(visitor, 'rollout-form');
   await visitor.press('Start rollout');
   await visitor.sees('This rollout is open at wave 1 of 3.');

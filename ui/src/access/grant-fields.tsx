@@ -106,6 +106,7 @@ function Links({ title, route, chosen, onChange }: LinksProps): JSX.Element {
   const [sought, setSought] = useState('');
   const all = [...(value ?? [])].sort((left, right) => left.Name.localeCompare(right.Name));
   const found = matching(all, sought, ({ Name }) => Name).slice(0, CHOICE_COUNT_MAX);
+  const searchLabel = `Search all ${all.length} ${title.toLowerCase()}`;
   const shown = all.filter((one) => chosen.includes(one.ID) || found.includes(one));
   return (
     <fieldset>
@@ -113,11 +114,14 @@ function Links({ title, route, chosen, onChange }: LinksProps): JSX.Element {
       {error !== undefined && <p class="problem">{reasonOf(error)}</p>}
       {value?.length === 0 && <p class="small">There are none.</p>}
       {all.length > CHOICE_COUNT_MAX && (
-        <Field
-          label={`Search all ${all.length} ${title.toLowerCase()}`}
-          isOptional
+        <input
+          type="search"
+          aria-label={searchLabel}
+          placeholder={searchLabel}
           value={sought}
-          onChange={setSought}
+          onInput={(event) => setSought(event.currentTarget.value)}
+          // Enter would submit the form before anything is chosen.
+          onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
         />
       )}
       <div class="choices">

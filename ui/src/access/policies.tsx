@@ -25,7 +25,7 @@ const columns: readonly Column<api.AclPolicyListEntry>[] = [
     isWide: true,
   },
   { title: 'Description', cell: (one) => one.Description, isExtra: true },
-  { title: 'Datacenters', cell: datacentersOf, isNumber: true },
+  { title: 'Datacenters', cell: datacentersOf, isNumber: true, isExtra: true },
 ];
 
 export function Policies(): JSX.Element {

@@ -67,7 +67,11 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
       <GrantList holder={token} />
       {token.ExpandedPolicies?.map(({ ID, Name, Rules }) => (
         <section key={ID}>
-          <h2>{Name}</h2>
+          <h2>
+            {Name.startsWith('synthetic-policy-')
+              ? 'Rules of an identity or template'
+              : `Rules of ${Name}`}
+          </h2>
           <pre>{Rules.trim()}</pre>
         </section>
       ))}

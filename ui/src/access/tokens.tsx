@@ -16,7 +16,7 @@ const columns: readonly Column<api.AclTokenListEntry>[] = [
     ),
     isWide: true,
   },
-  { title: 'Rights', cell: grantsText },
+  { title: 'Rights', cell: grantsText, isWide: true },
   {
     title: 'Expires',
     cell: ({ ExpirationTime }) => (ExpirationTime ? momentOf(ExpirationTime) : 'never'),

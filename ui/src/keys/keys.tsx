@@ -24,6 +24,7 @@ export function Keys({ name: folder }: { readonly name: string }): JSX.Element {
     <>
       {folder !== '' && <FolderPath name={folder} />}
       <h1>{folder || 'Keys'}</h1>
+      {folder === '' && <p class="lead">The key-value store. Slashes in the names make folders.</p>}
       {isCreating && <NewKey folder={folder} onClose={() => setCreating(false)} />}
       <div class="tools">
         <Search label="Search all keys" value={typed} onChange={setTyped} />
@@ -107,7 +108,9 @@ function Folder({ folder }: { readonly folder: string }): JSX.Element {
       <Entry view={isFolder(name) ? 'folder' : 'keys'} name={name}>
         {name.slice(folder.length) || name}
       </Entry>
-      {name === 'global/' && isFolder(name) && <span class="small"> in all datacenters</span>}
+      {name === 'global/' && isFolder(name) && (
+        <span class="small"> · shared by all datacenters</span>
+      )}
     </>
   );
   const counts = [
