@@ -52,7 +52,11 @@ const outageSteps = [
 
 /** Each tour has its own agents. A step continues with the state that the steps before it left. */
 const tours = {
-  closed: { create: createClosedFederation, steps: closedSteps },
+  closed: {
+    create: (directory) =>
+      createClosedFederation(directory, { frankfurt: 1, oregon: 1, singapore: 1 }),
+    steps: closedSteps,
+  },
   outages: { create: createCluster, steps: outageSteps },
 };
 
