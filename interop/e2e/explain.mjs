@@ -1,12 +1,14 @@
 // Breaks clusters of real agents in many ways, and asks `konsul explain` for the cause each time:
 //   npm run e2e -- explain [--only NAME]
-// See "The explain test" in README.md. Ends with 1 when a cause is not named in time.
+// See "The explain test" in README.md. Ends with 1 when a cause is not named in time, or when
+// the web interface gives another verdict.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { openLoopback } from '../explain/firewall.mjs';
 import { Judge } from '../explain/judge.mjs';
+import { openBrowser } from '../explain/pages.mjs';
 import { worlds } from '../explain/worlds.mjs';
 import { isInOwnNetwork } from '../federation/separate-network.mjs';
 
@@ -15,11 +17,13 @@ if (isInOwnNetwork()) {
   const { only } = parseArgs({ options }).values;
   openLoopback();
   const directory = await mkdtemp(join(tmpdir(), 'konsul-explain-'));
-  const judge = new Judge(only);
+  const browser = await openBrowser();
+  const judge = new Judge(browser);
   for (const [name, run] of Object.entries(worlds)) {
     if (only !== undefined && only !== name) continue;
     await judge.inWorld(name, () => run(join(directory, name), judge));
   }
+  await browser?.close();
   const isGood = judge.summary();
   if (isGood) await rm(directory, { recursive: true });
   else console.log(`logs are in ${directory}`);

@@ -4,7 +4,8 @@ import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { AgentProcess, eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
+import { eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
+import { knowsDatacenters, near, serverOf, start, stop, toNear } from './agents.mjs';
 import { shiftedClock } from './clocks.mjs';
 import { drop, dropNothing } from './firewall.mjs';
 import { openNewerRelease } from './newer-release.mjs';
@@ -18,33 +19,6 @@ const KEYS = [
   'cg8StVXbQJ0gPvMd9o7yrg5TM1RgA9PHRNAxgqqMC2A=',
 ];
 const TOKEN = '5b1d4b5c-6a06-4d1e-9c0a-0b2b6e3b8f11';
-const quick = { retry_interval: '1s', retry_interval_wan: '1s' };
-const near = { name: 'near', host: '127.0.31.1', flags: serverOf('dc1') };
-const toNear = { retry_join_wan: [near.host] };
-
-function serverOf(datacenter, count = 1) {
-  return ['-server', `-bootstrap-expect=${count}`, `-datacenter=${datacenter}`];
-}
-
-async function start(directory, specs) {
-  await mkdir(directory, { recursive: true });
-  const agents = specs.map(
-    ({ config, ...spec }) =>
-      new AgentProcess({ directory, config: { ...quick, ...config }, ...spec }),
-  );
-  await Promise.all(agents.map((agent) => agent.start()));
-  return agents;
-}
-
-async function stop(agents) {
-  await Promise.all(agents.map((agent) => agent.stop('SIGKILL')));
-}
-
-async function knowsDatacenters(agent, count) {
-  await eventually(`${agent.name} knows ${count} datacenters`, async () => {
-    assert.equal((await agent.get('/v1/catalog/datacenters')).length, count);
-  });
-}
 
 /** Two datacenters, between which the network breaks. */
 async function links(directory, judge) {
@@ -259,6 +233,25 @@ async function conditions(directory, judge) {
   await stop(agents);
 }
 
+/** A datacenter of two servers, which both answer. */
+async function quorum(directory, judge) {
+  const pair = ['127.0.31.2', '127.0.31.3'];
+  const config = { ...toNear, retry_join: pair };
+  const agents = await start(directory, [
+    near,
+    ...pair.map((host, at) => ({ name: `far-${at}`, host, flags: serverOf('dc2', 2), config })),
+  ]);
+  const [server, far] = agents;
+  await eventually('both servers are healthy', async () => {
+    const { Healthy, Servers } = await server.get('/v1/operator/autopilot/health?dc=dc2');
+    assert.deepEqual([Healthy, Servers.length], [true, 2]);
+  });
+  const fault = 'a datacenter that cannot lose a server';
+  await judge.expect(fault, 'no-spare-server', { at: server.address, name: 'dc2' });
+  await judge.expect(`${fault}, from within`, 'no-spare-server', { at: far.address });
+  await stop(agents);
+}
+
 /** A datacenter with unhealthy services and nodes. */
 async function services(directory, judge) {
   const client = { config: { retry_join: [near.host] } };
@@ -276,7 +269,7 @@ async function services(directory, judge) {
   await eventually('the services are registered', async () => {
     assert.equal((await server.get('/v1/health/state/critical')).length, 2);
   });
-  const ask = (name) => ({ at: server.address, name });
+  const ask = (name, kind = 'service') => ({ at: server.address, name, kind });
   await judge.expect('a service with a failing check', 'checks-failing', ask('web'));
   await judge.expect('a service in maintenance', 'maintenance', ask('api'));
   const Connect = { SidecarService: {} };
@@ -294,8 +287,8 @@ async function services(directory, judge) {
   await eventually('the members are gone', async () => {
     assert.deepEqual([await statusOf('left'), await statusOf('gone')], [3, 4]);
   });
-  await judge.expect('a node that has left', 'node-left', ask('left'));
-  await judge.expect('a node whose agent has ended', 'refused', ask('gone'));
+  await judge.expect('a node that has left', 'node-left', ask('left', 'node'));
+  await judge.expect('a node whose agent has ended', 'refused', ask('gone', 'node'));
   await stop([server, one]);
 }
 
@@ -314,7 +307,8 @@ async function policies(directory, judge) {
   await judge.expect('a service that the agent may not register', 'not-registered', {
     at: server.address,
     name: 'web',
-    flags: [`-token=${TOKEN}`],
+    kind: 'service',
+    token: TOKEN,
   });
   await stop([server]);
 
@@ -387,9 +381,10 @@ async function hubs(directory, judge) {
   await judge.expect('global data without a primary', 'refused', {
     at,
     name: 'konsul-global-data',
+    kind: 'service',
   });
   await stop([spoke]);
 }
 
 /** The test clusters by name. Each function starts its own agents and stops them. */
-export const worlds = { links, joins, certificates, conditions, services, policies, hubs };
+export const worlds = { links, joins, certificates, conditions, quorum, services, policies, hubs };

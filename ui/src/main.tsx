@@ -6,6 +6,7 @@ import './styles/controls.css';
 import './styles/lists.css';
 import './styles/access.css';
 import './styles/keys.css';
+import './styles/catalog.css';
 import './styles/map.css';
 
 const root = document.getElementById('app');

@@ -4,6 +4,7 @@ import { Policies, Policy } from './access/policies';
 import { Role, Roles } from './access/roles';
 import { Token } from './access/token';
 import { Tokens } from './access/tokens';
+import { AllServices } from './catalog/all-services';
 import { Node } from './catalog/node';
 import { Nodes } from './catalog/nodes';
 import { Service } from './catalog/service';
@@ -40,6 +41,7 @@ export const menu: Readonly<Record<string, readonly View[]>> = {
     { name: 'services', title: 'Services', letter: 's', List: Services, One: Service },
     { name: 'servers', title: 'Servers', letter: 'v', List: Servers },
     { name: 'map', title: 'Federation', letter: 'f', List: FederationMap },
+    { name: 'all-services', title: 'All datacenters', letter: 'd', List: AllServices },
   ],
   Data: [
     { name: 'nodes', title: 'Nodes', letter: 'o', List: Nodes, One: Node },

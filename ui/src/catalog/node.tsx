@@ -1,15 +1,17 @@
 import type { JSX } from 'preact';
 import { LatestChanges, useHistory } from '../cluster/changes';
+import { Explain } from '../cluster/explain';
+import { useExamination, VerdictLine } from '../cluster/verdict';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { chosenDatacenter } from '../data/place';
 import { countOf } from '../data/words';
 import { Confirmed, Problem } from '../parts/controls';
-import { Explain } from '../parts/explain';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Instances } from './instances';
+import { MaintenanceSwitch } from './maintenance';
 
 /** One node: why it fails, its own checks, and the instances on it. */
 export function Node({ name }: { readonly name: string }): JSX.Element {
@@ -22,29 +24,29 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
   const failing = checks.filter(({ Status }) => Status !== 'passing');
   const isOld = live.caveat === 'leaderless';
   const history = useHistory('node', name, live.asOfMs);
-  // Without a leader the checks are not updated, so use the node's latest membership change
-  // instead: the servers still notice a failed member.
-  const isDown = isOld
-    ? history.find(({ Kind }) => Kind === 'member')?.After === 'failed'
-    : failing.some(({ CheckID }) => CheckID === 'serfHealth');
+  const isWanted = live.value !== undefined || live.error !== undefined;
+  const examination = useExamination({ kind: 'node', name, quick: node?.Verdict, isWanted });
+  const { verdict, explanation } = examination;
+  // Without a leader the checks are not updated, but the servers still notice a failed member.
+  const isDown =
+    failing.some(({ CheckID }) => CheckID === 'serfHealth') ||
+    (explanation?.Causes ?? []).some(({ Cause }) => Cause === 'node-failed');
+  const maintenance = checks.find(({ CheckID }) => CheckID === '_node_maintenance');
+  const hasAgent = checks.some(({ CheckID }) => CheckID === 'serfHealth');
   // Hide the passing checks of a dead node: they are only its last report, not its current state.
   const shownChecks = isDown ? failing : checks;
   return (
     <>
       <Head title={name} within={['nodes', 'Nodes']} live={live}>
-        {isDown && <strong class="bad">This node is down. </strong>}
-        {node !== undefined &&
-          `${node.Address}, with ${countOf(node.Instances.length, 'instance')}.`}
+        {verdict && <VerdictLine examination={examination} />}
       </Head>
-      {live.value === null && <Empty>No node of this name is visible.</Empty>}
-      {/* Passing checks prove little: without a leader they are old, and none tests the server port. */}
       {node !== undefined && (
-        <Explain
-          name={name}
-          version={[isOld, ...failing.map(({ CheckID }) => CheckID)].join()}
-          isQuiet={failing.length === 0}
-        />
+        <p>
+          {node.Address}, with {countOf(node.Instances.length, 'instance')}.
+        </p>
       )}
+      {live.value === null && <Empty>No node of this name is visible.</Empty>}
+      <Explain examination={examination} />
       {isDown && !isOld && chosenDatacenter() === '' && <Removal name={name} />}
       {shownChecks.length > 0 && (
         <section>
@@ -61,6 +63,20 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
               </li>
             ))}
           </ul>
+        </section>
+      )}
+      {node !== undefined && hasAgent && !isDown && (
+        <section>
+          <h2>Maintenance</h2>
+          <MaintenanceSwitch
+            target={{
+              Node: node.Node,
+              ID: '',
+              Enabled: maintenance !== undefined,
+              Reason: maintenance?.Output ?? '',
+            }}
+            agentNode={node.AgentNode}
+          />
         </section>
       )}
       <LatestChanges changes={history} about={name} />

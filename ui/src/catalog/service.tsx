@@ -1,22 +1,39 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { LatestChanges, Suspect, useHistory } from '../cluster/changes';
+import { Explain } from '../cluster/explain';
+import { useExamination, VerdictLine } from '../cluster/verdict';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
+import { useOnce, useRound } from '../data/once';
 import { chosenDatacenter, linkTo } from '../data/place';
 import { countOf } from '../data/words';
-import { Explain } from '../parts/explain';
 import { Mark, toneOf } from '../parts/mark';
-import { Empty, Head } from '../parts/page';
+import { Head } from '../parts/page';
 import { Elsewhere } from './elsewhere';
 import { Instances } from './instances';
+import { ServiceFacts } from './service-facts';
 
-/** One service: how many instances work, why and since when the others fail, and where callers go. */
+/** The details are read again at this interval, because changes of proxies wake no query here. */
+const REFRESH_MS = 5000;
+const MAINTENANCE_CHECK = 'Service Maintenance Mode';
+
+/** One service: whether it works, why and since when instances fail, and whom it talks to. */
 export function Service({ name }: { readonly name: string }): JSX.Element {
   const live = useLive('GET /v1/internal/ui/instances/*service', {
     params: { service: name },
     query: { stale: true },
   });
   const all = live.value ?? [];
+  const round = useRound(REFRESH_MS, true);
+  const { value: detail, error } = useOnce(
+    (signal) =>
+      client.call('GET /v1/internal/ui/service/*service', { params: { service: name }, signal }),
+    `${live.asOfMs} ${round}`,
+  );
+  const isWanted = detail !== undefined || error !== undefined;
+  const examination = useExamination({ kind: 'service', name, quick: detail?.Verdict, isWanted });
+  const { verdict } = examination;
   const working = all.filter(({ Status }) => Status !== 'critical').length;
   const reasons = reasonsOf(all);
   const history = useHistory('service', name, live.asOfMs);
@@ -30,41 +47,47 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
     reasons.some(({ first }) => first.Output.startsWith(change.Detail))
       ? { ...change, Detail: '' }
       : change;
-  const kinds = reasons.map(({ first }) => `${first.Status} ${first.CheckName}`).sort();
+  const hint = hintOf(name, reasons);
   return (
     <>
       <Head title={name} within={['services', 'Services']} live={live}>
-        {all.length > 0 && workingText(working, all.length)}
+        {verdict && <VerdictLine examination={examination} />}
       </Head>
-      {live.value?.length === 0 && <Empty>There is no instance of this service.</Empty>}
       {live.value !== undefined && working === 0 && chosenDatacenter() === '' && (
         <Elsewhere name={name} />
       )}
       {reasons.length > 0 && (
-        <>
-          <ol class="causes">
-            {reasons.map((reason) => (
-              <OneReason key={reason.first.ID + reason.first.Node} reason={reason} />
-            ))}
-          </ol>
-          <Explain name={name} version={kinds.join()} known="checks-failing">
-            {failure?.JustBefore ? (
-              <Suspect change={failure.JustBefore} failedAt={failure.Time} />
-            ) : (
-              reasons.some(({ first }) => !first.IsOfNode) && (
-                <p>
-                  The checks of {name} itself fail. If their output gives no reason, read its log on
-                  these nodes.
-                </p>
-              )
-            )}
-          </Explain>
-        </>
+        <ol class="causes">
+          {reasons.map((reason) => (
+            <OneReason key={reason.first.ID + reason.first.Node} reason={reason} />
+          ))}
+        </ol>
+      )}
+      <Explain examination={examination} known={['checks-failing']}>
+        {failure?.JustBefore ? (
+          <Suspect change={failure.JustBefore} failedAt={failure.Time} />
+        ) : (
+          hint !== '' && <p>{hint}</p>
+        )}
+      </Explain>
+      {detail !== undefined && detail.InstanceCount > 0 && (
+        <ServiceFacts name={name} detail={detail} version={round} />
       )}
       <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
       <Instances instances={all} by="Node" />
     </>
   );
+}
+
+/** Advice for checks of the service itself that fail. Empty if there are none. */
+function hintOf(name: string, reasons: readonly Readonly<Reason>[]): string {
+  const own = reasons.filter(
+    ({ first }) => !first.IsOfNode && first.CheckName !== MAINTENANCE_CHECK,
+  );
+  if (own.length === 0) return '';
+  return own.some(({ first }) => /connection refused|ECONNREFUSED/i.test(first.Output))
+    ? `Nothing listens on the port that the check calls. Start ${name}, or correct the port in its definition.`
+    : `The checks of ${name} itself fail. If their output gives no reason, read its log on these nodes.`;
 }
 
 function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Element {
@@ -87,17 +110,6 @@ function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Eleme
       {first.Output !== '' && <pre>{first.Output}</pre>}
     </li>
   );
-}
-
-/** How many of the instances work, in words. */
-export function workingText(working: number, count: number): string {
-  if (count === 1) return working === 1 ? 'The only instance works.' : 'The only instance fails.';
-  if (working === 0 || working === count) {
-    return working === 0
-      ? `None of ${countOf(count, 'instance')} works.`
-      : `All ${countOf(count, 'instance')} work.`;
-  }
-  return `${working.toLocaleString('en')} of ${countOf(count, 'instance')} ${working === 1 ? 'works' : 'work'}.`;
 }
 
 /** Instances that fail in the same way. */

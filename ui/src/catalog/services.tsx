@@ -1,20 +1,22 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { verdictTone } from '../cluster/verdict';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
-import { countOf, matching } from '../data/words';
+import { countOf } from '../data/words';
 import { Search } from '../parts/controls';
-import { Mark } from '../parts/mark';
+import { Mark, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
+import { findServices, SEARCH_LABEL, useTags } from './service-search';
 
 /** All services, the failing ones first. */
 export function Services(): JSX.Element {
   const live = useLive('GET /v1/internal/ui/services', { query: { stale: true } });
+  const tagsOf = useTags(undefined, live.asOfMs);
   const [sought, setSought] = useState('');
   const all = live.value ?? [];
-  const found = matching(all, sought, ({ Name }) => Name).sort(troubledFirst);
   return (
     <>
       <Head title="Services" live={live}>
@@ -27,17 +29,22 @@ export function Services(): JSX.Element {
       )}
       {all.length > 0 && (
         <>
-          <Search label="Search services" value={sought} onChange={setSought} />
+          <Search label={SEARCH_LABEL} value={sought} onChange={setSought} />
           <Rows
             label="Services"
-            items={found}
+            items={findServices(all, sought, tagsOf).sort(troubledFirst)}
             keyOf={({ Name }) => Name}
             columns={[
               {
                 title: 'Service',
                 cell: ({ Name }) => <a href={linkTo('services', Name)}>{Name}</a>,
               },
-              { title: 'Health', cell: (service) => <Health service={service} /> },
+              { title: 'Health', cell: (service) => <Health service={service} />, isWide: true },
+              {
+                title: 'Tags',
+                cell: ({ Name }) => <Tags tags={tagsOf(Name)} onChoose={setSought} />,
+                isExtra: true,
+              },
             ]}
           />
         </>
@@ -46,42 +53,57 @@ export function Services(): JSX.Element {
   );
 }
 
-function Health({ service }: { readonly service: api.UiService }): JSX.Element {
-  const { Name, InstanceCount, InstancesPassing, InstancesWarning } = service;
-  const usable = InstancesPassing + InstancesWarning;
-  const isWell = InstancesPassing === InstanceCount;
-  // The tone `bad` (red) is only for services that have no usable instance.
-  const tone = usable === 0 ? 'bad' : isWell ? 'good' : 'warning';
+/** The most tags in a row of a table. */
+const TAG_COUNT_MAX = 3;
+
+/** The first tags of a service. A click on one searches for it. */
+export function Tags({
+  tags,
+  onChoose,
+}: {
+  readonly tags: readonly string[];
+  readonly onChoose: (sought: string) => void;
+}): JSX.Element {
   return (
-    <Mark tone={tone} href={isWell ? undefined : linkTo('services', Name)}>
-      {usable.toLocaleString('en')} of {InstanceCount.toLocaleString('en')} working
-      {InstancesWarning > 0 && `, ${InstancesWarning} with a warning`}
+    <>
+      {tags.slice(0, TAG_COUNT_MAX).map((tag) => (
+        <button key={tag} class="tag" type="button" onClick={() => onChoose(`tag:${tag}`)}>
+          {tag}
+        </button>
+      ))}
+      {tags.length > TAG_COUNT_MAX && <span class="small">+{tags.length - TAG_COUNT_MAX}</span>}
+    </>
+  );
+}
+
+function Health({ service }: { readonly service: api.UiService }): JSX.Element {
+  const { Name, Verdict } = service;
+  const isWell = Verdict.Status === 'passing';
+  return (
+    <Mark tone={verdictTone(Verdict)} href={isWell ? undefined : linkTo('services', Name)}>
+      {Verdict.Title}
+      {Verdict.Status === 'warning' && Verdict.Detail !== '' && `. ${Verdict.Detail}`}
     </Mark>
   );
 }
 
-/**
- * Sorts the services with most critical instances first, then those with most warnings, then by
- * name.
- */
-export function troubledFirst(left: api.UiService, right: api.UiService): number {
-  return (
-    right.InstancesCritical - left.InstancesCritical ||
-    right.InstancesWarning - left.InstancesWarning ||
-    (left.Name < right.Name ? -1 : 1)
-  );
+/** Sorts services by their verdict, the worst first, and then by name. */
+export function troubledFirst(
+  left: Pick<api.UiService, 'Name' | 'Verdict'>,
+  right: Pick<api.UiService, 'Name' | 'Verdict'>,
+): number {
+  return worstFirst(left.Verdict, right.Verdict) || (left.Name < right.Name ? -1 : 1);
 }
 
 function summaryOf(services: readonly api.UiService[]): string {
-  const all = countOf(services.length, 'service');
-  const poor = services.filter(({ InstancesCritical }) => InstancesCritical > 0);
-  const down = poor.filter(
-    ({ InstanceCount, InstancesCritical }) => InstancesCritical === InstanceCount,
-  );
-  if (poor.length === 0) return `${all}, and every instance works.`;
+  const countWith = (status: string): number =>
+    services.filter(({ Verdict }) => Verdict.Status === status).length;
+  const [down, poor] = [countWith('critical'), countWith('warning')];
   const parts = [
-    ...(down.length > 0 ? [`${down.length} down`] : []),
-    ...(poor.length > down.length ? [`${poor.length - down.length} with failed instances`] : []),
+    countOf(services.length, 'service'),
+    ...(down > 0 ? [`${down} down`] : []),
+    ...(poor > 0 ? [`${poor} with a warning`] : []),
+    ...(down + poor === 0 ? ['and every instance works'] : []),
   ];
-  return `${all}, ${parts.join(', ')}.`;
+  return `${parts.join(', ')}.`;
 }

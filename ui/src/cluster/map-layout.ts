@@ -22,9 +22,9 @@ export interface MapLayout {
   readonly links: readonly Link[];
 }
 
-export const BOX: { readonly width: number; readonly height: number } = { width: 168, height: 52 };
-const STEP_X = 360;
-const STEP_Y = 92;
+export const BOX: { readonly width: number; readonly height: number } = { width: 188, height: 84 };
+const STEP_X = 300;
+const STEP_Y = 104;
 
 /**
  * Places our own datacenter at the left, and every other one a column further right for each hop of

@@ -3,18 +3,25 @@ import type { JSX } from 'preact';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
 import { countOf, momentOf } from '../data/words';
-import { Explain } from '../parts/explain';
 import { Mark, type Tone } from '../parts/mark';
 import { Denied, Empty, Freshness, Head } from '../parts/page';
-import { type Assessment, judge } from './assessment';
 import { LatestChanges, Suspect } from './changes';
+import { Explain } from './explain';
 import { type Trouble, troublesOf } from './troubles';
+import { type Examination, useExamination, verdictData, verdictTone } from './verdict';
 
 /** The first page: whether the cluster works, what to do, and why things are critical. */
 export function Now(): JSX.Element {
   // Use a short wait for the blocking query, so that a frozen agent is noticed soon.
   const live = useLive('GET /v1/internal/ui/now', {}, 5);
   const { value } = live;
+  const quick = value?.Verdict;
+  const examination = useExamination({
+    kind: 'datacenter',
+    name: '',
+    quick,
+    isWanted: quick !== undefined,
+  });
   if (value === undefined) return <Head title="Now" live={live} />;
   const troubles = troublesOf(value, live.asOfMs);
   // A caller whose token cannot read any agent may be unable to read checks too. For that caller,
@@ -26,7 +33,7 @@ export function Now(): JSX.Element {
         {value.Datacenter}, seen from {value.Node}
       </p>
       {live.error === undefined ? (
-        <Headline assessment={judge(value)} />
+        <Headline examination={examination} />
       ) : (
         <h1>The state is unknown</h1>
       )}
@@ -50,23 +57,30 @@ export function Now(): JSX.Element {
   );
 }
 
-function Headline({ assessment }: { readonly assessment: Assessment }): JSX.Element {
-  const { tone, title, detail, steps } = assessment;
+/** The causes that the verdict and its steps already state. */
+const STATED = ['no-leader', 'no-spare-server', 'server-unhealthy', 'frequent-elections'];
+
+function Headline({ examination }: { readonly examination: Examination }): JSX.Element | null {
+  const { verdict } = examination;
+  if (verdict === undefined) return null;
+  const { Title, Detail, Steps } = verdict;
   return (
-    <section class={`headline headline-${tone}`} aria-live="polite">
-      <h1>{title}</h1>
-      <p class="lead">{detail}</p>
-      {steps.length > 0 && (
+    <section class={`headline headline-${verdictTone(verdict)}`} aria-live="polite">
+      <div {...verdictData(examination)}>
+        <h1>{Title}</h1>
+        {Detail !== '' && <p class="lead">{Detail}</p>}
+      </div>
+      {Steps.length > 0 && (
         <ul class="steps" aria-label="What to do">
-          {steps.map(({ text, command }) => (
-            <li key={text}>
-              {text}
-              {command !== undefined && <code>{command}</code>}
+          {Steps.map(({ Text, Command }) => (
+            <li key={Text}>
+              {Text}
+              {Command !== '' && <code>{Command}</code>}
             </li>
           ))}
         </ul>
       )}
-      {tone === 'bad' && <Explain name="" version={detail} known="no-leader" />}
+      <Explain examination={examination} known={STATED} />
     </section>
   );
 }
@@ -112,7 +126,7 @@ function DownServices({ names }: { readonly names: readonly string[] }): JSX.Ele
     <p class="lead">
       <Mark tone="bad" href={linkTo('services', names.length === 1 ? names[0] : '')}>
         <strong>
-          {names.join(', ')} {names.length === 1 ? 'has' : 'have'} no working instance.
+          {names.join(', ')} {names.length === 1 ? 'is' : 'are'} down.
         </strong>
       </Mark>
     </p>

@@ -6,8 +6,8 @@ import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
-import { judge } from './assessment';
 import { Opinions } from './opinions';
+import { useExamination, VerdictLine } from './verdict';
 
 /** The servers of the datacenter: the leader, how far the others are behind, and how they see each other. */
 export function Servers(): JSX.Element {
@@ -17,11 +17,17 @@ export function Servers(): JSX.Element {
   const servers = value?.Raft.Value?.Servers ?? [];
   const hasLeader = servers.some(({ Leader }) => Leader);
   const newest = Math.max(0, ...servers.map(({ LastIndex }) => LastIndex));
-  const assessment = value && judge(value);
+  const quick = value?.Verdict;
+  const examination = useExamination({
+    kind: 'datacenter',
+    name: '',
+    quick,
+    isWanted: quick !== undefined,
+  });
   return (
     <>
       <Head title="Servers" live={live}>
-        {assessment && `${assessment.title}. ${assessment.detail}`}
+        {examination.verdict && <VerdictLine examination={examination} href={linkTo('now')} />}
       </Head>
       {value !== undefined && servers.length === 0 && (
         <Empty>No server reports on the Raft group. {value.Raft.Error}</Empty>

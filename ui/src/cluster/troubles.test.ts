@@ -16,6 +16,7 @@ function titlesOf(changes: Partial<api.UiNow>): readonly string[] {
       Opinions: [],
       DownServices: [],
     },
+    Verdict: { Kind: 'datacenter', Status: 'passing', Title: '', Detail: '', Steps: [] },
     Leader: part('a:8300'),
     Raft: part({ Warnings: [], Servers: [] }),
     Members: part({ Alive: 3, FailedCount: 0, Failed: [] }),

@@ -22,6 +22,20 @@ s1.dc2 refuses connections (refused).
   });
 });
 
+test("explain prints the agent's verdict and its suggestion", async () => {
+  const outputOf = async (answer: object): Promise<string> =>
+    (await new FakeHost({ [ROUTE]: { Name: 'dc2', Causes: [], ...answer } }).run('explain', 'dc2'))
+      .stdout;
+  const Verdicts = [{ Title: 'Writes work', Detail: 'The datacenter has a leader.' }];
+  expect(await outputOf({ Working: true, Verdicts })).toBe(
+    'dc2 works, and no fault was found.\nWrites work. The datacenter has a leader.\n',
+  );
+  const unknown = { Verdicts: [{ Title: 'dc2 does not work', Detail: '' }], Suggestion: 'dc1' };
+  expect(await outputOf({ Working: false, ...unknown })).toBe(
+    'dc2 does not work.\nDid you mean dc1?\n',
+  );
+});
+
 test.each([
   ['denied', { status: 403, text: "Permission denied: token lacks permission 'operator:read'" }],
   ['version', { status: 404, text: '' }],

@@ -48,6 +48,9 @@ export type CauseName =
   | 'no-leader'
   | 'no-tokens'
   | 'primary-unreachable'
+  | 'server-unhealthy'
+  | 'no-spare-server'
+  | 'frequent-elections'
   | 'node-left'
   | 'node-failed'
   | 'maintenance'
@@ -224,6 +227,18 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',
     cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, make another datacenter the primary: konsul datacenter promote.',
   },
+  'server-unhealthy': {
+    text: 'does not keep up with the leader',
+    cure: 'Start the agent there. If it runs, check the network between it and the leader, and the speed of its disk: konsul operator autopilot state.',
+  },
+  'no-spare-server': {
+    text: 'stops accepting writes if one more server fails',
+    cure: 'Repair the unhealthy servers, or add a server: three servers tolerate one failure.',
+  },
+  'frequent-elections': {
+    text: 'changes its leader often',
+    cure: 'Give the servers more processor time or faster disks, or raise performance.raft_multiplier.',
+  },
   'node-left': {
     text: 'has left the cluster',
     cure: 'Start the agent there again, and let it join.',
@@ -238,7 +253,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'checks-failing': {
     text: 'has failing checks',
-    cure: 'Fix the problem that the output of the check reports.',
+    cure: 'Fix the problem that the output of the check reports. If the connection is refused, nothing listens on that port: start the service, or correct the port in its definition.',
   },
   'proxy-failing': {
     text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',

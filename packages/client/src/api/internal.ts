@@ -12,12 +12,35 @@ export interface ExplanationCause {
   readonly Evidence: readonly string[];
 }
 
+/** Something that an operator should do. */
+export interface VerdictStep {
+  readonly Text: string;
+  /** A command that carries out the step; may be empty. */
+  readonly Command: string;
+}
+
+/** The state of a datacenter, a service or a node, in the words of `konsul explain` and the pages. */
+export interface Verdict {
+  /** `datacenter`, `service` or `node`; empty if nothing has the name. */
+  readonly Kind: string;
+  /** `passing`, `warning`, `critical`, or `unknown` if the token may not see enough. */
+  readonly Status: string;
+  /** A sentence without its full stop. */
+  readonly Title: string;
+  readonly Detail: string;
+  readonly Steps: readonly VerdictStep[];
+}
+
 /** Everything that is wrong with a datacenter, a service or a node. */
 export interface Explanation {
   readonly Name: string;
   /** Which of `datacenter`, `service` and `node` have the name; empty if nothing has it. */
   readonly Kinds: readonly string[];
   readonly Working: boolean;
+  /** One verdict for each kind. Agents of earlier releases give none. */
+  readonly Verdicts?: readonly Verdict[];
+  /** If nothing has the name, a similar one that the token may read. */
+  readonly Suggestion?: string;
   readonly Causes: readonly ExplanationCause[];
 }
 
@@ -28,6 +51,51 @@ export interface UiService {
   readonly InstancesPassing: number;
   readonly InstancesWarning: number;
   readonly InstancesCritical: number;
+  readonly Verdict: Verdict;
+}
+
+/** The services of one datacenter. */
+export interface UiDatacenterServices {
+  readonly Datacenter: string;
+  readonly Services: UiPart & { readonly Value: readonly UiService[] | null };
+}
+
+/** A tag, or the value of a metadata key, with the number of instances that have it. */
+export interface UiLabel {
+  /** Empty for a tag. */
+  readonly Key: string;
+  readonly Value: string;
+  readonly InstanceCount: number;
+}
+
+/** A service or a prepared query that a service calls through its proxies. */
+export interface UiUpstream {
+  readonly Name: string;
+  readonly IsQuery: boolean;
+  /** Empty for the datacenter of the proxy. */
+  readonly Datacenter: string;
+  /** Where the proxy accepts the calls. */
+  readonly Address: string;
+}
+
+/** Whether an instance is in maintenance. */
+export interface UiMaintenance {
+  readonly Node: string;
+  readonly ID: string;
+  readonly Enabled: boolean;
+  readonly Reason: string;
+}
+
+/** What the instances of a service have in common. Each list has at most 100 entries. */
+export interface UiServiceDetail {
+  readonly Verdict: Verdict;
+  /** The node of the agent that answered; empty if it is in another datacenter. */
+  readonly AgentNode: string;
+  readonly InstanceCount: number;
+  readonly Labels: readonly UiLabel[];
+  readonly Upstreams: readonly UiUpstream[];
+  /** The instances on `AgentNode` come first, then those in maintenance. */
+  readonly Maintenance: readonly UiMaintenance[];
 }
 
 /** An instance of a service, with the check that decides its health. */
@@ -68,6 +136,9 @@ export interface UiCheck {
 export interface UiNodeDetail {
   readonly Node: string;
   readonly Address: string;
+  readonly Verdict: Verdict;
+  /** The node of the agent that answered; empty if it is in another datacenter. */
+  readonly AgentNode: string;
   readonly Checks: readonly UiCheck[];
   readonly Instances: readonly UiInstance[];
 }
@@ -139,6 +210,7 @@ export interface UiOpinion {
 
 /** The servers of a datacenter. */
 export interface UiServers {
+  readonly Verdict: Verdict;
   /** The address of the leader; empty for none. */
   readonly Leader: UiPart & { readonly Value: string | null };
   readonly Raft: UiPart & { readonly Value: UiRaft | null };
@@ -166,6 +238,17 @@ export interface UiMap {
   readonly GlobalData: UiPart & { readonly Value: UiGlobalData | null };
 }
 
+/** The state of a datacenter, as its own servers report it. */
+export interface UiDatacenter {
+  readonly Datacenter: string;
+  readonly Verdict: Verdict;
+  /** The number of voting servers; null if it is unknown. */
+  readonly VoterCount: number | null;
+  /** How many more servers may fail before writes stop; null if it is unknown or nobody leads. */
+  readonly FailureTolerance: number | null;
+  readonly GlobalData: UiPart & { readonly Value: UiGlobalData | null };
+}
+
 /** Something that happened in the cluster. */
 export interface UiChange {
   readonly Time: Timestamp;
@@ -179,13 +262,13 @@ export interface UiChange {
   readonly Before: string;
   readonly After: string;
   readonly Detail: string;
-  /** Only with `of-service`: the change of global data that came just before a failure. */
+  /** Only with `of-service`: the change of global data just before a passing check failed. */
   readonly JustBefore?: UiChange | null;
 }
 
 /** A check of a node, or of the instances of one service, that is critical or has a warning. */
 export interface UiCause {
-  /** The change of global data that came just before the failure. */
+  /** The change of global data that came just before the failure, while the check passed. */
   readonly JustBefore: UiChange | null;
   readonly Since: Timestamp | null;
   readonly Status: string;
@@ -223,7 +306,7 @@ export interface UiNow extends UiServers {
   /** The agent that answered. */
   readonly Node: string;
   readonly Version: string;
-  /** Services whose instances are all critical; at most 50. */
+  /** Services whose verdict is critical; at most 50. */
   readonly DownServices: readonly string[];
   /** Null for another datacenter than the agent's. */
   readonly Members: (UiPart & { readonly Value: UiMembers | null }) | null;
@@ -240,6 +323,8 @@ export interface UiNow extends UiServers {
 export interface InternalRoutes {
   'GET /v1/internal/explain/*name': { response: Explanation };
   'GET /v1/internal/ui/services': { query: ReadQuery; response: readonly UiService[] };
+  'GET /v1/internal/ui/all-services': { response: readonly UiDatacenterServices[] };
+  'GET /v1/internal/ui/service/*service': { response: UiServiceDetail };
   'GET /v1/internal/ui/instances/*service': { query: ReadQuery; response: readonly UiInstance[] };
   'GET /v1/internal/ui/short-nodes': { query: ReadQuery; response: readonly UiNode[] };
   'GET /v1/internal/ui/short-node/*node': { query: ReadQuery; response: UiNodeDetail | null };
@@ -250,6 +335,7 @@ export interface InternalRoutes {
   'GET /v1/internal/ui/now': { query: HashQuery; response: UiNow };
   'GET /v1/internal/ui/servers': { query: HashQuery; response: UiServers };
   'GET /v1/internal/ui/map': { query: HashQuery; response: UiMap };
+  'GET /v1/internal/ui/datacenters': { response: readonly UiDatacenter[] };
   'GET /v1/internal/ui/changes': {
     query: HashQuery & { readonly 'of-service'?: string; readonly 'of-node'?: string };
     response: readonly UiChange[];

@@ -63,15 +63,22 @@ function lettersOf(word: string): string {
   return word.toLowerCase().replace(/[^a-z0-9]/g, '');
 }
 
-/** The least number of inserted, deleted and replaced letters. Source: Levenshtein 1966. */
+/**
+ * The least number of inserted, deleted and replaced letters, and of swaps of two adjacent ones.
+ * Source: Damerau 1964, Levenshtein 1966.
+ */
 function editDistance(from: string, to: string): number {
+  let earlier: readonly number[] = [];
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (const [fromIndex, letter] of [...from].entries()) {
     const next = [fromIndex + 1];
     for (let index = 0; index < to.length; index += 1) {
       const replaced = (row[index] ?? 0) + (letter === to[index] ? 0 : 1);
-      next.push(Math.min(replaced, (row[index + 1] ?? 0) + 1, (next[index] ?? 0) + 1));
+      const isSwap = letter === to[index - 1] && from[fromIndex - 1] === to[index];
+      const swapped = isSwap ? (earlier[index - 1] ?? 0) + 1 : replaced;
+      next.push(Math.min(replaced, swapped, (row[index + 1] ?? 0) + 1, (next[index] ?? 0) + 1));
     }
+    earlier = row;
     row = next;
   }
   return row[to.length] ?? 0;

@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
+import { stateOf } from '../../features/operations/explain/verdict.js';
 import { type CauseName, causeTable, causeText } from '../../request/causes.js';
 import { apiErrorOf, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
@@ -54,19 +55,16 @@ function causeOf(error: AgentError, isLate: boolean): CauseName {
   return status === 404 ? 'version' : 'agent-unreachable';
 }
 
-function stateOf(found: api.Explanation): string {
-  if (found.Working) return 'works';
-  const causes = found.Causes;
-  const isHidden = causes.some((one) => /-hidden$/.test(one.Cause));
-  return isHidden ? 'cannot be judged with this token' : 'does not work';
-}
-
 function linesOf(found: api.Explanation): readonly string[] {
-  const causes = found.Causes;
-  const name = found.Name;
-  const faults = causes.length === 0 ? ', and no fault was found' : '';
+  const { Name, Working, Causes: causes, Verdicts = [], Suggestion } = found;
+  const outcome = { isWorking: Working, causes: causes.map(({ Cause }) => ({ cause: Cause })) };
+  const state = `${Name} ${stateOf(outcome)}`;
   return [
-    `${name} ${stateOf(found)}${faults}.`,
+    `${state}.`,
+    ...Verdicts.filter(({ Title }) => Title !== state).map(({ Title, Detail }) =>
+      `${Title}. ${Detail}`.trim(),
+    ),
+    ...(Suggestion === undefined ? [] : [`Did you mean ${Suggestion}?`]),
     ...causes.flatMap((cause) => [
       '',
       `${cause.Text} (${cause.Cause}).`,

@@ -2,16 +2,19 @@ import type { Cause } from '../../../request/causes.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 
-/** Matches the ids of the checks that put a node or a service into maintenance. */
-const MAINTENANCE = /^_(?:node|service)_maintenance/;
 /** The longest part of a check's output that is shown. */
 const OUTPUT_LENGTH_MAX = 300;
+
+/** Whether a check puts a node or a service into maintenance. */
+export function isMaintenance(checkId: string): boolean {
+  return /^_(?:node|service)_maintenance/.test(checkId);
+}
 
 /** Converts failing checks into causes. All the checks belong to `subject`. */
 export function checkCauses(subject: string, checks: readonly HealthCheck[]): readonly Cause[] {
   return checks.flatMap(({ checkId, name, node, status, output, notes }): readonly Cause[] => {
     if (status === 'passing') return [];
-    if (MAINTENANCE.test(checkId))
+    if (isMaintenance(checkId))
       return [{ cause: 'maintenance', subject, evidence: [`reason: ${notes}`] }];
     if (checkId === SERF_CHECK_ID)
       return [{ cause: 'node-failed', subject: node, evidence: [`${name} is ${status}`] }];

@@ -4,6 +4,7 @@ import { StateLog } from '../../../../test/support/state-log.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import { explainNode } from './explain-node.js';
 import { explainService } from './explain-service.js';
+import { nearestName } from './server/nearest-name.js';
 
 const place = { id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} };
 let log: StateLog;
@@ -91,4 +92,17 @@ test("a service's failing proxy is named, unless it only repeats the service's f
   register('b', { checkId: 'db', status: 'critical' });
   proxyOn('b', { checkId: 'copy', type: 'alias', status: 'critical' });
   expect(web()).toEqual([false, 'checks-failing: web-1 on b: db is critical', stopped]);
+});
+
+test('a mistyped name leads to the nearest one that the caller may read', () => {
+  register('alpha');
+  const nearest = (asked: string, hidden = ''): string =>
+    nearestName(log.state, asked, ['paris'], ({ name }) => name !== hidden);
+  expect(['wbe', 'alhpa', 'pairs', 'database'].map((asked) => nearest(asked))).toEqual([
+    'web',
+    'alpha',
+    'paris',
+    '',
+  ]);
+  expect([nearest('wbe', 'web'), nearest('alhpa', 'alpha')]).toEqual(['', '']);
 });

@@ -1,6 +1,8 @@
 import { type Cause, type CauseName, sortCauses } from '../../../request/causes.js';
+import { datacenterVerdict, groupCauses, type RaftGroup } from './datacenter-verdict.js';
 import { blameGateways, isOfGateway } from './explain-gateways.js';
 import type { DatacenterFindings, ServerFinding } from './findings.js';
+import type { Verdict } from './verdict.js';
 
 /**
  * The least clock skew that is reported. A smaller difference can come from the latency of the
@@ -24,12 +26,16 @@ const BACKWARDS: Readonly<Record<string, CauseName | undefined>> = {
 export interface Diagnosis {
   readonly isWorking: boolean;
   readonly causes: readonly Cause[];
+  /** The verdict of Raft or of the checks, to which the causes have yet to be added. */
+  readonly verdict?: Verdict | undefined;
 }
 
 /**
  * Derives the causes of a datacenter's problems from the findings of the probes. A pure function.
+ *
+ * @param group the report of the datacenter's autopilot, if there is one.
  */
-export function explainDatacenter(findings: DatacenterFindings): Diagnosis {
+export function explainDatacenter(findings: DatacenterFindings, group?: RaftGroup): Diagnosis {
   const gateways = blameGateways(findings);
   const { servers, joins } = gateways.findings;
   const answering = servers.filter(({ condition }) => condition !== undefined);
@@ -47,7 +53,12 @@ export function explainDatacenter(findings: DatacenterFindings): Diagnosis {
       ? []
       : [{ cause: 'no-tokens', subject: findings.datacenter, evidence: [tokensProblem] } as const]),
   ];
-  return { isWorking: hasLeader && tokensProblem === undefined, causes: sortCauses(causes) };
+  const ofGroup = hasLeader ? groupCauses(findings.datacenter, group, causes) : [];
+  return {
+    isWorking: hasLeader && tokensProblem === undefined,
+    causes: sortCauses([...causes, ...ofGroup]),
+    verdict: datacenterVerdict(answering.length === 0 ? undefined : hasLeader, group),
+  };
 }
 
 function leaderless(

@@ -1,8 +1,10 @@
 import type { Cause } from '../../../request/causes.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
-import { checkCauses } from './check-causes.js';
+import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
+import { checkCauses, isMaintenance } from './check-causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import type { LinkFailure } from './findings.js';
+import type { Verdict } from './verdict.js';
 
 /** Everything that a server knows about a node. */
 export interface NodeFindings {
@@ -32,5 +34,31 @@ export function explainNode(findings: NodeFindings): Diagnosis {
   if (status === 'failed') note('node-failed', 'the other members get no answer');
   // Gossip takes seconds to notice a killed agent, but its port refuses connections at once.
   const isThere = (status === undefined || status === 'alive') && failure?.cause !== 'refused';
-  return { isWorking: isThere && checks.every((check) => check.status !== 'critical'), causes };
+  const verdict = nodeVerdict(checks, isThere ? 'there' : status === 'left' ? 'left' : 'down');
+  return { isWorking: verdict.status !== 'critical', causes, verdict };
+}
+
+/**
+ * Judges a node by its own checks.
+ *
+ * @param agent what gossip or a probe has found out about its agent. That can be newer than the
+ * checks, which only a leader updates.
+ */
+export function nodeVerdict(
+  checks: readonly { readonly checkId: string; readonly status: string }[],
+  agent: 'there' | 'left' | 'down' = 'there',
+): Verdict {
+  const verdict = (status: string, title: string): Verdict => {
+    const detail = status === 'critical' ? 'Callers are not sent to its instances.' : '';
+    return { kind: 'node', status, title, detail, steps: [] };
+  };
+  const critical = checks.filter(({ status }) => status === 'critical').map((one) => one.checkId);
+  if (agent === 'left') return verdict('critical', 'This node has left the cluster');
+  if (critical.includes(SERF_CHECK_ID)) return verdict('critical', 'This node is down');
+  if (agent === 'down') return { ...verdict('critical', 'This node is down'), detail: '' };
+  if (critical.some(isMaintenance)) return verdict('critical', 'This node is in maintenance');
+  if (critical.length > 0) return verdict('critical', 'This node has a critical check');
+  return checks.some(({ status }) => status === 'warning')
+    ? verdict('warning', 'This node has a warning')
+    : verdict('passing', 'This node works');
 }

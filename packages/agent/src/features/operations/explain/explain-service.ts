@@ -11,12 +11,19 @@ import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.j
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
 import { checkCauses } from './check-causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
+import { type HealthCounts, serviceVerdict } from './service-verdict.js';
+import type { Verdict } from './verdict.js';
 
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
 
 /** The diagnosis of the local instances of a service. */
 export interface ServiceDiagnosis extends Diagnosis {
+  readonly verdict: Verdict;
+  /** The instances that the caller may read. */
+  readonly instances: readonly ServiceHealth[];
+  /** Likewise its proxies, and its instances that need no proxy. */
+  readonly inMesh: readonly ServiceHealth[];
   /** The datacenters of the service's `failover` block. */
   readonly failover: readonly FailoverTarget[];
   /** Whether all instances are critical, which sends callers to those datacenters. */
@@ -24,8 +31,7 @@ export interface ServiceDiagnosis extends Diagnosis {
 }
 
 /**
- * Tells whether a service works, and why its unhealthy instances and proxies fail. It works if one
- * instance is not critical; if it has proxies, the service mesh must reach one, too. Returns
+ * Tells whether a service works, and why its unhealthy instances and proxies fail. Returns
  * undefined if the catalogue has neither an instance nor a proxy of the service, or if the caller
  * may not read the service. Instances that the caller may not read do not count.
  */
@@ -44,16 +50,17 @@ export function explainService(
   };
   const instances = healthOf(instancesOfService);
   const inMesh = healthOf(meshInstancesOf);
-  const groups = [instances, inMesh].filter((group) => group.length > 0);
-  if (groups.length === 0 && !isAnyHidden) return undefined;
+  if (instances.length + inMesh.length === 0 && !isAnyHidden) return undefined;
+  const verdict = serviceVerdict(countsOf(instances), countsOf(inMesh));
   const ill = instances.filter(isIll);
   const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
   return {
+    verdict,
+    instances,
+    inMesh,
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
-    isWorking:
-      groups.length > 0 &&
-      groups.every((group) => group.some(({ checks }) => worstOf(checks) !== 'critical')),
+    isWorking: verdict.status !== 'critical',
     causes: [
       ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
       ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
@@ -68,6 +75,12 @@ export function explainService(
         : []),
     ],
   };
+}
+
+function countsOf(instances: readonly ServiceHealth[]): HealthCounts {
+  const counts = { passing: 0, warning: 0, critical: 0 };
+  for (const { checks } of instances) counts[worstOf(checks)] += 1;
+  return counts;
 }
 
 function isIll({ checks }: ServiceHealth): boolean {

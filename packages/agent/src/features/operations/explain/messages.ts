@@ -1,6 +1,7 @@
 import type { Codec } from '../../../store/codec.js';
 import { count, flag, many, maybe, messageCodec, text, texts } from '../../../store/message.js';
 import type { ServerCondition } from './findings.js';
+import type { Verdict, VerdictStep } from './verdict.js';
 
 /** Asks a server for its condition. */
 export interface ConditionRequest {
@@ -80,7 +81,20 @@ export interface Explanation {
   readonly kinds: readonly string[];
   readonly isWorking: boolean;
   readonly causes: readonly SentCause[];
+  /** One verdict for each kind. Servers of earlier releases send none. */
+  readonly verdicts: readonly Verdict[];
+  /** If nothing has the name, a similar one that the caller may read; otherwise empty. */
+  readonly suggestion: string;
 }
+
+/** Codec of {@link Verdict}. */
+export const verdictCodec: Codec<Verdict> = messageCodec<Verdict>({
+  kind: text(1),
+  status: text(2),
+  title: text(3),
+  detail: text(4),
+  steps: many(5, messageCodec<VerdictStep>({ text: text(1), command: text(2) })),
+});
 
 /** Codec of {@link Explanation}. */
 export const explanationCodec: Codec<Explanation> = messageCodec<Explanation>({
@@ -97,4 +111,6 @@ export const explanationCodec: Codec<Explanation> = messageCodec<Explanation>({
       evidence: texts(5),
     }),
   ),
+  verdicts: many(5, verdictCodec),
+  suggestion: text(6),
 });

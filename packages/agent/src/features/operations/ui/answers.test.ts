@@ -2,23 +2,29 @@ import { expect, test } from 'vitest';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
 import type { AclPermissions } from '../../../request/access-rule.js';
-import { tableKey } from '../../../store/byte-string.js';
+import { tableKey, toByteString } from '../../../store/byte-string.js';
 import { allOf } from '../../../store/filtered.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
+import type { CheckStatus } from '../../data/catalog/model.js';
+import { checkTable } from '../../data/catalog/table.js';
+import { kvTable } from '../../data/kv/table.js';
 import { certificateHealth } from '../../mesh/authority/server/certificate-health.js';
-import { countServices } from './counted-services.js';
+import { explainService } from '../explain/explain-service.js';
+import { countServices, verdictOfCounted } from './counted-services.js';
 import { uiCauses, uiChanges } from './endpoints.js';
 import { CERTIFICATE_CHECK_ID, certificatesOf } from './expiring-certificates.js';
-import type { CriticalCause } from './messages.js';
+import type { Change, CriticalCause } from './messages.js';
 import { uiNode, uiNodes } from './nodes.js';
 import {
   changeOf,
   changesOfEntry,
   changesOfRoutes,
+  firstFailureOf,
   historyOfService,
   RecentChanges,
-  sinceOf,
 } from './recent-changes.js';
+import { serviceDetail } from './service-detail.js';
+import { causeView } from './views.js';
 
 const mayReadWeb: AclPermissions = ({ resource, name }) =>
   resource === 'node' || (resource === 'service' && name === 'web');
@@ -127,7 +133,7 @@ test('links that break, return or take a detour are changes, and unchanged ones 
 test('a failure begins with its first node, and a global key just before it is a suspect', () => {
   const check = (node: string, after: string, atMs: number) => ({
     ...changeOf('check', 'HTTP', after),
-    ...{ node, service: 'web', atMs },
+    ...{ node, service: 'web', atMs, before: after === 'critical' ? 'passing' : 'critical' },
   });
   const key = (name: string, atMs: number) => ({ ...changeOf('key', name, 'changed'), atMs });
   const changes = [
@@ -140,10 +146,71 @@ test('a failure begins with its first node, and a global key just before it is a
     key('global/old', 1000),
   ];
   const cause = { status: 'critical', service: 'web', checkName: 'HTTP', nodes: ['a', 'b'] };
-  expect(sinceOf(changes, cause)).toBe(101_000);
-  expect(sinceOf(changes, { ...cause, nodes: ['c'] })).toBeUndefined();
+  expect(firstFailureOf(changes, cause)?.atMs).toBe(101_000);
+  expect(firstFailureOf(changes, { ...cause, nodes: ['c'] })).toBeUndefined();
   const keys = historyOfService(changes, 'Web').filter(({ kind }) => kind === 'key');
   expect(keys).toMatchObject([{ subject: 'global/suspect' }]);
+});
+
+/** Applies writes, each at its own second, and returns the changes that a server would remember. */
+function changesAfter(...writes: readonly string[]): readonly Change[] {
+  const log = new StateLog();
+  const recent = new RecentChanges();
+  const node = {
+    node: 'a',
+    id: '',
+    address: '10.0.0.1',
+    datacenter: '',
+    taggedAddresses: {},
+    meta: {},
+  };
+  for (const [at, write] of writes.entries()) {
+    const before = log.state;
+    const key = toByteString(write);
+    if (write.startsWith('global/'))
+      log.apply({ type: 'kv-set', key, value: new Uint8Array(), flags: 0n });
+    else {
+      const check = { checkId: 'c', name: 'HTTP', serviceId: 'web', status: write as CheckStatus };
+      const service = serviceWith({ id: 'web', service: 'web' });
+      log.apply({
+        type: 'register',
+        node,
+        skipNodeUpdate: false,
+        service,
+        checks: [checkWith(check)],
+      });
+    }
+    const touched = [
+      { table: checkTable.name, keys: [tableKey('a', 'c')] },
+      { table: kvTable.name, keys: [key] },
+    ];
+    recent.add(changesOfEntry(before, log.state, touched), at * 1000);
+  }
+  return recent.newestFirst;
+}
+
+test.each([
+  ['passed before the change', 'passing global/a critical', 'global/a'],
+  ['got worse in steps', 'passing global/a warning global/b critical', 'global/a'],
+  ['never passed', 'global/a critical', undefined],
+  ['was registered after the change', 'global/a passing critical', undefined],
+  ['first passed after the change', 'critical global/a passing critical', undefined],
+  ['had a warning before the change', 'passing warning global/a critical', undefined],
+])('a check that %s (%s) is blamed on %s', (_, writes, blamed) => {
+  const changes = changesAfter(...writes.split(' '));
+  const cause = {
+    status: 'critical',
+    service: 'web',
+    checkId: 'c',
+    checkName: 'HTTP',
+    output: '',
+    nodes: ['a'],
+    services: [],
+    instanceCount: 1,
+  };
+  expect(causeView(cause, changes).JustBefore?.Subject).toBe(blamed);
+  const keys = historyOfService(changes, 'web').filter(({ kind }) => kind === 'key');
+  expect(keys.map(({ subject }) => subject)).toEqual(blamed === undefined ? [] : [blamed]);
 });
 
 test('callers learn only of changes whose subject they may read', () => {
@@ -195,4 +262,73 @@ test('instances are counted by the worst check of them and of their node', () =>
     { service: 'api', passing: 0, warning: 0, critical: 3 },
     { service: 'web', passing: 1, warning: 1, critical: 1 },
   ]);
+});
+
+/** Registers the proxy of `web` on a node, with one upstream. */
+function addProxy(log: StateLog, node: string, status: CheckStatus): void {
+  const settings = JSON.stringify({ Upstreams: [{ DestinationName: 'db', LocalBindPort: 9191 }] });
+  const proxy = { destinationServiceName: 'web', destinationServiceId: 'web', settings };
+  log.apply({
+    type: 'register',
+    node: { node, id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
+    skipNodeUpdate: true,
+    service: serviceWith({ id: 'side', service: 'side', kind: 'connect-proxy', proxy }),
+    checks: [checkWith({ checkId: 'side', serviceId: 'side', status })],
+  });
+}
+
+test('the list of services, the page of a service and explain have one verdict', () => {
+  const log = troubledState();
+  const verdictOfWeb = (): string => {
+    const counted = countServices(log.state, ignoredWatches).value.find(
+      ({ service }) => service === 'web',
+    );
+    const { verdict } = serviceDetail(log.state, { name: 'web', node: '' }, () => true);
+    expect(counted && verdictOfCounted(counted)).toEqual(verdict);
+    expect(explainService(log.state, 'web', () => true)?.verdict).toEqual(verdict);
+    return `${verdict.status}: ${verdict.title}`;
+  };
+  expect(verdictOfWeb()).toBe('warning: 2 of 3 instances work');
+  addProxy(log, 'a', 'critical');
+  addProxy(log, 'c', 'passing');
+  expect(verdictOfWeb()).toBe('critical: Calls through the service mesh fail');
+  addProxy(log, 'b', 'passing');
+  expect(verdictOfWeb()).toBe('warning: 2 of 3 instances work');
+});
+
+test('the details of a service sum up only what the caller may read', () => {
+  const log = new StateLog();
+  for (const node of ['a', 'b', 'c']) {
+    const resting = {
+      checkId: '_service_maintenance:web',
+      serviceId: 'web',
+      status: 'critical',
+      notes: 'new disk',
+    } as const;
+    log.apply({
+      type: 'register',
+      node: { node, id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
+      skipNodeUpdate: false,
+      service: serviceWith({ id: 'web', service: 'web', tags: ['v1'], meta: { rack: node } }),
+      checks: node === 'b' ? [checkWith(resting)] : [],
+    });
+    addProxy(log, node, 'passing');
+  }
+  const request = { name: 'web', node: 'c' };
+  expect(serviceDetail(log.state, request, ({ name }) => name !== 'a')).toMatchObject({
+    labels: [
+      { key: '', value: 'v1', instanceCount: 2 },
+      { key: 'rack', value: 'b' },
+      { key: 'rack', value: 'c' },
+    ],
+    upstreams: [{ name: 'db', address: '127.0.0.1:9191' }],
+    maintenance: [
+      { node: 'c', isEnabled: false },
+      { node: 'b', isEnabled: true, reason: 'new disk' },
+    ],
+  });
+  expect(serviceDetail(log.state, request, mayReadWeb).upstreams).toEqual([]);
+  expect(serviceDetail(log.state, request, () => false)).toEqual(
+    serviceDetail(new StateLog().state, request, () => false),
+  );
 });

@@ -9,11 +9,12 @@ import { statusLeader } from '../operator/endpoints.js';
 import { uiChanges } from './endpoints.js';
 import { nowView } from './now-view.js';
 import { uiOpinions } from './opinions.js';
-import { part, partOptions } from './part-views.js';
+import { mapPart, part, partOptions } from './part-views.js';
 import { historyOfNode, historyOfService } from './recent-changes.js';
 import {
   changeView,
   globalDataView,
+  groupVerdictView,
   opinionView,
   routeView,
   serversView,
@@ -63,9 +64,14 @@ async function serversAndOpinions(
   const [opinions, leader, servers] = await Promise.all([
     requester.serve(uiOpinions, {}, request.options),
     part(requester.serve(statusLeader, {}, options)),
-    part(requester.serve(autopilotState, {}, options).then(serversView)),
+    part(requester.serve(autopilotState, {}, options)),
   ]);
-  return { Leader: leader, Raft: servers, Opinions: opinions.map(opinionView) };
+  return {
+    Verdict: groupVerdictView(leader, servers),
+    Leader: leader,
+    Raft: mapPart(servers, serversView),
+    Opinions: opinions.map(opinionView),
+  };
 }
 
 async function mapView(
@@ -94,7 +100,7 @@ async function changesView(
   return historyOfService(changes, service).map(
     (change): api.UiChange => ({
       ...changeView(change),
-      JustBefore: change.after === 'critical' ? suspectView(changes, change.atMs) : null,
+      JustBefore: change.after === 'critical' ? suspectView(changes, change) : null,
     }),
   );
 }

@@ -2,17 +2,20 @@ import { defineFeature, type Feature } from '../../feature.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
 import { clusterRoutes } from './cluster-routes.js';
 import { uiCauses, uiChanges, uiInstances, uiServices } from './endpoints.js';
+import { federationRoutes } from './federation-routes.js';
 import { uiKeys } from './key-search.js';
 import { listRoutes } from './list-routes.js';
 import { uiNode, uiNodes } from './nodes.js';
 import { statusOpinion, uiOpinions } from './opinions.js';
 import { pageRoutes } from './page-routes.js';
 import { uiServer } from './server/ui-server.js';
+import { uiService } from './service-detail.js';
 
 /** The web interface: its pages, and the compact API responses that they use. */
 export const ui: Feature<AgentRouteContext> = defineFeature<AgentRouteContext>({
   endpoints: [
     uiServices,
+    uiService,
     uiInstances,
     uiNodes,
     uiNode,
@@ -24,5 +27,9 @@ export const ui: Feature<AgentRouteContext> = defineFeature<AgentRouteContext>({
   ],
   server: uiServer,
   pages: pageRoutes,
-  routes: (context) => [...clusterRoutes(context), ...listRoutes(context)],
+  routes: (context) => [
+    ...clusterRoutes(context),
+    ...federationRoutes(context),
+    ...listRoutes(context),
+  ],
 });

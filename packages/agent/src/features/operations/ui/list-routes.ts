@@ -8,10 +8,12 @@ import type { RouteContext } from '../../route-context.js';
 import { uiInstances, uiServices } from './endpoints.js';
 import { type FoundKey, uiKeys } from './key-search.js';
 import { uiNode, uiNodes } from './nodes.js';
+import { uiService } from './service-detail.js';
 import {
   countedServiceView,
   foundKeyView,
   nodeDetailView,
+  serviceDetailView,
   shortInstanceView,
   shortNodeView,
 } from './views.js';
@@ -33,6 +35,18 @@ export function listRoutes(context: RouteContext): readonly TypedRoute[] {
             query: {},
             answer: (services) => json(services.map(countedServiceView)),
           }),
+      },
+    },
+    {
+      path: '/v1/internal/ui/service/*',
+      summary: 'The verdict on a service, with its tags, metadata, upstreams and maintenance.',
+      methods: {
+        async GET(request) {
+          const name = request.requiredTail('Missing service name');
+          const node = agentNodeOf(context, request);
+          const detail = await context.requester.serve(uiService, { name, node }, request.options);
+          return json(serviceDetailView(detail, node));
+        },
       },
     },
     {
@@ -67,7 +81,8 @@ export function listRoutes(context: RouteContext): readonly TypedRoute[] {
           answerRead(context, request, {
             endpoint: uiNode,
             query: { name: request.requiredTail('Missing node name') },
-            answer: (node) => json(node === undefined ? null : nodeDetailView(node)),
+            answer: (node) =>
+              json(node === undefined ? null : nodeDetailView(node, agentNodeOf(context, request))),
           }),
       },
     },
@@ -78,6 +93,11 @@ export function listRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: { GET: (request) => searchKeys(context, request) },
     },
   ];
+}
+
+/** The name of this agent's node; empty if the request is for another datacenter. */
+function agentNodeOf({ config }: RouteContext, { datacenter }: ApiRequest): string {
+  return datacenter === '' || datacenter === config.datacenter ? config.nodeName : '';
 }
 
 function searchKeys(

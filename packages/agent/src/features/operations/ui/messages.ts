@@ -1,12 +1,22 @@
 import type { Codec } from '../../../store/codec.js';
-import { count, flag, listCodec, many, messageCodec, text, texts } from '../../../store/message.js';
+import {
+  count,
+  flag,
+  listCodec,
+  many,
+  maybe,
+  maybeNested,
+  messageCodec,
+  text,
+  texts,
+} from '../../../store/message.js';
+import type { HealthCounts } from '../explain/service-verdict.js';
 
 /** A service and the number of its instances by health. */
-export interface CountedService {
+export interface CountedService extends HealthCounts {
   readonly service: string;
-  readonly passing: number;
-  readonly warning: number;
-  readonly critical: number;
+  /** Its proxies, and its instances that need no proxy; absent if it is not in the service mesh. */
+  readonly mesh?: HealthCounts | undefined;
 }
 
 /** Codec of a list of {@link CountedService}. */
@@ -16,6 +26,10 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
     passing: count(2),
     warning: count(3),
     critical: count(4),
+    mesh: maybeNested(
+      5,
+      messageCodec<HealthCounts>({ passing: count(1), warning: count(2), critical: count(3) }),
+    ),
   }),
 );
 
@@ -118,6 +132,11 @@ export interface Change {
   readonly before: string;
   readonly after: string;
   readonly detail: string;
+  /**
+   * For a check, the index at which it was registered. For a key or config entry, the index of the
+   * table of checks at that time. Together they tell whether a check existed before a change.
+   */
+  readonly index?: number | undefined;
 }
 
 /** Codec of a list of {@link Change}. */
@@ -131,5 +150,6 @@ export const changesCodec: Codec<readonly Change[]> = listCodec(
     before: text(6),
     after: text(7),
     detail: text(8),
+    index: maybe(count(9)),
   }),
 );

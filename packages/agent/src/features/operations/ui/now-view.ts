@@ -8,6 +8,7 @@ import { reachList } from '../../links/reach/endpoints.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
 import { autopilotState } from '../autopilot/endpoints.js';
 import { statusLeader } from '../operator/endpoints.js';
+import { verdictOfCounted } from './counted-services.js';
 import { uiCauses, uiChanges, uiServices } from './endpoints.js';
 import { certificatesOf } from './expiring-certificates.js';
 import { uiOpinions } from './opinions.js';
@@ -17,6 +18,7 @@ import {
   certificateView,
   changeView,
   globalDataView,
+  groupVerdictView,
   opinionView,
   routeView,
   serversView,
@@ -62,11 +64,12 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
     Datacenter: datacenter,
     Node: config.nodeName,
     Version: local.control.self().version,
+    Verdict: groupVerdictView(leader, servers),
     Leader: leader,
     Raft: mapPart(servers, serversView),
     Opinions: opinions?.Value?.map(opinionView) ?? [],
     DownServices: (services.Value?.value ?? [])
-      .filter(({ passing, warning }) => passing + warning === 0)
+      .filter((counted) => verdictOfCounted(counted).status === 'critical')
       .slice(0, FAILED_COUNT_MAX)
       .map(({ service }) => service),
     Members: members,

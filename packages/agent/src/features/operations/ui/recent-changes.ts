@@ -1,5 +1,5 @@
 import { type ByteString, foldCase, fromByteString, tableKey } from '../../../store/byte-string.js';
-import { type State, treeOf } from '../../../store/state.js';
+import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { TouchedKeys } from '../../../store/watch-set.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
@@ -99,6 +99,7 @@ function checkChange(before: State, after: State, key: ByteString): Untimed | un
     service: is.serviceName,
     before: was?.status ?? '',
     detail: outputOf(is).slice(0, OUTPUT_LENGTH_MAX),
+    index: is.createIndex,
   };
 }
 
@@ -117,14 +118,17 @@ function serviceChange(before: State, after: State, key: ByteString): Untimed | 
 function keyChange(before: State, after: State, key: ByteString): Untimed | undefined {
   if (!key.startsWith(GLOBAL_PREFIX)) return undefined;
   const [was, is] = [before, after].map((state) => treeOf(state, kvTable).get(key));
-  return was === is ? undefined : changeOf('key', fromByteString(key), verbOf(was, is));
+  if (was === is) return undefined;
+  const index = tablesIndex(after, checkTable);
+  return { ...changeOf('key', fromByteString(key), verbOf(was, is)), index };
 }
 
 function entryChange(before: State, after: State, key: ByteString): Untimed | undefined {
   const [was, is] = [before, after].map((state) => treeOf(state, configTable).get(key));
   const entry = is ?? was;
   if (entry === undefined || was === is) return undefined;
-  return { ...changeOf('entry', entry.kind, verbOf(was, is)), service: entry.name };
+  const index = tablesIndex(after, checkTable);
+  return { ...changeOf('entry', entry.kind, verbOf(was, is)), service: entry.name, index };
 }
 
 /** Describes a rollout that has changed its state or opened another wave. */
@@ -178,10 +182,10 @@ export function changesOfRoutes(
 }
 
 /**
- * Returns the earliest time at which one of a cause's checks got its current status. Returns
+ * Returns the earliest change by which one of a cause's checks got its current status. Returns
  * undefined if that was before the oldest remembered change.
  */
-export function sinceOf(
+export function firstFailureOf(
   changes: readonly Change[],
   cause: {
     readonly status: string;
@@ -189,27 +193,38 @@ export function sinceOf(
     readonly checkName: string;
     readonly nodes: readonly string[];
   },
-): number | undefined {
+): Change | undefined {
   const ofCheck = changes.filter(
     ({ kind, subject, service }) =>
       kind === 'check' && subject === cause.checkName && service === cause.service,
   );
-  const times = cause.nodes
+  return cause.nodes
     .flatMap((name) => ofCheck.find(({ node }) => node === name) ?? [])
     .filter(({ after }) => after === cause.status)
-    .map(({ atMs }) => atMs);
-  return times.length === 0 ? undefined : Math.min(...times);
+    .sort((left, right) => left.atMs - right.atMs)[0];
 }
 
 /**
- * Finds a likely cause of a failure: the last change of a global key or a config entry in the
- * minute before it.
+ * Finds a likely cause of a check's failure: the last change of a global key or a config entry in
+ * the minute before it. Only a change that was made while the check passed can be the cause.
+ *
+ * @param changes the newest first, with `failure` among them.
  */
-export function suspectBefore(changes: readonly Change[], failedAtMs: number): Change | undefined {
-  return changes.find(
-    ({ kind, atMs }) =>
-      (kind === 'key' || kind === 'entry') && atMs <= failedAtMs && failedAtMs - atMs <= SUSPECT_MS,
-  );
+export function suspectOf(changes: readonly Change[], failure: Change): Change | undefined {
+  let status = failure.after;
+  for (const change of changes.slice(changes.indexOf(failure))) {
+    if (failure.atMs - change.atMs > SUSPECT_MS) break;
+    if (isOfSameCheck(change, failure)) status = change.before;
+    if (change.kind !== 'key' && change.kind !== 'entry') continue;
+    const didExist = (failure.index ?? 0) <= (change.index ?? 0);
+    if (didExist && status === 'passing') return change;
+  }
+  return undefined;
+}
+
+function isOfSameCheck(left: Change, right: Change): boolean {
+  const fields = ['kind', 'subject', 'node', 'service', 'index'] as const;
+  return fields.every((field) => left[field] === right[field]);
 }
 
 /** The changes of a service, with the changes of global data that came just before its failures. */
@@ -217,7 +232,7 @@ export function historyOfService(changes: readonly Change[], name: string): read
   const own = changes.filter(({ service }) => foldCase(service) === foldCase(name));
   const suspects = own
     .filter(({ after }) => after === 'critical')
-    .map(({ atMs }) => suspectBefore(changes, atMs));
+    .map((failure) => suspectOf(changes, failure));
   const wanted = new Set([...own, ...suspects]);
   return changes.filter((change) => wanted.has(change));
 }

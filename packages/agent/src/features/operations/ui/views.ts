@@ -4,29 +4,58 @@ import type { FederationReport } from '../../global/federation/messages.js';
 import type { ReachedDatacenter } from '../../links/reach/messages.js';
 import { reachedDatacenterView } from '../../links/reach/views.js';
 import type { AutopilotReport } from '../autopilot/endpoints.js';
+import { datacenterVerdict } from '../explain/datacenter-verdict.js';
+import { nodeVerdict } from '../explain/explain-node.js';
+import { verdictView } from '../explain/explanation.js';
+import { verdictOfCounted } from './counted-services.js';
 import type { ExpiringCertificate } from './expiring-certificates.js';
 import type { FoundKey } from './key-search.js';
 import type { Change, CountedService, CriticalCause, ShortInstance } from './messages.js';
 import type { NodeDetail, ShortNode } from './nodes.js';
 import type { Opinion } from './opinions.js';
-import { sinceOf, suspectBefore } from './recent-changes.js';
+import type { Part } from './part-views.js';
+import { firstFailureOf, suspectOf } from './recent-changes.js';
+import type { ServiceDetail } from './service-detail.js';
 
 /**
  * JSON of a service's instance counts, with the field names that Consul's API uses for its own web
  * interface.
  */
-export function countedServiceView({
-  service,
-  passing,
-  warning,
-  critical,
-}: CountedService): api.UiService {
+export function countedServiceView(counted: CountedService): api.UiService {
+  const { service, passing, warning, critical } = counted;
   return {
     Name: service,
     InstanceCount: passing + warning + critical,
     InstancesPassing: passing,
     InstancesWarning: warning,
     InstancesCritical: critical,
+    Verdict: verdictView(verdictOfCounted(counted)),
+  };
+}
+
+/** A service on its own page. */
+export function serviceDetailView(detail: ServiceDetail, agentNode: string): api.UiServiceDetail {
+  return {
+    Verdict: verdictView(detail.verdict),
+    AgentNode: agentNode,
+    InstanceCount: detail.instanceCount,
+    Labels: detail.labels.map(({ key, value, instanceCount }) => ({
+      Key: key,
+      Value: value,
+      InstanceCount: instanceCount,
+    })),
+    Upstreams: detail.upstreams.map(({ name, isQuery, datacenter, address }) => ({
+      Name: name,
+      IsQuery: isQuery,
+      Datacenter: datacenter,
+      Address: address,
+    })),
+    Maintenance: detail.maintenance.map(({ node, id, isEnabled, reason }) => ({
+      Node: node,
+      ID: id,
+      Enabled: isEnabled,
+      Reason: reason,
+    })),
   };
 }
 
@@ -57,10 +86,15 @@ export function shortNodeView(node: ShortNode): api.UiNode {
 }
 
 /** A node on its own page. */
-export function nodeDetailView({ node, address, checks, instances }: NodeDetail): api.UiNodeDetail {
+export function nodeDetailView(
+  { node, address, checks, instances }: NodeDetail,
+  agentNode: string,
+): api.UiNodeDetail {
   return {
     Node: node,
     Address: address,
+    Verdict: verdictView(nodeVerdict(checks.map(({ id, status }) => ({ checkId: id, status })))),
+    AgentNode: agentNode,
     Checks: checks.map(({ id, name, status, output }) => ({
       CheckID: id,
       Name: name,
@@ -128,8 +162,8 @@ export function changeView({ atMs, ...change }: Change): api.UiChange {
 }
 
 /** The change of global data that came just before a failure; null if there was none. */
-export function suspectView(changes: readonly Change[], failedAtMs: number): api.UiChange | null {
-  const suspect = suspectBefore(changes, failedAtMs);
+export function suspectView(changes: readonly Change[], failure: Change): api.UiChange | null {
+  const suspect = suspectOf(changes, failure);
   return suspect === undefined ? null : changeView(suspect);
 }
 
@@ -138,13 +172,13 @@ export function suspectView(changes: readonly Change[], failedAtMs: number): api
  * recent changes.
  */
 export function causeView(cause: CriticalCause, changes: readonly Change[]): api.UiCause {
-  const sinceMs = sinceOf(changes, cause);
+  const failure = firstFailureOf(changes, cause);
   // Suggest a recent data change as the likely cause only for service failures, since a data change
   // cannot bring down a node.
-  const hasSuspect = sinceMs !== undefined && cause.service !== '';
+  const hasSuspect = failure !== undefined && cause.service !== '';
   return {
-    JustBefore: hasSuspect ? suspectView(changes, sinceMs) : null,
-    Since: sinceMs === undefined ? null : new Date(sinceMs).toISOString(),
+    JustBefore: hasSuspect ? suspectView(changes, failure) : null,
+    Since: failure === undefined ? null : new Date(failure.atMs).toISOString(),
     Status: cause.status,
     Service: cause.service,
     CheckID: cause.checkId,
@@ -173,4 +207,10 @@ export function serversView({ servers, warnings }: AutopilotReport): api.UiRaft 
       StableSince: server.stableSince,
     })),
   };
+}
+
+/** The verdict on a datacenter, from the address of its leader and autopilot's report. */
+export function groupVerdictView(leader: Part<string>, group: Part<AutopilotReport>): api.Verdict {
+  const hasLeader = leader.Value === null ? undefined : leader.Value !== '';
+  return verdictView(datacenterVerdict(hasLeader, group.Value ?? undefined));
 }

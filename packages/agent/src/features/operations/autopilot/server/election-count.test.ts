@@ -12,7 +12,9 @@ function warningAfter(count: number, everyMs: number): string | undefined {
 
 test('a sixth election within ten minutes is one too many', () => {
   expect(warningAfter(5, 1000)).toBeUndefined();
-  expect(warningAfter(6, 1000)).toContain('6 times within 10 minutes');
+  expect(warningAfter(6, 1000)).toContain(
+    '6 times within 10 minutes, and each election interrupted writes until it ended',
+  );
 });
 
 test('elections that lie further apart are normal', () => {

@@ -20,7 +20,7 @@ export class ElectionCount {
     const count = this.#recent(nowMs).length;
     if (count <= COUNT_MAX) return undefined;
     return [
-      `the servers elected a leader ${count} times within ${SPAN_MINUTES} minutes, and took no writes meanwhile`,
+      `the servers elected a leader ${count} times within ${SPAN_MINUTES} minutes, and each election interrupted writes until it ended`,
       'usual causes are a lack of CPU time, a slow disk or network, and values of many megabytes',
       'a higher performance.raft_multiplier gives slow servers more time',
     ].join('; ');

@@ -11,15 +11,18 @@ import { roleOf } from '../../../global/federation/table.js';
 import { areaServer } from '../../../links/areas/server/area-server.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { autopilotState } from '../../autopilot/endpoints.js';
+import type { RaftGroup } from '../datacenter-verdict.js';
 import { statusCondition } from '../endpoints.js';
 import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
-import type { ServerFinding } from '../findings.js';
+import type { DatacenterFindings, ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
 import { linkFailure } from './link-cause.js';
+import { nearestName } from './nearest-name.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { JoinTarget, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
@@ -29,13 +32,26 @@ import { withFailover } from './service-failover.js';
 
 /** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
 const FAR_TIMEOUT_MS = 4000;
+const GROUP_TIMEOUT_MS = 2500;
+
+/** Requests autopilot's report with the caller's token. Returns undefined if it is not given. */
+function readGroup(
+  { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
+  datacenter: string,
+  token: string,
+): Promise<RaftGroup | undefined> {
+  const signal = timeoutSignal(context.clock, GROUP_TIMEOUT_MS);
+  return requester()
+    .serve(autopilotState, {}, { datacenter, token, signal })
+    .catch(() => undefined);
+}
 
 /** Requests the status of a datacenter that is reached only through relaying datacenters. */
 async function probeRelayed(
   { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
   datacenter: string,
   path: readonly string[],
-): Promise<Diagnosis> {
+): Promise<DatacenterFindings> {
   const server = { name: datacenter, address: path.join(' -> ') };
   const signal = timeoutSignal(context.clock, FAR_TIMEOUT_MS);
   const request = { backNode: '', backDatacenter: '' };
@@ -45,7 +61,7 @@ async function probeRelayed(
       (condition): ServerFinding => ({ ...server, condition }),
       (error: unknown): ServerFinding => ({ ...server, failure: linkFailure(error) }),
     );
-  return explainDatacenter({ datacenter, servers: [finding], joins: [], isRelayed: true });
+  return { datacenter, servers: [finding], joins: [], isRelayed: true };
 }
 
 /** Finds out whether a name is a datacenter, a service or a node, and what is wrong with it. */
@@ -112,10 +128,12 @@ export class Explainer {
     ]);
     const kinds = isDatacenter ? ['datacenter'] : [];
     if (service === undefined) {
-      return explanationOf(name, kinds, [
-        diagnosis,
-        ...(isDatacenter ? [] : hiddenName(name, asker)),
-      ]);
+      if (isDatacenter) return explanationOf(name, kinds, [diagnosis]);
+      const { state } = this.#server.holder;
+      return {
+        ...explanationOf(name, kinds, [diagnosis, ...hiddenName(name, asker)]),
+        suggestion: nearestName(state, name, this.#reached(asker), asker.may),
+      };
     }
     return explanationOf(
       name,
@@ -204,16 +222,21 @@ export class Explainer {
   async #datacenter(
     datacenter: string,
     joinTargets: readonly JoinTarget[],
-    { may }: RequestCaller,
+    { may, token }: RequestCaller,
   ): Promise<Diagnosis> {
+    const group = readGroup(this.#server, datacenter, token);
     const route = this.#server
       .use(reachServer)
       .reach.routes.find((one) => one.datacenter === datacenter);
     if (route !== undefined && route.path.length > 1)
-      return await probeRelayed(this.#server, datacenter, route.path);
+      return explainDatacenter(
+        await probeRelayed(this.#server, datacenter, route.path),
+        await group,
+      );
     const looked = await this.#prober.lookAt(datacenter, joinTargets);
     const findings = { ...looked, servers: looked.servers.map((one) => this.#withWords(one)) };
-    const diagnosis = explainDatacenter(findings);
+    const isAnswering = looked.servers.some(({ condition }) => condition !== undefined);
+    const diagnosis = explainDatacenter(findings, isAnswering ? await group : undefined);
     const { context, holder } = this.#server;
     if (datacenter === context.config.datacenter && context.config.wanGateways.length > 0) {
       const causes = [...diagnosis.causes, ...ownGatewayCauses(holder.state, datacenter, may)];
@@ -277,12 +300,16 @@ export class Explainer {
     return { isWorking: false, causes: [...causes, cause], isDatacenter };
   }
 
-  /** Lists the reachable datacenters that the caller may learn of. */
   #reachedText(asker: RequestCaller): string {
+    return `datacenters with a way from here: ${this.#reached(asker).join(', ')}`;
+  }
+
+  /** Lists the reachable datacenters that the caller may learn of. */
+  #reached(asker: RequestCaller): readonly string[] {
     const { context, use } = this.#server;
     const reached = use(reachServer).reach.routes.map((route) => route.datacenter);
     const shown = reached.filter((datacenter) => this.#mayLearn(asker, datacenter));
-    return `datacenters with a way from here: ${[context.config.datacenter, ...shown].join(', ')}`;
+    return [context.config.datacenter, ...shown];
   }
 }
 

@@ -11,7 +11,7 @@ import { checksOfNode } from '../../../data/catalog/checks.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { causesOfServer, type Diagnosis } from '../explain-datacenter.js';
-import { explainNode } from '../explain-node.js';
+import { explainNode, nodeVerdict } from '../explain-node.js';
 import { leftServers } from './left-servers.js';
 import type { Prober } from './prober.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
@@ -61,7 +61,9 @@ export class NodeInquiry {
 
   async #farServer(server: RouterServer): Promise<Diagnosis> {
     const finding = await this.#prober.look(server);
-    return { isWorking: finding.condition !== undefined, causes: causesOfServer(finding) };
+    const isWorking = finding.condition !== undefined;
+    const verdict = nodeVerdict([], isWorking ? 'there' : 'down');
+    return { isWorking, causes: causesOfServer(finding), verdict };
   }
 
   /**

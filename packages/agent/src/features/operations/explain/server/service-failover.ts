@@ -40,6 +40,7 @@ export async function withFailover(
     causes.push({ cause: 'failed-over', subject: name, evidence: [`${taker} has taken over`] });
   }
   return {
+    ...diagnosis,
     isWorking: diagnosis.isWorking || taker !== undefined,
     causes: [...diagnosis.causes, ...causes],
   };

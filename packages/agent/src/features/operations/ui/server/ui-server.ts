@@ -4,10 +4,14 @@ import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { uiChanges } from '../endpoints.js';
 import type { Change } from '../messages.js';
 import { RecentChanges } from '../recent-changes.js';
+import { serviceDetail, uiService } from '../service-detail.js';
 import { watchChanges } from './change-watch.js';
 import { opinionAnswers } from './opinion-poll.js';
 
-/** The part of the web interface on servers: recent changes, and the servers' views of each other. */
+/**
+ * The part of the web interface on servers: recent changes, the details of services, and the
+ * servers' views of each other.
+ */
 export function uiServer(server: ServerParts): ServerModule {
   const { clock } = server.context;
   const recent = new RecentChanges();
@@ -18,7 +22,11 @@ export function uiServer(server: ServerParts): ServerModule {
         kind !== 'link' || server.use(reachServer).mayLearn(neighbour, subject),
     );
   return {
-    answers: [bind(uiChanges, (_, asker) => changesFor(asker)), ...opinionAnswers(server)],
+    answers: [
+      bind(uiChanges, (_, asker) => changesFor(asker)),
+      bind(uiService, (request, { may }) => serviceDetail(server.holder.state, request, may)),
+      ...opinionAnswers(server),
+    ],
     stop,
   };
 }

@@ -1,61 +1,37 @@
 import type * as api from '@konsul/client/api';
 import type { ComponentChildren, JSX } from 'preact';
-import { client, isDenied, reasonOf } from '../data/api';
-import { useOnce, useRound } from '../data/once';
+import { isDenied, reasonOf } from '../data/api';
+import type { Examination } from './verdict';
 
 /** The most subjects that are listed for one kind of cause. */
 const SHOWN_COUNT_MAX = 3;
-/**
- * The cause of a failure is looked for again at this interval: a search can fail or time out, and
- * the cause can change while the failure lasts.
- */
-const REFRESH_MS = 20_000;
 
 interface ExplainProps {
-  /**
-   * The name of the datacenter, service or node to explain. Empty means the agent's own datacenter.
-   */
-  readonly name: string;
-  /**
-   * A text that identifies the current failure. The explanation is fetched again when this text
-   * changes.
-   */
-  readonly version?: string;
-  /** Show nothing unless a cause is found. */
-  readonly isQuiet?: boolean;
-  /** A kind of cause to leave out, because the page already states it. */
-  readonly known?: string;
+  readonly examination: Examination;
+  /** The kinds of cause to leave out, because the page already states them. */
+  readonly known?: readonly string[];
   /** Further hints, which are shown before the servers' answer. */
   readonly children?: ComponentChildren;
 }
 
-/** The cause of a failure and its cure, as `konsul explain` finds them. */
-export function Explain({
-  name,
-  version,
-  isQuiet,
-  known,
-  children,
-}: ExplainProps): JSX.Element | null {
-  const round = useRound(REFRESH_MS, !isQuiet);
-  const { value, error } = useOnce(
-    (signal) => client.call('GET /v1/internal/explain/*name', { params: { name }, signal }),
-    `${name} ${round} ${version}`,
+/** The causes of a verdict and their cures, as `konsul explain` finds them. */
+export function Explain({ examination, known = [], children }: ExplainProps): JSX.Element | null {
+  const { verdict, explanation, error } = examination;
+  const found = withoutConsequences(explanation?.Causes ?? []).filter(
+    ({ Cause }) => !known.includes(Cause),
   );
-  const found = withoutConsequences(value?.Causes ?? []).filter(({ Cause }) => Cause !== known);
-  const isSaid = found.length === 0 && (value?.Causes.length ?? 0) > 0;
-  if (!children && found.length === 0 && (isQuiet || isSaid)) return null;
+  const isAwaited =
+    explanation === undefined && verdict !== undefined && verdict.Status !== 'passing';
+  if (!children && found.length === 0 && !isAwaited) return null;
   return (
     <div class="explanation" role="status">
       <p class="label">Cause</p>
       {children}
-      {value === undefined && error === undefined && <p class="waiting">Looking for the cause …</p>}
-      {error !== undefined && (
+      {isAwaited && error === undefined && <p class="waiting">Looking for the cause …</p>}
+      {isAwaited && error !== undefined && (
         <p>{isDenied(error) ? 'Explanations need a token with operator:read.' : reasonOf(error)}</p>
       )}
-      {value?.Causes.length === 0 && (
-        <p>{value.Working ? 'The server that was asked finds no fault.' : 'No cause was found.'}</p>
-      )}
+      {explanation?.Suggestion !== undefined && <p>Did you mean {explanation.Suggestion}?</p>}
       {byKind(found).map((causes) => (
         <div key={causes[0]?.Cause}>
           {causes.slice(0, SHOWN_COUNT_MAX).map(({ Text, Evidence }) => (

@@ -1,0 +1,161 @@
+import type { Cause } from '../../../request/causes.js';
+import type { ServerReport } from '../autopilot/endpoints.js';
+import { countOf, type Verdict, type VerdictStep } from './verdict.js';
+
+type Server = Pick<ServerReport, 'name' | 'address' | 'status' | 'isVoter' | 'isHealthy'>;
+
+/** The part of autopilot's report that a verdict depends on. */
+export interface RaftGroup {
+  readonly servers: readonly Server[];
+  readonly warnings: readonly string[];
+}
+
+const RECOVER: VerdictStep = {
+  text: 'Only if they are lost for good, run this on one remaining server. Writes that it has not received are lost, and if the others still run behind a broken link, you get two clusters.',
+  command: 'konsul cluster recover',
+};
+
+/**
+ * Judges whether a datacenter accepts writes, and how many more servers may fail.
+ *
+ * @param hasLeader undefined if no server answers.
+ * @param group undefined if the caller may not see the servers, or their report is missing.
+ */
+export function datacenterVerdict(hasLeader: boolean | undefined, group?: RaftGroup): Verdict {
+  if (hasLeader === undefined) {
+    return verdict('critical', 'No server answers', 'Nothing can be read or written from here.', [
+      step('Start the servers, or repair the connection between them and this agent.'),
+    ]);
+  }
+  const voters = votersOf(group);
+  if (!hasLeader) return leaderless(voters);
+  const led = withLeader(voters);
+  return led.status === 'passing' && (group?.warnings.length ?? 0) > 0
+    ? { ...led, status: 'warning', title: `${led.title}, but the leader changes often` }
+    : led;
+}
+
+/** How many more voters may fail before writes stop; undefined if no voter is known. */
+export function spareCountOf(group: RaftGroup | undefined): number | undefined {
+  const voters = votersOf(group);
+  return voters.length === 0 ? undefined : spareAmong(voters);
+}
+
+/**
+ * The causes behind a warning of {@link datacenterVerdict} about a datacenter with a leader.
+ *
+ * @param found the causes that probes have found. Their servers get no second cause.
+ */
+export function groupCauses(
+  datacenter: string,
+  group: RaftGroup | undefined,
+  found: readonly Cause[],
+): readonly Cause[] {
+  const voters = votersOf(group);
+  const explained = new Set(found.map(({ subject }) => subject));
+  const causes = voters
+    .filter(({ isHealthy }) => !isHealthy)
+    .filter(({ name }) => !explained.has(name) && !explained.has(`${name}.${datacenter}`))
+    .map(
+      ({ name, address, status }): Cause => ({
+        cause: 'server-unhealthy',
+        subject: name || address,
+        evidence: [`its status in the gossip pool is ${status}`],
+      }),
+    );
+  if (voters.length > 1 && spareAmong(voters) === 0)
+    causes.push({ cause: 'no-spare-server', subject: datacenter, evidence: [quorumText(voters)] });
+  if (group !== undefined && group.warnings.length > 0)
+    causes.push({ cause: 'frequent-elections', subject: datacenter, evidence: group.warnings });
+  return causes;
+}
+
+function leaderless(voters: readonly Server[]): Verdict {
+  const title = 'Nothing can be written';
+  if (voters.length === 0) {
+    const steps = [step('Start the missing servers.'), RECOVER];
+    return verdict('critical', title, 'The datacenter has no leader.', steps);
+  }
+  const lost = voters.filter(({ status }) => status !== 'alive');
+  const upCount = voters.length - lost.length;
+  const needed = majorityOf(voters);
+  const counted = `${upCount} of ${countOf(voters.length, 'server')} ${upCount === 1 ? 'is' : 'are'} up`;
+  if (upCount >= needed) {
+    const detail = `${counted}, which is enough. They are choosing a leader; that takes some seconds.`;
+    return verdict('critical', `${title} at the moment`, detail, [
+      step('If this lasts, check whether the servers reach each other on their server port.'),
+    ]);
+  }
+  const detail = `${counted}, and ${needed} are needed. Reads still work, but may be old.`;
+  const steps = [step(`Start these servers again: ${namesOf(lost)}.`), RECOVER];
+  return verdict('critical', title, detail, steps);
+}
+
+function withLeader(voters: readonly Server[]): Verdict {
+  const title = 'Writes work';
+  if (voters.length === 0) return verdict('passing', title, 'The datacenter has a leader.');
+  if (voters.length === 1)
+    return verdict('passing', title, 'There is one server. If it fails, nothing can be written.');
+  const steps = repairsOf(voters.filter(({ isHealthy }) => !isHealthy));
+  const isWhole = steps.length === 0;
+  const spare = spareAmong(voters);
+  if (spare === 0) {
+    return verdict(
+      'warning',
+      'The next server failure stops all writes',
+      `Writes still work: ${quorumText(voters)}.`,
+      isWhole ? [step('Add a server: three servers tolerate one failure.')] : steps,
+    );
+  }
+  const detail = `The datacenter survives the loss of ${countOf(spare, isWhole ? 'server' : 'more server')}.`;
+  return verdict(isWhole ? 'passing' : 'warning', title, detail, steps);
+}
+
+function repairsOf(unhealthy: readonly Server[]): readonly VerdictStep[] {
+  const lost = namesOf(unhealthy.filter(({ status }) => status !== 'alive'));
+  const trailing = namesOf(unhealthy.filter(({ status }) => status === 'alive'));
+  return [
+    ...(lost === '' ? [] : [step(`Start ${lost} again.`)]),
+    ...(trailing === '' ? [] : [step(`Restore the contact between the leader and ${trailing}.`)]),
+  ];
+}
+
+function votersOf(group: RaftGroup | undefined): readonly Server[] {
+  return group?.servers.filter(({ isVoter }) => isVoter) ?? [];
+}
+
+function majorityOf(voters: readonly Server[]): number {
+  return Math.floor(voters.length / 2) + 1;
+}
+
+function healthyAmong(voters: readonly Server[]): number {
+  return voters.filter(({ isHealthy }) => isHealthy).length;
+}
+
+function spareAmong(voters: readonly Server[]): number {
+  return Math.max(0, healthyAmong(voters) - majorityOf(voters));
+}
+
+function quorumText(voters: readonly Server[]): string {
+  return `${healthyAmong(voters)} of ${voters.length} servers are healthy, and ${majorityOf(voters)} are needed`;
+}
+
+function namesOf(servers: readonly Server[]): string {
+  return servers
+    .map(({ name, address }) => name || address)
+    .sort()
+    .join(', ');
+}
+
+function step(text: string): VerdictStep {
+  return { text, command: '' };
+}
+
+function verdict(
+  status: string,
+  title: string,
+  detail: string,
+  steps: readonly VerdictStep[] = [],
+): Verdict {
+  return { kind: 'datacenter', status, title, detail, steps };
+}

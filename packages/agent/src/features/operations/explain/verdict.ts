@@ -1,0 +1,67 @@
+/**
+ * The state of a datacenter, a service or a node in two sentences. `konsul explain` and the web
+ * interface show it as it is, and judge nothing themselves.
+ */
+export interface Verdict {
+  /** `datacenter`, `service` or `node`; empty if nothing has the name. */
+  readonly kind: string;
+  /** `passing`, `warning`, `critical`, or `unknown` if the token may not see enough. */
+  readonly status: string;
+  /** A sentence without its full stop. */
+  readonly title: string;
+  readonly detail: string;
+  readonly steps: readonly VerdictStep[];
+}
+
+/** Something that an operator should do. */
+export interface VerdictStep {
+  readonly text: string;
+  /** A command that carries out the step; may be empty. */
+  readonly command: string;
+}
+
+/** Whether something works, and the names of the causes that were found. */
+export interface Outcome {
+  readonly isWorking: boolean;
+  readonly causes: readonly { readonly cause: string }[];
+}
+
+/** Says whether something works, in words that follow its name. */
+export function stateOf({ isWorking, causes }: Outcome): string {
+  if (isWorking) return causes.length === 0 ? 'works, and no fault was found' : 'works';
+  return causes.some(isHiding) ? 'cannot be judged with this token' : 'does not work';
+}
+
+/** The verdict for a name of which no more than the outcome is known. */
+export function plainVerdict(name: string, kind: string, outcome: Outcome): Verdict {
+  const title = `${name} ${stateOf(outcome)}`;
+  return { kind, status: statusOf(outcome), title, detail: '', steps: [] };
+}
+
+/**
+ * Completes a verdict with the outcome of a search for causes. Probes see faults that checks and
+ * Raft do not, so they can make a verdict worse, but never better.
+ */
+export function finalVerdict(name: string, verdict: Verdict, outcome: Outcome): Verdict {
+  const status = statusOf(outcome);
+  if (status === 'unknown' || (status === 'critical' && verdict.status !== 'critical'))
+    return plainVerdict(name, verdict.kind, outcome);
+  return status === 'warning' && verdict.status === 'passing'
+    ? { ...verdict, status, title: `${verdict.title}, but a fault was found` }
+    : verdict;
+}
+
+function statusOf({ isWorking, causes }: Outcome): string {
+  if (isWorking) return causes.every(isHiding) ? 'passing' : 'warning';
+  return causes.some(isHiding) ? 'unknown' : 'critical';
+}
+
+/** Whether a cause only says that the token may not see everything. */
+function isHiding({ cause }: Outcome['causes'][number]): boolean {
+  return cause.endsWith('-hidden');
+}
+
+/** A number with its noun: `1 server`, `2 servers`. */
+export function countOf(count: number, noun: string): string {
+  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+}

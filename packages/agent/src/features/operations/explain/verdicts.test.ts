@@ -1,0 +1,137 @@
+import { expect, test } from 'vitest';
+import { datacenterVerdict, type RaftGroup } from './datacenter-verdict.js';
+import { explainDatacenter } from './explain-datacenter.js';
+import { explainNode } from './explain-node.js';
+import { explanationOf, explanationView } from './explanation.js';
+import { NO_INSTANCES, serviceVerdict } from './service-verdict.js';
+
+/** Voters named by one letter each: lower case if healthy, upper case if failed. */
+function groupOf(names: string, ...warnings: readonly string[]): RaftGroup {
+  const servers = [...names].map((letter) => {
+    const name = letter.toLowerCase();
+    const isHealthy = letter === name;
+    return { name, address: '', status: isHealthy ? 'alive' : 'failed', isVoter: true, isHealthy };
+  });
+  return { servers, warnings };
+}
+
+/** The explanation of a datacenter whose only probed server answers and knows a leader. */
+function explained(group: RaftGroup, aheadMs = 0): readonly string[] {
+  const condition = {
+    ...{ node: 'a', datacenter: 'dc2', version: '', wallMs: 0, leader: 'a', voterCount: 3 },
+    ...{ isDiskFull: false, backCause: '', backDetail: '' },
+  };
+  const servers = [{ name: 'a.dc2', address: '', condition, aheadMs }];
+  const diagnosis = explainDatacenter({ datacenter: 'dc2', servers, joins: [] }, group);
+  const { verdicts, causes } = explanationOf('dc2', ['datacenter'], [diagnosis]);
+  return [
+    ...verdicts.map(({ status, title }) => `${status}: ${title}`),
+    ...causes.map(({ cause }) => cause),
+  ];
+}
+
+test('three healthy servers can lose one', () => {
+  expect(datacenterVerdict(true, groupOf('abc'))).toMatchObject({
+    status: 'passing',
+    detail: 'The datacenter survives the loss of 1 server.',
+    steps: [],
+  });
+});
+
+test('after the loss of one of three, none may fail, and the verdict names the lost one', () => {
+  expect(datacenterVerdict(true, groupOf('abC'))).toMatchObject({
+    status: 'warning',
+    title: 'The next server failure stops all writes',
+    steps: [{ text: 'Start c again.' }],
+  });
+});
+
+test('without a majority nothing can be written, and the verdict says what to do', () => {
+  expect(datacenterVerdict(false, groupOf('aCB'))).toMatchObject({
+    status: 'critical',
+    title: 'Nothing can be written',
+    steps: [{ text: 'Start these servers again: b, c.' }, { command: 'konsul cluster recover' }],
+  });
+});
+
+test('a majority without a leader is about to choose one', () => {
+  expect(datacenterVerdict(false, groupOf('abC')).detail).toContain('choosing a leader');
+});
+
+test('callers who may not see the servers still learn whether writes work', () => {
+  expect(datacenterVerdict(true)).toMatchObject({ status: 'passing', title: 'Writes work' });
+  expect(datacenterVerdict(undefined)).toMatchObject({
+    status: 'critical',
+    title: 'No server answers',
+  });
+});
+
+test('every warning about a datacenter has a cause, and every cause gives a warning', () => {
+  expect(explained(groupOf('abc'))).toEqual(['passing: Writes work']);
+  expect(explained(groupOf('ab'))).toEqual([
+    'warning: The next server failure stops all writes',
+    'no-spare-server',
+  ]);
+  expect(explained(groupOf('abcdE'))).toEqual(['warning: Writes work', 'server-unhealthy']);
+  expect(explained(groupOf('abc', '7 elections'))).toEqual([
+    'warning: Writes work, but the leader changes often',
+    'frequent-elections',
+  ]);
+  expect(explained(groupOf('abc'), 60_000)).toEqual([
+    'warning: Writes work, but a fault was found',
+    'clock',
+  ]);
+});
+
+test.each([
+  [[0, 0, 1], [0, 0, 0], 'critical: The only instance fails. '],
+  [[3, 0, 0], [3, 0, 0], 'passing: All 3 instances work. '],
+  [[1, 0, 2], [1, 0, 2], 'warning: 1 of 3 instances works. '],
+  [[1, 1, 0], [0, 0, 0], 'warning: All 2 instances work. 1 instance has a warning.'],
+  [
+    [2, 0, 0],
+    [1, 0, 1],
+    'warning: All 2 instances work. The service mesh reaches 1 of 2 instances.',
+  ],
+  [
+    [1, 0, 0],
+    [0, 0, 1],
+    'critical: Calls through the service mesh fail. The only instance works, but its proxy fails.',
+  ],
+])('instances %j with proxies %j (passing, warning, critical) give "%s"', (own, mesh, expected) => {
+  const countsOf = ([passing = 0, warning = 0, critical = 0]: readonly number[]) => ({
+    passing,
+    warning,
+    critical,
+  });
+  const { status, title, detail } = serviceVerdict(countsOf(own), countsOf(mesh));
+  expect(`${status}: ${title}. ${detail}`).toBe(expected);
+});
+
+test('a service and a node of one name each have their own verdict', () => {
+  const verdict = serviceVerdict({ ...NO_INSTANCES, passing: 2 }, NO_INSTANCES);
+  const node = explainNode({ name: 'web', status: 'failed', isDiskFull: false, checks: [] });
+  const both = explanationOf(
+    'web',
+    ['service', 'node'],
+    [{ isWorking: true, causes: [], verdict }, node],
+  );
+  expect(both.verdicts).toMatchObject([
+    { kind: 'service', status: 'passing' },
+    { kind: 'node', status: 'critical', title: 'This node is down' },
+  ]);
+});
+
+test('the answer of a server that sends no verdict still has one', () => {
+  const old = {
+    name: 'web',
+    kinds: ['service'],
+    isWorking: false,
+    causes: [],
+    verdicts: [],
+    suggestion: '',
+  };
+  expect(explanationView(old).Verdicts).toMatchObject([
+    { Kind: 'service', Status: 'critical', Title: 'web does not work' },
+  ]);
+});

@@ -1,0 +1,86 @@
+import type * as api from '@konsul/client/api';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { json } from '../../../kit/http/api-response.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import type { RequestOptions } from '../../../request/requester.js';
+import { catalogDatacenters } from '../../data/catalog/endpoints.js';
+import { federationStatus } from '../../global/federation/endpoints.js';
+import { reachList } from '../../links/reach/endpoints.js';
+import type { RouteContext } from '../../route-context.js';
+import { autopilotState } from '../autopilot/endpoints.js';
+import { spareCountOf } from '../explain/datacenter-verdict.js';
+import { statusLeader } from '../operator/endpoints.js';
+import { uiServices } from './endpoints.js';
+import { mapPart, part, partOptions } from './part-views.js';
+import { countedServiceView, globalDataView, groupVerdictView } from './views.js';
+
+/**
+ * The routes that ask every datacenter at once, with the caller's token. A datacenter that is slow
+ * or refuses the token spoils only its own part of the answer.
+ */
+export function federationRoutes(context: RouteContext): readonly TypedRoute[] {
+  return [
+    {
+      path: '/v1/internal/ui/datacenters',
+      summary:
+        'Every datacenter with its verdict, the number of servers that it can lose, and the lag of its global data.',
+      methods: { GET: async (request) => json(await datacentersView(context, request)) },
+    },
+    {
+      path: '/v1/internal/ui/all-services',
+      summary: 'The services of every datacenter, each with its verdict.',
+      methods: { GET: async (request) => json(await allServicesView(context, request)) },
+    },
+  ];
+}
+
+async function datacentersView(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<readonly api.UiDatacenter[]> {
+  const reached = await context.requester.serve(reachList, {}, request.options);
+  const own = request.datacenter || context.config.datacenter;
+  const options = partOptions(request, context.clock);
+  return await Promise.all(
+    [own, ...reached.map(({ datacenter }) => datacenter)].map((datacenter) =>
+      datacenterView(context, { ...options, datacenter }),
+    ),
+  );
+}
+
+async function datacenterView(
+  { requester }: RouteContext,
+  options: RequestOptions & { readonly datacenter: string },
+): Promise<api.UiDatacenter> {
+  const [leader, group, globalData] = await Promise.all([
+    part(requester.serve(statusLeader, {}, options)),
+    part(requester.serve(autopilotState, {}, options)),
+    part(requester.serve(federationStatus, {}, options).then(globalDataView)),
+  ]);
+  return {
+    Datacenter: options.datacenter,
+    Verdict: groupVerdictView(leader, group),
+    VoterCount: group.Value?.servers.filter(({ isVoter }) => isVoter).length ?? null,
+    FailureTolerance: leader.Value ? (spareCountOf(group.Value ?? undefined) ?? null) : null,
+    GlobalData: globalData,
+  };
+}
+
+/**
+ * Asks the datacenters themselves, because their summaries know only the healthy instances, which
+ * is too little for a verdict.
+ */
+async function allServicesView(
+  { requester, clock }: RouteContext,
+  request: ApiRequest,
+): Promise<readonly api.UiDatacenterServices[]> {
+  const datacenters = await requester.serve(catalogDatacenters, {}, request.options);
+  const options = { ...partOptions(request, clock), consistency: 'stale' } as const;
+  return await Promise.all(
+    datacenters.map(async (datacenter) => {
+      const found = await part(requester.read(uiServices, {}, { ...options, datacenter }));
+      const Services = mapPart(found, ({ value }) => value.map(countedServiceView));
+      return { Datacenter: datacenter, Services };
+    }),
+  );
+}

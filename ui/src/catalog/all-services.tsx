@@ -1,0 +1,129 @@
+import type * as api from '@konsul/client/api';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { verdictTone } from '../cluster/verdict';
+import { client } from '../data/api';
+import { useOnce, useRound } from '../data/once';
+import { linkTo } from '../data/place';
+import { countOf } from '../data/words';
+import { Search } from '../parts/controls';
+import { Mark, worstFirst } from '../parts/mark';
+import { Empty, Head } from '../parts/page';
+import { Rows } from '../parts/rows';
+import { serviceLink } from './service-facts';
+import { findServices, SEARCH_LABEL, useTags } from './service-search';
+import { Tags, troubledFirst } from './services';
+
+/** Each read calls all datacenters, so it is repeated slowly. */
+const REFRESH_MS = 5000;
+
+/** A service in all datacenters that have it. */
+export interface Spread {
+  readonly Name: string;
+  /** The worst of its verdicts. */
+  readonly Verdict: api.Verdict;
+  /** The worst first. */
+  readonly places: readonly Place[];
+}
+
+type Place = api.UiService & { readonly Datacenter: string };
+
+/** The services of all datacenters. `name` is the initial search text. */
+export function AllServices({ name }: { readonly name: string }): JSX.Element {
+  const round = useRound(REFRESH_MS, true);
+  const { value, error } = useOnce(
+    (signal) => client.call('GET /v1/internal/ui/all-services', { query: { dc: '' }, signal }),
+    `${round}`,
+  );
+  const tagsOf = useTags('*', round);
+  const [sought, setSought] = useState(name);
+  const all = spreadsOf(value ?? []);
+  const silent = (value ?? []).filter(({ Services }) => Services.Value === null);
+  return (
+    <>
+      <Head title="All datacenters" live={{ value, error, asOfMs: value === undefined ? 0 : 1 }}>
+        {value !== undefined &&
+          `${countOf(all.length, 'service')} in ${countOf(value.length - silent.length, 'datacenter')}, with the number of working instances in each.`}
+      </Head>
+      {silent.map(({ Datacenter, Services }) => (
+        <p key={Datacenter} class="notice">
+          <Mark tone="warning" href={linkTo('map', Datacenter)}>
+            {Datacenter} {Services.Denied ? 'refuses your token' : 'does not answer'}.
+          </Mark>{' '}
+          Its services are missing here.
+          <span class="small">{Services.Error}</span>
+        </p>
+      ))}
+      {value !== undefined && all.length === 0 && (
+        <Empty>
+          No service is visible. With access control, you need a token with service:read.
+        </Empty>
+      )}
+      {all.length > 0 && (
+        <>
+          <Search label={SEARCH_LABEL} value={sought} onChange={setSought} />
+          <Rows
+            label="Services of all datacenters"
+            items={findServices(all, sought, tagsOf).sort(troubledFirst)}
+            keyOf={({ Name }) => Name}
+            columns={[
+              {
+                title: 'Service',
+                cell: ({ Name, places }) => (
+                  <a href={serviceLink(Name, places[0]?.Datacenter ?? '')}>{Name}</a>
+                ),
+              },
+              {
+                title: 'Datacenters',
+                cell: ({ places }) => <Places places={places} />,
+                isWide: true,
+              },
+              {
+                title: 'Tags',
+                cell: ({ Name }) => <Tags tags={tagsOf(Name)} onChoose={setSought} />,
+                isExtra: true,
+              },
+            ]}
+          />
+        </>
+      )}
+    </>
+  );
+}
+
+function Places({ places }: { readonly places: readonly Place[] }): JSX.Element {
+  return (
+    <span class="places">
+      {places.map(({ Datacenter, Name, Verdict, InstanceCount, InstancesCritical }) => (
+        <span key={Datacenter} title={`${Verdict.Title}. ${Verdict.Detail}`}>
+          <Mark tone={verdictTone(Verdict)} href={serviceLink(Name, Datacenter)}>
+            {Datacenter}{' '}
+            <span class="small">
+              {InstanceCount - InstancesCritical}/{InstanceCount}
+            </span>
+          </Mark>
+        </span>
+      ))}
+    </span>
+  );
+}
+
+/** Groups the services of datacenters by name. As in the catalogue, letter case does not matter. */
+export function spreadsOf(datacenters: readonly api.UiDatacenterServices[]): readonly Spread[] {
+  const places = datacenters
+    .flatMap(({ Datacenter, Services }) =>
+      (Services.Value ?? []).map((one) => ({ ...one, Datacenter })),
+    )
+    .sort(
+      (left, right) =>
+        worstFirst(left.Verdict, right.Verdict) || left.Datacenter.localeCompare(right.Datacenter),
+    );
+  const byName = new Map<string, Spread & { readonly places: Place[] }>();
+  for (const place of places) {
+    const { Name, Verdict } = place;
+    const spread = byName.get(Name.toLowerCase()) ?? { Name, Verdict, places: [] };
+    spread.places.push(place);
+    byName.set(Name.toLowerCase(), spread);
+  }
+  return [...byName.values()];
+}

@@ -1,0 +1,129 @@
+import type * as api from '@konsul/client/api';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { client } from '../data/api';
+import { useAction } from '../data/once';
+import { Problem } from '../parts/controls';
+
+interface SwitchProps {
+  /** The instance, or the node itself if `ID` is empty. */
+  readonly target: api.UiMaintenance;
+  /** The node of the agent that serves the page; empty if it is in another datacenter. */
+  readonly agentNode: string;
+}
+
+/** Begins and ends the maintenance of one of a service's instances. */
+export function InstanceMaintenance({
+  detail,
+}: {
+  readonly detail: api.UiServiceDetail;
+}): JSX.Element | null {
+  const { Maintenance: all, AgentNode, InstanceCount } = detail;
+  const [chosen, setChosen] = useState('');
+  const target = all.find((one) => nameOf(one) === chosen) ?? all[0];
+  if (target === undefined) return null;
+  return (
+    <section>
+      <h2>Maintenance</h2>
+      {all.length > 1 && (
+        <select
+          aria-label="Instance for maintenance"
+          value={nameOf(target)}
+          onChange={(event) => setChosen(event.currentTarget.value)}
+        >
+          {all.map((one) => (
+            <option key={nameOf(one)} value={nameOf(one)}>
+              {nameOf(one)}
+              {one.Enabled && ' (in maintenance)'}
+            </option>
+          ))}
+        </select>
+      )}
+      <MaintenanceSwitch key={nameOf(target)} target={target} agentNode={AgentNode} />
+      {InstanceCount > all.length && (
+        <p class="small">
+          The list has the first {all.length} instances. The command works for all.
+        </p>
+      )}
+    </section>
+  );
+}
+
+/**
+ * Maintenance is a state of the agent on the node: that agent would remove a check that somebody
+ * else writes to the catalogue. So there is a button only for the node of the agent that serves the
+ * page, and a command for all others.
+ */
+export function MaintenanceSwitch({ target, agentNode }: SwitchProps): JSX.Element {
+  const { Node, ID, Enabled, Reason } = target;
+  const subject = ID === '' ? Node : nameOf(target);
+  return (
+    <>
+      <p>
+        {Enabled
+          ? `${subject} is in maintenance, so callers are not sent to it.`
+          : `${subject} is not in maintenance. In maintenance, callers are not sent to it.`}
+      </p>
+      {Enabled && Reason !== '' && <p class="small">Reason: {Reason}</p>}
+      {Node.toLowerCase() === agentNode.toLowerCase() ? (
+        <OwnSwitch target={target} />
+      ) : (
+        <p>
+          Only the agent on {Node} can {Enabled ? 'end' : 'begin'} it. Open this page there, or run
+          there:
+          <code>{commandOf(target)}</code>
+        </p>
+      )}
+    </>
+  );
+}
+
+function OwnSwitch({ target }: { readonly target: api.UiMaintenance }): JSX.Element {
+  const { ID, Enabled } = target;
+  const [reason, setReason] = useState('');
+  const action = useAction();
+  const turn = (): Promise<unknown> => {
+    const query = Enabled ? ({ enable: 'false' } as const) : ({ enable: 'true', reason } as const);
+    return ID === ''
+      ? client.request('PUT /v1/agent/maintenance', { query })
+      : client.request('PUT /v1/agent/service/maintenance/*id', { params: { id: ID }, query });
+  };
+  return (
+    <>
+      <form
+        class="inline"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void action.run(turn);
+        }}
+      >
+        {!Enabled && (
+          <label>
+            Reason (optional)
+            <input
+              autocomplete="off"
+              value={reason}
+              onInput={(event) => setReason(event.currentTarget.value)}
+            />
+          </label>
+        )}
+        <button type="submit" disabled={action.isBusy}>
+          {Enabled ? 'End maintenance' : 'Begin maintenance'}
+        </button>
+      </form>
+      <Problem action={action} />
+    </>
+  );
+}
+
+function nameOf({ ID, Node }: api.UiMaintenance): string {
+  return `${ID} on ${Node}`;
+}
+
+/** The command that turns the maintenance on if it is off, and the reverse. */
+export function commandOf({ ID, Enabled }: Pick<api.UiMaintenance, 'ID' | 'Enabled'>): string {
+  const command = `konsul maint ${Enabled ? '-disable' : '-enable'}`;
+  if (ID === '') return command;
+  const quoted = /^[\w./:-]+$/.test(ID) ? ID : `'${ID.replaceAll("'", "'\\''")}'`;
+  return `${command} -service=${quoted}`;
+}

@@ -1,0 +1,150 @@
+import type * as api from '@konsul/client/api';
+import type { JSX } from 'preact';
+import { client, isDenied, reasonOf } from '../data/api';
+import { useOnce } from '../data/once';
+import { linkTo } from '../data/place';
+import { Mark } from '../parts/mark';
+import { InstanceMaintenance } from './maintenance';
+
+interface FactsProps {
+  readonly name: string;
+  readonly detail: api.UiServiceDetail;
+  /** The intentions are read again when this changes. */
+  readonly version: number;
+}
+
+/** What a service is and whom it talks to: tags, metadata, upstreams, intentions and maintenance. */
+export function ServiceFacts({ name, detail, version }: FactsProps): JSX.Element {
+  return (
+    <div class="panels">
+      <Labels detail={detail} />
+      <Upstreams upstreams={detail.Upstreams} />
+      <IntentionsOf name={name} version={version} />
+      <InstanceMaintenance detail={detail} />
+    </div>
+  );
+}
+
+function Labels({ detail }: { readonly detail: api.UiServiceDetail }): JSX.Element {
+  const { Labels: all, InstanceCount } = detail;
+  const tags = all.filter(({ Key }) => Key === '');
+  const keys = new Set(all.map(({ Key }) => Key).filter((key) => key !== ''));
+  const shareOf = (label: api.UiLabel): JSX.Element | false =>
+    label.InstanceCount < InstanceCount && (
+      <span class="small">
+        {' '}
+        ({label.InstanceCount} of {InstanceCount})
+      </span>
+    );
+  return (
+    <section>
+      <h2>Tags and metadata</h2>
+      {all.length === 0 && <p class="small">Its instances have neither.</p>}
+      {tags.length > 0 && (
+        <ul class="tags" aria-label="Tags">
+          {tags.map((tag) => (
+            <li key={tag.Value}>
+              <a class="tag" href={linkTo('all-services', `tag:${tag.Value}`)}>
+                {tag.Value}
+                {shareOf(tag)}
+              </a>
+            </li>
+          ))}
+        </ul>
+      )}
+      {keys.size > 0 && (
+        <dl class="metadata">
+          {[...keys].map((key) => (
+            <div key={key}>
+              <dt>{key}</dt>
+              {all
+                .filter(({ Key }) => Key === key)
+                .map((label) => (
+                  <dd key={label.Value}>
+                    {label.Value}
+                    {shareOf(label)}
+                  </dd>
+                ))}
+            </div>
+          ))}
+        </dl>
+      )}
+    </section>
+  );
+}
+
+function Upstreams({ upstreams }: { readonly upstreams: readonly api.UiUpstream[] }): JSX.Element {
+  return (
+    <section>
+      <h2>Upstreams</h2>
+      {upstreams.length === 0 ? (
+        <p class="small">None. Upstreams are the services that it calls through its proxy.</p>
+      ) : (
+        <ul class="entries">
+          {upstreams.map(({ Name, IsQuery, Datacenter, Address }) => (
+            <li key={`${Name}/${IsQuery}/${Datacenter}/${Address}`}>
+              <span>
+                {IsQuery ? `query ${Name}` : <a href={serviceLink(Name, Datacenter)}>{Name}</a>}
+                {Datacenter !== '' && ` in ${Datacenter}`}
+              </span>
+              {Address !== '' && <span class="small">through {Address}</span>}
+            </li>
+          ))}
+        </ul>
+      )}
+    </section>
+  );
+}
+
+/** The URL of a service's page in a datacenter; empty: the datacenter of this page. */
+export function serviceLink(name: string, datacenter: string): string {
+  const search = datacenter === '' ? '' : `?dc=${encodeURIComponent(datacenter)}`;
+  return `${search}${linkTo('services', name)}`;
+}
+
+/** The intentions that apply to calls to a service and then to calls from it, by precedence. */
+async function readIntentions(name: string, signal: AbortSignal): Promise<api.Intention[]> {
+  const found = await Promise.all(
+    (['destination', 'source'] as const).map((by) =>
+      client.call('GET /v1/connect/intentions/match', { query: { by, name, stale: true }, signal }),
+    ),
+  );
+  const all = found.flatMap((byName) => byName[name] ?? []);
+  return [...new Map(all.map((one) => [pairOf(one), one])).values()];
+}
+
+function pairOf({ SourceName, DestinationName }: api.Intention): string {
+  return `${SourceName} → ${DestinationName}`;
+}
+
+function IntentionsOf({ name, version }: Omit<FactsProps, 'detail'>): JSX.Element {
+  const { value, error } = useOnce((signal) => readIntentions(name, signal), `${version}`);
+  return (
+    <section>
+      <h2>
+        Intentions <a href={linkTo('intentions', name)}>Edit</a>
+      </h2>
+      {error !== undefined && (
+        <p class="small">{isDenied(error) ? 'Your token may not read them.' : reasonOf(error)}</p>
+      )}
+      {value?.length === 0 && (
+        <p class="small">None applies, so the default policy decides who may call it.</p>
+      )}
+      {value !== undefined && value.length > 0 && (
+        <ul class="entries">
+          {value.map((one) => (
+            <li key={pairOf(one)}>
+              <span>{pairOf(one)}</span>
+              <Mark
+                tone={one.Action === 'allow' ? 'good' : one.Action === 'deny' ? 'bad' : 'quiet'}
+                href={linkTo('intentions', one.DestinationName)}
+              >
+                {one.Action || 'by request'}
+              </Mark>
+            </li>
+          ))}
+        </ul>
+      )}
+    </section>
+  );
+}

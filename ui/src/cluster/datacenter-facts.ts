@@ -1,0 +1,27 @@
+import type * as api from '@konsul/client/api';
+import { countOf, shortTimeOf } from '../data/words';
+
+/**
+ * The primary datacenters. There are several if the datacenters belong to several federations, or
+ * while one has not heard of a promotion.
+ */
+export function primariesOf(states: readonly api.UiDatacenter[]): ReadonlySet<string> {
+  return new Set(states.flatMap(({ GlobalData }) => GlobalData.Value?.Primary || []));
+}
+
+/** How many servers a datacenter can lose, in a few words. */
+export function toleranceText({ FailureTolerance, VoterCount, Verdict }: api.UiDatacenter): string {
+  if (FailureTolerance === null || VoterCount === null)
+    return Verdict.Status === 'critical' ? 'accepts no writes' : 'servers not visible';
+  return `can lose ${FailureTolerance} of ${countOf(VoterCount, 'server')}`;
+}
+
+/** How far a datacenter's global data is behind the primary's, in a few words. */
+export function lagText({ Datacenter, GlobalData: { Value: data } }: api.UiDatacenter): string {
+  if (data === null || data.State === 'leaderless') return 'lag unknown';
+  if (data.Primary === '') return 'has no global data';
+  if (data.Primary === Datacenter)
+    return data.State === 'open' ? 'writes global data' : 'refuses global writes';
+  if (data.LagSeconds === null) return 'lag unknown';
+  return `lag ${data.LagSeconds === 0 ? '0 s' : shortTimeOf(data.LagSeconds * 1000)}`;
+}
