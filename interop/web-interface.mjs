@@ -15,6 +15,7 @@ import * as daily from './web-interface/daily-steps.mjs';
 import * as outage from './web-interface/outage-steps.mjs';
 import * as pages from './web-interface/page-steps.mjs';
 import { steerRollouts } from './web-interface/rollout-steps.mjs';
+import * as services from './web-interface/service-steps.mjs';
 import { Visitor } from './web-interface/visitor.mjs';
 
 const CHROMIUM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
@@ -28,6 +29,15 @@ const closedSteps = [
   closed.rollOutKey,
   closed.useMenuOnPhone,
   closed.followConsulLink,
+];
+
+const serviceSteps = [
+  services.findWrongPort,
+  services.findStoppedProxy,
+  services.readService,
+  services.switchMaintenance,
+  services.surveyFederation,
+  services.readAsDeveloper,
 ];
 
 const outageSteps = [
@@ -57,6 +67,7 @@ const tours = {
       createClosedFederation(directory, { frankfurt: 1, oregon: 1, singapore: 1 }),
     steps: closedSteps,
   },
+  services: { create: services.createWithClient, steps: serviceSteps },
   outages: { create: createCluster, steps: outageSteps },
 };
 

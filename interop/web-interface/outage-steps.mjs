@@ -75,6 +75,7 @@ export async function loseDatacenter(visitor, { far }) {
   await visitor.turnTo('map');
   await visitor.sees('dc1 reaches 2 of 2 other datacenters.');
   await visitor.sees(/dc2 last answered .* ago/);
+  await visitor.sees('can lose 1 of 3 servers');
   await far[0].stop('SIGKILL');
   await visitor.sees('dc2 is not reached');
   await visitor.page.locator('.explanation').getByText('nothing listens on its port').waitFor();

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useAction } from '../data/once';
-import { Problem } from '../parts/controls';
+import { Field, Problem } from '../parts/controls';
 
 interface SwitchProps {
   /** The instance, or the node itself if `ID` is empty. */
@@ -97,16 +97,7 @@ function OwnSwitch({ target }: { readonly target: api.UiMaintenance }): JSX.Elem
           void action.run(turn);
         }}
       >
-        {!Enabled && (
-          <label>
-            Reason (optional)
-            <input
-              autocomplete="off"
-              value={reason}
-              onInput={(event) => setReason(event.currentTarget.value)}
-            />
-          </label>
-        )}
+        {!Enabled && <Field label="Reason" isOptional value={reason} onChange={setReason} />}
         <button type="submit" disabled={action.isBusy}>
           {Enabled ? 'End maintenance' : 'Begin maintenance'}
         </button>

@@ -1,9 +1,9 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
+import { Rule } from '../access/rule';
 import { client, isDenied, reasonOf } from '../data/api';
 import { useOnce } from '../data/once';
 import { linkTo } from '../data/place';
-import { Mark } from '../parts/mark';
 import { InstanceMaintenance } from './maintenance';
 
 interface FactsProps {
@@ -135,12 +135,7 @@ function IntentionsOf({ name, version }: Omit<FactsProps, 'detail'>): JSX.Elemen
           {value.map((one) => (
             <li key={pairOf(one)}>
               <span>{pairOf(one)}</span>
-              <Mark
-                tone={one.Action === 'allow' ? 'good' : one.Action === 'deny' ? 'bad' : 'quiet'}
-                href={linkTo('intentions', one.DestinationName)}
-              >
-                {one.Action || 'by request'}
-              </Mark>
+              <Rule action={one.Action} />
             </li>
           ))}
         </ul>
