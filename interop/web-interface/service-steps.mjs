@@ -155,7 +155,7 @@ export async function readAsDeveloper(visitor, { servers: [server] }) {
   const Rules = 'service_prefix "" { policy = "read" }\nnode_prefix "" { policy = "read" }';
   await server.put('/v1/acl/policy', { Name: 'reader', Rules });
   const token = await server.put('/v1/acl/token', { Policies: [{ Name: 'reader' }] });
-  await visitor.logIn(token.SecretID);
+  await visitor.logIn(JSON.parse(token).SecretID);
   await visitor.turnTo('services/billing');
   await visitor.sees('The only instance fails.');
   await visitor.sees('correct the port in its definition.');
