@@ -55,7 +55,7 @@ export async function findWrongPort(visitor, { servers: [server], client }) {
 export async function findStoppedProxy(visitor, { client }) {
   await client.put(REGISTER, { Name: 'db', Port: 5432, Connect: { SidecarService: {} } });
   await visitor.turnTo('services');
-  await visitor.follow('Calls through the service mesh fail');
+  await visitor.follow('no proxy works');
   await visitor.sees('The only instance works, but its proxy fails.');
   await visitor.sees('konsul connect proxy -sidecar-for');
 }
@@ -75,7 +75,7 @@ export async function readService(visitor, { servers: [server], client }) {
   await server.put('/v1/connect/intentions/exact?source=web&destination=db', { Action: 'allow' });
   await server.put('/v1/connect/intentions/exact?source=*&destination=web', { Action: 'deny' });
   await visitor.turnTo('services/web');
-  await visitor.sees('All 2 instances work.');
+  await visitor.sees('Both instances work.');
   for (const text of ['canary (1 of 2)', 'shop', '1.5 (1 of 2)', 'through 127.0.0.1:9191'])
     await visitor.sees(text);
   await visitor.sees(/web → db\s*allow/);

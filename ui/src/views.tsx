@@ -41,7 +41,7 @@ export const menu: Readonly<Record<string, readonly View[]>> = {
     { name: 'services', title: 'Services', letter: 's', List: Services, One: Service },
     { name: 'servers', title: 'Servers', letter: 'v', List: Servers },
     { name: 'map', title: 'Federation', letter: 'f', List: FederationMap },
-    { name: 'all-services', title: 'All datacenters', letter: 'd', List: AllServices },
+    { name: 'all-services', title: 'All services', letter: 'd', List: AllServices },
   ],
   Data: [
     { name: 'nodes', title: 'Nodes', letter: 'o', List: Nodes, One: Node },

@@ -12,7 +12,7 @@ import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
 import { serviceLink } from './service-facts';
 import { findServices, SEARCH_LABEL, useTags } from './service-search';
-import { Tags, troubledFirst } from './services';
+import { shareOf, Tags, troubledFirst } from './services';
 
 /** Each read calls all datacenters, so it is repeated slowly. */
 const REFRESH_MS = 5000;
@@ -41,7 +41,10 @@ export function AllServices({ name }: { readonly name: string }): JSX.Element {
   const silent = (value ?? []).filter(({ Services }) => Services.Value === null);
   return (
     <>
-      <Head title="All datacenters" live={{ value, error, asOfMs: value === undefined ? 0 : 1 }}>
+      <Head
+        title="Services of all datacenters"
+        live={{ value, error, asOfMs: value === undefined ? 0 : 1 }}
+      >
         {value !== undefined &&
           `${countOf(all.length, 'service')} in ${countOf(value.length - silent.length, 'datacenter')}, with the number of working instances in each.`}
       </Head>
@@ -94,15 +97,15 @@ export function AllServices({ name }: { readonly name: string }): JSX.Element {
 function Places({ places }: { readonly places: readonly Place[] }): JSX.Element {
   return (
     <span class="places">
-      {places.map(({ Datacenter, Name, Verdict, InstanceCount, InstancesCritical }) => (
-        <span key={Datacenter} title={`${Verdict.Title}. ${Verdict.Detail}`}>
-          <Mark tone={verdictTone(Verdict)} href={serviceLink(Name, Datacenter)}>
-            {Datacenter}{' '}
-            <span class="small">
-              {InstanceCount - InstancesCritical}/{InstanceCount}
-            </span>
-          </Mark>
-        </span>
+      {places.map((place) => (
+        <Mark
+          key={place.Datacenter}
+          tone={verdictTone(place.Verdict)}
+          href={serviceLink(place.Name, place.Datacenter)}
+        >
+          {place.Datacenter}{' '}
+          <span class="small extra">{shareOf(place, (usable, all) => `${usable}/${all}`)}</span>
+        </Mark>
       ))}
     </span>
   );

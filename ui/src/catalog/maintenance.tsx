@@ -62,7 +62,7 @@ export function MaintenanceSwitch({ target, agentNode }: SwitchProps): JSX.Eleme
       <p>
         {Enabled
           ? `${subject} is in maintenance, so callers are not sent to it.`
-          : `${subject} is not in maintenance. In maintenance, callers are not sent to it.`}
+          : `${subject} is not in maintenance. Maintenance keeps callers away from it.`}
       </p>
       {Enabled && Reason !== '' && <p class="small">Reason: {Reason}</p>}
       {Node.toLowerCase() === agentNode.toLowerCase() ? (

@@ -81,10 +81,23 @@ function Health({ service }: { readonly service: api.UiService }): JSX.Element {
   const isWell = Verdict.Status === 'passing';
   return (
     <Mark tone={verdictTone(Verdict)} href={isWell ? undefined : linkTo('services', Name)}>
-      {Verdict.Title}
+      {shareOf(service, (usable, all) => `${usable} of ${all} working`)}
       {Verdict.Status === 'warning' && Verdict.Detail !== '' && `. ${Verdict.Detail}`}
     </Mark>
   );
+}
+
+/**
+ * The working instances of a service, short enough for a table. If its proxies are the reason why
+ * it is down, the number would mislead.
+ */
+export function shareOf(
+  { Verdict, InstanceCount, InstancesCritical }: api.UiService,
+  write: (usable: string, all: string) => string,
+): string {
+  const usable = InstanceCount - InstancesCritical;
+  if (usable > 0 && Verdict.Status === 'critical') return 'no proxy works';
+  return write(usable.toLocaleString('en'), InstanceCount.toLocaleString('en'));
 }
 
 /** Sorts services by their verdict, the worst first, and then by name. */

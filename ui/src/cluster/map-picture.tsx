@@ -7,7 +7,8 @@ const LABEL_WIDTH = 64;
 const PADDING = 14;
 const BADGE = { width: 62, height: 20 };
 /** A narrow screen scrolls the picture rather than shrink it further, so that it stays legible. */
-const SCALE_MIN = 0.7;
+const SCALE_MIN = 0.68;
+const SCALE = 1.2;
 
 interface PictureProps {
   readonly own: string;
@@ -25,8 +26,8 @@ export function Picture({ own, others, states }: PictureProps): JSX.Element {
       <svg
         role="img"
         aria-label="Datacenters and the links between them; the list below says the same"
-        width={width + 2}
-        height={height + 2}
+        width={(width + 2) * SCALE}
+        height={(height + 2) * SCALE}
         viewBox={`-1 -1 ${width + 2} ${height + 2}`}
         style={{ minWidth: `${width * SCALE_MIN}px` }}
       >

@@ -48,7 +48,7 @@ function workingText(instances: HealthCounts): string {
   const [usable, total] = [usableOf(instances), totalOf(instances)];
   if (total === 1) return `The only instance ${usable === 1 ? 'works' : 'fails'}`;
   const all = countOf(total, 'instance');
-  if (usable === total) return `All ${all} work`;
+  if (usable === total) return total === 2 ? 'Both instances work' : `All ${all} work`;
   if (usable === 0) return `None of ${all} works`;
   return `${usable.toLocaleString('en')} of ${all} ${usable === 1 ? 'works' : 'work'}`;
 }

@@ -87,11 +87,11 @@ test.each([
   [[0, 0, 1], [0, 0, 0], 'critical: The only instance fails. '],
   [[3, 0, 0], [3, 0, 0], 'passing: All 3 instances work. '],
   [[1, 0, 2], [1, 0, 2], 'warning: 1 of 3 instances works. '],
-  [[1, 1, 0], [0, 0, 0], 'warning: All 2 instances work. 1 instance has a warning.'],
+  [[1, 1, 0], [0, 0, 0], 'warning: Both instances work. 1 instance has a warning.'],
   [
     [2, 0, 0],
     [1, 0, 1],
-    'warning: All 2 instances work. The service mesh reaches 1 of 2 instances.',
+    'warning: Both instances work. The service mesh reaches 1 of 2 instances.',
   ],
   [
     [1, 0, 0],
