@@ -10,9 +10,9 @@ const REGISTER = '/v1/agent/service/register';
 
 /** The closed federation, with a client agent in its primary datacenter. */
 export function createWithClient(directory) {
-  const federation = createClosedFederation(directory);
+  const federation = createClosedFederation(directory, { frankfurt: 1, oregon: 1, singapore: 1 });
   const client = new AgentProcess({
-    ...{ directory, name: 'app-1', host: '127.0.45.21', token: ROOT },
+    ...{ directory, name: 'app-1', host: '127.0.45.91', token: ROOT },
     flags: ['-datacenter=frankfurt'],
     config: {
       acl: { enabled: true, default_policy: 'deny', tokens: { agent: ROOT } },
@@ -40,7 +40,7 @@ export async function findWrongPort(visitor, { servers: [server], client }) {
   await client.put(REGISTER, { Name: 'billing', Port: 8089, Check });
   await visitor.follow('Service billing is down');
   await visitor.sees('The only instance fails.');
-  await visitor.sees(/127\.0\.45\.21:8089.*refused/);
+  await visitor.sees(/127\.0\.45\.91:8089.*refused/);
   await visitor.sees('Start billing, or correct the port in its definition.');
   const tookMs = performance.now() - beganAtMs;
   console.log(`    the reason was read ${(tookMs / 1000).toFixed(1)} s after the registration`);

@@ -23,6 +23,8 @@ import type { RequestCaller, ServerRole } from '../../src/request/server-role.js
 import { type Codec, isMalformed } from '../../src/store/codec.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 
+type Handler = (request: never, token: string, may: RequestCaller['may']) => unknown;
+
 /** The leader of a Raft group of one server. It commits every command at once. */
 class LoneLeader implements ServerRole {
   readonly holder: StateHolder;
@@ -34,12 +36,9 @@ class LoneLeader implements ServerRole {
   isKeeping = false;
   /** How many watches on the state belong to cached answers, as opposed to waiting reads. */
   keptCount = 0;
-  readonly #served: ReadonlyMap<string, (request: never, token: string) => unknown>;
+  readonly #served: ReadonlyMap<string, Handler>;
 
-  constructor(
-    served: ReadonlyMap<string, (request: never, token: string) => unknown>,
-    holder: StateHolder,
-  ) {
+  constructor(served: ReadonlyMap<string, Handler>, holder: StateHolder) {
     this.#served = served;
     this.holder = holder;
   }
@@ -76,10 +75,10 @@ class LoneLeader implements ServerRole {
   onLeaderChanged(): () => void {
     return () => undefined;
   }
-  async serve(name: string, request: unknown, { token }: RequestCaller): Promise<unknown> {
+  async serve(name: string, request: unknown, { token, may }: RequestCaller): Promise<unknown> {
     const answer = this.#served.get(name);
     if (answer === undefined) throw new RequestError('INTERNAL', `nothing serves ${name}`);
-    return answer(request as never, token);
+    return answer(request as never, token, may);
   }
 }
 
@@ -89,7 +88,7 @@ export class MemoryRequester implements Requester {
    * Handlers for the endpoints that do not use the replicated state, by endpoint name. Tests set
    * them.
    */
-  readonly served: Map<string, (request: never, token: string) => unknown> = new Map();
+  readonly served: Map<string, Handler> = new Map();
   /** The options of the last request. */
   lastOptions: ReadOptions = {};
   /** If set, every request fails with this error. */

@@ -6,6 +6,11 @@ import { QueryRunner } from '../../src/features/data/queries/server/query-runner
 import { GradualReturn } from '../../src/features/data/summary/gradual-return.js';
 import { caFound } from '../../src/features/mesh/authority/endpoints.js';
 import type { AgentRouteContext } from '../../src/features/operations/agent/local-agent.js';
+import {
+  type DetailRequest,
+  serviceDetail,
+  uiService,
+} from '../../src/features/operations/ui/service-detail.js';
 import { allRoutes } from '../../src/features/registry.js';
 import { type RouteRights, routeRights } from '../reference/route-rights.js';
 import { ClosedDatacenter } from '../support/closed-datacenter.js';
@@ -158,6 +163,9 @@ beforeEach(async () => {
     runner.run(request, { token }),
   );
   requester.served.set('Catalog.Datacenters', () => ['dc1']);
+  requester.served.set(uiService.name, (request: DetailRequest, _token, may) =>
+    serviceDetail(state(), request, may),
+  );
   requester.served.set(caFound.name, () => ({}));
   const made = async (method: string, path: string, body: unknown): Promise<string> => {
     const answer = await ask(method, path, 'root', body);

@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RequestOptions } from '../../../request/requester.js';
 import { catalogDatacenters } from '../../data/catalog/endpoints.js';
@@ -76,11 +77,14 @@ async function allServicesView(
 ): Promise<readonly api.UiDatacenterServices[]> {
   const datacenters = await requester.serve(catalogDatacenters, {}, request.options);
   const options = { ...partOptions(request, clock), consistency: 'stale' } as const;
-  return await Promise.all(
+  const all = await Promise.all(
     datacenters.map(async (datacenter) => {
       const found = await part(requester.read(uiServices, {}, { ...options, datacenter }));
       const Services = mapPart(found, ({ value }) => value.map(countedServiceView));
       return { Datacenter: datacenter, Services };
     }),
   );
+  if (all.every(({ Services }) => Services.Denied))
+    throw new HttpError(403, all[0]?.Services.Error ?? '');
+  return all;
 }
