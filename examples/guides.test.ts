@@ -8,6 +8,8 @@ import { afterEach, expect, test } from 'vitest';
 import { eventually } from '../test-support/eventually.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+/** The packages that the guides use. `npm run e2e -- publish` sets a project that has installed them. */
+const modules = join(process.env['GUIDES_PROJECT'] ?? root, 'node_modules');
 
 /** A step of a guide: a file to save, commands to type, the expected output, or Ctrl-C. */
 type Step =
@@ -61,10 +63,10 @@ test.each([
   const folder = mkdtempSync(join(tmpdir(), `konsul-${guide}-`));
   folders.push(folder);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  symlinkSync(`${root}node_modules`, join(folder, 'node_modules'));
+  symlinkSync(modules, join(folder, 'node_modules'));
   const env = {
     ...process.env,
-    PATH: `${root}node_modules/.bin:${process.env['PATH']}`,
+    PATH: `${modules}/.bin:${process.env['PATH']}`,
     CONSUL_HTTP_ADDR: `${host}:8500`,
   };
   const moved = (text: string): string =>

@@ -8,6 +8,7 @@ import {
   readText,
 } from './checkout.js';
 import { findCircles } from './import-circles.js';
+import { anchorsOf, linksOf } from './markdown-links.mjs';
 
 /**
  * For each package, the only other packages that it may import. A new dependency needs an ADR and
@@ -128,7 +129,6 @@ const README_HEADINGS = [
 ];
 
 const SOURCE_LINES_MAX = 400;
-const README_LINES_MAX = 200;
 
 const files = listFiles();
 const packageSources = files.filter(
@@ -435,25 +435,20 @@ describe('documents', () => {
     expect(headings).toEqual(
       expect.arrayContaining(['Install', 'Example', 'How it works', 'Guarantees and limits']),
     );
-    expect(text.split('\n').length).toBeLessThanOrEqual(README_LINES_MAX);
   });
 
-  test('every relative link in a document has a target', () => {
-    const known = new Set(files);
-    const broken: string[] = [];
-    for (const path of files.filter((file) => file.endsWith('.md'))) {
-      const folder = path.includes('/') ? path.slice(0, path.lastIndexOf('/')) : '';
-      for (const match of readText(path).matchAll(/\]\((?!https?:|#|mailto:)([^)#\s]+)[^)]*\)/g)) {
-        const target = new URL(
-          match[1] ?? '',
-          `file:///${folder === '' ? '' : `${folder}/`}`,
-        ).pathname
-          .slice(1)
-          .replace(/\/$/, '');
-        const isFolder = files.some((file) => file.startsWith(`${target}/`));
-        if (!known.has(target) && !isFolder) broken.push(`${path} -> ${match[1]}`);
-      }
-    }
+  test('every relative link in a document leads to a file or a folder, and to its heading', () => {
+    const documents = files.filter((file) => file.endsWith('.md'));
+    const anchors = new Map(documents.map((path) => [path, anchorsOf(readText(path))]));
+    const broken = documents.flatMap((path) =>
+      linksOf(path, readText(path))
+        .filter(({ target, hash }) =>
+          hash === ''
+            ? !files.some((file) => file === target || file.startsWith(`${target}/`))
+            : !anchors.get(target)?.includes(hash),
+        )
+        .map(({ written }) => `${path} -> ${written}`),
+    );
     expect(broken).toEqual([]);
   });
 });

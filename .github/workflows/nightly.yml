@@ -45,5 +45,6 @@ jobs:
       - run: npm run e2e -- history
       - run: npm run e2e -- large-values
       - run: npm run e2e -- demo
+      - run: npm run e2e -- publish
       - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools

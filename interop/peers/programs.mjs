@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 
 /** The package of each program. Versions are fixed, because the tests list known differences. */
 const PACKAGES = {
+  actionlint: 'actionlint=1.7.12',
   consul: 'consul=1.7.3',
   vault: 'vault=2.0.1',
   nomad: 'nomad=1.11.3',

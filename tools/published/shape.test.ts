@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { publint } from 'publint';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { publishedPackageNames, readManifest, rootDirectory } from '../checkout.js';
+import { packPackages } from '../release/pack.mjs';
 
 const names = publishedPackageNames();
 const scratch = mkdtempSync(join(tmpdir(), 'konsul-published-'));
@@ -22,14 +23,9 @@ function specifiers(name: string): string[] {
 }
 
 beforeAll(() => {
-  for (const name of names) {
-    const output = run(
-      'npm',
-      ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch],
-      `${rootDirectory}packages/${name}`,
-    );
-    const [packed] = JSON.parse(output) as { filename: string }[];
-    tarballs.set(name, join(scratch, packed?.filename ?? ''));
+  const repository = { url: 'https://git.example.org/someone/konsul', commit: '0123abc' };
+  for (const { name, tarball } of packPackages(repository, scratch)) {
+    tarballs.set(name.slice('@konsul/'.length), tarball);
   }
   const dependencies = Object.fromEntries(
     names.map((name) => [`@konsul/${name}`, `file:${tarballs.get(name)}`]),
@@ -47,7 +43,7 @@ afterAll(() => {
 });
 
 test.each(names)('%s passes publint', async (name) => {
-  const { messages } = await publint({ pkgDir: `${rootDirectory}packages/${name}`, strict: true });
+  const { messages } = await publint({ pkgDir: `${scratch}/packages/${name}`, strict: true });
   expect(messages).toEqual([]);
 });
 

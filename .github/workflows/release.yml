@@ -1,0 +1,28 @@
+# Publishes the @konsul/* packages when a tag such as v1.2.3 is pushed. See CONTRIBUTING.md.
+name: release
+on:
+  push: { tags: ["v*"] }
+permissions: { contents: read }
+concurrency: release
+jobs:
+  check:
+    uses: ./.github/workflows/ci.yml
+  publish:
+    needs: check
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    # The identity token signs the provenance.
+    permissions: { contents: read, id-token: write }
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v4
+        with: { node-version: 24 }
+      - name: The tag names the version
+        run: |
+          version=$(node -p 'require("./package.json").version')
+          [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "The tag must be v$version."; exit 1; }
+      - run: npm ci --ignore-scripts
+      - run: npm run build
+      - run: node tools/release/publish.mjs --registry "$(npm config get registry)" --provenance
+        env: { NPM_TOKEN: "${{ secrets.NPM_TOKEN }}" }

@@ -1,0 +1,20 @@
+import type { Manifest } from '../checkout.js';
+
+export interface Repository {
+  readonly url: string;
+  readonly commit: string;
+}
+
+export interface Package {
+  readonly folder: string;
+  readonly manifest: Manifest;
+}
+
+export function repositoryOf(env: Readonly<Record<string, string | undefined>>): Repository;
+export function packagesInOrder(): Package[];
+export function manifestForRegistry(one: Package, repository: Repository): object;
+export function documentForRegistry(path: string, repository: Repository): string;
+export function packPackages(
+  repository: Repository,
+  destination: string,
+): { name: string; version: string; tarball: string }[];
