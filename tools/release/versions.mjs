@@ -1,6 +1,6 @@
 // Knows every place that names the version of Konsul. The programs read it from their package.json.
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const VERSION = String.raw`\d+\.\d+\.\d+(?:-[a-z]+(?:\.\d+)?)?`;
@@ -24,7 +24,8 @@ export function filesWithVersion(root, version) {
   const list = (...patterns) =>
     execFileSync('git', ['ls-files', '-z', ...patterns], { cwd: root, encoding: 'utf8' })
       .split('\0')
-      .filter((path) => path !== '');
+      // Git still lists the changesets that were just deleted.
+      .filter((path) => path !== '' && existsSync(join(root, path)));
   const changed = new Map();
   const rewrite = (path, change) => {
     const text = readFileSync(join(root, path), 'utf8');
