@@ -186,7 +186,7 @@ const holdingCases: readonly ContractCase<LogStoreMedium>[] = [
 ];
 
 /**
- * Black-box test cases for the rules of {@link LogStore}. Run each case on a fresh
+ * Black-box test cases for the rules of `LogStore`. Run each case on a fresh
  * `LogStoreMedium`.
  */
 export const logStoreContract: readonly ContractCase<LogStoreMedium>[] = [

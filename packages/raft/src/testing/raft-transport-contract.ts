@@ -157,7 +157,7 @@ const messageCases: readonly ContractCase<RaftTransportPair>[] = [
 ];
 
 /**
- * Test cases for the rules of {@link RaftTransport}. Run each case on a fresh pair of transports.
+ * Test cases for the rules of `RaftTransport`. Run each case on a fresh pair of transports.
  */
 export const raftTransportContract: readonly ContractCase<RaftTransportPair>[] = [
   ...messageCases,

@@ -244,7 +244,7 @@ export const streamExchangeContract: readonly ContractCase<StreamPairSubject>[] 
   ...ending,
 ];
 
-/** All rules for a {@link StreamTransport}, on a network that loses nothing. */
+/** All rules for a `StreamTransport`, on a network that loses nothing. */
 export const streamTransportContract: readonly ContractCase<StreamSubject>[] = [
   ...streamExchangeContract,
   ...connecting,

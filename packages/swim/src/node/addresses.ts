@@ -119,7 +119,7 @@ export interface AnnouncedPlace {
 }
 
 /**
- * {@link announcedEndpoint} in the form that a core needs.
+ * `announcedEndpoint` in the form that a core needs.
  *
  * @throws SwimError INVALID_ADDRESS, naming the option, when no member could be reached at this address.
  */

@@ -1,0 +1,48 @@
+// `npm run docs` builds the manual and the reference of every entry point into site/. It ends with
+// 1 after a warning or a dead link.
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Application, Converter, ReflectionKind } from 'typedoc';
+import { packageEntries } from '../package-entries.mjs';
+import { packagesInOrder } from '../release/pack.mjs';
+import { useTemporaryFolder } from '../temporary-folder.mjs';
+import { findDeadLinks } from './dead-links.mjs';
+import { writePages } from './pages.mjs';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const site = `${root}site`;
+
+/** The name by which users import each entry point, by the path of its source. */
+const specifiers = new Map();
+const packages = packagesInOrder().map(({ folder, manifest: { name, description } }) => {
+  const modules = Object.entries(packageEntries(root + folder).libraries).map(([entry, source]) => {
+    const specifier = entry === 'index' ? name : `${name}/${entry}`;
+    specifiers.set(`${root}${folder}/${source}`, specifier);
+    return specifier;
+  });
+  return { name, folder, description, modules };
+});
+
+useTemporaryFolder();
+const { index, sections } = writePages(mkdtempSync(join(tmpdir(), 'pages-')), packages);
+const app = await Application.bootstrap({
+  options: `${root}typedoc.json`,
+  entryPoints: [...specifiers.keys()],
+  readme: index,
+  projectDocuments: sections,
+});
+app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
+  if (!reflection.kindOf(ReflectionKind.Module)) return;
+  const source = context.getSymbolFromReflection(reflection).declarations[0].fileName;
+  reflection.name = specifiers.get(source);
+});
+
+const project = await app.convert();
+if (project === undefined) process.exit(1);
+app.validate(project);
+await app.generateDocs(project, site);
+for (const line of findDeadLinks(site)) app.logger.error(`Dead link: ${line}`);
+if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exit(1);
+process.stdout.write('Open site/index.html in a browser.\n');

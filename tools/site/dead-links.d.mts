@@ -1,0 +1,1 @@
+export function findDeadLinks(folder: string): string[];

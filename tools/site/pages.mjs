@@ -1,0 +1,105 @@
+// Arranges the Markdown documents as a tree of pages for TypeDoc, and writes them into a folder.
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { linksOf, rewriteLinks } from '../markdown-links.mjs';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const INDEX = 'docs/README.md';
+/** Browsers show these files as they are. Other files get a page, or they would be downloaded. */
+const MEDIA = /\.(png|svg|json)$/;
+
+const files = execFileSync('git', ['ls-files', '-zco', '--exclude-standard'], { cwd: root })
+  .toString()
+  .split('\0');
+const read = (path) => readFileSync(root + path, 'utf8');
+const titleOf = (text) => /^# (.+)$/m.exec(text)?.[1].replaceAll('`', '');
+
+/**
+ * Writes the manual's index and all that it leads to. Each section of the index is a page at the
+ * top. Every other page stands below the nearest page that links to it.
+ *
+ * @param {{ name: string, folder: string, description: string, modules: string[] }[]} packages
+ * @returns {{ index: string, sections: string[] }} the paths of these pages in `folder`.
+ */
+export function writePages(folder, packages) {
+  const index = `${read(INDEX)}\n${packagesSection(packages)}`;
+  const sections = index
+    .split(/^#(?=# )/m)
+    .slice(1)
+    .map((text, at) => ({ path: `docs/section-${at}.md`, text }));
+  const overview = { path: 'README.md', text: read('README.md'), title: 'Overview' };
+  const top = [overview, ...sections];
+  const known = new Set([INDEX, overview.path]);
+  const write = (path, text) => {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  };
+  const linkToPages = (path, text) =>
+    rewriteLinks(path, text, ({ written, target, hash }) =>
+      written === hash ? hash : `./${posix.relative(posix.dirname(path), pathOf(target))}${hash}`,
+    );
+
+  // The loop also visits the pages that it adds.
+  const queue = [...sections, overview];
+  for (const { path, text, title = titleOf(text) } of queue) {
+    const children = [];
+    for (const { target } of linksOf(path, text)) {
+      const child = pathOf(target);
+      if (known.has(child) || target === path) continue;
+      // A decision belongs to the list of decisions, whichever page mentions it first.
+      if (child.startsWith('docs/adr/') && path !== pathOf('docs/adr')) continue;
+      known.add(child);
+      if (MEDIA.test(child)) {
+        write(child, '');
+        copyFileSync(root + child, join(folder, child));
+      } else {
+        children.push(posix.relative(posix.dirname(path), child));
+        queue.push(pageOf(target));
+      }
+    }
+    const front = `title: ${JSON.stringify(title)}\nchildren: ${JSON.stringify(children)}`;
+    write(path, `---\n${front}\n---\n${linkToPages(path, text)}`);
+  }
+  write(INDEX, linkToPages(INDEX, index));
+  return { index: join(folder, INDEX), sections: top.map(({ path }) => join(folder, path)) };
+}
+
+function packagesSection(packages) {
+  const rows = packages.map(({ name, folder, description, modules }) => {
+    const reference = modules.map(
+      (module) => `{@link "${module}" | ${module.slice(name.length) || 'main'}}`,
+    );
+    const changes = `[Changes](../${folder}/CHANGELOG.md).`;
+    return `- [\`${name}\`](../${folder}/README.md): ${description} ${changes} API: ${reference.join(', ')}.\n`;
+  });
+  return `## Packages\n\n${rows.join('')}`;
+}
+
+/** The path under which the site has a file or a folder of the checkout. */
+function pathOf(target) {
+  if (target.endsWith('.md') || MEDIA.test(target)) return target;
+  return files.includes(`${target}/README.md`) ? `${target}/README.md` : `${target}.md`;
+}
+
+/** A document as it is, a source file as code, or a folder as a list. */
+function pageOf(target) {
+  const path = pathOf(target);
+  if (path.endsWith('/CHANGELOG.md')) {
+    const text = read(path);
+    return { path, text, title: `${titleOf(text)}: changes` };
+  }
+  if (files.includes(path)) return { path, text: read(path) };
+  if (files.includes(target)) {
+    const language = /\.(ts|js|hcl|yaml|yml)$/.exec(target)?.[1] ?? 'text';
+    return { path, text: `# ${target}\n\n\`\`\`${language}\n${read(target)}\`\`\`\n` };
+  }
+  const inside = files.filter((file) => file.startsWith(`${target}/`));
+  if (inside.length === 0) throw new Error(`A link leads to ${target}, which does not exist.`);
+  const lines = inside.map((file) => {
+    const label = file.endsWith('.md') ? titleOf(read(file)) : file.slice(target.length + 1);
+    return `- [${label}](${posix.relative(posix.dirname(path), file)})\n`;
+  });
+  return { path, text: `# ${target === 'docs/adr' ? 'Decisions' : target}\n\n${lines.join('')}` };
+}
