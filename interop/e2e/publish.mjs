@@ -50,7 +50,8 @@ const MANAGERS = {
         npmRegistryServer: usual,
         npmScopes: { konsul: { npmRegistryServer: local } },
         unsafeHttpWhitelist: [new URL(local).hostname],
-        npmMinimalAgeGate: 0,
+        // Yarn refuses other packages in the first day after they were published.
+        npmPreapprovedPackages: ['@konsul/*'],
         globalFolder: cache,
         enableTelemetry: false,
       }),

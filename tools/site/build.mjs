@@ -32,6 +32,7 @@ const app = await Application.bootstrap({
   entryPoints: [...specifiers.keys()],
   readme: index,
   projectDocuments: sections,
+  markdownItLoader: (parser) => parser.core.ruler.push('plain-headings', plainHeadings),
 });
 app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
   if (!reflection.kindOf(ReflectionKind.Module)) return;
@@ -46,3 +47,11 @@ await app.generateDocs(project, site);
 for (const line of findDeadLinks(site)) app.logger.error(`Dead link: ${line}`);
 if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exit(1);
 process.stdout.write('Open site/index.html in a browser.\n');
+
+/** Turns the code in headings into text. TypeDoc would leave it out of anchors and of the contents. */
+function plainHeadings({ tokens }) {
+  const headings = tokens.filter((_, at) => tokens[at - 1]?.type === 'heading_open');
+  for (const part of headings.flatMap(({ children }) => children)) {
+    if (part.type === 'code_inline') part.type = 'text';
+  }
+}

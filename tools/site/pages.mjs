@@ -41,8 +41,9 @@ export function writePages(folder, packages) {
       written === hash ? hash : `./${posix.relative(posix.dirname(path), pathOf(target))}${hash}`,
     );
 
-  // The loop also visits the pages that it adds.
-  const queue = [...sections, overview];
+  // The loop also visits the pages that it adds. The last sections come first, so that examples,
+  // reports and tests stand below them, and not below a guide that mentions them.
+  const queue = top.toReversed();
   for (const { path, text, title = titleOf(text) } of queue) {
     const children = [];
     for (const { target } of linksOf(path, text)) {
@@ -69,12 +70,12 @@ export function writePages(folder, packages) {
 function packagesSection(packages) {
   const rows = packages.map(({ name, folder, description, modules }) => {
     const reference = modules.map(
-      (module) => `{@link "${module}" | ${module.slice(name.length) || 'main'}}`,
+      (module) => `{@link "${module}" ${module.slice(name.length) || 'main'}}`,
     );
-    const changes = `[Changes](../${folder}/CHANGELOG.md).`;
-    return `- [\`${name}\`](../${folder}/README.md): ${description} ${changes} API: ${reference.join(', ')}.\n`;
+    const changes = `[Changes](../${folder}/CHANGELOG.md)`;
+    return `| [${name}](../${folder}/README.md) | ${description} ${changes} | ${reference.join(', ')} |\n`;
   });
-  return `## Packages\n\n${rows.join('')}`;
+  return `## Packages\n\n| package | subject | API |\n| --- | --- | --- |\n${rows.sort().join('')}`;
 }
 
 /** The path under which the site has a file or a folder of the checkout. */
