@@ -19,3 +19,15 @@ test('the timeout of a part survives a garbage collection', async () => {
   await ended;
   expect(signal.reason).toMatchObject({ name: 'TimeoutError' });
 });
+
+test('the calls to many datacenters share a signal without a warning in the log', async () => {
+  const request = { options: {}, signal: new AbortController().signal };
+  const { signal } = partOptions(request, new VirtualClock());
+  const warnings: string[] = [];
+  const note = ({ name }: Error): number => warnings.push(name);
+  process.on('warning', note);
+  for (let count = 0; count < 40; count += 1) signal?.addEventListener('abort', () => count);
+  await nextTurn();
+  process.off('warning', note);
+  expect(warnings).not.toContain('MaxListenersExceededWarning');
+});

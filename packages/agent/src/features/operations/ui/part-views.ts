@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type * as api from '@konsul/client/api';
 import { type Clock, timeoutSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
@@ -35,6 +36,8 @@ export function partOptions(
   { options, signal }: Pick<ApiRequest, 'options' | 'signal'>,
   clock: Clock,
 ): RequestOptions {
-  const timeout = timeoutSignal(clock, PART_TIMEOUT_MS);
-  return { ...options, signal: AbortSignal.any([signal, timeout]) };
+  const shared = AbortSignal.any([signal, timeoutSignal(clock, PART_TIMEOUT_MS)]);
+  // Each call listens to the signal, and some answers call every datacenter.
+  setMaxListeners(0, shared);
+  return { ...options, signal: shared };
 }
