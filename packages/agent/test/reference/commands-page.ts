@@ -18,7 +18,7 @@ value, and is off unless its description names another default; \`-flag=false\` 
 \`konsul COMMAND -help\` shows a command's description, examples and flags in the terminal. The exit code is 0 on success.
 
 Every command that lists something takes \`-format=json\`, and then prints only JSON to standard output, also for an empty
-list. The commands that Consul has print the objects of the [HTTP API](agent-http-bodies.md).
+list. Most of them print the objects of the [HTTP API](agent-http-bodies.md).
 
 If a command finds nothing under a name, it suggests a similar name on standard error, from those that its token may
 see. Keys are suggested only on a terminal.

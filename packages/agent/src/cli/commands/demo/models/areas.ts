@@ -49,10 +49,10 @@ export const areas: DemoModel = {
       expectation: 'the other area does not notice',
       agents: nodes,
       async run(stage) {
-        const lost = stage.cluster.children.find(({ node }) => node.datacenter === 'singapore');
-        await lost?.kill();
-        stage.show('singapore', `kill -9 ${lost?.pid}   # its only server`, '');
+        const lost = [stage.nodeOf('singapore')];
+        await stage.kill(lost, 'the only server of singapore');
         const { exitCode, text } = await putTo(stage, 'amsterdam', 'new-york');
+        await stage.restart(lost);
         return { holds: exitCode === 0, saw: text };
       },
     },

@@ -47,12 +47,11 @@ export const lan: DemoModel = {
     },
     {
       title: 'One of the machines loses its power',
-      expectation: 'gossip notices that, and the name leads to the other machine alone',
+      expectation:
+        'gossip notices that, and the name leads to the other machine alone until this one returns',
       agents: nodes,
       async run(stage) {
-        const lost = stage.cluster.children.find(({ node }) => node === one);
-        await lost?.kill();
-        stage.show(one, `kill -9 ${lost?.pid}`, '');
+        await stage.kill([one], one.name);
         await stage.until(async () => {
           const { text } = await stage.ask(two, 'members', '-status=failed');
           return text.includes(one.name) ? true : undefined;
@@ -60,6 +59,7 @@ export const lan: DemoModel = {
         await stage.konsul(two, 'members');
         const packet = await dig(stage, two, { ...QUESTION, isWanted: hasCount(1) });
         const ports = portsOf(packet).join(' ');
+        await stage.restart([one]);
         return { holds: ports === '8082', saw: `ports ${ports}` };
       },
     },

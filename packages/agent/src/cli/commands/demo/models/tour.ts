@@ -31,7 +31,7 @@ export const tour: DemoModel = {
       `export KONSUL_HTTP_ADDR=${httpAddressOf(place)}`,
       `${program} datacenter list`,
       `${program} service get -all-datacenters shop`,
-      `${program} rollout start -wave=dc1 -hold=5s -wait ${CURRENCY_KEY}=CHF`,
+      `${program} rollout start -wave=dc1 -hold=5s -wait ${CURRENCY_KEY}=GBP`,
       `${program} -help`,
     ];
   },

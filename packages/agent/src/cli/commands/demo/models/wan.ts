@@ -71,12 +71,11 @@ export const wan: DemoModel = {
       expectation: 'calls to san-francisco fail with the reason, and the others go on',
       agents: nodes,
       async run(stage) {
-        const lost = stage.cluster.children.find(({ node }) => node === sanFrancisco);
-        await lost?.kill();
-        stage.show('san-francisco', `kill -9 ${lost?.pid}   # its only server`, '');
+        await stage.kill([sanFrancisco], 'the only server of san-francisco');
         const read = (name: string): string[] => ['kv', 'get', `-datacenter=${name}`, 'hello'];
         const gone = await stage.konsul('new-york', ...read('san-francisco'));
         const well = await stage.konsul('new-york', ...read('amsterdam'));
+        await stage.restart([sanFrancisco]);
         return {
           holds: gone.exitCode !== 0 && well.text === 'world',
           saw: `${gone.text}; ${well.text}`,

@@ -5,6 +5,7 @@ import type { DemoStage } from '../stage.js';
 import { clientOf, demoNodes } from '../tour-topology.js';
 
 const START = ['rollout', 'start', '-id=typo', '-wave=dc1', `${CURRENCY_KEY}=EURO`];
+const CORRECT = ['rollout', 'start', '-wave=dc1', '-hold=2s', '-wait', `${CURRENCY_KEY}=CHF`];
 
 /** Shows how a value that breaks a service is rolled back before it gets past the first wave. */
 export const rolloutStep: DemoStep<DemoStage> = {
@@ -14,7 +15,7 @@ export const rolloutStep: DemoStep<DemoStage> = {
     'A rollout changes global data in waves, here dc1 first. If a check fails, the rollout halts',
     'and the old value returns.',
   ],
-  expectation: 'the old value is back in dc1, its shop has recovered, and dc2 never served EURO',
+  expectation: 'dc1 got EUR back by itself, dc2 never served EURO, and a good value reached both',
   agents: demoNodes,
   async run(stage) {
     for (const shop of [shopIn(stage, 'dc1'), shopIn(stage, 'dc2')]) await shop.start();
@@ -34,8 +35,11 @@ export const rolloutStep: DemoStep<DemoStage> = {
     const { text } = await stage.konsul('dc1', 'kv', 'get', CURRENCY_KEY);
     const isBack = text === 'EUR' && (await shopIn(stage, 'dc1').untilHealthy());
     const isUntouched = (await indexInSecondWave(stage)) === before;
+    await stage.prepare('dc1', ...CORRECT);
+    await stage.untilPrinted('dc2', ['kv', 'get', CURRENCY_KEY], 'CHF');
+    const good = await stage.konsul('dc2', 'kv', 'get', CURRENCY_KEY);
     return {
-      holds: isBack && isUntouched && reason?.includes('shop') === true,
+      holds: good.text === 'CHF' && isBack && isUntouched && reason?.includes('shop') === true,
       saw: `${reason ?? 'no rollback'}; dc1 recovered: ${isBack}; dc2 untouched: ${isUntouched}`,
     };
   },
