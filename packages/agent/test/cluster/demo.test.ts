@@ -95,16 +95,15 @@ test('the demo tells its story in at most 120 lines, and ends with everything gr
   for (const [, datacenter, address] of text().matchAll(/(dc\d) client-1 +pid \d+ +(http\S+)/g)) {
     const client = new ApiClient(fetchTransport({ address: address ?? '' }));
     const checks = await client.call('GET /v1/health/state/*state', { params: { state: 'any' } });
-    // Four agents and the shop.
-    expect(
-      checks.map(({ Status }) => Status),
-      datacenter,
-    ).toEqual(Array(5).fill('passing'));
+    expect(checks.map(({ CheckID }) => CheckID)).toContain('service:shop');
+    expect(checks.filter(({ Status }) => Status !== 'passing')).toEqual([]);
     const members = await client.call('GET /v1/agent/members');
     expect(
       members?.map(({ Status }) => Status),
       datacenter,
     ).toEqual([ALIVE, ALIVE, ALIVE, ALIVE]);
+    const { Rollouts, DownServices } = await client.call('GET /v1/internal/ui/now');
+    expect([Rollouts.Value, DownServices]).toEqual([[], []]);
     for (const name of ['dc1', 'dc2', 'shop']) {
       const { Causes } = await client.call('GET /v1/internal/explain/*name', { params: { name } });
       expect(Causes, `${name} in ${datacenter}`).toEqual([]);

@@ -170,3 +170,9 @@ test('nothing is suggested for a name that exists, is unlike all others, or is h
       expect(stderr).not.toMatch(/billing|readers|Did you mean/);
     }
   }));
+
+test('a mistyped subcommand gets a suggestion', async () => {
+  const { code, stderr } = await new FakeHost().run('kv', 'gte', 'a');
+  expect(code).toBe(1);
+  expect(stderr).toContain('did you mean "get"?');
+});

@@ -2,7 +2,6 @@ import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { federationStatus } from '../../global/federation/endpoints.js';
 import { rolloutList } from '../../governance/rollouts/endpoints.js';
-import { isActive, type Rollout } from '../../governance/rollouts/model.js';
 import { rolloutView } from '../../governance/rollouts/views.js';
 import { reachList } from '../../links/reach/endpoints.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
@@ -13,6 +12,7 @@ import { uiCauses, uiChanges, uiServices } from './endpoints.js';
 import { certificatesOf } from './expiring-certificates.js';
 import { uiOpinions } from './opinions.js';
 import { mapPart, part, partOptions } from './part-views.js';
+import { rolloutNews } from './rollout-news.js';
 import {
   causeView,
   certificateView,
@@ -27,8 +27,6 @@ import {
 /** The maximum length of the lists of failed members and of services that are down. */
 const FAILED_COUNT_MAX = 50;
 const CHANGE_COUNT_MAX = 6;
-/** How long a halted rollout is shown on the web interface's start page. */
-const HALT_SHOWN_MS = 3_600_000;
 
 /**
  * Collects everything that the web interface's start page shows. Each part comes from its own
@@ -81,17 +79,9 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
     Certificates: (causes.Value?.value.causes ?? []).flatMap(certificatesOf).map(certificateView),
     Reached: mapPart(reached, (all) => all.map(routeView)),
     GlobalData: globalData,
-    Rollouts: mapPart(rollouts, ({ value }) =>
-      value.filter((one) => isNews(one, clock.wallMs())).map(rolloutView),
-    ),
+    Rollouts: mapPart(rollouts, ({ value }) => rolloutNews(value, clock.wallMs()).map(rolloutView)),
     Changes: mapPart(changes, (all) => all.slice(0, CHANGE_COUNT_MAX).map(changeView)),
   };
-}
-
-function isNews(rollout: Rollout, nowMs: number): boolean {
-  return (
-    isActive(rollout) || (rollout.state === 'halted' && nowMs - rollout.endedAtMs < HALT_SHOWN_MS)
-  );
 }
 
 async function membersView(
