@@ -82,9 +82,12 @@ export async function pageVerdict(browser, { at, token, kind, name }) {
     await response.finished();
     const shown = page.locator(view === 'map' ? '.datacenters > li' : 'main').first();
     const verdict = shown.locator('[data-verdict][data-examined]');
-    return plain(await verdict.getAttribute('data-verdict'), await verdict.innerText());
+    return plain(
+      await verdict.getAttribute('data-verdict'),
+      (await verdict.allInnerTexts()).join(' '),
+    );
   } catch (error) {
-    return `${error.message}\n${await page.locator('body').innerText()}`;
+    return `${error.message}\n${await page.locator('body').ariaSnapshot()}`;
   } finally {
     await page.close();
   }
