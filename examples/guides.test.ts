@@ -59,7 +59,11 @@ test.each([
   ['test-a-protocol', '127.0.91.4'],
   ['test-an-application', '127.0.91.5'],
   ['write-a-service', '127.0.91.6'],
-])('%s does what it says', async (guide, host) => {
+])('%s does what it says', async (guide, usualHost) => {
+  // The publish test may run beside the suite.
+  const host = process.env['GUIDES_PROJECT']
+    ? usualHost.replace('127.0.91.', '127.0.191.')
+    : usualHost;
   const folder = mkdtempSync(join(tmpdir(), `konsul-${guide}-`));
   folders.push(folder);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');

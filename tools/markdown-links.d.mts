@@ -1,4 +1,5 @@
 export interface Link {
+  readonly label: string;
   /** The address as the document has it. */
   readonly written: string;
   /** The path of the file or folder, from the root of the checkout. */

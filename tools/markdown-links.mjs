@@ -20,7 +20,7 @@ export function rewriteLinks(path, text, addressOf) {
     if (written === undefined || /^[a-z]+:/.test(written)) return whole;
     const [, file, hash] = /^([^#]*)(.*)$/.exec(written);
     const target = file === '' ? path : posix.join(posix.dirname(path), file).replace(/\/$/, '');
-    return `${mark}[${label}](${addressOf({ written, target, hash, isImage: mark === '!' })})`;
+    return `${mark}[${label}](${addressOf({ label, written, target, hash, isImage: mark === '!' })})`;
   });
 }
 

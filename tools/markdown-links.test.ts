@@ -3,9 +3,9 @@ import { anchorsOf, linksOf } from './markdown-links.mjs';
 
 test('links are resolved from the folder of their document', () => {
   const text = '[`a[0]` and\nmore](../a.md#b), ![map](map.png), [up](#top), [all](../adr/)';
-  expect(linksOf('docs/guides/x.md', text)).toEqual([
+  expect(linksOf('docs/guides/x.md', text)).toMatchObject([
     { written: '../a.md#b', target: 'docs/a.md', hash: '#b', isImage: false },
-    { written: 'map.png', target: 'docs/guides/map.png', hash: '', isImage: true },
+    { label: 'map', written: 'map.png', target: 'docs/guides/map.png', hash: '', isImage: true },
     { written: '#top', target: 'docs/guides/x.md', hash: '#top', isImage: false },
     { written: '../adr/', target: 'docs/adr', hash: '', isImage: false },
   ]);

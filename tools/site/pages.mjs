@@ -18,7 +18,8 @@ const titleOf = (text) => /^# (.+)$/m.exec(text)?.[1].replaceAll('`', '');
 
 /**
  * Writes the manual's index and all that it leads to. Each section of the index is a page at the
- * top. Every other page stands below the nearest page that links to it.
+ * top, and its pages have the names that it gives them. Every other page stands below the nearest
+ * page that links to it.
  *
  * @param {{ name: string, folder: string, description: string, modules: string[] }[]} packages
  * @returns {{ index: string, sections: string[] }} the paths of these pages in `folder`.
@@ -46,7 +47,7 @@ export function writePages(folder, packages) {
   const queue = top.toReversed();
   for (const { path, text, title = titleOf(text) } of queue) {
     const children = [];
-    for (const { target } of linksOf(path, text)) {
+    for (const { label, target } of linksOf(path, text)) {
       const child = pathOf(target);
       if (known.has(child) || target === path) continue;
       // A decision belongs to the list of decisions, whichever page mentions it first.
@@ -57,7 +58,8 @@ export function writePages(folder, packages) {
         copyFileSync(root + child, join(folder, child));
       } else {
         children.push(posix.relative(posix.dirname(path), child));
-        queue.push(pageOf(target));
+        const isInIndex = sections.some((section) => section.path === path);
+        queue.push({ ...(isInIndex && { title: label.replaceAll('`', '') }), ...pageOf(target) });
       }
     }
     const front = `title: ${JSON.stringify(title)}\nchildren: ${JSON.stringify(children)}`;
