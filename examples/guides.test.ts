@@ -71,6 +71,8 @@ test.each([
     text
       .replaceAll('127.0.0.1', host)
       .replaceAll('npx --no-install ', '')
+      // A checkout is built without declarations. `npm run typecheck` checks the guides' files there.
+      .replace(/^tsc /, process.env['GUIDES_PROJECT'] ? 'tsc ' : 'tsc --noCheck ')
       .replace('konsul agent -dev', `konsul agent -dev -bind=${host} -client=${host}`);
 
   // Skip the first section: it installs packages, which the test has already.
