@@ -1,5 +1,5 @@
 // Tests the web interface of real agents in Chromium. Run it after `npm run build`:
-//   node interop/web-interface.mjs [--only closed|outages] [--pictures FOLDER]
+//   node interop/web-interface.mjs [--only TOUR] [--pictures FOLDER]
 // Ends with 1 when a check fails, and prints SKIPPED when there is no Chromium.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -16,6 +16,7 @@ import * as outage from './web-interface/outage-steps.mjs';
 import * as pages from './web-interface/page-steps.mjs';
 import { steerRollouts } from './web-interface/rollout-steps.mjs';
 import * as services from './web-interface/service-steps.mjs';
+import { createShowcase, showHealthyFederation } from './web-interface/showcase.mjs';
 import { Visitor } from './web-interface/visitor.mjs';
 
 const CHROMIUM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
@@ -69,13 +70,16 @@ const tours = {
   },
   services: { create: services.createWithClient, steps: serviceSteps },
   outages: { create: createCluster, steps: outageSteps },
+  showcase: { create: createShowcase, steps: [showHealthyFederation] },
 };
 
 async function main() {
   const { values } = parseArgs({
     options: { only: { type: 'string' }, pictures: { type: 'string' } },
   });
-  for (const name of values.only === undefined ? Object.keys(tours) : [values.only]) {
+  // The showcase has many agents, and serves only its picture.
+  const names = Object.keys(tours).filter((name) => name !== 'showcase' || values.pictures);
+  for (const name of values.only === undefined ? names : [values.only]) {
     assert(Object.hasOwn(tours, name), `--only takes one of ${Object.keys(tours).join(', ')}`);
     await takeTour(tours[name], values.pictures);
   }

@@ -79,7 +79,7 @@ export async function loseDatacenter(visitor, { far }) {
   await far[0].stop('SIGKILL');
   await visitor.sees('dc2 is not reached');
   await visitor.page.locator('.explanation').getByText('nothing listens on its port').waitFor();
-  await visitor.takePicture('web-federation');
+  await visitor.takePicture('web-lost-datacenter');
   await visitor.turnTo('changes');
   await visitor.sees('The link to dc2 broke');
   await visitor.takePicture('web-changes');
