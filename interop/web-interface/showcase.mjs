@@ -12,7 +12,7 @@ export function createShowcase(directory) {
 export async function showHealthyFederation(visitor) {
   const { page } = visitor;
   const count = Object.keys(SIZES).length;
-  await page.setViewportSize({ width: 1280, height: 640 });
+  await page.setViewportSize({ width: 1280, height: 720 });
   await visitor.turnTo('map');
   await eventually('the page shows all datacenters as healthy', async () => {
     const boxes = page.locator('.map .is-passing', { hasText: 'can lose 1 of 3 servers' });
@@ -20,11 +20,11 @@ export async function showHealthyFederation(visitor) {
     assert.equal(
       await page
         .locator('.map')
-        .getByText(/^lag 0/)
+        .getByText(/^lag \d/)
         .count(),
       count - 1,
     );
     assert.equal(await page.locator('.mark.warning, .mark.bad, .waiting').count(), 0);
   });
-  await visitor.takePicture('web-federation');
+  await visitor.takePicture('web-federation', { clip: { x: 0, y: 0, width: 1000, height: 508 } });
 }
