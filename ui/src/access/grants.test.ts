@@ -26,3 +26,10 @@ test('rights are told with their datacenters', () => {
   );
   expect(grantsText({})).toBe('none');
 });
+
+test.each(['', ' ', ','])('a node with the datacenters "%s" is refused, not left out', (typed) => {
+  const nodes = [{ name: 'edge-1', datacenters: typed }];
+  expect(() => definitionOf({ ...draftOf(), nodes })).toThrow(
+    'Name the datacenter of the node edge-1.',
+  );
+});

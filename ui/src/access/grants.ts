@@ -70,7 +70,11 @@ export function draftOf(holder: Holder = {}): GrantsDraft {
   };
 }
 
-/** The fields of a request that tokens and roles have in common. */
+/**
+ * The fields of a request that tokens and roles have in common.
+ *
+ * @throws Error with a message for the user if a node has no datacenter.
+ */
 export function definitionOf(draft: GrantsDraft): api.AclGrantsDefinition {
   return {
     Policies: draft.policies.map((ID) => ({ ID })),
@@ -78,9 +82,14 @@ export function definitionOf(draft: GrantsDraft): api.AclGrantsDefinition {
       ServiceName: name.trim(),
       Datacenters: namesIn(datacenters),
     })),
-    NodeIdentities: draft.nodes.flatMap(({ name, datacenters }) =>
-      namesIn(datacenters).map((Datacenter) => ({ NodeName: name.trim(), Datacenter })),
-    ),
+    NodeIdentities: draft.nodes.flatMap(nodeIdentitiesOf),
     TemplatedPolicies: draft.templates,
   };
+}
+
+function nodeIdentitiesOf({ name, datacenters }: IdentityDraft): api.AclNodeIdentity[] {
+  const NodeName = name.trim();
+  const names = namesIn(datacenters);
+  if (names.length === 0) throw new Error(`Name the datacenter of the node ${NodeName}.`);
+  return names.map((Datacenter) => ({ NodeName, Datacenter }));
 }
