@@ -17,14 +17,14 @@ export function formatOf(key: string, text: string): Format {
   return YAML_START.test(text) ? 'YAML' : 'Text';
 }
 
-export interface Verdict {
+export interface SyntaxCheck {
   readonly kind: 'valid' | 'invalid' | 'unchecked';
   /** Empty for plain text. */
   readonly text: string;
 }
 
 /** Checks the syntax of a value. */
-export async function checkSyntax(format: Format, text: string): Promise<Verdict> {
+export async function checkSyntax(format: Format, text: string): Promise<SyntaxCheck> {
   if (format === 'Text') return { kind: 'unchecked', text: '' };
   if (format === 'YAML' && text.length > YAML_LENGTH_MAX) {
     return { kind: 'unchecked', text: 'The value is too large to be checked as YAML.' };
