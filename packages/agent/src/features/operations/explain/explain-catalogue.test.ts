@@ -106,3 +106,15 @@ test('a mistyped name leads to the nearest one that the caller may read', () => 
   ]);
   expect([nearest('wbe', 'web'), nearest('alhpa', 'alpha')]).toEqual(['', '']);
 });
+
+test('the search for a similar name ends early even if the caller may read no name', () => {
+  const count = 2500;
+  for (let at = 0; at < count; at += 1) register(`node-${at}`);
+  let askedCount = 0;
+  const mayNothing = (): boolean => {
+    askedCount += 1;
+    return false;
+  };
+  expect(nearestName(log.state, 'node-x', [], mayNothing)).toBe('');
+  expect(askedCount).toBeLessThan(count);
+});
