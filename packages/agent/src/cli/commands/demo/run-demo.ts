@@ -49,15 +49,18 @@ export async function runDemo(options: DemoOptions): Promise<number> {
   const { topology } = model;
   const site = { topology, places: await choosePlaces(topology, options.address) };
   await requireFreePorts(topology.nodes.flatMap((node) => portsOf(node, site)));
+  await removeLeftovers(tmpdir());
   const interrupt = new AbortController();
   const interrupted = aborted(interrupt.signal).then(() => EXIT_INTERRUPTED);
   // Stop on every signal: closing the terminal sends SIGHUP, which must stop the demo like Ctrl-C.
   const cancel = host.onSignal((signal) => interrupt.abort(new Error(`interrupted by ${signal}`)));
+  const directory = await makeDemoDirectory(tmpdir(), host.processId).catch((error: unknown) => {
+    cancel();
+    throw error;
+  });
   // This timer keeps the process alive even if all agents have died. The timers of `clock` do not
   // keep it alive.
   const presence = setInterval(() => undefined, PRESENCE_INTERVAL_MS);
-  await removeLeftovers(tmpdir());
-  const directory = await makeDemoDirectory(tmpdir(), host.processId);
   let cluster: DemoCluster | undefined;
   let walk: Promise<number> | undefined;
   try {

@@ -31,11 +31,13 @@ async function faultsIn(stage: DemoStage, datacenter: DemoDatacenter): Promise<r
     ['cluster', 'status'],
   ];
   const results = await Promise.all(commands.map((argv) => stage.ask(node, ...argv)));
-  const critical = await stage.http(node, '/v1/health/state/critical');
+  const checks = await Promise.all(
+    ['warning', 'critical'].map((state) => stage.http(node, `/v1/health/state/${state}`)),
+  );
   const absent = await stage.ask(node, 'members', '-status=failed|left|leaving');
   return [
     ...results.filter(({ exitCode }) => exitCode !== 0).map(({ text }) => text),
-    ...(critical.text.trim() === '[]' ? [] : [`critical checks: ${critical.text}`]),
+    ...checks.filter(({ text }) => text.trim() !== '[]').map(({ text }) => `checks: ${text}`),
     ...(absent.exitCode === 0 ? [absent.text] : []),
   ];
 }
