@@ -25,3 +25,21 @@ export function lagText({ Datacenter, GlobalData: { Value: data } }: api.UiDatac
   if (data.LagSeconds === null) return 'lag unknown';
   return `lag ${data.LagSeconds === 0 ? '0 s' : shortTimeOf(data.LagSeconds * 1000)}`;
 }
+
+/**
+ * Drops the last report on global data of each datacenter that is not reached. Routes are known
+ * sooner than states, and a lost datacenter must not look up to date meanwhile.
+ */
+export function withoutOutdated(
+  states: readonly api.UiDatacenter[],
+  others: readonly Pick<api.UiReachedDatacenter, 'Datacenter' | 'Route'>[],
+): readonly api.UiDatacenter[] {
+  const lost = new Set(
+    others.filter(({ Route }) => Route.length === 0).map((one) => one.Datacenter),
+  );
+  return states.map((state) =>
+    lost.has(state.Datacenter)
+      ? { ...state, GlobalData: { ...state.GlobalData, Value: null } }
+      : state,
+  );
+}

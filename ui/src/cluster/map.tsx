@@ -7,7 +7,7 @@ import { linkTo } from '../data/place';
 import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { primariesOf } from './datacenter-facts';
+import { primariesOf, withoutOutdated } from './datacenter-facts';
 import { Explain } from './explain';
 import { globalSentence, isGlobalDataWell } from './global-data';
 import { roundTripOf } from './map-layout';
@@ -40,10 +40,11 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
   const { Datacenter: own = '', Reached: others = [] } = live.value ?? {};
   const reachedCount = others.filter(({ Route }) => Route.length > 0).length;
   const round = useRound(REFRESH_MS, true);
-  const { value: states = [] } = useOnce(
+  const { value: answered = [] } = useOnce(
     (signal) => client.call('GET /v1/internal/ui/datacenters', { signal }),
     `${round} ${reachedCount}`,
   );
+  const states = withoutOutdated(answered, others);
   const known = others.length === 0 ? [] : [own, ...others.map(({ Datacenter }) => Datacenter)];
   const entries = [...new Set(name === '' ? known : [name, ...known])]
     .map((one) => ({

@@ -3,6 +3,8 @@ import type { DemoStage } from '../stage.js';
 import { clientOf, type DemoDatacenter, demoNodes } from '../tour-topology.js';
 
 const DATACENTERS: readonly DemoDatacenter[] = ['dc1', 'dc2'];
+/** The exit code of `members` for an empty list. */
+const NO_MEMBER_MATCHES = 2;
 
 /** Waits until the cluster has recovered from the other steps, and shows that it has. */
 export const healthStep: DemoStep<DemoStage> = {
@@ -38,6 +40,6 @@ async function faultsIn(stage: DemoStage, datacenter: DemoDatacenter): Promise<r
   return [
     ...results.filter(({ exitCode }) => exitCode !== 0).map(({ text }) => text),
     ...checks.filter(({ text }) => text.trim() !== '[]').map(({ text }) => `checks: ${text}`),
-    ...(absent.exitCode === 0 ? [absent.text] : []),
+    ...(absent.exitCode === NO_MEMBER_MATCHES ? [] : [absent.text]),
   ];
 }

@@ -1,0 +1,15 @@
+import type * as api from '@konsul/client/api';
+import { expect, test } from 'vitest';
+import { lagText, withoutOutdated } from './datacenter-facts';
+
+test('a datacenter that is not reached has an unknown lag, whatever it said last', () => {
+  const Value = { Primary: 'dc1', State: 'level', Reason: '', LagSeconds: 0 };
+  const states = ['dc2', 'dc3'].map(
+    (Datacenter) => ({ Datacenter, GlobalData: { Value } }) as api.UiDatacenter,
+  );
+  const others = [
+    { Datacenter: 'dc2', Route: [] },
+    { Datacenter: 'dc3', Route: ['dc3'] },
+  ];
+  expect(withoutOutdated(states, others).map(lagText)).toEqual(['lag unknown', 'lag 0 s']);
+});
