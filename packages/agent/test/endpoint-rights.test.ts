@@ -310,6 +310,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Ui.Node': instances({ name: 'n1' }),
   'Ui.Nodes': less('node:read')(),
   'Ui.Opinions': operatorRead,
+  // The handler applies the caller's rights to each instance; `http/route-rights.test.ts` tries that.
+  'Ui.Service': anybody,
   'Ui.Services': less('service:read')(),
 };
 
