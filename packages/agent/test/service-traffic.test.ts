@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { isRefusal } from '@konsul/discovery';
 import { connectService, meshWorld, ownDatacenterOf, SidecarProxy, serveAs } from '@konsul/mesh';
 import { silentLogger, systemClock } from '@konsul/runtime';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
@@ -51,7 +51,7 @@ test('rule 2: the most exact intention decides, and without any the default does
     ...{ agent, token: tokens['db'] ?? '', host: HOST },
     onConnection: (socket) => void socket.end('db'),
   });
-  afterAll(() => db.stop());
+  onTestFinished(() => db.stop());
   const options = { as: 'web', agent, token: tokens['web'] ?? '' };
   const call = async (): Promise<string> => {
     const socket = await connectService('db', options);
@@ -78,7 +78,7 @@ test('proxies find a service by a prepared query, and apply the HTTP permissions
     const world = meshWorld({ agent, token: tokens[service] ?? '', logger: silentLogger });
     const proxy = new SidecarProxy(world, service, await ownDatacenterOf(world));
     await proxy.start({ service, inbound: undefined, upstreams: [], ...plan });
-    afterAll(() => proxy.stop());
+    onTestFinished(() => proxy.stop());
   };
   const local = { host: HOST, port: (api.address() as AddressInfo).port };
   await start('api', { inbound: { listen: { host: HOST, port: 21_000 }, local } });
@@ -120,7 +120,7 @@ test('rule 13: a service whose token was deleted admits no caller', async () => 
     ...{ agent, token: SecretID ?? '', host: HOST },
     onConnection: (socket) => void socket.end('cache'),
   });
-  afterAll(() => cache.stop());
+  onTestFinished(() => cache.stop());
   const call = async (): Promise<string> => {
     const socket = await connectService('cache', { as: 'web', agent, token: tokens['web'] ?? '' });
     return await text(socket).catch(() => '');
