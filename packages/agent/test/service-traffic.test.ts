@@ -73,7 +73,7 @@ test('rule 2: the most exact intention decides, and without any the default does
 test('proxies find a service by a prepared query, and apply the HTTP permissions of its intention', async () => {
   const api = createServer((request, response) => response.end(request.url)).listen(0, HOST);
   await once(api, 'listening');
-  afterAll(() => void api.close());
+  onTestFinished(() => void api.close());
   const start = async (service: string, plan: object): Promise<void> => {
     const world = meshWorld({ agent, token: tokens[service] ?? '', logger: silentLogger });
     const proxy = new SidecarProxy(world, service, await ownDatacenterOf(world));
