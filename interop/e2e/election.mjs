@@ -31,7 +31,8 @@ class Program {
     Object.assign(this, { name, agent, logPath: join(fleet.directory, `${name}.log`) });
     const env = {
       KONSUL_HTTP_ADDR: `https://${agent.host}:8501`,
-      KONSUL_CACERT: join(fleet.directory, 'roots.pem'),
+      // A copy, because the fleet rewrites its file at each reconnect.
+      KONSUL_CACERT: fleet.write(`${name}.pem`, fleet.read('roots.pem')),
       KONSUL_HTTP_TOKEN: token,
     };
     this.start = () => {
