@@ -6,7 +6,7 @@ const CHROMIUM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
 const EXPLAIN_PATH = '/v1/internal/explain/';
 const ANSWER_MS_MAX = 10_000;
 const PAGE_MS_MAX = 20_000;
-/** What is reported instead of a verdict. The command names these causes by itself. */
+/** The outcomes without a verdict. The command names these causes by itself. */
 export const NO_AGENT = 'no agent answers';
 export const DENIED = 'the token is refused';
 

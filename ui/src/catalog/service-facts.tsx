@@ -13,7 +13,7 @@ interface FactsProps {
   readonly version: number;
 }
 
-/** What a service is and whom it talks to: tags, metadata, upstreams, intentions and maintenance. */
+/** The facts about a service: tags, metadata, upstreams, intentions and maintenance. */
 export function ServiceFacts({ name, detail, version }: FactsProps): JSX.Element {
   return (
     <div class="panels">

@@ -10,7 +10,7 @@ import { Mark, type Tone, toneOf } from '../parts/mark';
  */
 const REFRESH_MS = 10_000;
 
-/** What `konsul explain` says about a name. */
+/** The answer of `konsul explain` about a name. */
 export interface Examination {
   /** The verdict of the explanation; until that is there, the one that the page was given. */
   readonly verdict: api.Verdict | undefined;

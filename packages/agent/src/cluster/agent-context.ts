@@ -4,7 +4,7 @@ import type { Tracer } from '../request/tracer.js';
 import type { Turns } from '../request/turns.js';
 import type { Keyrings } from './gossip/keyrings.js';
 
-/** What all parts of one agent share: its configuration and identity, its host and its telemetry. */
+/** The context that all parts of one agent share: its configuration and identity, its host and its telemetry. */
 export interface AgentContext {
   readonly config: AgentConfig;
   readonly nodeId: string;

@@ -86,7 +86,7 @@ export interface UiMaintenance {
   readonly Reason: string;
 }
 
-/** What the instances of a service have in common. Each list has at most 100 entries. */
+/** A summary of the instances of a service. Each list has at most 100 entries. */
 export interface UiServiceDetail {
   readonly Verdict: Verdict;
   /** The node of the agent that answered; empty if it is in another datacenter. */

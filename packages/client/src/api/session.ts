@@ -1,6 +1,6 @@
 import type { CreatedId, Duration, RaftIndexes, ReadQuery } from './shared.js';
 
-/** What the end of a session does to the keys that it has locked. */
+/** The effect of a session's end on the keys that it has locked. */
 export type SessionBehavior = 'release' | 'delete';
 
 /** A check of a service on the session's node. */

@@ -4,7 +4,7 @@ import type { KvPair } from './kv.js';
 import type { NodeService } from './service.js';
 import type { Base64, ConsistencyQuery, ReadMetadata, Uint64 } from './shared.js';
 
-/** What an operation does to a key. */
+/** The action of an operation on a key. */
 export type KvVerb =
   | 'set'
   | 'cas'
@@ -20,7 +20,7 @@ export type KvVerb =
   | 'delete-tree'
   | 'delete-cas';
 
-/** What an operation does in the catalogue. `cas` and `delete-cas` compare the `ModifyIndex`. */
+/** The action of an operation in the catalogue. `cas` and `delete-cas` compare the `ModifyIndex`. */
 export type CatalogVerb = 'get' | 'set' | 'cas' | 'delete' | 'delete-cas';
 
 /** An operation on a key. */

@@ -11,7 +11,7 @@ import {
 import type { DatacenterRoute } from './route-table.js';
 import { type RouteChange, RouteTable } from './route-table.js';
 
-/** What a {@link ReachCore} is told. Each `heartbeat` effect needs one `answered` or `missed`. */
+/** The inputs of a {@link ReachCore}. Each `heartbeat` effect needs one `answered` or `missed`. */
 export type ReachInput =
   /**
    * A server answered a heartbeat. If `refusal` is set, the server is alive but refuses this
@@ -35,7 +35,7 @@ export type ReachInput =
   | { readonly type: 'renewed'; readonly neighbour: Neighbour }
   | { readonly type: 'tick' };
 
-/** What a {@link ReachCore} asks its driver to do, and what it reports. */
+/** The requests of a {@link ReachCore} to its driver, and its reports. */
 export type ReachEffect =
   /**
    * Send a heartbeat, which asks a server for its route adverts, and report the result. `adverts`
