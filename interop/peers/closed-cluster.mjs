@@ -11,11 +11,13 @@ const CLIENT_HOST = '127.0.0.14';
 
 export class ClosedCluster {
   #directory;
+  #config;
   #token;
   #serverCount = 0;
   #servers = [];
 
-  constructor(directory) {
+  constructor(directory, config = {}) {
+    this.#config = config;
     this.#directory = directory;
   }
 
@@ -109,6 +111,7 @@ export class ClosedCluster {
         ...{ retry_join: SERVER_HOSTS, retry_interval: '1s' },
         // Only a killed leader may cause an election, not the load of this machine.
         performance: { raft_multiplier: 5 },
+        ...this.#config,
       },
     });
   }

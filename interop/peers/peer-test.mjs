@@ -33,8 +33,9 @@ export async function callApi(method, url, { body, headers } = {}) {
  *
  * @param test - gets the `cluster`, a `directory`, `isFull`, the `program`'s path, its environment
  * `env`, and `run`, which runs the program and returns its output.
+ * @param config - further settings of all agents.
  */
-export async function peerTest(name, test) {
+export async function peerTest(name, test, config = {}) {
   const program = findPrograms(name)?.[name];
   if (program === undefined || !isInOwnNetwork()) return;
   ip('link set lo up');
@@ -49,7 +50,7 @@ export async function peerTest(name, test) {
         else reject(new Error(`${error.message}${stdout.slice(-2000)}`));
       });
     });
-  const cluster = new ClosedCluster(directory);
+  const cluster = new ClosedCluster(directory, config);
   try {
     await step('a closed cluster starts', () => cluster.start());
     await test({ cluster, directory, program, env, run, isFull: process.argv.includes('--full') });

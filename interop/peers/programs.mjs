@@ -9,11 +9,15 @@ import { fileURLToPath } from 'node:url';
 /** The package of each program. Versions are fixed, because the tests list known differences. */
 const PACKAGES = {
   actionlint: 'actionlint=1.7.12',
+  coredns: 'coredns=1.8.4',
   consul: 'consul=1.7.3',
   vault: 'vault=2.0.1',
   nomad: 'nomad=1.11.3',
   tofu: 'opentofu=1.11.5',
   etcd: 'etcd=3.4.16',
+  helm: 'kubernetes-helm=4.2.0',
+  kubectl: 'kubernetes-client=1.34.3',
+  prometheus: 'prometheus=2.34.0',
   'kube-apiserver': 'kubernetes-server=1.34.3',
   'kube-controller-manager': 'kubernetes-server=1.34.3',
 };

@@ -60,7 +60,7 @@ export function createAgentAuthorizer(
 }
 
 function remoteAuthorizer(
-  { config, clock, logger }: AgentContext,
+  { config, clock, logger, metrics }: AgentContext,
   requester: Requester,
 ): AgentAuthorizer {
   const { datacenter, primaryDatacenter } = config;
@@ -75,6 +75,7 @@ function remoteAuthorizer(
     },
     clock,
     logger,
+    metrics,
   });
 }
 
@@ -170,11 +171,14 @@ export function createRequestPath(
 /**
  * Creates a server's authorizer, which decides what callers may do based on the replicated state.
  */
-export function serverAuthorizer({ config, clock }: AgentContext, server: Server): Authorizer {
+export function serverAuthorizer(
+  { config, clock, metrics }: AgentContext,
+  server: Server,
+): Authorizer {
   const { acl, datacenter } = config;
   if (acl.isEnabled !== true) return openAuthorizer;
   const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
-  return aclAuthorizer({
+  const authorizer = aclAuthorizer({
     datacenter,
     isSetupSecret: (secret) =>
       primary !== datacenter && isSameSecret(secret, acl.tokens.initialManagement ?? ''),
@@ -184,6 +188,15 @@ export function serverAuthorizer({ config, clock }: AgentContext, server: Server
     wallMs: () => clock.wallMs(),
     blocker: () => server.use(federationServer).federation.blocker,
   });
+  return {
+    ...authorizer,
+    permissionsOf(secretId) {
+      const startedAtMs = clock.nowMs();
+      const may = authorizer.permissionsOf(secretId);
+      metrics.sample('acl.ResolveToken', clock.nowMs() - startedAtMs);
+      return may;
+    },
+  };
 }
 
 function limitOf(context: AgentContext, { role }: Server): (endpoint: Endpoint) => void {

@@ -5,6 +5,7 @@ import { createRepeater } from './repeater.js';
 
 /** The gauges are set at intervals, because `onLeaderChanged` does not report a lost leader. */
 const INTERVAL_MS = 1000;
+const ACL_WRITE = /^ACL\.(AuthMethod|BindingRule|Policy|Role|Token)(\w+)$/;
 
 /**
  * Updates the gauges that say whether this server leads, and whether it knows a leader.
@@ -30,8 +31,8 @@ export function reportLeadership(
 }
 
 /**
- * Records the duration of a write to keys, sessions or the catalogue, or of a transaction, in the
- * metrics that Consul's dashboards use.
+ * Records the duration of a write to keys, sessions, the catalogue or access control, or of a
+ * transaction, in the metrics that Consul's dashboards use.
  */
 export function measureWrite(metrics: Metrics, endpoint: string, durationMs: number): void {
   switch (endpoint) {
@@ -50,5 +51,15 @@ export function measureWrite(metrics: Metrics, endpoint: string, durationMs: num
     case 'Catalog.Deregister':
       metrics.sample('catalog.deregister', durationMs);
       break;
+    default:
+      measureAclWrite(metrics, endpoint, durationMs);
   }
+}
+
+function measureAclWrite(metrics: Metrics, endpoint: string, durationMs: number): void {
+  const [, object, verb] = ACL_WRITE.exec(endpoint) ?? [];
+  if (object === undefined) return;
+  metrics.sample('acl.apply', durationMs);
+  if (verb === 'Delete') metrics.sample(`acl.${object.toLowerCase()}.delete`, durationMs);
+  else metrics.sample(`acl.${object.toLowerCase()}.upsert`, durationMs);
 }

@@ -14,6 +14,7 @@ import type {
 import type { Recovery } from '../features/operations/operator/recovery.js';
 import { RequestError } from '../request/request-error.js';
 import type { LogBuffer } from '../telemetry/log-buffer.js';
+import { declaredMetrics } from '../telemetry/metric-list.js';
 import type { CumulativeSummary, IntervalSummary, MetricsSink } from '../telemetry/metrics-sink.js';
 import { prometheusScrape } from '../telemetry/prometheus-scrape.js';
 import { VERSION } from '../version.js';
@@ -76,7 +77,9 @@ export function createAgentControl(options: AgentControlOptions): AgentControl {
       return prometheusScrape(metrics, { datacenter, nodeName, isServer, version: VERSION });
     },
     prometheus: (): CumulativeSummary | undefined =>
-      config.telemetry.prometheusRetentionTimeMs > 0 ? metrics.cumulative() : undefined,
+      config.telemetry.prometheusRetentionTimeMs > 0
+        ? metrics.cumulative(declaredMetrics)
+        : undefined,
     logs,
   };
 }

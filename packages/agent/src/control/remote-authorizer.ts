@@ -2,6 +2,7 @@ import {
   type Clock,
   createOccasionalLog,
   type Logger,
+  type Metrics,
   type OccasionalLog,
   unreachable,
 } from '@konsul/runtime';
@@ -49,6 +50,7 @@ export interface RemoteAuthorizerOptions {
   readonly settings: () => LookupSettings;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly metrics?: Metrics;
 }
 
 /** Asks the servers about the rights of tokens, and stores their answers for a while. */
@@ -69,12 +71,17 @@ export class RemoteAuthorizer implements AgentAuthorizer {
   async permissionsOf(secretId: string): Promise<AclPermissions> {
     const now = this.#now();
     if (now.nowMs < this.#offUntilMs) return () => true;
+    const { settings, clock, metrics } = this.#options;
     const known = this.#known.get(secretId);
-    const plan = planLookup(known, this.#options.settings(), now);
-    if (plan === 'use' && known !== undefined) return this.#permissionsBy(known.rights);
-    const asked = this.#ask(secretId);
-    if (plan === 'use-and-ask' && known !== undefined) return this.#permissionsBy(known.rights);
-    return this.#permissionsAfter(await asked, secretId);
+    const plan = planLookup(known, settings(), now);
+    const isCached = known !== undefined && (plan === 'use' || plan === 'use-and-ask');
+    metrics?.increment(isCached ? 'acl.token.cache_hit' : 'acl.token.cache_miss');
+    if (isCached && plan === 'use-and-ask') void this.#ask(secretId);
+    const may = isCached
+      ? this.#permissionsBy(known.rights)
+      : this.#permissionsAfter(await this.#ask(secretId), secretId);
+    metrics?.sample('acl.ResolveToken', clock.nowMs() - now.nowMs);
+    return may;
   }
 
   #ask(secretId: string): Promise<Judgement> {

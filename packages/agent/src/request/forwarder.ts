@@ -116,6 +116,17 @@ export class Forwarder {
    * is safe.
    */
   async toAnyServer(call: Call): Promise<Answer> {
+    const { metrics } = this.#options;
+    metrics?.increment('client.rpc');
+    try {
+      return await this.#onceAdmitted(call);
+    } catch (error) {
+      if (call.signal?.aborted !== true) metrics?.increment('client.rpc.failed');
+      throw error;
+    }
+  }
+
+  async #onceAdmitted(call: Call): Promise<Answer> {
     const { admission } = this.#options;
     if (admission === undefined) return await this.#retrying(call, () => this.#toOwnServers(call));
     const news = new RetryNews(admission.onChanged);

@@ -233,6 +233,7 @@ export class RequestPath implements Requester {
     const { limit, admit, role } = this.#options;
     limit?.(endpoint);
     if (role === undefined && admit?.() === false) {
+      this.#options.metrics?.increment('client.rpc.exceeded');
       throw new RequestError('RATE_LIMITED', 'RPC rate limit exceeded');
     }
   }

@@ -16,6 +16,7 @@ export function createMetricsSink(
     prefix: telemetry.metricsPrefix,
     readGauges: runtimeGauges,
     isKept,
+    hasQuantiles: telemetry.prometheusRetentionTimeMs > 0,
     relay,
     ...(telemetry.disableHostname ? {} : { hostname: nodeName }),
   });

@@ -5,8 +5,19 @@ const requests: readonly MetricDescription[] = [
   ...metrics('sample', 'ms', [
     ['api.http', 'Time to answer a request of the HTTP API, waiting included.', 'method', 'path'],
     ['dns.query_time', 'Time to answer a DNS query.', 'transport'],
+    ['dns.domain_query', "Time to answer a DNS query in the agent's domains.", 'node'],
+    ['dns.ptr_query', 'Time to answer a reverse DNS query.', 'node'],
+    ['acl.ResolveToken', 'Time to find the rights of a token. Cached responses need none.'],
   ]),
   ...metrics('counter', '', [
+    ['acl.token.cache_hit', 'Tokens whose rights a client agent took from its cache.'],
+    ['acl.token.cache_miss', 'Tokens whose rights a client agent had to wait for.'],
+    ['client.rpc', 'Requests that a client agent has sent to the servers.'],
+    [
+      'client.rpc.exceeded',
+      'Requests that a client agent has refused because of `limits.rpc_rate`.',
+    ],
+    ['client.rpc.failed', 'Requests of a client agent that the servers refused or did not answer.'],
     ['acl.login_refused', 'Logins that got no token.', 'reason'],
     ['dns.dropped', 'DNS queries and connections dropped.', 'reason'],
     ['dns.queries', 'DNS queries.', 'transport'],
@@ -40,6 +51,11 @@ const machine: readonly MetricDescription[] = [
     ['catalog.deregister', 'Time to take something out of the catalogue, on the leader.'],
     ['catalog.register', 'Time to put something into the catalogue, on the leader.'],
     ['acl.login', 'Time to verify a login and create its token, on the leader.'],
+    ['acl.apply', 'Time for any write of access control, on the leader.'],
+    ...['authmethod', 'bindingrule', 'policy', 'role', 'token'].flatMap((object) => [
+      [`acl.${object}.upsert`, 'Time to create or update such an object, on the leader.'] as const,
+      [`acl.${object}.delete`, 'Time to delete such an object, on the leader.'] as const,
+    ]),
     ['kvs.apply', 'Time to write a key or to delete keys, on the leader.'],
     ['leader.reconcile', 'Time in which the leader compared members with the catalogue.'],
     ['local.sync', 'Time to bring services and checks of this agent into the catalogue.'],
@@ -87,6 +103,19 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
     ['autopilot.failure_tolerance', 'Servers that may fail before writes stop.'],
     ['autopilot.healthy', '1 while all servers are healthy, else 0.'],
+    ['members.clients', 'Client agents that are alive, as a server sees them.', 'datacenter'],
+    ['members.servers', 'Servers that are alive, as a server sees them.', 'datacenter'],
+    ['state.nodes', 'Nodes in the catalogue.', 'datacenter'],
+    ['state.services', 'Names of services in the catalogue.', 'datacenter'],
+    ['state.service_instances', 'Instances of services in the catalogue.', 'datacenter'],
+    [
+      'state.billable_service_instances',
+      'Instances other than servers, proxies and gateways.',
+      'datacenter',
+    ],
+    ['state.connect_instances', 'Instances in the service mesh.', 'datacenter', 'kind'],
+    ['state.kv_entries', 'Keys in the store.', 'datacenter'],
+    ['state.config_entries', 'Config entries.', 'datacenter', 'kind'],
     ['server.has_leader', '1 while this server leads or knows the leader, else 0.'],
     ['server.isLeader', '1 while this server leads, else 0.'],
     ['session_ttl.active', 'Sessions with a TTL, as the leader counts them.'],
@@ -291,3 +320,12 @@ export const metricList: readonly MetricDescription[] = [
   ...globalData,
   ...protocolMetrics,
 ];
+
+/**
+ * The counters and samples that Prometheus gets under Consul's names before they are first measured.
+ * It sees no increase in a series that begins at 1, so an alert would miss the first event.
+ */
+export const declaredMetrics: readonly MetricDescription[] = metricList.filter(
+  ({ kind, labels, name }) =>
+    kind !== 'gauge' && labels.length === 0 && !serviceTraffic.some((one) => one.name === name),
+);

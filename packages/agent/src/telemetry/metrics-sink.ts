@@ -1,4 +1,5 @@
 import type { Clock, MetricLabels, Metrics } from '@konsul/runtime';
+import { RecentQuantiles } from './recent-quantiles.js';
 import type { Level, MetricsRelay } from './relay/metrics-relay.js';
 import { TimeHistogram } from './time-histogram.js';
 
@@ -25,6 +26,8 @@ export interface MetricsSinkOptions {
    * Default 10,000.
    */
   readonly seriesCountMax?: number;
+  /** Whether to estimate the recent quantiles of every sample. Default false. */
+  readonly hasQuantiles?: boolean;
   /** Also sends every counter and observation that is kept to other programs. Default none. */
   readonly relay?: MetricsRelay | undefined;
 }
@@ -42,6 +45,8 @@ export interface SeriesSummary {
   readonly stddev: number;
   /** The sum, divided by the seconds of the interval. */
   readonly rate: number;
+  /** The recent values at `QUANTILES`. Only the totals of samples have them. */
+  readonly quantiles?: readonly number[];
 }
 
 /** The last value of a gauge, however long ago it was set. */
@@ -105,6 +110,8 @@ interface Aggregate {
    * The histogram of the values. Only set in the all-time totals of metrics that measure durations.
    */
   histogram: TimeHistogram | undefined;
+  /** Only set in the all-time totals of samples. */
+  recent: RecentQuantiles | undefined;
 }
 
 interface Gauge extends Level {
@@ -133,6 +140,7 @@ export class MetricsSink implements Metrics {
   readonly #retainedIntervalCount: number;
   readonly #isKept: (name: string) => boolean;
   readonly #seriesCountMax: number;
+  readonly #hasQuantiles: boolean;
   readonly #readGauges: () => Readonly<Record<string, number>>;
   readonly #gauges = new Map<string, Gauge>();
   readonly #lastSeries = new Map<string, Series>();
@@ -151,6 +159,7 @@ export class MetricsSink implements Metrics {
     this.#retainedIntervalCount = options.retainedIntervalCount ?? DEFAULT_RETAINED_INTERVAL_COUNT;
     this.#isKept = options.isKept ?? (() => true);
     this.#seriesCountMax = options.seriesCountMax ?? DEFAULT_SERIES_COUNT_MAX;
+    this.#hasQuantiles = options.hasQuantiles ?? false;
     this.#readGauges = options.readGauges ?? (() => ({}));
     this.#total = emptyInterval(0, options.clock.wallMs());
     this.#relay = options.relay;
@@ -187,10 +196,15 @@ export class MetricsSink implements Metrics {
   sample(name: string, value: number, labels: MetricLabels = NO_LABELS): void {
     const series = this.#seriesOf(name, labels);
     if (series === undefined) return;
-    this.#observe(this.#current().samples, series, value);
+    const nowMs = this.#clock.nowMs();
+    this.#observe(this.#current(nowMs).samples, series, value);
     const total = this.#observe(this.#total.samples, series, value);
-    if (total?.count === 1) total.histogram = TimeHistogram.of(name);
+    if (total?.count === 1) {
+      total.histogram = TimeHistogram.of(name);
+      if (this.#hasQuantiles) total.recent = new RecentQuantiles();
+    }
     total?.histogram?.add(value);
+    total?.recent?.add(value, nowMs);
     this.#relay?.pass({ type: 'ms', name: series.name, value, labels });
   }
 
@@ -201,9 +215,19 @@ export class MetricsSink implements Metrics {
     return this.#summary(this.#intervals.at(-2) ?? running);
   }
 
-  /** Totals since the start. */
-  cumulative(): CumulativeSummary {
-    return this.#summary(this.#total);
+  /**
+   * Totals since the start.
+   *
+   * @param declared - counters and samples that are listed as empty until they are measured.
+   */
+  cumulative(declared: readonly Pick<SeriesTotal, 'name' | 'kind'>[] = []): CumulativeSummary {
+    const counters = new Map(this.#total.counters);
+    const samples = new Map(this.#total.samples);
+    for (const { name, kind } of declared) {
+      const [series, key] = [kind === 'counter' ? counters : samples, this.#prefix + name];
+      if (!series.has(key) && this.#isKept(key)) series.set(key, emptyAggregate(key, NO_LABELS));
+    }
+    return this.#summary({ ...this.#total, counters, samples });
   }
 
   /** Totals since the start. Their names contain neither the prefix nor the host's name. */
@@ -239,11 +263,11 @@ export class MetricsSink implements Metrics {
     this.#relay?.close();
   }
 
-  #current(): Interval {
-    const index = Math.floor(this.#clock.nowMs() / this.#intervalMs);
+  #current(nowMs: number = this.#clock.nowMs()): Interval {
+    const index = Math.floor(nowMs / this.#intervalMs);
     const last = this.#intervals.at(-1);
     if (last !== undefined && last.index === index) return last;
-    const begunMs = this.#clock.nowMs() - index * this.#intervalMs;
+    const begunMs = nowMs - index * this.#intervalMs;
     const interval = emptyInterval(index, this.#clock.wallMs() - begunMs);
     this.#intervals.push(interval);
     if (this.#intervals.length > this.#retainedIntervalCount + 1) this.#intervals.shift();
@@ -275,8 +299,7 @@ export class MetricsSink implements Metrics {
         this.#droppedCount += 1;
         return undefined;
       }
-      const [min, max] = [value, value];
-      known = { name, labels, count: 0, sum: 0, sumOfSquares: 0, min, max, histogram: undefined };
+      known = emptyAggregate(name, labels);
       map.set(key, known);
     }
     known.count += 1;
@@ -293,7 +316,10 @@ export class MetricsSink implements Metrics {
       startedAtWallMs: interval.startedAtWallMs,
       gauges: this.levels().map(({ name, labels, value }) => ({ name, labels, value })),
       counters: sorted(interval.counters).map((series) => summarise(series, seconds)),
-      samples: sorted(interval.samples).map((series) => summarise(series, seconds)),
+      samples: sorted(interval.samples).map((series) => ({
+        ...summarise(series, seconds),
+        ...(series.recent && { quantiles: series.recent.values(this.#clock.nowMs()) }),
+      })),
     };
   }
 }
@@ -305,6 +331,12 @@ function emptyInterval(index: number, startedAtWallMs: number): Interval {
     counters: new Map(),
     samples: new Map(),
   };
+}
+
+function emptyAggregate(name: string, labels: MetricLabels): Aggregate {
+  const [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  const sums = { count: 0, sum: 0, sumOfSquares: 0 };
+  return { name, labels, ...sums, min, max, histogram: undefined, recent: undefined };
 }
 
 /** The key of a metric. Without labels, as for most metrics, it is the name itself. */

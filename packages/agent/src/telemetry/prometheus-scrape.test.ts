@@ -58,5 +58,10 @@ test('no two metrics share a name, and none has a label of the agent', () => {
   const names = metricList.map(scrapeName);
   expect(names).toEqual([...new Set(names)]);
   const isReserved = (label: string) => ['dc', 'node', 'le'].includes(label);
-  expect(metricList.filter(({ labels }) => labels.some(isReserved))).toEqual([]);
+  const labelled = metricList.filter(({ labels }) => labels.some(isReserved));
+  // Consul gives these two the label `node`. Its value is the agent's name, as in every series.
+  expect(labelled.map(({ name, labels }) => [name, ...labels])).toEqual([
+    ['dns.domain_query', 'node'],
+    ['dns.ptr_query', 'node'],
+  ]);
 });

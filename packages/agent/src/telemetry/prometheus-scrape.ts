@@ -1,6 +1,6 @@
 import type { MetricLabels } from '@konsul/runtime';
 import type { MetricDescription } from './metric-description.js';
-import { metricList } from './metric-list.js';
+import { declaredMetrics, metricList } from './metric-list.js';
 import type { MetricsSink, SeriesTotal } from './metrics-sink.js';
 import { type Family, familiesText, line, metricName } from './prometheus-lines.js';
 import { BUCKET_BOUNDS_SECONDS } from './time-histogram.js';
@@ -67,9 +67,8 @@ export function prometheusScrape(sink: MetricsSink, agent: ScrapedAgent): string
  */
 function untouchedCounters(totals: readonly SeriesTotal[]): readonly SeriesTotal[] {
   const seen = new Set(totals.map(({ name }) => name));
-  return metricList
-    .filter(({ kind, labels }) => kind === 'counter' && labels.length === 0)
-    .filter(({ name }) => !seen.has(name) && !OF_MESH_PROGRAMS.test(name))
+  return declaredMetrics
+    .filter(({ name, kind }) => kind === 'counter' && !seen.has(name))
     .map(({ name }) => ({ name, kind: 'counter', labels: {}, value: 0 }));
 }
 

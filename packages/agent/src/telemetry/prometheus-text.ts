@@ -2,6 +2,7 @@ import type { MetricDescription } from './metric-description.js';
 import { metricList } from './metric-list.js';
 import type { CumulativeSummary, SeriesSummary } from './metrics-sink.js';
 import { type Family, familiesText, line, metricName } from './prometheus-lines.js';
+import { QUANTILES } from './recent-quantiles.js';
 
 /**
  * Matches the metrics about links, replication lag and calls between datacenters. Each is also
@@ -54,7 +55,11 @@ export function prometheusText(totals: CumulativeSummary): string {
 
 function summaryLines(series: SeriesSummary): string[] {
   const name = metricName(series.name);
+  const quantiles = series.quantiles ?? (series.count === 0 ? QUANTILES.map(() => Number.NaN) : []);
   return [
+    ...quantiles.map((value, at) =>
+      line(name, { ...series.labels, quantile: String(QUANTILES[at]) }, value),
+    ),
     line(`${name}_sum`, series.labels, series.sum),
     line(`${name}_count`, series.labels, series.count),
   ];

@@ -40,7 +40,10 @@ const raft: readonly MetricDescription[] = [
     ['raft.peers', 'Servers that vote.'],
   ]),
   ...metrics('gauge', 'bytes', [['raft.uncommitted_bytes', 'Entries that wait for a majority.']]),
-  ...metrics('gauge', 'ms', [['raft.leader.oldestLogAge', 'Age of the oldest entry of the log.']]),
+  ...metrics('gauge', 'ms', [
+    ['raft.fsm.lastRestoreDuration', 'Time that loading the last snapshot took.'],
+    ['raft.leader.oldestLogAge', 'Age of the oldest entry of the log.'],
+  ]),
   ...metrics('sample', '', [['raft.commitNumLogs', 'Entries applied together.']]),
   ...metrics('sample', 'ms', [
     ['raft.commitTime', 'Time from a write until it is committed.'],

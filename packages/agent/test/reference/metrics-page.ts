@@ -18,10 +18,12 @@ prefix nor the node's name; the table lists them in the column "in Prometheus". 
 \`GET /v1/agent/metrics\` returns JSON: the counters and samples of the last finished 10-second interval, and the current
 value of each gauge. With \`?format=prometheus\`, it returns totals since the agent's start in Prometheus's text format,
 with \`_\` for each \`.\` and \`-\` in names. That response is empty unless \`telemetry.prometheus_retention_time\` is above 0.
+Samples are summaries there, with the quantiles 0.5, 0.9 and 0.99 of the last 30 to 60 seconds.
 
 On this route, a name consists of \`telemetry.metrics_prefix\` (\`consul\` by default) and the name in the column "metric".
 A gauge has the node's name between the two, unless \`telemetry.disable_hostname\` is set. A metric is missing until it
-has been measured for the first time. Client agents lack the metrics of servers, such as those of Raft.
+has been measured for the first time, except that Prometheus gets counters and samples without labels from the start.
+Client agents do not measure the metrics of servers, such as those of Raft.
 
 \`konsul connect proxy\` emits the metrics that begin with \`connect.\`, and \`konsul gateway\` those that begin with
 \`mesh_gateway.\`. Start these programs with \`-metrics=ADDRESS\`, and Prometheus can scrape them at that address, under the

@@ -238,6 +238,7 @@ export class ApplyLoop<Result> {
     }
     if (this.#isStopped) return;
     metrics.sample('raft.fsm.restore', clock.nowMs() - startedAtMs);
+    metrics.gauge('raft.fsm.lastRestoreDuration', clock.nowMs() - startedAtMs);
     this.#applied = { index: metadata.index, term: metadata.term };
     this.#options.onInstalled(metadata);
   }

@@ -102,6 +102,7 @@ export function createDnsListeners({
       resolver,
       cache,
       settings: config.dns,
+      nodeName: config.nodeName,
       clock,
       logger,
       metrics,

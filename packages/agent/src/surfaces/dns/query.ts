@@ -126,3 +126,14 @@ function readEdns(packet: DecodedPacket): EdnsQuery | undefined {
   }
   return undefined;
 }
+
+/** The last label of a reverse name, after its length. */
+const ARPA = [4, 0x61, 0x72, 0x70, 0x61];
+const LOWER_CASE_BIT = 0x20;
+
+/** Whether a well-formed query asks for a name below `arpa`. It is cheaper than decoding. */
+export function isReverseQuery(bytes: Uint8Array): boolean {
+  let last = HEADER_BYTES;
+  for (let at = last; (bytes[at] ?? 0) > 0; at += 1 + (bytes[at] ?? 0)) last = at;
+  return ARPA.every((byte, at) => ((bytes[last + at] ?? 0) | (at && LOWER_CASE_BIT)) === byte);
+}

@@ -5,13 +5,14 @@ import {
   type Endpoint,
   hostOutputs,
   type Logger,
+  type MetricLabels,
   type Metrics,
   type StreamTransport,
 } from '@konsul/runtime';
 import type { DnsSettings } from '../../config/network-settings.js';
 import type { DnsCache } from './dns-cache.js';
 import { encodeResponse } from './message.js';
-import { type DecodedQuery, type DnsQuery, decodeQuery } from './query.js';
+import { type DecodedQuery, type DnsQuery, decodeQuery, isReverseQuery } from './query.js';
 import type { DnsRecursor } from './recursor.js';
 import type { DnsResolver } from './resolver.js';
 import { emptyResponse, RCODE } from './response.js';
@@ -31,6 +32,8 @@ export interface DnsServerOptions {
   readonly clock: Clock;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
+  /** The label `node` of the timings that have Consul's names. */
+  readonly nodeName?: string;
   /**
    * Maximum number of queries that are answered at the same time. Further ones are dropped and
    * counted. Default 4096.
@@ -71,12 +74,14 @@ const OVER_UDP = { transport: 'udp' };
 
 /**
  * Answers DNS over UDP and TCP. Counts `dns.queries` by transport, `dns.ready_answers`,
- * `dns.dropped` and `dns.rejected` by reason, and samples `dns.query_time`.
+ * `dns.dropped` and `dns.rejected` by reason, and samples `dns.query_time`, `dns.domain_query` and
+ * `dns.ptr_query`.
  */
 export class DnsServer {
   readonly #options: DnsServerOptions;
   readonly #logger: Logger;
   readonly #metrics: Metrics;
+  readonly #nodeLabels: MetricLabels;
   readonly #sessions = new Set<TcpSession>();
   readonly #connectionCounts = new Map<string, number>();
   #queryCount = 0;
@@ -86,6 +91,7 @@ export class DnsServer {
     const { logger, metrics } = hostOutputs(options);
     this.#logger = logger;
     this.#metrics = metrics;
+    this.#nodeLabels = { node: options.nodeName ?? '' };
   }
 
   /** Starts the server. If it cannot use its address, rejects, and does not listen at all. */
@@ -124,13 +130,21 @@ export class DnsServer {
     const answer = cache?.find(bytes, startedAtMs);
     if (answer === undefined) return undefined;
     this.#metrics.increment('dns.queries', 1, OVER_UDP);
-    this.#metrics.sample('dns.query_time', clock.nowMs() - startedAtMs, OVER_UDP);
+    const tookMs = clock.nowMs() - startedAtMs;
+    this.#metrics.sample('dns.query_time', tookMs, OVER_UDP);
+    this.#measureOwnAnswer(bytes, tookMs);
     if (answer === 'rate-limited') {
       const decoded = decodeQuery(bytes);
       return decoded.type === 'query' ? this.#failure(decoded.query, 'udp') : undefined;
     }
     this.#metrics.increment('dns.ready_answers');
     return answer;
+  }
+
+  /** Measures a query that the agent has answered without a recursor. */
+  #measureOwnAnswer(query: Uint8Array, tookMs: number): void {
+    const name = isReverseQuery(query) ? 'dns.ptr_query' : 'dns.domain_query';
+    this.#metrics.sample(name, tookMs, this.#nodeLabels);
   }
 
   #onStream(stream: ByteStream): void {
@@ -210,7 +224,8 @@ export class DnsServer {
     query: DnsQuery,
     asked: { readonly bytes: Uint8Array; readonly transport: Transport; readonly from: Endpoint },
   ): Promise<Uint8Array> {
-    const { recursor, cache } = this.#options;
+    const { recursor, cache, clock } = this.#options;
+    const startedAtMs = clock.nowMs();
     const { transport, from } = asked;
     this.#metrics.increment('dns.queries', 1, { transport });
     const lookup = cache?.begin();
@@ -220,6 +235,7 @@ export class DnsServer {
       const { response } = resolution;
       const bytes = encodeTrimmed(response, this.#trimSettings(transport));
       if (transport === 'udp') lookup?.keep(asked.bytes, { response, bytes });
+      this.#measureOwnAnswer(asked.bytes, clock.nowMs() - startedAtMs);
       return bytes;
     }
     const answer = await recursor?.forward(asked.bytes, transport);

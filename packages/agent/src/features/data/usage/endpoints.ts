@@ -4,7 +4,7 @@ import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { count, many, messageCodec, text } from '../../../store/message.js';
-import { tablesIndex, treeOf } from '../../../store/state.js';
+import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import { CONNECT_NATIVE, CONNECT_PROXY } from '../catalog/mesh.js';
 import { SERVER_SERVICE } from '../catalog/reserved-names.js';
 import { nodeTable, serviceIndexTable, serviceTable } from '../catalog/table.js';
@@ -58,20 +58,22 @@ export const operatorUsage: ReadEndpoint<NoRequest, CatalogUsage> = {
   read(state, _request, watch) {
     watch.addPrefix(nodeTable.name, '');
     watch.addPrefix(serviceTable.name, '');
-    const instances = treeOf(state, serviceTable);
-    const byKind = treeOf(state, serviceTable, 'kind');
-    const countOf = (kind: string): number => byKind.count(tableKey(kind));
-    const serverCount = treeOf(state, serviceTable, 'service').count(tableKey(SERVER_SERVICE));
-    const proxyCount = byKind.size - countOf(CONNECT_NATIVE);
-    return {
-      index: tablesIndex(state, nodeTable, serviceTable),
-      value: {
-        nodeCount: treeOf(state, nodeTable).size,
-        serviceCount: treeOf(state, serviceIndexTable).size,
-        instanceCount: instances.size,
-        ordinaryInstanceCount: instances.size - serverCount - proxyCount,
-        kinds: KINDS.map((kind) => ({ kind, instanceCount: countOf(kind) })),
-      },
-    };
+    return { index: tablesIndex(state, nodeTable, serviceTable), value: catalogUsageOf(state) };
   },
 };
+
+/** Counts the objects in the catalogue. */
+export function catalogUsageOf(state: State): CatalogUsage {
+  const instances = treeOf(state, serviceTable);
+  const byKind = treeOf(state, serviceTable, 'kind');
+  const countOf = (kind: string): number => byKind.count(tableKey(kind));
+  const serverCount = treeOf(state, serviceTable, 'service').count(tableKey(SERVER_SERVICE));
+  const proxyCount = byKind.size - countOf(CONNECT_NATIVE);
+  return {
+    nodeCount: treeOf(state, nodeTable).size,
+    serviceCount: treeOf(state, serviceIndexTable).size,
+    instanceCount: instances.size,
+    ordinaryInstanceCount: instances.size - serverCount - proxyCount,
+    kinds: KINDS.map((kind) => ({ kind, instanceCount: countOf(kind) })),
+  };
+}
