@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { KubernetesStandIn } from '../../test-support/kubernetes-stand-in.mjs';
 import { eventually } from '../releases/agent-process.mjs';
 import { allContents, assertSame, globalContents, keysBelow, localContents } from './contents.mjs';
 import { Fleet, SECURITY_FILES } from './fleet.mjs';
@@ -64,6 +65,29 @@ export async function copyCases(fleet, check) {
     );
     for (const prefix of ['imported', 'mirrored', 'konsul-mirror'])
       await dc2.client.ok(`DELETE kv/${prefix}/?recurse`);
+  });
+
+  await check('Services of Kubernetes, with the token that the setup has made', async () => {
+    const kubernetes = new KubernetesStandIn();
+    const kubeconfig = join(fleet.directory, 'kubeconfig');
+    await kubernetes.start(kubeconfig);
+    try {
+      kubernetes.putService('cart', ['10.7.0.1', '!10.7.0.2']);
+      const setup = `secure kubernetes -kubeconfig=${kubeconfig} -token-for=sync`;
+      await dc2.client.konsul(`${setup} -token=${fleet.token}`);
+      const token = atob(kubernetes.get('secrets', 'konsul-sync-token').data.token);
+      const sync = `sync kubernetes -kubeconfig=${kubeconfig} -token=${token}`;
+      await dc2.client.konsul(`${sync} -all -once`);
+      const passing = await dc1.client.get('health/service/cart-default?dc=dc2&passing');
+      assert.deepEqual(
+        passing.map(({ Service }) => Service.Address),
+        ['10.7.0.1'],
+      );
+      assert.match(await dc2.client.konsul(`${sync} -purge`), /2 removed/);
+      await dc2.client.ok('PUT catalog/deregister', { Node: 'k8s-sync' });
+    } finally {
+      kubernetes.stop();
+    }
   });
 }
 

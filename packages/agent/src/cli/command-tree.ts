@@ -3,6 +3,7 @@ import type { CommandContext } from './command.js';
 import { aclCommands } from './commands/acl/tree.js';
 import { globalCommands } from './commands/global/tree.js';
 import { rolloutCommands } from './commands/rollout/tree.js';
+import { syncCommands } from './commands/sync/tree.js';
 import { config, connect, intention, secure, tls } from './security-commands.js';
 
 type AgentCommands = CommandTree<CommandContext>;
@@ -341,6 +342,7 @@ export const commandTree: AgentCommands = {
     synopsis: 'Saves, restores, inspects and imports the state of the servers',
     children: snapshot,
   },
+  sync: { synopsis: 'Registers the services of other systems', children: syncCommands },
   tls: { synopsis: 'Makes certificates for agents', children: tls },
   validate: {
     synopsis: 'Checks configuration files',

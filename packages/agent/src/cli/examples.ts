@@ -88,6 +88,8 @@ export const examples: readonly string[] = [
   'konsul snapshot inspect dc1.snap',
   'konsul snapshot restore dc1.snap',
   'konsul snapshot import -dry-run consul.snap',
+  'konsul sync kubernetes',
+  'konsul sync kubernetes -all -exclude-k8s-namespace=kube-system',
   'konsul tls ca create',
   'konsul tls cert create -server -dc=dc1',
   'konsul validate /etc/konsul.d',

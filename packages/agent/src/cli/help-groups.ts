@@ -13,7 +13,11 @@ export const helpGroups: readonly HelpGroup[] = [
     page: 'first-steps',
     commands: ['demo', 'agent', 'members', 'explain', 'version', 'completion'],
   },
-  { title: 'Services', page: 'services', commands: ['services', 'service', 'catalog', 'maint'] },
+  {
+    title: 'Services',
+    page: 'services',
+    commands: ['services', 'service', 'catalog', 'maint', 'sync'],
+  },
   { title: 'Keys, locks and events', page: 'keys', commands: ['kv', 'lock', 'watch', 'event'] },
   { title: 'Federation', page: 'federation', commands: ['datacenter', 'global', 'rollout'] },
   { title: 'Service mesh', page: 'mesh', commands: ['intention', 'config', 'connect', 'gateway'] },

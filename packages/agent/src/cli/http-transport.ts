@@ -33,6 +33,8 @@ export interface HttpRequest {
 export interface HttpTls {
   readonly caFile: string | undefined;
   readonly caPath: string | undefined;
+  /** Further authorities to trust, in PEM. */
+  readonly caPem?: string;
   readonly certFile: string | undefined;
   readonly keyFile: string | undefined;
   readonly serverName: string | undefined;
@@ -126,7 +128,7 @@ async function tlsOptions(tls: HttpTls, world: TransportWorld): Promise<Connecti
   const { createSecureContext } = await import('node:tls');
   const { serverNameOptions } = await import('../outgoing/server-name.js');
   const { caFile, caPath, certFile, keyFile } = tls;
-  const authorities: string[] = [];
+  const authorities = tls.caPem === undefined ? [] : [trustAnchors(tls.caPem)];
   if (caFile !== undefined) authorities.push(trustAnchors(await pemIn(caFile, 'certificates')));
   if (caPath !== undefined) authorities.push(trustAnchors(await authoritiesBelow(caPath)));
   const identity = {

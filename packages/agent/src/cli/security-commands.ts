@@ -100,6 +100,10 @@ export const secure: AgentCommands = {
     synopsis: 'Writes the security files for a new cluster',
     load: async () => (await import('./commands/secure/init.js')).secureInit,
   },
+  kubernetes: {
+    synopsis: 'Creates the Secrets and tokens of an installation on Kubernetes',
+    load: async () => (await import('./commands/secure/kubernetes.js')).secureKubernetes,
+  },
   update: {
     synopsis: 'Writes the gossip key in use into security files',
     load: async () => (await import('./commands/secure/update.js')).secureUpdate,

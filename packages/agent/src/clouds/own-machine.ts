@@ -17,9 +17,38 @@ const REQUEST_MS_MAX = 15_000;
  */
 const METADATA_MS_MAX = 3000;
 
+/** A machine that can also read an answer while it arrives. */
+export interface StreamingMachine extends CloudMachine {
+  /** Sends a request and passes the response to `read`. The limits also apply to the reading. */
+  readonly stream: <Result>(
+    call: CloudCall,
+    limits: { readonly signal: AbortSignal; readonly limitMs: number },
+    read: (response: IncomingMessage) => Promise<Result>,
+  ) => Promise<Result>;
+}
+
 /** The machine that this process runs on. */
-export function ownMachine(env: ProxyEnvironment): CloudMachine {
+export function ownMachine(env: ProxyEnvironment): StreamingMachine {
   const trust = createMachineTrust(env, silentLogger);
+  const stream: StreamingMachine['stream'] = async (call, { signal: ended, limitMs }, read) => {
+    ended.throwIfAborted();
+    const request = new AbortController();
+    const abort = (): void => request.abort(ended.reason);
+    const late = new Error(`no answer within ${limitMs / 1000} s`);
+    const timer = setTimeout(() => request.abort(late), limitMs);
+    ended.addEventListener('abort', abort);
+    let response: IncomingMessage | undefined;
+    try {
+      response = await exchange(call, call.isMetadata ? {} : env, trust, request.signal);
+      return await read(response);
+    } catch (error) {
+      throw request.signal.reason ?? error;
+    } finally {
+      response?.destroy();
+      clearTimeout(timer);
+      ended.removeEventListener('abort', abort);
+    }
+  };
   return {
     env,
     async readFile(path) {
@@ -27,23 +56,13 @@ export function ownMachine(env: ProxyEnvironment): CloudMachine {
       if (file.isFile() && file.size <= BYTES_MAX) return decodeText(await readFile(path));
       throw new Error(`${path} is no regular file of at most 16 MiB`);
     },
-    async send(call, ended) {
-      ended.throwIfAborted();
-      const limitMs = call.isMetadata ? METADATA_MS_MAX : REQUEST_MS_MAX;
-      const request = new AbortController();
-      const abort = (): void => request.abort(ended.reason);
-      const late = new Error(`no answer within ${limitMs / 1000} s`);
-      const timer = setTimeout(() => request.abort(late), limitMs);
-      ended.addEventListener('abort', abort);
-      try {
-        return await exchange(call, call.isMetadata ? {} : env, trust, request.signal);
-      } catch (error) {
-        throw request.signal.reason ?? error;
-      } finally {
-        clearTimeout(timer);
-        ended.removeEventListener('abort', abort);
-      }
-    },
+    stream,
+    send: (call, signal) =>
+      stream(
+        call,
+        { signal, limitMs: call.isMetadata ? METADATA_MS_MAX : REQUEST_MS_MAX },
+        wholeOf,
+      ),
   };
 }
 
@@ -52,7 +71,7 @@ async function exchange(
   env: ProxyEnvironment,
   trust: MachineTrust,
   signal: AbortSignal,
-): Promise<{ status: number; text: string }> {
+): Promise<IncomingMessage> {
   const trusted = async (): Promise<ConnectionOptions> => ({ secureContext: await trust() });
   const ofHost = url.startsWith('https:')
     ? { ...(!tls?.ca && !tls?.cert && (await trusted())), ...tls }
@@ -66,13 +85,16 @@ async function exchange(
   const form = body instanceof URLSearchParams && {
     'Content-Type': 'application/x-www-form-urlencoded',
   };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+  return await new Promise<IncomingMessage>((resolve, reject) => {
     const verb = method ?? (body === undefined ? 'GET' : 'POST');
     const request = route.begin({ method: verb, headers: { ...form, ...headers }, signal });
     request.once('response', resolve).on('error', reject);
     request.once('close', () => reject(new Error('the connection was closed')));
     request.end(body?.toString());
   });
+}
+
+async function wholeOf(response: IncomingMessage): Promise<{ status: number; text: string }> {
   const parts: Buffer[] = [];
   let length = 0;
   for await (const part of response as AsyncIterable<Buffer>) {

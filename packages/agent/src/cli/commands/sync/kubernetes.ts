@@ -1,0 +1,167 @@
+import { setMaxListeners } from 'node:events';
+import { parseGoDurationMs } from '@konsul/runtime';
+import { booleanFlags, type FlagValues, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { KubernetesApi } from '../../../clouds/kubernetes-api.js';
+import { ownMachine } from '../../../clouds/own-machine.js';
+import { AgentError } from '../../../errors.js';
+import { attempt, refuseMore } from '../../attempt.js';
+import { clientFlags } from '../../client-flags.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { CatalogNode } from './catalog-node.js';
+import { CatalogSync, type Round } from './catalog-sync.js';
+import { ClusterView } from './cluster-view.js';
+import { followCollection, listCollection } from './follow-collection.js';
+import type { Selection } from './instances.js';
+import { Retries } from './retries.js';
+
+const READ_FAILED = 'Error reading the catalogue';
+const WRITE_FAILED = 'Error writing to the catalogue';
+
+/** `sync kubernetes`. */
+export const syncKubernetes: CliCommand = {
+  usage: '[options]',
+  help: 'Registers the endpoints of Kubernetes Services in the catalogue, with their readiness as a check, and follows their changes until it is stopped. It takes the Services with the annotation consul.hashicorp.com/service-sync: "true", or with -all every Service that does not say "false". The instances stay while Kubernetes cannot be reached, and when the command ends. Its token needs service:write for their names, and node:write for its node.',
+  flags: [
+    ...clientFlags,
+    ...valueFlags({
+      'compare-interval':
+        'Time between full comparisons, which repair changes that others made to the catalogue. Default: 1m.',
+      kubeconfig:
+        'File with the address and credentials of Kubernetes. Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.',
+      name: 'Name of a service in the catalogue, unless an annotation gives one. Default: {name}-{namespace}.',
+      node: 'Node of the catalogue that holds the instances. Each cluster needs its own. Default: k8s-sync.',
+    }),
+    ...listFlags({
+      'k8s-namespace': 'Read only this namespace of Kubernetes. Repeatable. Default: all.',
+      'exclude-k8s-namespace': 'Register nothing from this namespace of Kubernetes. Repeatable.',
+    }),
+    ...booleanFlags({
+      all: 'Also register Services without the annotation.',
+      once: 'Synchronise once and exit; the exit code is 1 if that failed for any instance.',
+      purge:
+        'Remove all instances that the sync has registered, and exit. Kubernetes is not asked.',
+    }),
+  ],
+  async run(context) {
+    const { flags, host, client, complain } = context;
+    refuseMore(context.positionals, 0);
+    const compareMs = compareIntervalOf(flags);
+    const ended = new AbortController();
+    const { signal } = ended;
+    // Every namespace adds two watches that listen for the signal.
+    setMaxListeners(0, signal);
+    const api = new KubernetesApi(ownMachine(host.env), flags.text('kubeconfig'), signal);
+    const node = new CatalogNode(client, flags.text('node')?.trim() || 'k8s-sync', signal);
+    const sync = new CatalogSync(node, complain);
+    const parts: Parts = { api, sync, ended, wake: () => undefined, compareMs };
+    const cluster = new ClusterView(
+      namespacesOf(flags, 'k8s-namespace'),
+      selectionOf(flags),
+      (owner) => {
+        if (owner !== undefined) sync.noteChange(owner);
+        parts.wake();
+      },
+    );
+    await client.checkToken();
+    if (flags.isOn('once') || flags.isOn('purge')) return await runOnce(context, cluster, parts);
+    // Fail at once without a kubeconfig: waiting would not help.
+    await api.namespace();
+    await runUntilSignal(context, cluster, parts);
+    return 0;
+  },
+};
+
+interface Parts {
+  readonly api: KubernetesApi;
+  readonly sync: CatalogSync;
+  readonly ended: AbortController;
+  readonly compareMs: number;
+  /** Ends the writer's wait for work. */
+  wake: () => void;
+}
+
+async function runOnce(
+  { flags, say }: CommandContext,
+  cluster: ClusterView,
+  { api, sync }: Parts,
+): Promise<number> {
+  for (const [path, listener] of cluster.listeners) {
+    if (flags.isOn('purge')) listener.replace([]);
+    else await attempt('Error reading Kubernetes', listCollection(api, path, listener));
+  }
+  await attempt(READ_FAILED, sync.compare());
+  const round = await attempt(WRITE_FAILED, sync.write(cluster));
+  say(describe(round));
+  return round.refusedCount === 0 ? 0 : 1;
+}
+
+async function runUntilSignal(
+  { host, say, complain }: CommandContext,
+  cluster: ClusterView,
+  parts: Parts,
+): Promise<void> {
+  const { api, sync, ended, compareMs } = parts;
+  const { signal } = ended;
+  const end = (): void => {
+    ended.abort();
+    parts.wake();
+  };
+  host.progress?.end();
+  host.onSignal((name) => name === 'SIGHUP' || end());
+  const { pause, rng } = host;
+  const retries = new Retries({
+    ...{ pause, rng, signal },
+    onFailure: (text) => complain(`${text}; trying again`),
+  });
+  const compare = async (): Promise<void> => {
+    await attempt(READ_FAILED, sync.compare());
+    parts.wake();
+    await pause(compareMs, signal);
+  };
+  let isFirst = true;
+  const write = async (): Promise<void> => {
+    while (!(cluster.isComplete && sync.hasWork)) {
+      if (signal.aborted) return;
+      await new Promise<void>((resolve) => {
+        parts.wake = resolve;
+      });
+    }
+    const round = await attempt(WRITE_FAILED, sync.write(cluster));
+    if (isFirst || round.writtenCount + round.removedCount > 0) say(describe(round));
+    isFirst = false;
+  };
+  await Promise.all([
+    ...[...cluster.listeners].map(([path, one]) => followCollection({ api, retries }, path, one)),
+    retries.repeat(compare),
+    retries.repeat(write),
+  ]).finally(end);
+}
+
+function describe({ writtenCount, removedCount, refusedCount }: Round): string {
+  const refused = refusedCount === 0 ? '' : `, ${refusedCount} refused`;
+  return `Instances: ${writtenCount} written, ${removedCount} removed${refused}`;
+}
+
+function selectionOf(flags: FlagValues): Selection {
+  const namePattern = flags.text('name')?.trim() ?? '{name}-{namespace}';
+  if (!namePattern.includes('{name}') || /[{}]/.test(namePattern.replace(/{name(space)?}/g, ''))) {
+    const detail = `-name must contain {name}, and may contain {namespace}; got "${namePattern}"`;
+    throw new AgentError('INVALID_USAGE', detail);
+  }
+  const excludedNamespaces = namespacesOf(flags, 'exclude-k8s-namespace');
+  return { isForAll: flags.isOn('all'), excludedNamespaces, namePattern };
+}
+
+function namespacesOf(flags: FlagValues, flag: string): readonly string[] {
+  const names = flags.list(flag).flatMap((text) => text.split(',').map((one) => one.trim()));
+  const wrong = names.find((name) => !/^[a-z0-9-]{1,63}$/.test(name));
+  if (wrong === undefined) return [...new Set(names)];
+  throw new AgentError('INVALID_USAGE', `-${flag} must name a namespace, got "${wrong}"`);
+}
+
+function compareIntervalOf(flags: FlagValues): number {
+  const text = flags.text('compare-interval') ?? '1m';
+  const intervalMs = parseGoDurationMs(text) ?? 0;
+  if (intervalMs >= 1000 && intervalMs <= 86_400_000) return intervalMs;
+  throw new AgentError('INVALID_USAGE', `-compare-interval must be from 1s to 24h, got "${text}"`);
+}
