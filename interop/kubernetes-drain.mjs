@@ -4,20 +4,13 @@
 //   node interop/kubernetes-drain.mjs          two evictions, the first server away for 20 s
 //   node interop/kubernetes-drain.mjs --full   all three servers, each away for 30 s
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
-import { isInOwnNetwork } from './federation/separate-network.mjs';
-import { startControlPlane } from './kubernetes/control-plane.mjs';
+import { kubernetesTest } from './kubernetes/control-plane.mjs';
 import { Kubelet } from './kubernetes/kubelet.mjs';
-import { createBridge, MACHINE_ADDRESS } from './kubernetes/pod-network.mjs';
-import { PROGRAM } from './kubernetes/pod-process.mjs';
-import { findPrograms } from './peers/programs.mjs';
 import { AgentProcess, eventually, ownCheckout } from './releases/agent-process.mjs';
 
 const IS_FULL = process.argv.includes('--full');
@@ -33,28 +26,21 @@ const ELECTION_MS_MAX = 40_000;
 const say = (text) =>
   console.log(`${(performance.now() / 1000).toFixed(1).padStart(6)} s  ${text}`);
 
-/** Follows docs/guides/kubernetes.md up to `kubectl apply`. @returns the management token. */
-async function install(api, { directory, dnsToken }) {
-  execFileSync(process.execPath, [PROGRAM, 'secure', 'init'], { cwd: directory });
-  const fileOf = (name) => readFileSync(join(directory, `${name}.json`), 'utf8');
-  const create = (kind, metadata, rest) =>
-    api.create({ apiVersion: 'v1', kind, metadata, ...rest });
-  const secret = (name, stringData) =>
-    create('Secret', { name, namespace: NAMESPACE }, { stringData });
+/** Follows docs/guides/kubernetes.md. No gateway is started, since no server needs one. */
+async function install(api) {
+  const create = (kind, name, rest) =>
+    api.create({ apiVersion: 'v1', kind, metadata: { name }, ...rest });
   // With the taint, the machine gets a client agent only if the DaemonSet tolerates it.
-  const taints = [{ key: 'dedicated', effect: 'NoSchedule' }];
-  await create('Node', { name: NODE }, { spec: { taints } });
-  await create('Namespace', { name: NAMESPACE });
-  for (const name of ['konsul-server-security', 'konsul-client-security']) {
-    await secret(name, { [`${name}.json`]: fileOf(name) });
-  }
-  await secret('konsul-dns-token', { 'dns.hcl': `acl { tokens { dns = "${dnsToken}" } }` });
+  await create('Node', NODE, { spec: { taints: [{ key: 'dedicated', effect: 'NoSchedule' }] } });
+  await create('Namespace', NAMESPACE);
   const folder = join(ownCheckout, 'deploy/kubernetes');
   for (const name of readdirSync(folder)) {
-    const documents = parseAllDocuments(readFileSync(join(folder, name), 'utf8'));
-    for (const document of documents) await api.create(document.toJS());
+    for (const document of parseAllDocuments(readFileSync(join(folder, name), 'utf8'))) {
+      const object = document.toJS();
+      if (object.kind === 'Deployment') object.spec.replicas = 0;
+      await api.create(object);
+    }
   }
-  return JSON.parse(fileOf('konsul-server-security')).management_token;
 }
 
 function serversReady(kubelet) {
@@ -64,10 +50,7 @@ function serversReady(kubelet) {
   });
 }
 
-async function checkDns(client, dnsToken) {
-  const policies = [{ TemplateName: 'builtin/dns' }];
-  const token = { SecretID: dnsToken, Local: true, TemplatedPolicies: policies };
-  await eventually('the token for DNS is created', () => client.put('/v1/acl/token', token));
+async function checkDns(client) {
   const resolver = new Resolver();
   resolver.setServers([`${client.host}:8600`]);
   await eventually('DNS names the servers', async () => {
@@ -108,16 +91,17 @@ async function drain(api, kubelet, client) {
 }
 
 async function check(api, kubelet, directory) {
-  const dnsToken = randomUUID();
-  const token = await install(api, { directory, dnsToken });
+  await install(api);
   await serversReady(kubelet);
+  const path = `/api/v1/namespaces/${NAMESPACE}/secrets/konsul-first-token`;
+  const token = atob((await api.call('GET', path)).data.token);
   const [name, { address }] = await eventually('the tainted machine has a client agent', () => {
     const found = [...kubelet.pods].find(([pod]) => pod.startsWith('konsul-client'));
     assert.ok(found?.[1].isReady);
     return found;
   });
   const client = new AgentProcess({ name, host: address, directory, token });
-  await checkDns(client, dnsToken);
+  await checkDns(client);
   say('three servers are ready, and the client agent answers DNS');
   await drain(api, kubelet, client);
   if (IS_FULL) await serversReady(kubelet);
@@ -127,20 +111,9 @@ async function check(api, kubelet, directory) {
   say(`PASSED: ${AWAY_MS.length} evictions, and none cost the quorum`);
 }
 
-const programs = findPrograms('etcd', 'kube-apiserver', 'kube-controller-manager');
-if (programs !== undefined && isInOwnNetwork()) {
-  const directory = mkdtempSync(join(tmpdir(), 'konsul-drain-'));
-  try {
-    createBridge();
-    const api = await startControlPlane(programs, { directory, address: MACHINE_ADDRESS });
-    say('Kubernetes runs');
-    const kubelet = new Kubelet({ api, namespace: NAMESPACE, node: NODE, directory });
-    await Promise.race([kubelet.run(), check(api, kubelet, directory)]);
-    // Registered last, this runs after the handler that kills the processes.
-    process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
-    process.exit(0);
-  } catch (error) {
-    console.error(`FAILED: ${error.message}\nThe logs are in ${directory}`);
-    process.exit(1);
-  }
-}
+const needs = { name: 'drain', programs: ['kube-controller-manager'] };
+await kubernetesTest(needs, async (machine) => {
+  say('Kubernetes runs');
+  const kubelet = new Kubelet({ ...machine, namespace: NAMESPACE, nodeOf: () => NODE });
+  await Promise.race([kubelet.run(), check(machine.api, kubelet, machine.directory)]);
+});

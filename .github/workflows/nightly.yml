@@ -47,4 +47,6 @@ jobs:
       - run: npm run e2e -- demo
       - run: npm run e2e -- publish
       - run: sudo --preserve-env=PATH npm run peers-test
+      - run: sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
+      - run: sudo --preserve-env=PATH node interop/consul-dashboard.mjs
       - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools

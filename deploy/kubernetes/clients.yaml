@@ -1,15 +1,37 @@
-# A client agent on each machine. Pods reach that of their own machine at konsul.konsul-system.svc.
+# Rendered from deploy/helm/konsul by `node tools/render-manifests.mjs`.
+---
+# Pods reach the client agent of their own machine by this name.
 apiVersion: v1
 kind: Service
 metadata:
   name: konsul
   namespace: konsul-system
+  labels:
+    app.kubernetes.io/name: konsul
+    app.kubernetes.io/instance: konsul
+    app.kubernetes.io/component: client
 spec:
   # A service must be deregistered at the agent where it was registered.
   internalTrafficPolicy: Local
   selector: { app: konsul-client }
   ports:
     - { name: http, port: 8500 }
+    - { name: https, port: 8501 }
+    - { name: dns-tcp, port: 53, targetPort: 8600 }
+    - { name: dns-udp, port: 53, targetPort: 8600, protocol: UDP }
+---
+# DNS from any client agent, so that the cluster's DNS server does not depend on one of them.
+apiVersion: v1
+kind: Service
+metadata:
+  name: konsul-dns
+  namespace: konsul-system
+  labels:
+    app.kubernetes.io/name: konsul
+    app.kubernetes.io/instance: konsul
+spec:
+  selector: { app: konsul-client }
+  ports:
     - { name: dns-tcp, port: 53, targetPort: 8600 }
     - { name: dns-udp, port: 53, targetPort: 8600, protocol: UDP }
 ---
@@ -18,19 +40,26 @@ kind: DaemonSet
 metadata:
   name: konsul-client
   namespace: konsul-system
+  labels:
+    app.kubernetes.io/name: konsul
+    app.kubernetes.io/instance: konsul
 spec:
   selector: { matchLabels: { app: konsul-client } }
   template:
     metadata:
-      labels: { app: konsul-client }
+      labels:
+        app: konsul-client
+        app.kubernetes.io/name: konsul
+        app.kubernetes.io/instance: konsul
+      annotations:
+        checksum/config: 8ed78a131c36ce67
     spec:
+      serviceAccountName: konsul-agent
       automountServiceAccountToken: false
-      # Kubernetes would set variables such as KONSUL_PORT for the services of the namespace.
-      enableServiceLinks: false
       # An agent takes at most 50 s to leave and to stop.
       terminationGracePeriodSeconds: 60
-      # Pods reach only the agent of their own machine, so machines with taints need one, too.
-      tolerations: [{ operator: Exists }]
+      # Kubernetes would set variables such as KONSUL_PORT for the services of the namespace.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 100
@@ -38,9 +67,20 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      tolerations:
+      - operator: Exists
       containers:
         - name: client
           image: konsul:0.2.0
+          imagePullPolicy: IfNotPresent
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           args:
             - agent
             - -datacenter=$(DATACENTER)
@@ -56,16 +96,11 @@ spec:
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           ports:
             - { name: http, containerPort: 8500 }
+            - { name: https, containerPort: 8501 }
           # Ask the agent alone: it must stay reachable for stale reads while there is no leader.
           readinessProbe:
             httpGet: { path: /v1/agent/version, port: http }
             periodSeconds: 3
-          resources:
-            requests: { cpu: 50m, memory: 128Mi }
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /consul/data }
             - { name: config, mountPath: /consul/config, readOnly: true }
@@ -77,9 +112,12 @@ spec:
             # The mode is 0440.
             defaultMode: 288
             sources:
-              - configMap: { name: konsul, items: [{ key: client.hcl, path: client.hcl }] }
+              - configMap:
+                  name: konsul
+                  items:
+                    - { key: client.hcl, path: client.hcl }
               # The file dns.hcl with the token for DNS, which finds no name without one.
-              - secret: { name: konsul-dns-token, optional: true }
+              - secret: { name: konsul-dns-token }
         - name: security
           # The mode is 0440.
           secret: { secretName: konsul-client-security, defaultMode: 288 }

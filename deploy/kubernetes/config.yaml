@@ -1,33 +1,64 @@
-# The settings of all pods. Change `datacenter` and `wan-address` before the first start.
+# Rendered from deploy/helm/konsul by `node tools/render-manifests.mjs`.
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: konsul-agent
+  namespace: konsul-system
+  labels:
+    app.kubernetes.io/name: konsul
+    app.kubernetes.io/instance: konsul
+---
+# The settings of all pods.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: konsul
   namespace: konsul-system
+  labels:
+    app.kubernetes.io/name: konsul
+    app.kubernetes.io/instance: konsul
 data:
-  datacenter: us-east
+  # Choose this name before the first start.
+  datacenter: "us-east"
   # Other datacenters reach the load balancer of the gateways at this address.
-  wan-address: mesh-gateway.us-east.example.com:8443
+  wan-address: "mesh-gateway.us-east.example.com:8443"
   server.hcl: |
     server           = true
     bootstrap_expect = 3
-    data_dir         = "/consul/data"
-    security_file    = "/consul/security/konsul-server-security.json"
-    retry_join       = ["konsul-server"]
     client_addr      = "0.0.0.0"
-    # The WAN pool needs UDP between pods. Network areas through the gateways replace it.
+    # The WAN pool needs UDP between pods. Network areas replace it.
     ports { serf_wan = -1 }
-    # The names under which pods reach the HTTP API. Add yours if the cluster's domain differs.
-    http_config {
-      allowed_hosts = ["*.konsul-server", "*.konsul-system", "*.konsul-system.svc", "*.konsul-system.svc.cluster.local"]
-    }
     ui_config { enabled = true }
+
+    data_dir           = "/consul/data"
+    security_file      = "/consul/security/konsul-server-security.json"
+    domain             = "consul"
     auto_reload_config = true
-  client.hcl: |
-    data_dir      = "/consul/data"
-    security_file = "/consul/security/konsul-client-security.json"
-    retry_join    = ["konsul-server"]
+    retry_join         = ["konsul-server"]
+    retry_interval     = "5s"
+    # The names under which pods reach the HTTP API without TLS and without a token.
     http_config {
-      allowed_hosts = ["konsul.konsul-system", "konsul.konsul-system.svc", "konsul.konsul-system.svc.cluster.local"]
+      allowed_hosts = [
+        "*.konsul-server",
+        "*.konsul-system",
+        "*.konsul-system.svc",
+        "*.konsul-system.svc.cluster.local",
+      ]
     }
+  client.hcl: |
+    data_dir           = "/consul/data"
+    security_file      = "/consul/security/konsul-client-security.json"
+    domain             = "consul"
     auto_reload_config = true
+    retry_join         = ["konsul-server"]
+    retry_interval     = "5s"
+    # The names under which pods reach the HTTP API without TLS and without a token.
+    http_config {
+      allowed_hosts = [
+        "*.konsul-server",
+        "*.konsul-system",
+        "*.konsul-system.svc",
+        "*.konsul-system.svc.cluster.local",
+      ]
+    }

@@ -18,7 +18,7 @@ export async function checkSchemas() {
   assert.equal(stdout.match(/ passed for resource /g)?.length, objects.length, stdout);
   // Check that every selector matches a pod, which a schema cannot do.
   const labels = objects.flatMap(({ spec }) => spec?.template?.metadata.labels.app ?? []);
-  for (const { kind, metadata, spec } of objects.filter((one) => one.spec !== undefined)) {
+  for (const { kind, metadata, spec } of objects.filter((one) => one.spec?.selector)) {
     const { app } = spec.selector.matchLabels ?? spec.selector;
     assert.ok(labels.includes(app), `${kind} ${metadata.name} selects no pod`);
     assert.equal(metadata.namespace, 'konsul-system');
@@ -88,7 +88,7 @@ class Cluster {
   /** Makes a volume that belongs to root and to the pod's fsGroup. */
   #volume({ volumes, securityContext: { fsGroup } }, name, folder) {
     const volume = volumes.find((one) => one.name === name) ?? {};
-    // The secret of a projected volume is optional, and left out here.
+    // The token for DNS in the projected volume is left out, since no step asks DNS.
     const { configMap = volume.projected?.sources[0].configMap, secret } = volume;
     fs.mkdirSync(folder, { recursive: true });
     fs.chownSync(folder, 0, fsGroup);
@@ -116,7 +116,7 @@ class Cluster {
   }
 }
 
-/** Follows docs/guides/kubernetes.md, then replaces all servers' pods at once. */
+/** Runs the pods with Secrets that are made by hand, then replaces all servers' pods at once. */
 export async function checkPods(image, work) {
   const cluster = new Cluster(image, work);
   await run([EXECUTABLE, 'secure', 'init'], { cwd: work });

@@ -1,68 +1,98 @@
-// Runs the container of a pod as a process of this checkout, with its variables and volumes.
-import { mkdirSync, writeFileSync } from 'node:fs';
+// Runs the containers of a pod as processes of this checkout, with their variables and volumes.
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ownCheckout, startCommand } from '../releases/agent-process.mjs';
 
 export const PROGRAM = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
 /** The folder of the image in which the manifests mount all volumes. */
-const MOUNT_ROOT = '/consul/';
+const MOUNT_ROOT = /(?<=["=])\/consul\//g;
+/** Runs in the container's own mount namespace. */
+const SET_UP = [
+  'hostname "$0"',
+  'mount --bind "$1" /etc/hosts',
+  'mount -t tmpfs tmpfs /var/run',
+  'mkdir -p /var/run/secrets/kubernetes.io',
+  'ln -s "$2serviceaccount" /var/run/secrets/kubernetes.io/',
+  'shift 2',
+  'exec "$@"',
+].join(' && ');
 
 /**
- * Starts the only container of a pod. Its volumes are folders that are named after the pod, so a
- * pod of a StatefulSet finds the data of the one it replaces.
+ * Prepares the volumes and variables of a pod. Rejects with the `status` 404 while a Secret is
+ * missing. The folder of a claimed volume is named after the claim's uid, so it lasts as long as
+ * the claim.
  *
  * @param machine - `api`, the `directory` for volumes and logs, and the pods' `hostsPath`.
- * @returns the process.
+ * @returns a function that starts a container, or the given command in it, and returns the process.
  */
-export async function startPodProcess(pod, network, { api, directory, hostsPath }) {
-  const { name, namespace } = pod.metadata;
-  const [container] = pod.spec.containers;
+export async function preparePod(pod, network, { api, directory, hostsPath }) {
+  const { name, namespace, labels } = pod.metadata;
+  const { initContainers = [], containers, volumes = [] } = pod.spec;
   const root = `${join(directory, name)}/`;
-  const read = async (kind, object) =>
-    (await api.call('GET', `/api/v1/namespaces/${namespace}/${kind}/${object}`)).data;
-  for (const mount of container.volumeMounts) {
-    const volume = pod.spec.volumes.find((one) => one.name === mount.name);
-    const folder = join(root, basename(mount.mountPath));
-    mkdirSync(folder, { recursive: true });
-    for (const [file, text] of await filesOf(volume, read)) {
-      const moved = text.replaceAll(`"${MOUNT_ROOT}`, `"${root}`);
-      writeFileSync(join(folder, file), moved, { mode: 0o640 });
+  const moved = (text) => text.replace(MOUNT_ROOT, root);
+  const ofNamespace = `/api/v1/namespaces/${namespace}`;
+  const read = async (kind, object) => {
+    const { data } = await api.call('GET', `${ofNamespace}/${kind}/${object}`);
+    const decoded = (text) => (kind === 'secrets' ? Buffer.from(text, 'base64').toString() : text);
+    return Object.entries(data).map(([key, text]) => [key, decoded(text)]);
+  };
+  const filesOf = async ({ configMap, secret, serviceAccountToken, downwardAPI }) => {
+    if (secret) return await read('secrets', secret.secretName ?? secret.name);
+    if (downwardAPI) return [['namespace', namespace]];
+    if (serviceAccountToken) {
+      const path = `${ofNamespace}/serviceaccounts/${pod.spec.serviceAccountName}/token`;
+      return [['token', (await api.call('POST', path, { spec: {} })).status.token]];
     }
+    const data = new Map(configMap && (await read('configmaps', configMap.name)));
+    return configMap?.items.map(({ key, path }) => [path, moved(data.get(key))]) ?? [];
+  };
+  const variableOf = async ({ fieldRef, configMapKeyRef: map, secretKeyRef: secret }) => {
+    if (fieldRef === undefined) {
+      const { name: object, key } = map ?? secret;
+      return new Map(await read(map ? 'configmaps' : 'secrets', object)).get(key);
+    }
+    const fields = { 'status.podIP': network.address, 'spec.nodeName': pod.spec.nodeName };
+    return fields[fieldRef.fieldPath] ?? labels[fieldRef.fieldPath.split("'")[1]] ?? '';
+  };
+
+  rmSync(root, { recursive: true, force: true });
+  mkdirSync(root);
+  const variables = new Map();
+  for (const container of [...initContainers, ...containers]) {
+    for (const mount of container.volumeMounts ?? []) {
+      const volume = volumes.find((one) => one.name === mount.name);
+      const folder = join(root, basename(mount.mountPath));
+      const { claimName } = volume.persistentVolumeClaim ?? {};
+      if (claimName !== undefined) {
+        const claim = await api.call('GET', `${ofNamespace}/persistentvolumeclaims/${claimName}`);
+        mkdirSync(join(directory, claim.metadata.uid), { recursive: true });
+        symlinkSync(join(directory, claim.metadata.uid), folder);
+      }
+      mkdirSync(folder, { recursive: true });
+      const files = await Promise.all((volume.projected?.sources ?? [volume]).map(filesOf));
+      for (const [file, text] of files.flat()) {
+        writeFileSync(join(folder, file), text, { mode: 0o640 });
+      }
+    }
+    const env = {};
+    for (const one of container.env) env[one.name] = await variableOf(one.valueFrom);
+    variables.set(container, env);
   }
-  const fields = { 'status.podIP': network.address, 'spec.nodeName': pod.spec.nodeName };
-  const env = {};
-  for (const { name: variable, valueFrom } of container.env) {
-    const { fieldRef, configMapKeyRef: map } = valueFrom;
-    env[variable] = map
-      ? (await read('configmaps', map.name))[map.key]
-      : fields[fieldRef.fieldPath];
-  }
-  const args = container.args.map((word) => word.replace(/\$\((\w+)\)/g, (_, key) => env[key]));
-  const setUp = 'hostname "$0" && mount --bind "$1" /etc/hosts && shift && exec "$@"';
-  const isolated = [...network.entry, 'unshare', '--uts', '--mount', 'sh', '-c', setUp];
-  const command = [...isolated, name, hostsPath, process.execPath, PROGRAM, 'entrypoint', ...args];
+
   const ofImage = {
     PATH: process.env.PATH,
     KONSUL_DATA_DIR: `${root}data`,
     KONSUL_CONFIG_DIR: `${root}config`,
     KONSUL_DISABLE_PERM_MGMT: '1',
+    KUBERNETES_SERVICE_HOST: api.address,
     // Let a name in the hosts file have several addresses.
     RESOLV_MULTI: 'on',
   };
-  return startCommand(command, join(directory, `${name}.log`), { env: { ...ofImage, ...env } });
-}
-
-/** The names and texts of the files that Kubernetes puts into a volume. */
-async function filesOf(volume, read) {
-  const files = [];
-  for (const { configMap, secret } of volume.projected?.sources ?? [volume]) {
-    for (const { key, path } of configMap?.items ?? []) {
-      files.push([path, (await read('configmaps', configMap.name))[key]]);
-    }
-    const encoded = secret ? await read('secrets', secret.secretName ?? secret.name) : {};
-    for (const [path, base64] of Object.entries(encoded)) {
-      files.push([path, Buffer.from(base64, 'base64').toString()]);
-    }
-  }
-  return files;
+  const isolated = [...network.entry, 'unshare', '--uts', '--mount', 'sh', '-c', SET_UP];
+  return (container, given = ['entrypoint', ...container.args]) => {
+    const env = variables.get(container);
+    const words = given.map((word) => moved(word).replace(/\$\((\w+)\)/g, (_, key) => env[key]));
+    const command = [...isolated, name, hostsPath, root, process.execPath, PROGRAM, ...words];
+    return startCommand(command, join(directory, `${name}.log`), { env: { ...ofImage, ...env } });
+  };
 }

@@ -4,9 +4,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const VERSION = String.raw`\d+\.\d+\.\d+(?:-[a-z]+(?:\.\d+)?)?`;
-/** The tag of the container image, the name of the tarball, and the version of the API's description. */
+/** The tag of the container image, the name of the tarball, and the versions of the API's description and of the chart. */
 const MENTION = new RegExp(
-  String.raw`(?<=\bkonsul[:-]|^ {2}"version": ")${VERSION}(?=\.tgz|[\s"\x60])`,
+  String.raw`(?<=\bkonsul[:-]|^ {2}"version": "|^version: |^appVersion: ")${VERSION}(?=\.tgz|[\s"\x60])`,
   'gm',
 );
 

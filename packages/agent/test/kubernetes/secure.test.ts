@@ -31,6 +31,13 @@ test('the setup keeps keys and valid tokens, and replaces a deleted token by a n
   expect(security('server')).toEqual(server);
   expect(security('client')).toMatchObject({ gossip_key: server.gossip_key, roots: server.roots });
 
+  const isDnsLocal = async () =>
+    (await tokens()).find(({ SecretID }) => file('dns-token', 'dns.hcl').includes(SecretID))?.Local;
+  expect(await isDnsLocal()).toBe(true);
+  expect((await start('datacenter federate -primary=dc1 -yes').ended).code).toBe(0);
+  await run();
+  expect(await isDnsLocal()).toBe(false);
+
   kubernetes.remove('secrets', 'konsul-server-security');
   const { code, stderr } = await run();
   expect([code, stderr]).toEqual([1, expect.stringContaining('is missing; restore it')]);

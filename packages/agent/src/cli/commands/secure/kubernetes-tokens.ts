@@ -11,6 +11,11 @@ interface Part {
    * datacenter joins a federation, and gets the policies of the primary in place of its own.
    */
   readonly policy?: api.AclPolicyDefinition & { readonly ID: string };
+  /**
+   * Whether the token is global in a federation, because it reads other datacenters. Until then it
+   * is local, since a datacenter that joins gives up its global tokens.
+   */
+  readonly readsAbroad?: boolean;
   readonly file?: { readonly name: string; readonly textOf: (secret: string) => string };
 }
 
@@ -18,6 +23,7 @@ interface Part {
 export const PARTS: Readonly<Record<string, Part>> = {
   dns: {
     grants: { TemplatedPolicies: [{ TemplateName: 'builtin/dns' }] },
+    readsAbroad: true,
     file: { name: 'dns.hcl', textOf: (secret) => `acl { tokens { dns = "${secret}" } }\n` },
   },
   gateway: { grants: { ServiceIdentities: [{ ServiceName: 'mesh-gateway' }] } },
@@ -53,15 +59,17 @@ export interface Setup {
  * which wait for it start with a valid token.
  */
 export async function ensureToken({ client, secrets, token }: Setup, name: string): Promise<void> {
-  const { grants, policy, file = TOKEN_FILE } = PARTS[name] ?? {};
+  const { grants, policy, readsAbroad, file = TOKEN_FILE } = PARTS[name] ?? {};
   const timeoutMs = TIMEOUT_MS;
+  const Local = !(readsAbroad === true && (await isFederated(client, token)));
   const text = (await secrets.read(`${name}-token`))?.[file.name] ?? '';
   const stored = (/"([^"]+)"/.exec(text)?.[1] ?? text).trim();
   if (stored !== '') {
     const options = { token: stored, accepts: [403], timeoutMs };
     const self = await client.request('GET /v1/acl/token/self', options);
     const hasRights = (found: api.AclToken): boolean =>
-      policy === undefined || [found.Policies, found.Roles].some((links) => links?.length);
+      (Local || !found.Local) &&
+      (policy === undefined || [found.Policies, found.Roles].some((links) => links?.length));
     if (self.status === 200 && hasRights(self.json())) return;
   }
   if (policy !== undefined) {
@@ -73,11 +81,18 @@ export async function ensureToken({ client, secrets, token }: Setup, name: strin
   }
   const body = {
     Description: `Secret ${secrets.fullName(`${name}-token`)} in Kubernetes`,
-    Local: true,
+    Local,
     ...(policy === undefined ? grants : { Policies: [{ ID: policy.ID }] }),
   };
   const { SecretID } = await client.call('PUT /v1/acl/token', { body, token, timeoutMs });
   await secrets.put(`${name}-token`, { [file.name]: file.textOf(SecretID) });
+}
+
+/** A refusal counts as no, so that valid tokens need no first token, which may have been deleted. */
+async function isFederated(client: CommandClient, token: string): Promise<boolean> {
+  const options = { token, accepts: [403], timeoutMs: TIMEOUT_MS };
+  const answer = await client.request('GET /v1/operator/federation', options);
+  return answer.status === 200 && answer.json().Role !== 'none';
 }
 
 /** Creates the auth method `kubernetes`, or gives it the current token of the reviewing account. */

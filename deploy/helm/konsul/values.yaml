@@ -1,0 +1,128 @@
+# Encryption, TLS between agents and access control are always on.
+
+# The name of this datacenter. It cannot change after the first install.
+datacenter: dc1
+# The DNS domain of Konsul's names, and that of Kubernetes' own.
+domain: consul
+clusterDomain: cluster.local
+
+image:
+  repository: konsul
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The user and group of all pods. Set them to null where the platform assigns them, as OpenShift does.
+runAsUser: 100
+runAsGroup: 1000
+
+join:
+  # How agents find the servers: `dns` by the headless Service, `kubernetes` by listing their pods.
+  provider: dns
+  # Further RBAC subjects that may list the pods, for agents outside Kubernetes.
+  subjects: []
+
+servers:
+  replicas: 3
+  # Kubernetes allows no change of these two after the first install.
+  storage: 10Gi
+  storageClass: ""
+  # `DoNotSchedule` keeps a server pending rather than unbalance the zones.
+  whenZonesAreUneven: ScheduleAnyway
+  # One server votes in each zone, and the others stand by. Needs pods with the label
+  # topology.kubernetes.io/zone, which Kubernetes adds with its feature PodTopologyLabelsAdmission.
+  redundancyZones: false
+  # Also serve HTTP without TLS to other pods, on port 8500.
+  plainHttp: false
+  # Further settings in HCL. They override those of the chart.
+  extraConfig: ""
+  resources:
+    requests: { cpu: 250m, memory: 256Mi }
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+
+# A client agent on each machine. These agents also answer DNS.
+clients:
+  enabled: true
+  # A fixed address for the DNS Service, so that the configuration of CoreDNS outlasts an uninstall.
+  dnsClusterIP: ""
+  # Further settings in HCL. They also apply to the agents of the gateways.
+  extraConfig: ""
+  resources:
+    requests: { cpu: 50m, memory: 128Mi }
+  nodeSelector: {}
+  # Pods reach only the agent of their own machine, so machines with taints need one, too.
+  tolerations: [{ operator: Exists }]
+  priorityClassName: ""
+  podAnnotations: {}
+
+# The single port by which other datacenters enter this one.
+gateways:
+  enabled: false
+  # HOST:PORT at which other datacenters reach the Service of the gateways.
+  wanAddress: ""
+  replicas: 3
+  service:
+    type: LoadBalancer
+    port: 8443
+    annotations: {}
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+
+ui:
+  enabled: true
+  service:
+    type: ClusterIP
+    port: 443
+    annotations: {}
+  # The controller must speak HTTPS to the servers. Most need an annotation for that.
+  ingress:
+    host: ""
+    className: ""
+    tlsSecret: ""
+    annotations: {}
+
+# Registers the endpoints of Kubernetes Services in the catalogue.
+sync:
+  enabled: false
+  # Also register Services without the annotation consul.hashicorp.com/service-sync.
+  all: false
+  name: "{name}-{namespace}"
+  # Empty: all namespaces. Otherwise the sync gets rights only in these.
+  namespaces: []
+  excludedNamespaces: [kube-system, kube-public]
+  resources:
+    requests: { cpu: 50m, memory: 256Mi }
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+
+# Creates the auth method `kubernetes`, with which pods exchange their service account for a token.
+logins:
+  enabled: false
+
+metrics:
+  # Needs the Prometheus Operator.
+  serviceMonitor: false
+  # Labels by which your Prometheus selects its monitors.
+  labels: {}
+  interval: 30s
+  # Also publish and scrape the metrics under Consul's names.
+  consulNames: false
+
+# The job that makes the Secrets and tokens.
+setup:
+  resources:
+    requests: { cpu: 50m, memory: 128Mi }
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
