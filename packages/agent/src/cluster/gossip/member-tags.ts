@@ -56,7 +56,18 @@ export const BEHIND_GATEWAY_TAGS = { wan_gateway: '1' } as const;
 /** Tag in pools between datacenters: the addresses of the gateways in front of a server. */
 const GATEWAYS_TAG = 'gateways';
 
-const PROTOCOL_TAGS = { vsn: '2', vsn_min: '2', vsn_max: '3' } as const;
+/** The tag `konsul` tells our agents from Consul's, which have all the other ones, too. */
+const PROTOCOL_TAGS = { vsn: '2', vsn_min: '2', vsn_max: '3', konsul: '1' } as const;
+
+/**
+ * Returns the version of Consul that a member runs; undefined for an agent of Konsul. Our releases
+ * before the tag `konsul` have versions below 0.6, and no Consul in use is that old.
+ */
+export function consulVersionOf(tags: Readonly<Record<string, string>>): string | undefined {
+  const build = buildOf(tags);
+  const isOurs = tags['konsul'] !== undefined || /^0\.[0-5]\./.test(build);
+  return isOurs || !/^v?\d+\.\d+/.test(build) ? undefined : build;
+}
 
 export function encodeServerTags(tags: ServerTags): Record<string, string> {
   return {

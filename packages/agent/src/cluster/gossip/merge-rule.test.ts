@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lanRefusal } from './merge-rule.js';
+import { lanRefusal, serverPoolRefusal } from './merge-rule.js';
 import type { PoolMember } from './pool-member.js';
 
 function member(tags: Record<string, string>, port: number): PoolMember {
@@ -30,4 +30,21 @@ test.each([
   const reported = lanRefusal(member(tags, port), pool);
   if (refusal === undefined) expect(reported).toBeUndefined();
   else expect(reported).toContain(refusal);
+});
+
+test.each([
+  [{ build: '1.7.3:' }, true],
+  [{ build: '1.21.4+ent:59b8b905' }, true],
+  [{ build: '0.9.3:112c0603' }, true],
+  [{ build: '0.1.0:' }, false],
+  [{ build: '0.2.0:' }, false],
+  [{ build: '1.7.3:', konsul: '1' }, false],
+])('a member with the tags %j is refused as Consul: %s', (own, isRefused) => {
+  const tags = { role: 'consul', dc: 'dc1', port: '8300', segment: '', ...own };
+  const member = { endpoint: { host: '10.0.0.1', port: 8301 }, status: 'alive', tags } as const;
+  const expected = isRefused ? expect.stringContaining('this is Consul') : undefined;
+  expect(lanRefusal({ ...member, name: 's1' }, { datacenter: 'dc1', segment: '' })).toEqual(
+    expected,
+  );
+  expect(serverPoolRefusal({ ...member, name: 's1.dc1' }, undefined)).toEqual(expected);
 });

@@ -1,4 +1,4 @@
-import { decodeServerTags, POOL_TAG, segmentEndpoint } from './member-tags.js';
+import { consulVersionOf, decodeServerTags, POOL_TAG, segmentEndpoint } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 
 /**
@@ -10,6 +10,8 @@ export function lanRefusal(
   member: PoolMember,
   pool: { readonly datacenter: string; readonly segment: string },
 ): string | undefined {
+  const consul = consulRefusal(member);
+  if (consul !== undefined) return consul;
   if (isOfWidePool(member)) {
     return `Member '${member.name}' is of a pool between datacenters, this is the LAN pool; join its LAN port`;
   }
@@ -58,6 +60,8 @@ export function serverPoolRefusal(
   member: PoolMember,
   datacenters: ReadonlySet<string> | undefined,
 ): string | undefined {
+  const consul = consulRefusal(member);
+  if (consul !== undefined) return consul;
   const tags = decodeServerTags(member.tags);
   if (tags === undefined) return `Member '${member.name}' is not a server`;
   if (!member.name.endsWith(`.${tags.datacenter}`) || tags.wanJoinPort !== undefined) {
@@ -68,6 +72,16 @@ export function serverPoolRefusal(
     return `Member '${member.name}' part of wrong datacenter '${tags.datacenter}'`;
   }
   return undefined;
+}
+
+/**
+ * Consul gossips like Konsul, but its servers speak another protocol. A common pool would make each
+ * leader add the other program's servers to its Raft group.
+ */
+function consulRefusal({ name, tags }: PoolMember): string | undefined {
+  const version = consulVersionOf(tags);
+  if (version === undefined) return undefined;
+  return `Member '${name}' is refused: this is Consul ${version}, whose agents cannot share a pool with Konsul's`;
 }
 
 /**

@@ -33,6 +33,7 @@ test.each([
   ['address-elsewhere', new RpcError('HANDSHAKE_FAILED', 'peer is in datacenter "a", not in "b"')],
   ['gossip-key', join('decrypt-failed')],
   ['gossip-key', join('not-encrypted')],
+  ['consul', join("Member 'x' is refused: this is Consul 1.7.3, whose agents cannot")],
   ['wrong-datacenter', join("Member 'x' part of wrong datacenter 'dc9'")],
   ['area-missing', join('(UNKNOWN_PROTOCOL): nothing here serves protocol "x" of area "a|b"')],
   [

@@ -11,6 +11,7 @@ import type { LinkFailure } from '../findings.js';
  * gossip.
  */
 const SIGNS: readonly (readonly [CauseName, RegExp])[] = [
+  ['consul', /this is Consul/],
   ['relay-denied', /passes on no calls/],
   ['dial-only', /only be reached by connections that it opens/],
   ['behind-gateway', /\bGATEWAY_SERVER_DOWN\b/],
