@@ -9,7 +9,6 @@ import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
 import { Server } from '../cluster/server.js';
 import type { AgentConfig } from '../config/agent-config.js';
-import { openDataDirectory } from '../config/data-directory.js';
 import { dialsWithTls, loadServerCredentials } from '../config/tls-material.js';
 import { PersistedTokens } from '../control/agent-tokens.js';
 import { createLiveConfig } from '../control/live-config.js';
@@ -41,6 +40,7 @@ import {
   sendCoordinates,
 } from './agent-wiring.js';
 import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
+import { openOwnDirectory } from './own-directory.js';
 import { reloadAgent } from './reload-agent.js';
 
 /**
@@ -52,18 +52,7 @@ import { reloadAgent } from './reload-agent.js';
 export async function runAgent(config: AgentConfig, options: RunOptions): Promise<AgentRun> {
   const { logger, host } = options;
   const { clock, rng, disk, network } = host;
-  const dataDirectory =
-    config.dataDirectory === undefined
-      ? undefined
-      : await openDataDirectory({
-          path: config.dataDirectory,
-          datacenter: config.datacenter,
-          nodeName: config.nodeName,
-          isServer: config.isServer,
-          nodeId: config.nodeId,
-          disk,
-          rng,
-        });
+  const dataDirectory = await openOwnDirectory(config, { disk, rng, logger });
   for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
   const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
   const live = createLiveConfig(config);

@@ -29,6 +29,8 @@ type Worked =
  * some settings.
  */
 export interface AgentConfig extends Readonly<Omit<AgentSettings, Worked>> {
+  /** Present if `data_dir` names the directory of a Consul agent. `dataDirectory` is a folder in it. */
+  readonly consulDirectory?: string;
   /** The datacenter that owns global data. In a primary or single datacenter it equals `datacenter`. */
   readonly primaryDatacenter: string;
   readonly nodeName: string;

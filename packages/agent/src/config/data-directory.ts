@@ -13,7 +13,8 @@ import { CERTIFICATE_DIRECTORY } from './security-file.js';
 
 /** The version of the directory's layout. A directory with a later version is refused. */
 const FORMAT_VERSION = 1;
-const IDENTITY_FILE = 'konsul.json';
+/** The file that makes a directory a data directory of Konsul. */
+export const IDENTITY_FILE = 'konsul.json';
 /** The name of the lock, and the beginning of the names of its helper files. */
 const LOCK_FILE = 'agent.lock';
 /** A directory with only these entries counts as empty. The last three are made by file systems. */

@@ -3,6 +3,7 @@ import { lookUpNames } from './advertised-names.js';
 import type { AgentConfig } from './agent-config.js';
 import { agentFlags, flagDocument } from './agent-flags.js';
 import { type ConfigHost, nodeConfigHost } from './config-host.js';
+import { isConsulDirectory, OWN_FOLDER } from './consul-directory.js';
 import { defaultSettings, devSettings } from './defaults.js';
 import {
   type ConfigFormat,
@@ -56,7 +57,8 @@ export async function loadConfig(
   options: LoadConfigOptions = {},
 ): Promise<AgentConfig> {
   const host = options.host ?? nodeConfigHost;
-  const given = [...(await readFiles(sources, host)), ...(await readFlags(sources))];
+  const written = [...(await readFiles(sources, host)), ...(await readFlags(sources))];
+  const { given, consulDirectory } = besideConsul(written, host);
   const { reads: closing, file: security } = await readSecurity(given, host);
   const reads = [...closing, ...given];
   const problems = reads.flatMap(({ read }) => read.problems);
@@ -80,7 +82,21 @@ export async function loadConfig(
   // List the skipped files after the errors, since a skipped file may be their cause.
   if (reported.length > 0)
     throw new AgentError('INVALID_CONFIG', [...reported, ...skipped].join('\n'));
-  return config;
+  return consulDirectory === undefined ? config : { ...config, consulDirectory };
+}
+
+/** Moves `data_dir` to a folder of its own if it names the data directory of Consul. */
+function besideConsul(
+  reads: readonly SourceRead[],
+  host: ConfigHost,
+): { readonly given: readonly SourceRead[]; readonly consulDirectory?: string } {
+  const last = reads.filter(({ read }) => read.fragment.dataDirectory !== undefined).at(-1);
+  const path = last?.read.fragment.dataDirectory;
+  const hasNodeId = reads.some(({ read }) => read.fragment.nodeId);
+  if (!last || !path || !isConsulDirectory(path, { host, hasNodeId })) return { given: reads };
+  const fragment = { dataDirectory: `${path}/${OWN_FOLDER}` };
+  const moved = { source: last.source, read: { fragment, problems: [], warnings: [] } };
+  return { given: [...reads, moved], consulDirectory: path };
 }
 
 function prepareDataDirectory(
