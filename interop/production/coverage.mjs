@@ -7,8 +7,14 @@ import { build } from 'esbuild';
 import { problemOfAnswer } from '../../test-support/openapi-check.mjs';
 import { ownCheckout } from '../releases/agent-process.mjs';
 
+const NEEDS_CONSUL = 'It reads a real Consul; `npm run e2e -- move-from-consul` runs it.';
 /** Commands that have no case here, each with the reason. */
-const EXEMPT = { demo: 'It starts a cluster of its own; `npm run e2e -- demo` runs it.' };
+const EXEMPT = {
+  demo: 'It starts a cluster of its own; `npm run e2e -- demo` runs it.',
+  'migrate check': NEEDS_CONSUL,
+  'migrate record': NEEDS_CONSUL,
+  'migrate verify': NEEDS_CONSUL,
+};
 
 const SOURCE = `
   export { allRoutes } from './src/features/registry.js';

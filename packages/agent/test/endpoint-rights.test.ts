@@ -285,6 +285,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Session.List': less('session:read')(),
   'Session.Renew': refused('session:write')({ name: ID }),
   'Snapshot.Check': aclWrite,
+  'Snapshot.Import': aclWrite,
   'Snapshot.Restore': aclWrite,
   'Snapshot.Save': aclWrite,
   'Status.FarServers': open,

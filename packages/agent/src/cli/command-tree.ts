@@ -2,6 +2,7 @@ import type { CommandTree } from '@konsul/runtime/command-line';
 import type { CommandContext } from './command.js';
 import { aclCommands } from './commands/acl/tree.js';
 import { globalCommands } from './commands/global/tree.js';
+import { migrateCommands } from './commands/migrate/tree.js';
 import { rolloutCommands } from './commands/rollout/tree.js';
 import { syncCommands } from './commands/sync/tree.js';
 import { config, connect, intention, secure, tls } from './security-commands.js';
@@ -304,6 +305,7 @@ export const commandTree: AgentCommands = {
     synopsis: 'Lists the members of the cluster',
     load: async () => (await import('./commands/members.js')).members,
   },
+  migrate: { synopsis: 'Helps to move a cluster from Consul', children: migrateCommands },
   monitor: {
     synopsis: 'Shows the log of an agent as it is written',
     load: async () => (await import('./commands/monitor.js')).monitor,

@@ -46,6 +46,6 @@ export const helpGroups: readonly HelpGroup[] = [
   {
     title: 'Servers and backups',
     page: 'servers',
-    commands: ['cluster', 'operator', 'backup', 'snapshot'],
+    commands: ['cluster', 'operator', 'backup', 'snapshot', 'migrate'],
   },
 ];

@@ -24,6 +24,7 @@ export type CauseName =
   | 'tls-one-sided'
   | 'gossip-key'
   | 'version'
+  | 'consul'
   | 'wrong-datacenter'
   | 'address-elsewhere'
   | 'address-private'
@@ -51,6 +52,7 @@ export type CauseName =
   | 'server-unhealthy'
   | 'no-spare-server'
   | 'frequent-elections'
+  | 'node-awaited'
   | 'node-left'
   | 'node-failed'
   | 'maintenance'
@@ -130,6 +132,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   version: {
     text: 'runs a release that does not understand this one',
     cure: 'Upgrade the older side. Consecutive releases work together.',
+  },
+  consul: {
+    text: 'runs Consul, whose agents cannot be in one cluster with those of Konsul',
+    cure: 'Replace Consul there by Konsul, or take its address out of retry_join and retry_join_wan.',
   },
   'wrong-datacenter': {
     text: 'belongs to another datacenter than this agent',
@@ -238,6 +244,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'frequent-elections': {
     text: 'changes its leader often',
     cure: 'Give the servers more processor time or faster disks, or raise performance.raft_multiplier.',
+  },
+  'node-awaited': {
+    text: 'was imported from Consul, and its agent has not joined since',
+    cure: 'Stop Consul there without a leave, and start Konsul with the same data directory.',
   },
   'node-left': {
     text: 'has left the cluster',

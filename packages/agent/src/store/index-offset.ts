@@ -9,7 +9,7 @@ export const INDEX_OFFSET_FORMAT = 4;
 
 /** The only row of {@link indexOffsetTable}. */
 export interface IndexOffset {
-  /** Invariant: above 0. Only a restore changes it, and never lowers it. */
+  /** Invariant: above 0. Only a restore or an import changes it, and never lowers it. */
   readonly offset: number;
 }
 

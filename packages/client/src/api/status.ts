@@ -18,6 +18,14 @@ export interface OperatorUsage extends Partial<ReadMetadata> {
   readonly ResultsFilteredByACLs: boolean;
 }
 
+/** Says that a row of an import was left out, or was stored differently than it was sent. */
+export interface ImportRemark {
+  /** The row's position in the import. */
+  readonly Position: number;
+  readonly LeftOut: boolean;
+  readonly Text: string;
+}
+
 /** The routes about a datacenter as a whole: its servers, its size and its snapshots. */
 export interface StatusRoutes {
   /** Answers `host:port`, or an empty text while there is no leader. */
@@ -36,4 +44,5 @@ export interface StatusRoutes {
   'PUT /v1/snapshot': { body: Uint8Array };
   /** Answers 403 if the caller may not restore a snapshot. */
   'GET /v1/snapshot/check': Record<never, never>;
+  'PUT /v1/snapshot/import': { body: Uint8Array; response: readonly ImportRemark[] };
 }

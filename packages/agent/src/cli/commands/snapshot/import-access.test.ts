@@ -1,9 +1,9 @@
 import { Buffer } from 'node:buffer';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { AclHarness } from '../../../../test/http/acl-harness.js';
-import { parse } from '../../../../test/http/http-harness.js';
+import { expect, test } from 'vitest';
+import { type DatacenterCalls, inFederation } from '../../../../test/federation/simulated-calls.js';
+import { hostAt } from '../../../../test/support/agent-commands.js';
 import { type ConsulValue, consulSnapshot } from '../../../../test/support/consul-snapshot.js';
-import { FakeHost } from '../../testing/fake-host.js';
+import type { FakeHost } from '../../testing/fake-host.js';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -75,125 +75,119 @@ const records: readonly (readonly [number, ConsulValue])[] = [
   [27, { Name: 'sso', Type: 'oidc', Config: {} }],
 ];
 
-let acl: AclHarness;
+type Import = (file: Buffer, ...flags: string[]) => ReturnType<FakeHost['run']>;
 
-beforeEach(async () => {
-  acl = await new AclHarness().start();
-});
-afterEach(() => acl.stop());
-
-/** Runs the import command for this snapshot against the test's HTTP API. */
-async function importing(
-  snapshot: Buffer,
-  secret: string = acl.root,
-): Promise<Awaited<ReturnType<FakeHost['run']>>> {
-  const host = new FakeHost();
-  const real = Object.assign(host, {
-    wallMs: () => NOW_MS,
-    http: async ({ method = 'GET', url, body }: Parameters<FakeHost['http']>[0]) => {
-      const sent = body === undefined ? undefined : JSON.parse(String(body));
-      const answer = await acl.call(method, `${url.pathname}${url.search}`, sent, secret);
-      return { status: answer.status, headers: {}, body: Buffer.from(answer.body) };
-    },
-  });
-  real.files['c.snap'] = snapshot;
-  return await real.run('snapshot', 'import', 'c.snap');
+function inCluster(
+  play: (dc1: DatacenterCalls, importing: Import) => Promise<void>,
+  acl: boolean = true,
+): Promise<void> {
+  return inFederation({ datacenters: ['dc1'], acl }, ({ federation, dc1 }) =>
+    play(dc1, (file, ...flags) => {
+      const host = hostAt(federation.agent('dc1'), NOW_MS);
+      host.files['c.snap'] = file;
+      return host.run('snapshot', 'import', ...flags, 'c.snap');
+    }),
+  );
 }
 
-const read = async (path: string): Promise<Json> => parse(await acl.call('GET', path)) as Json;
-
-test('policies, roles and tokens are imported unchanged, and a second import changes nothing', async () => {
-  const { code, stdout, stderr } = await importing(consulSnapshot(records));
-  expect(stderr).toBe('');
-  expect([code, stdout.split('\n').slice(1)]).toEqual([
-    0,
-    [
+test('policies, roles and tokens are imported unchanged, and each other object is named', () =>
+  inCluster(async (dc1, importing) => {
+    const { code, stdout, stderr } = await importing(consulSnapshot(records));
+    expect([code, stderr]).toEqual([0, '']);
+    expect(stdout.split('\n')).toEqual([
+      'Left out auth method "sso": Konsul has no type oidc',
+      `Left out binding rule "${GONE}": cannot find auth method with name "sso"`,
+      `Left out token "${uuid('d')}": it has expired`,
+      'Left out token "": it is a legacy token; give it policies in place of its rules',
+      `Left out token "${uuid('e')}": it belongs to namespace "team"`,
+      'Imported keys: 0, nodes: 0, services: 0, prepared queries: 0',
       'Imported policies: 1, roles: 1, auth methods: 1, binding rules: 1, tokens: 2',
-      'Left out records of peers, namespaces and partitions: 1, auth methods of type oidc: 1, ' +
-        'binding rules of auth methods that are not here: 1, expired tokens: 1, legacy tokens: 1',
       '',
-    ],
-  ]);
-  expect(await read(`/v1/acl/token/${ACCESSOR}`)).toMatchObject({
-    SecretID: SECRET,
-    Description: 'web',
-    Policies: [{ ID: POLICY, Name: 'web' }],
-    Roles: [{ ID: ROLE, Name: 'ops' }],
-    ServiceIdentities: [{ ServiceName: 'web' }],
-    Local: false,
-    AuthMethod: 'ci',
-    CreateTime: '2025-12-31T23:00:00.000Z',
-    ExpirationTime: '2026-01-01T12:00:00.000Z',
-  });
-  expect(await read('/v1/acl/auth-method/ci')).toMatchObject({ MaxTokenTTL: '1h0m0s' });
-  expect(await read(`/v1/acl/binding-rule/${RULE}`)).toMatchObject({ BindName: 'web' });
-  // A secret that is no UUID must be accepted: older releases of Consul allowed any text.
-  expect((await acl.call('GET', '/v1/acl/tokens', undefined, 'made-by-hand')).status).toBe(200);
-  const before = acl.holder.state;
-  expect((await importing(consulSnapshot(records))).stdout).toBe(stdout);
-  expect(acl.holder.state).toBe(before);
-});
+    ]);
+    expect(await dc1.ok(`GET acl/token/${ACCESSOR}`)).toMatchObject({
+      SecretID: SECRET,
+      Description: 'web',
+      Policies: [{ ID: POLICY, Name: 'web' }],
+      Roles: [{ ID: ROLE, Name: 'ops' }],
+      ServiceIdentities: [{ ServiceName: 'web' }],
+      Local: false,
+      AuthMethod: 'ci',
+      CreateTime: '2025-12-31T23:00:00.000Z',
+      ExpirationTime: '2026-01-01T12:00:00.000Z',
+    });
+    expect(await dc1.ok('GET acl/auth-method/ci')).toMatchObject({ MaxTokenTTL: '1h0m0s' });
+    expect(await dc1.ok(`GET acl/binding-rule/${RULE}`)).toMatchObject({ BindName: 'web' });
+    // A secret that is no UUID must be accepted: older releases of Consul allowed any text.
+    await dc1.as('made-by-hand').ok('GET acl/tokens');
 
-test('nobody gets or loses rights because an imported item has the same name or secret as an existing one', async () => {
-  const own = await acl.made('/v1/acl/policy', {
-    Name: 'web',
-    Rules: 'key "b" { policy = "read" }',
-  });
-  const held = await acl.made('/v1/acl/token', { SecretID: SECRET });
-  const { code, stdout } = await importing(consulSnapshot(records));
-  expect(code).toBe(0);
-  expect(stdout).toContain('The policy "web" is called "web-imported" here');
-  expect(stdout).toContain(`Left out token "${ACCESSOR}": token "${held['AccessorID']}" has its`);
-  expect(await read(`/v1/acl/policy/${own['ID']}`)).toMatchObject({
-    Name: 'web',
-    Rules: own['Rules'],
-  });
-  expect(await read(`/v1/acl/role/${ROLE}`)).toMatchObject({
-    Policies: [{ ID: POLICY, Name: 'web-imported' }],
-  });
-});
+    await dc1.ok(`DELETE acl/token/${uuid('c')}`);
+    expect((await importing(consulSnapshot(records))).stdout).toContain('was imported before');
+    expect((await dc1.as('made-by-hand').ask('GET acl/tokens')).status).toBe(403);
+    const before = await dc1.ok(`GET acl/token/${ACCESSOR}`);
+    expect((await importing(consulSnapshot(records), '-again')).stdout).toBe(stdout);
+    expect(await dc1.ok(`GET acl/token/${ACCESSOR}`)).toEqual(before);
+    await dc1.as('made-by-hand').ok('GET acl/tokens');
+  }));
 
-test('callers without a token keep the rights that they had', async () => {
-  const services = [{ ServiceName: 'web', Datacenters: null }];
-  const anonymous = { SecretID: 'anonymous', ServiceIdentities: services, Local: false };
-  expect(await importing(consulSnapshot([token(ANONYMOUS, anonymous)]))).toMatchObject({ code: 0 });
-  // If a token has no rights in the snapshot, the import leaves its existing rights in this cluster
-  // unchanged.
-  await importing(consulSnapshot([token(ANONYMOUS, { SecretID: 'anonymous' })]));
-  expect(await read(`/v1/acl/token/${ANONYMOUS}`)).toMatchObject({
-    SecretID: 'anonymous',
-    ServiceIdentities: [{ ServiceName: 'web' }],
-  });
-});
+test('nobody gets or loses rights because an imported item has the same name or secret as an existing one', () =>
+  inCluster(async (dc1, importing) => {
+    const Rules = 'key "b" { policy = "read" }';
+    const own = await dc1.ok<Json>('PUT acl/policy', { Name: 'web', Rules });
+    const held = await dc1.ok<Json>('PUT acl/token', { SecretID: SECRET });
+    const { code, stdout } = await importing(consulSnapshot(records));
+    expect(code).toBe(0);
+    expect(stdout).toContain('Changed policy "web": it is called "web-imported" here');
+    expect(stdout).toContain(`token "${ACCESSOR}": token "${held['AccessorID']}" has its secret`);
+    expect(await dc1.ok(`GET acl/policy/${own['ID']}`)).toMatchObject({ Name: 'web', Rules });
+    expect(await dc1.ok(`GET acl/role/${ROLE}`)).toMatchObject({
+      Policies: [{ ID: POLICY, Name: 'web-imported' }],
+    });
+    expect(await dc1.as(SECRET ?? '').ok('GET acl/token/self')).toEqual(held);
+  }));
 
-test('policies that cannot be read here are named, together with everything that depends on them', async () => {
-  const { code, stdout, stderr } = await importing(
-    consulSnapshot([
-      token(uuid('c'), { Policies: [link(POLICY)] }),
-      token(uuid('d'), { SecretID: '<hidden>' }),
-      [19, { ID: POLICY ?? '', Name: 'web', Rules: 'acl = "all"' }],
-    ]),
-  );
-  expect([code, stdout.split('\n').length]).toEqual([1, 2]);
-  expect(stderr).toMatch(/^Left out policy "web": .*acl/);
-  expect(stderr).toContain(`Left out token "${uuid('c')}": No such ACL policy`);
-  expect(stderr).toContain(`Left out token "${uuid('d')}": Invalid Token: SecretID is no secret`);
-});
+test('callers without a token keep the rights that they had', () =>
+  inCluster(async (dc1, importing) => {
+    const services = [{ ServiceName: 'web', Datacenters: null }];
+    const anonymous = { SecretID: 'anonymous', ServiceIdentities: services, Local: false };
+    const first = await importing(consulSnapshot([token(ANONYMOUS, anonymous)]));
+    expect(first).toMatchObject({ code: 0 });
+    // A token without rights in the snapshot keeps those that it has in this cluster.
+    await importing(consulSnapshot([token(ANONYMOUS, { SecretID: 'anonymous' })]));
+    expect(await dc1.ok(`GET acl/token/${ANONYMOUS}`)).toMatchObject({
+      SecretID: 'anonymous',
+      ServiceIdentities: [{ ServiceName: 'web' }],
+    });
+  }));
 
-test('a caller without the right to change access control gets the reason', async () => {
-  const { code, stderr } = await importing(consulSnapshot(records), 'unknown');
-  expect([code, stderr]).toEqual([
-    1,
-    'Left out policies: 1, roles: 1, auth methods: 1, binding rules: 1, tokens: 2: ACL not found\n',
-  ]);
-});
+test('policies that cannot be read here are named, together with everything that depends on them', () =>
+  inCluster(async (_, importing) => {
+    const { code, stdout, stderr } = await importing(
+      consulSnapshot([
+        token(uuid('c'), { Policies: [link(POLICY)] }),
+        token(uuid('d'), { SecretID: '<hidden>' }),
+        [19, { ID: POLICY ?? '', Name: 'web', Rules: 'acl = "all"' }],
+      ]),
+    );
+    expect([code, stdout.split('\n').length]).toEqual([1, 2]);
+    expect(stderr).toMatch(/^Left out policy "web": .*acl/);
+    expect(stderr).toContain(`Left out token "${uuid('c')}": No such ACL policy`);
+    expect(stderr).toContain(`Left out token "${uuid('d')}": SecretID is no secret`);
+  }));
 
-test('policies and tokens are left out while access control is off, with a message', async () => {
-  const host = new FakeHost({
-    'PUT /v1/acl/import/policy': { status: 401, text: 'ACL support disabled' },
-  });
-  host.files['c.snap'] = consulSnapshot(records);
-  const { code, stdout } = await host.run('snapshot', 'import', 'c.snap');
-  expect(code).toBe(0);
-  expect(stdout).toMatch(/\nLeft out policies: 1, .*, tokens: 3: ACL support disabled\n$/);
-});
+test('a caller without the right to change access control gets the reason', () =>
+  inCluster(async (_, importing) => {
+    const { code, stderr } = await importing(consulSnapshot(records), '-token=unknown');
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/Nothing was imported.*ACL not found/);
+  }));
+
+test('an import into a cluster without access control asks first, and names each token', () =>
+  inCluster(async (dc1, importing) => {
+    const file = consulSnapshot([...records, [2, { Key: 'secret', Value: 'x' }]]);
+    const asked = await importing(file);
+    expect([asked.code, await dc1.key('secret')]).toEqual([1, undefined]);
+    expect(asked.stdout).toMatch(/drops denials.*\n {2}setting "acl.enabled"\nNothing was changed/);
+    const { code, stdout } = await importing(file, '-yes');
+    expect([code, (await dc1.key('secret'))?.value]).toEqual([0, 'x']);
+    expect(stdout).toContain(`Left out token "${ACCESSOR}": access control is off here`);
+  }, false));

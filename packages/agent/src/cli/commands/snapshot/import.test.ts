@@ -1,7 +1,10 @@
 import { Buffer } from 'node:buffer';
-import { readFile } from 'node:fs/promises';
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
+import { inFederation, type Scenario } from '../../../../test/federation/simulated-calls.js';
+import { hostAt } from '../../../../test/support/agent-commands.js';
 import {
   type ConsulValue,
   consulArchive,
@@ -9,19 +12,16 @@ import {
   packConsul,
 } from '../../../../test/support/consul-snapshot.js';
 import { consulRecords } from '../../../features/operations/snapshots/consul/consul-records.js';
-import { takeoverOf } from '../../../features/operations/snapshots/consul/takeover.js';
+import { convertSnapshot } from '../../../features/operations/snapshots/consul/convert-snapshot.js';
 import { FakeHost } from '../../testing/fake-host.js';
 
-const done = { status: 200, text: 'true' };
-const answers = {
-  'PUT /v1/txn': done,
-  'PUT /v1/catalog/register': done,
-  'GET /v1/query': [{ ID: 'q-1', Name: 'known' }],
-  'POST /v1/query': done,
-  'PUT /v1/query/q-1': done,
-  'PUT /v1/acl/import/policy': {},
-  'PUT /v1/acl/import/token': {},
-};
+type Json = Record<string, unknown>;
+type Result = ReturnType<FakeHost['run']>;
+
+const fixture = (version: string): Buffer =>
+  readFileSync(new URL(`../../../../test/fixtures/consul-${version}.snap`, import.meta.url));
+const uuidOf = (digit: string): string =>
+  '00000000-0000-4000-8000-000000000000'.replaceAll('0', digit);
 
 const web = { ID: 'id-1', Node: 'web-1', Address: '10.0.0.1', NodeMeta: { rack: 'r1' } };
 const service = {
@@ -44,7 +44,7 @@ const check = (CheckID: string, ServiceID: string): ConsulValue => ({
   Definition: { H2PING: 'a:443', Interval: 10_000_000_000, TTL: 0 },
 });
 const query = (Name: string): ConsulValue => ({
-  ID: 'old',
+  ID: uuidOf(Name === 'known' ? '1' : '2'),
   Name,
   Service: { Service: 'web', Tags: ['v1'], Failover: { NearestN: 2, Datacenters: null } },
   DNS: { TTL: '10s' },
@@ -66,139 +66,322 @@ const records: readonly (readonly [number, ConsulValue])[] = [
   [99, { What: 'a later release wrote' }],
 ];
 
-async function importing(
-  file: Buffer,
-  ...flags: string[]
-): Promise<Awaited<ReturnType<FakeHost['run']>>> {
-  return await importingFrom(new FakeHost(answers), file, ...flags);
+/** A config entry as Consul stores it. */
+function entry(Kind: string, fields: Record<string, ConsulValue>): readonly [number, ConsulValue] {
+  const request = { Op: '', Entry: { Kind, ...fields } };
+  return [22, Buffer.concat([packConsul(Kind), packConsul(request)])];
 }
 
-async function importingFrom(
-  host: FakeHost,
-  file: Buffer,
-  ...flags: string[]
-): Promise<Awaited<ReturnType<FakeHost['run']>>> {
+function runImport(host: FakeHost, file: Buffer, flags: readonly string[]): Result {
   host.files['c.snap'] = file;
-  return await host.run('snapshot', 'import', ...flags, 'c.snap');
+  return host.run('snapshot', 'import', ...flags, 'c.snap');
 }
+
+function offline(file: Buffer, ...flags: string[]): Result {
+  return runImport(new FakeHost(), file, flags);
+}
+
+function hostOf({ federation }: Scenario, agent: string = 'dc1'): FakeHost {
+  return hostAt(federation.agent(agent), federation.world.clock.wallMs());
+}
+
+function importing(scenario: Scenario, file: Buffer, ...flags: string[]): Result {
+  return runImport(hostOf(scenario), file, flags);
+}
+
+const WITH_MESH = { config: () => 'connect { enabled = true }' };
+const ALONE = { ...WITH_MESH, datacenters: ['dc1'] };
+const SESSION = '342c4870-6a93-3bfc-182d-1d03b6bb6020';
+
+describe('importing a snapshot of Consul 1.7.3', () => {
+  it.each([
+    ['a lone datacenter', ALONE],
+    ['the primary of a federation', WITH_MESH],
+  ])('into %s keeps ids, indexes, locks, health and denials', (_, options) =>
+    inFederation(options, async (scenario) => {
+      const { dc1, federation } = scenario;
+      const { code, stdout, stderr } = await importing(scenario, fixture('1.7.3'));
+      expect([code, stderr]).toEqual([0, '']);
+      expect(stdout.split('\n')).toEqual([
+        expect.stringMatching(/^Left out token "3c7a6d1e-.*": it is a legacy token/),
+        'Imported keys: 3, nodes: 4, services: 5, prepared queries: 2',
+        'Imported policies: 1, roles: 1, tokens: 2',
+        'Imported checks: 9, sessions: 1, locks: 1, intentions: 2, config entries: 5, root certificates: 1, settings of autopilot: 1',
+        'Nodes whose agents do not join within 15m0s are removed, with their sessions.',
+        '',
+      ]);
+      expect(await dc1.ok('GET kv/app/leader')).toMatchObject([
+        { Session: SESSION, LockIndex: 1, CreateIndex: 34, ModifyIndex: 34 },
+      ]);
+      expect((await dc1.ask('GET kv/app/flags')).text).toContain('18446744073709551615');
+      expect((await dc1.ask('GET kv/app/?recurse')).headers['x-consul-index']).toBe('37');
+      expect(await dc1.ok('GET kv/global/motd')).toMatchObject([{ ModifyIndex: 38 }]);
+      expect(await dc1.ok(`GET session/info/${SESSION}`)).toMatchObject([
+        { Node: 'app', Behavior: 'delete', TTL: '1h', LockDelay: 7e9, CreateIndex: 33 },
+      ]);
+      expect(await dc1.ok('GET health/node/dead')).toMatchObject([{ Status: 'critical' }]);
+      expect(await dc1.ok('GET health/service/web?passing')).toMatchObject([
+        { Node: { ID: 'caa67f5f-ac6a-4df7-375c-4938cdff6a1c' }, Service: { CreateIndex: 19 } },
+      ]);
+      expect(await dc1.ok('GET query/4149cbdf-8190-95b5-4cca-af71098e8a8d')).toMatchObject([
+        { Name: 'nearest-web', Token: '00000000-0000-4000-8000-00000000a11c', ModifyIndex: 40 },
+      ]);
+      const denial = 'GET connect/intentions/6b6f92fa-8de2-b5d8-7d27-87df4b17fc75';
+      expect(await dc1.ok(denial)).toMatchObject({ Action: 'deny', Meta: { why: 'audit' } });
+      const resolver = { ConnectTimeout: '15s', Subsets: { all: {} }, ModifyIndex: 46 };
+      expect(await dc1.ok('GET config/service-resolver/web')).toMatchObject(resolver);
+      expect(await dc1.ok('GET config/service-splitter/web')).toMatchObject({
+        Splits: [{ Weight: 33.3 }, { Weight: 66.7 }],
+      });
+      expect(await dc1.ok('GET config/proxy-defaults/global')).toMatchObject({
+        Config: { local_connect_timeout_ms: 1000, x: { y: false } },
+      });
+      expect(await dc1.ok('GET operator/autopilot/configuration')).toMatchObject({
+        MaxTrailingLogs: 300,
+      });
+      expect(await dc1.ok('GET connect/ca/roots')).toMatchObject({
+        TrustDomain: 'a39f733a-51d3-7fcb-9296-6e401df5600e.consul',
+        Roots: [{ ID: expect.stringMatching(/^9e:8a:02:f5/), Active: true }],
+      });
+
+      const watch = dc1.ask('GET kv/app/?recurse&index=54');
+      await dc1.ok('PUT kv/app/next', '1');
+      expect((await watch).text).toContain('app/next');
+      expect((await dc1.key('app/next'))?.index).toBeGreaterThan(1_000_054);
+      if (!federation.datacenters.includes('dc2')) return;
+      await federation.sleep(5000);
+      expect(await scenario.dc2.intentions('db')).toEqual({ web: 'deny', '*': 'allow' });
+      expect((await scenario.dc2.key('global/motd'))?.value).toBe('hello');
+      await scenario.dc2.as('00000000-0000-4000-8000-00000000c0de').ok('GET acl/tokens');
+    }),
+  );
+
+  it('signs with the key of the imported root, and replaces another authority only on request', () =>
+    inFederation(ALONE, async (scenario) => {
+      const { dc1 } = scenario;
+      const own = await dc1.ok<Json>('GET connect/ca/roots');
+      const { stderr } = await importing(scenario, fixture('1.7.3'));
+      expect(stderr).toMatch(/^Left out root certificate .*-replace-authority replaces it/);
+      expect(await dc1.ok('GET connect/ca/roots')).toEqual(own);
+      await importing(scenario, fixture('1.7.3'), '-again', '-replace-authority');
+      const { Roots } = await dc1.ok<{ Roots: Json[] }>('GET connect/ca/roots');
+      const root = new X509Certificate(String(Roots.find(({ Active }) => Active)?.['RootCert']));
+      const { CertPEM } = await dc1.ok<Json>('GET agent/connect/ca/leaf/web');
+      const leaf = new X509Certificate(String(CertPEM));
+      expect([leaf.checkIssued(root), leaf.verify(root.publicKey)]).toEqual([true, true]);
+      expect(leaf.subjectAltName).toContain('//a39f733a-51d3-7fcb-9296-6e401df5600e.consul/');
+    }));
+
+  it('into a secondary sends global data to the primary, and keeps the rest', () =>
+    inFederation({}, async (scenario) => {
+      const { dc1, dc2, federation } = scenario;
+      const result = await runImport(hostOf(scenario, 'dc2'), fixture('1.7.3'), []);
+      expect([result.code, result.stderr]).toEqual([0, '']);
+      expect(result.stdout).toContain('the authority is that of dc1');
+      await federation.sleep(5000);
+      expect(await dc1.key('app/leader')).toBeUndefined();
+      expect(await dc2.key('app/leader')).toEqual({ value: 'app', index: 34 });
+      expect(await dc1.intentions('db')).toEqual({ web: 'deny', '*': 'allow' });
+      expect((await dc2.key('global/motd'))?.value).toBe('hello');
+    }));
+});
+
+describe('imported nodes', () => {
+  const CLIENT = 'dc1-client1';
+  const withLock = (ID: string, Node: string): (readonly [number, ConsulValue])[] => [
+    [0, { ID, Node, Address: '10.1.1.1', Check: { CheckID: 'serfHealth', Status: 'passing' } }],
+    [0, { ID, Node, Address: '10.1.1.1', Service: { ID: 'web', Service: 'web' } }],
+    [3, { ID: SESSION, Node, TTL: '10s', NodeChecks: ['serfHealth'], Behavior: 'delete' }],
+    [2, { Key: 'leader', Session: SESSION, LockIndex: 7, CreateIndex: 5, ModifyIndex: 9 }],
+  ];
+
+  it('stay with their sessions for the stated time, and no longer', () =>
+    inFederation(ALONE, async (scenario) => {
+      const { dc1, federation } = scenario;
+      await importing(scenario, consulSnapshot(withLock('', 'old')), '-keep-nodes=3m');
+      await federation.sleep(170_000);
+      expect(await dc1.ok('GET kv/leader')).toMatchObject([{ Session: SESSION }]);
+      const explained = await hostOf(scenario).run('explain', 'old');
+      expect(explained.stdout).toContain('its agent has not joined');
+      await federation.sleep(80_000);
+      expect(await dc1.key('leader')).toBeUndefined();
+      expect(await dc1.ok('GET health/node/old')).toEqual([]);
+    }));
+
+  it("count their sessions' TTL from the moment when the agent joins", () => {
+    const ID = uuidOf('c');
+    const config = ({ name }: { name: string }) => (name === CLIENT ? `node_id = "${ID}"` : '');
+    return inFederation({ ...ALONE, clientCount: 1, config }, async (scenario) => {
+      const { federation } = scenario;
+      const server = federation.agent('dc1-server1');
+      const status = async () => (await server.request('GET', '/v1/kv/leader')).status;
+      await federation.agent(CLIENT).running?.leave();
+      await server.request('PUT', `/v1/agent/force-leave/${CLIENT}?prune`);
+      await federation.sleep(10_000);
+      await runImport(hostOf(scenario, server.name), consulSnapshot(withLock(ID, CLIENT)), []);
+      await federation.sleep(70_000);
+      expect(await status()).toBe(200);
+      federation.world.restart(CLIENT);
+      await federation.sleep(15_000);
+      expect(await status()).toBe(200);
+      await federation.sleep(20_000);
+      expect(await status()).toBe(404);
+    });
+  });
+
+  it('do not disturb a server that has their name, and leave their locks behind', () =>
+    inFederation(ALONE, async (scenario) => {
+      const { dc1 } = scenario;
+      const token = [17, { AccessorID: uuidOf('a'), SecretID: 'kept' }] as const;
+      const file = consulSnapshot([...withLock(uuidOf('d'), 'dc1-server1'), token]);
+      const before = await dc1.ok('GET catalog/nodes');
+      const dry = await importing(scenario, file, '-dry-run');
+      expect(await dc1.ok('GET catalog/service/web')).toEqual([]);
+      const { stdout, stderr } = await importing(scenario, file);
+      expect(stderr).toBe(
+        `Left out session "${SESSION}": its node has another id here\n` +
+          'Left out key "leader": it ends with its session, which is not here\n',
+      );
+      expect(dry.stderr).toBe(stderr);
+      expect(stdout).toContain(dry.stdout.replaceAll('Would import', 'Imported'));
+      expect(await dc1.ok('GET catalog/nodes')).toEqual(before);
+      await dc1.as('kept').ok('GET acl/token/self');
+    }));
+});
 
 describe('importing a snapshot of Consul', () => {
-  it('imports all data that this agent supports, and lists the rest', async () => {
-    const { code, stdout, stderr, requests, sent } = await importing(consulSnapshot(records));
-    expect(stdout).toBe(
-      'Imported keys: 3, nodes: 1, services: 1, prepared queries: 2\n' +
-        'Left out sessions: 1, locks: 1, records of type 99: 1\n',
-    );
-    expect(stderr).toMatch(/^Left out node "odd": Invalid node address/);
-    expect(code).toBe(1);
-    expect(requests).toEqual([
-      'PUT /v1/txn',
-      'PUT /v1/txn',
-      'PUT /v1/catalog/register',
-      'PUT /v1/catalog/register',
-      'GET /v1/query',
-      'PUT /v1/query/q-1',
-      'POST /v1/query',
-    ]);
-    expect(String(sent[0]?.body)).toBe(
-      '[{"KV":{"Verb":"set","Key":"a/../b","Value":"AP8=","Flags":3304740253564472344}},' +
-        '{"KV":{"Verb":"set","Key":"held","Value":"","Flags":0}}]',
-    );
-    expect(JSON.parse(String(sent[3]?.body))).toMatchObject({
-      Node: 'web-1',
-      Datacenter: '',
-      Service: { ID: 'web', Port: 80, Weights: { Passing: 5, Warning: 2 } },
-      Checks: [{ CheckID: 'service:web', Definition: { H2PING: 'a:443', Interval: 1e10 } }],
-    });
-    expect(JSON.parse(String(sent[6]?.body))).toMatchObject({
-      Name: 'unknown',
-      Service: { Service: 'web', Failover: { NearestN: 2 } },
-      DNS: { TTL: '10s' },
-    });
-  });
+  it('imports all data that this agent supports, and names the rest', () =>
+    inFederation(ALONE, async (scenario) => {
+      const { dc1 } = scenario;
+      await dc1.ok('POST query', { Name: 'known', Service: { Service: 'other' } });
+      const file = consulSnapshot([
+        ...records,
+        [7, { Name: 'odd', Service: { Service: 'web', Peer: 'eu' } }],
+        [2, { Key: new Uint8Array([0x61, 0xff]), Value: 'no text' }],
+        [0, { ...web, PeerName: 'eu', Service: service }],
+      ]);
+      const { code, stdout, stderr } = await importing(scenario, file);
+      expect(stdout).toMatch(/^Left out node "web-1": it belongs to peer "eu"\n/);
+      expect(stdout).toContain('Left out 1 record of "type 99": this release does not know them');
+      expect(stdout).toMatch(/Changed prepared query "known": it replaces query /);
+      expect(stdout).toContain('Imported keys: 4, nodes: 2, services: 1, prepared queries: 2\n');
+      expect(stderr).toMatch(/^Left out node "odd": Invalid node address/);
+      expect(stderr).toMatch(/\nLeft out prepared query "odd": .*Peer is not supported/);
+      expect(code).toBe(1);
+      expect((await dc1.key('a%FF'))?.value).toBe('no text');
+      expect(await dc1.ok('GET health/service/web')).toMatchObject([
+        {
+          Service: { Port: 80, Weights: { Passing: 5, Warning: 2 } },
+          Checks: [
+            {},
+            { CheckID: 'service:web', Definition: { H2PING: 'a:443', Interval: '10s' } },
+          ],
+        },
+      ]);
+    }));
 
-  it.each([
-    [500, 'rpc error making call: Invalid prepared query: Bad Regexp: unsupported escape \\p'],
-    [400, 'Bad Regexp: unsupported escape \\p'],
-  ])('continues after a query that the agent refuses with %i', async (status, text) => {
-    const host = new FakeHost({ ...answers, 'POST /v1/query': { status, text } });
-    const token = [17, { AccessorID: 'a', SecretID: 's', Policies: null }] as const;
-    const { code, stdout, stderr, requests } = await importingFrom(
-      host,
-      consulSnapshot([...records, token]),
-    );
-    expect(stdout).toContain('prepared queries: 1\n');
-    expect(stderr).toContain(
-      'Left out prepared query "unknown": Bad Regexp: unsupported escape \\p\n',
-    );
-    expect([code, requests.at(-1)]).toEqual([1, 'PUT /v1/acl/import/token']);
-  });
+  it('continues after an interruption, and undoes no write that came in between', () =>
+    inFederation(ALONE, async (scenario) => {
+      const sizes = [1, 129, 1, 300, 1, 600, ...Array.from({ length: 300 }, () => 0)];
+      const file = consulSnapshot(
+        sizes.map((size, at) => [
+          2,
+          { Key: `k${at}`, Value: 'x'.repeat(size * 1024), ModifyIndex: 1 },
+        ]),
+      );
+      const host = hostOf(scenario);
+      const { http } = host;
+      let writeCount = 0;
+      host.http = async (request) => {
+        if (request.method === 'PUT') writeCount += 1;
+        if (writeCount < 3) return await http(request);
+        return { status: 500, headers: {}, body: Buffer.from('No cluster leader') };
+      };
+      const { stderr } = await runImport(host, file, []);
+      expect(stderr).toMatch(/run the command again to continue: .*No cluster leader/);
+      await scenario.dc1.ok('PUT kv/k0', 'newer');
+      const { code, stdout } = await importing(scenario, file);
+      expect([code, stdout.split('\n')[0]]).toEqual([0, expect.stringMatching(/is continued/)]);
+      expect(await scenario.dc1.ok('GET kv/?keys')).toHaveLength(sizes.length);
+      expect((await scenario.dc1.key('k0'))?.value).toBe('newer');
+      expect(await scenario.dc1.key('k5')).toEqual({ value: 'x'.repeat(600 * 1024), index: 1 });
+    }));
 
-  it.each([100, 129, 150, 191, 300])('writes the keys around a value of %i KiB', async (size) => {
-    const keys = ['a', 'b', 'c', 'd'];
-    const file = consulSnapshot(
-      keys.map((Key, at) => [2, { Key, Value: 'x'.repeat(at % 2 === 0 ? size * 1024 : 1) }]),
-    );
-    const host = new FakeHost({
-      ...answers,
-      'PUT /v1/kv/a?flags=0': done,
-      'PUT /v1/kv/c?flags=0': done,
-    });
-    const { code, sent } = await importingFrom(host, file);
-    const written = sent.flatMap(({ url, body }) =>
-      url.pathname === '/v1/txn'
-        ? (JSON.parse(String(body)) as { KV: { Key: string } }[]).map(({ KV }) => KV.Key)
-        : (/^\/v1\/kv\/(.+)/.exec(url.pathname)?.[1] ?? []),
-    );
-    expect({ code, written }).toEqual({ code: 0, written: keys });
-  });
+  it('wakes a reader of a cluster that had keys before', () =>
+    inFederation(ALONE, async (scenario) => {
+      const { dc1 } = scenario;
+      await dc1.ok('PUT kv/app/own', '1');
+      const watch = dc1.ask(`GET kv/app/?recurse&index=${(await dc1.key('app/own'))?.index}`);
+      await importing(scenario, consulSnapshot([[2, { Key: 'app/old', ModifyIndex: 1 }]]));
+      const startMs = scenario.federation.world.clock.nowMs();
+      expect((await watch).text).toContain('app/old');
+      expect(scenario.federation.world.clock.nowMs() - startMs).toBeLessThan(1000);
+    }));
 
-  it('stops at a query that could be written later, and names the reason', async () => {
-    const busy = { status: 500, text: 'No cluster leader' };
-    const host = new FakeHost({ ...answers, 'POST /v1/query': busy });
-    const { stderr } = await importingFrom(host, consulSnapshot(records));
-    expect(stderr).toMatch(/importing again goes on: Unexpected response code: 500 \(No cluster/);
-  });
+  it('asks before it drops a denial, and keeps the denials of the cluster', () =>
+    inFederation(ALONE, async (scenario) => {
+      const { dc1 } = scenario;
+      const zeros = { Permissions: null, LegacyCreateTime: null, Peer: '', Unused: '' };
+      const source = (Name: string, Action: string): ConsulValue => ({ Name, Action, ...zeros });
+      const Sources = [
+        { Name: 'a', Action: 'deny' },
+        { Name: 'own', Action: 'allow' },
+      ];
+      await dc1.ok('PUT config', { Kind: 'service-intentions', Name: 'db', Sources });
+      const file = consulSnapshot([
+        entry('service-intentions', {
+          Name: 'db',
+          Sources: [source('a', 'allow'), source('b', 'deny')],
+        }),
+        entry('service-intentions', { Name: 'api', Sources: [source('a', 'deny')], Novel: 'x' }),
+      ]);
+      const asked = await importing(scenario, file);
+      expect(asked.stdout).toMatch(
+        /drops denials.*\n {2}service-intentions "api"\nNothing was changed/,
+      );
+      expect(await dc1.intentions('db')).toEqual({ a: 'deny', own: 'allow' });
+      await importing(scenario, file, '-yes');
+      expect(await dc1.intentions('db')).toEqual({ a: 'deny', b: 'deny', own: 'allow' });
+    }));
 
-  it('imports a snapshot of Consul 1.16.1', async () => {
-    const file = new URL('../../../../test/fixtures/consul-1.16.1.snap', import.meta.url);
-    const { code, stdout, sent } = await importing(await readFile(file));
-    expect([code, stdout.split('\n').slice(0, 2)]).toEqual([
-      0,
-      [
-        'Imported keys: 5, nodes: 2, services: 3, prepared queries: 2',
-        'Imported policies: 1, tokens: 1',
-      ],
-    ]);
-    expect(String(sent[0]?.body)).toContain(
-      '{"KV":{"Verb":"set","Key":"app/binary","Value":"AAH+/4A=","Flags":3304740253564472344}}',
-    );
-    const bodies = sent.map(({ body }) => String(body ?? 'null'));
-    expect(bodies.slice(1).map((body) => JSON.parse(body))).toMatchObject([
-      { Node: 'external', Address: 'db.example.com', Checks: [] },
-      { Service: { ID: 'db', Port: 5432 } },
-      { Node: 'web-1', TaggedAddresses: { wan: '203.0.113.1' }, NodeMeta: { rack: 'r1' } },
-      {
-        Service: { ID: 'web', Meta: { release: 'é7' }, Weights: { Passing: 5, Warning: 2 } },
-        Checks: [{ Status: 'warning', Definition: { Header: { Accept: ['text/plain'] } } }],
-      },
-      { Service: { Kind: 'connect-proxy', Proxy: { Config: { protocol: 'http', limit: 7 } } } },
-      null,
-      { Name: 'web-near', Service: { Near: '_agent', IgnoreCheckIDs: ['slow'] } },
-      { Name: 'geo-', Template: { Type: 'name_prefix_match', RemoveEmptyTags: true } },
-      { Name: 'reader', Rules: 'key_prefix "" { policy = "read" }' },
-      {
-        SecretID: '88888888-0000-4000-8000-0000000000ff',
-        Policies: [{ ID: '77777777-0000-4000-8000-000000000001' }],
+  it('imports a snapshot of Consul 1.16.1', () =>
+    inFederation(ALONE, async (scenario) => {
+      const { dc1 } = scenario;
+      const { code, stdout } = await importing(scenario, fixture('1.16.1'));
+      expect(code).toBe(0);
+      expect(stdout).toContain(
+        'Imported keys: 5, nodes: 3, services: 3, prepared queries: 2\nImported policies: 1, tokens: 1\n',
+      );
+      const { text } = await dc1.ask('GET kv/app/binary');
+      for (const part of ['3304740253564472344', 'AAH+/4A=']) expect(text).toContain(part);
+      expect(await dc1.ok('GET health/service/web')).toMatchObject([
+        {
+          Node: { TaggedAddresses: { wan: '203.0.113.1' }, Meta: { rack: 'r1' } },
+          Service: { Meta: { release: 'é7' }, Weights: { Passing: 5, Warning: 2 } },
+          Checks: [{}, { Status: 'warning', Definition: { Header: { Accept: ['text/plain'] } } }],
+        },
+      ]);
+      expect(await dc1.ok('GET catalog/node/external')).toMatchObject({ Node: { CreateIndex: 6 } });
+      expect(await dc1.ok('GET catalog/service/web-sidecar-proxy')).toMatchObject([
+        { ServiceProxy: { Config: { protocol: 'http', limit: 7 } } },
+      ]);
+      expect(await dc1.ok('GET query')).toMatchObject([
+        { Name: 'web-near', Service: { Near: '_agent', IgnoreCheckIDs: ['slow'] } },
+        { Name: 'geo-', Template: { Type: 'name_prefix_match', RemoveEmptyTags: true } },
+      ]);
+      expect(await dc1.ok('GET config/service-defaults/web')).toMatchObject({ Protocol: 'http' });
+      const holder = dc1.as('88888888-0000-4000-8000-0000000000ff');
+      expect(await holder.ok('GET acl/token/self')).toMatchObject({
+        Policies: [{ Name: 'reader' }],
         CreateTime: '2023-11-14T22:13:20.000Z',
-      },
-    ]);
-  });
+      });
+    }));
 
-  it('with -dry-run only lists what it would import', async () => {
-    const { stdout, requests } = await importing(consulSnapshot(records), '-dry-run');
-    expect(stdout).toMatch(/^Would import keys: 3, nodes: 1, /);
-    expect(requests).toEqual([]);
+  it('with -dry-run and no agent, assumes an empty cluster', async () => {
+    const { stdout, stderr, requests } = await offline(consulSnapshot(records), '-dry-run');
+    expect(stdout).toContain('\nWould import keys: 3, nodes: 2, ');
+    expect(stderr).toContain('assumes an empty cluster');
+    expect(requests).toEqual(['GET /v1/snapshot']);
   });
 
   it.each([
@@ -213,7 +396,7 @@ describe('importing a snapshot of Consul', () => {
     ['no header', consulArchive(Buffer.from([1, 2])), /does not begin with a header/],
     ['junk', Buffer.from('junk'), /failed to decompress snapshot/],
   ])('refuses %s, and writes nothing', async (_what, file, reason) => {
-    const { code, stderr, requests } = await importing(file);
+    const { code, stderr, requests } = await offline(file);
     expect([code, requests]).toEqual([1, []]);
     expect(stderr).toMatch(reason);
   });
@@ -223,7 +406,7 @@ describe('importing a snapshot of Consul', () => {
     (bytes) => {
       const state = Buffer.concat([packConsul({ LastIndex: 1 }), bytes]);
       try {
-        takeoverOf(consulRecords(state), 0);
+        convertSnapshot(consulRecords(state), 0);
       } catch (error) {
         expect(error).toBeInstanceOf(RangeError);
       }

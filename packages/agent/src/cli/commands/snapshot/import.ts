@@ -1,33 +1,66 @@
-import { Buffer } from 'node:buffer';
-import { booleanFlags } from '@konsul/runtime/command-line';
-import { AgentError } from '../../../errors.js';
-import { registrationProblem } from '../../../features/data/catalog/catalog-registration.js';
-import { consulRecords } from '../../../features/operations/snapshots/consul/consul-records.js';
+import { formatGoDuration, parseGoDurationMs } from '@konsul/runtime';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError, isAgentError } from '../../../errors.js';
+import { otherPrimary } from '../../../features/global/federation/table.js';
+import { isOurs, openArchive, openImage } from '../../../features/operations/snapshots/archive.js';
+import { ACCESS_TABLES } from '../../../features/operations/snapshots/consul/access.js';
+import type {
+  ConvertedRow,
+  Finding,
+} from '../../../features/operations/snapshots/consul/conversion.js';
 import {
-  type TakenKey,
-  type TakenNode,
-  type Takeover,
-  takeoverOf,
-} from '../../../features/operations/snapshots/consul/takeover.js';
+  type ImportBatch,
+  importBatchCodec,
+  importTable,
+  type RowRemark,
+} from '../../../features/operations/snapshots/import/batch.js';
+import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { operationOf } from '../kv/key-writer.js';
-import { readConsulImage } from './read-image.js';
-import { promisedAccess, type WrittenAccess, writeAccess } from './write-access.js';
-import { type WrittenQueries, writeQueries } from './write-queries.js';
+import { isConfirmed } from '../../confirm.js';
+import {
+  batchesOf,
+  emptyTarget,
+  findingsOf,
+  findingText,
+  rehearse,
+  type Source,
+  sortRows,
+  sourceOf,
+  type Target,
+} from './import-plan.js';
+import { readConsulImage, restorableState } from './read-image.js';
 
-/** The limits of one transaction: its number of keys, and the size of its body. */
-const KEY_COUNT_MAX = 64;
-const BODY_LENGTH_MAX = 256 * 1024;
+const DEFAULT_WAIT = '15m';
+
+/** The counts in the three lines of the summary. The first line also shows zeros. */
+const SUMMARY: readonly (readonly string[])[] = [
+  ['keys', 'nodes', 'services', 'prepared queries'],
+  ['policies', 'roles', 'auth methods', 'binding rules', 'tokens'],
+  [
+    ...['checks', 'sessions', 'locks', 'intentions', 'config entries', 'root certificates'],
+    'settings of autopilot',
+  ],
+];
 
 /** `snapshot import`. */
 export const snapshotImport: CliCommand = {
   usage: '[options] FILE',
-  help: 'Imports keys, nodes, services, checks, prepared queries and access control from a snapshot of Consul. An imported object replaces an existing one with the same name or, for tokens, policies, roles and binding rules, with the same id. Existing objects that the snapshot does not have stay. Sessions and config entries are not imported. The whole file is read first, so a damaged file changes nothing; an import that fails later keeps what it has written, and can be repeated.',
+  help: "Imports a snapshot of Consul with its ids and indexes: keys, locks and sessions, the catalogue with its health, prepared queries, access control, intentions, config entries and the certificate authority. It first tries the import on a copy of the servers' state, names everything that is left out, and asks before it drops a denial. An imported object replaces an existing one with the same name or id; other objects stay. A repeated import continues where it was interrupted, and undoes no later change. Needs acl:write.",
   flags: [
     ...serverFlags,
-    ...booleanFlags({ 'dry-run': 'Show what would be imported, and write nothing.' }),
+    ...booleanFlags({
+      again:
+        'Import a snapshot once more although it was imported before. This undoes later changes to its objects.',
+      'dry-run': 'Show what would be imported, and write nothing.',
+      'replace-authority':
+        "Replace the cluster's certificate authority, if it has made one already.",
+      yes: 'Proceed without asking, even if a denial is dropped.',
+    }),
+    ...valueFlags({
+      'keep-nodes': `How long imported nodes stay, with their sessions and locks, unless their agents join. Default ${DEFAULT_WAIT}.`,
+    }),
   ],
   async run(context) {
     const { flags, host, positionals, say } = context;
@@ -35,168 +68,197 @@ export const snapshotImport: CliCommand = {
     if (path === undefined || more.length > 0) {
       throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
     }
-    const { state } = await readConsulImage(host, path);
-    const takeover = readTakeover(path, state, host.wallMs());
-    const isDry = flags.isOn('dry-run');
-    const { nodes, refused } = judged(takeover.nodes);
-    const leftOut = new Map(takeover.leftOut);
-    let access = promisedAccess(takeover.access);
-    let queries: WrittenQueries = {
-      count: takeover.queries.length,
-      untriedCount: 0,
-      problems: [],
-    };
-    if (!isDry) {
-      const words = 'Error importing; what came before this is there, and importing again goes on';
-      await attempt(words, writeKeys(context, takeover.keys));
-      await attempt(words, writeNodes(context, nodes));
-      queries = await attempt(words, writeQueries(context.client, takeover.queries));
-      leftOut.set('prepared queries', queries.untriedCount);
-      access = await attempt(words, writeAccess(context.client, takeover.access));
+    const waitMs = waitOf(flags.text('keep-nodes') ?? DEFAULT_WAIT);
+    const source = sourceOf(path, await readConsulImage(host, path), host.wallMs());
+    const plan = await planImport(context, source, waitMs);
+    const report = new Report(context);
+    report.add([...plan.findings, ...findingsOf(source, plan.remarks)]);
+    if (plan.isComplete) {
+      say(
+        'This snapshot was imported before, so nothing was changed. -again imports it once more.',
+      );
+    } else if (flags.isOn('dry-run')) {
+      summarise(context, 'Would import', stored(plan.rows, plan.remarks));
+      if (report.denials.length > 0) say(denialLines(report.denials).join('\n'));
+    } else {
+      const { denials } = report;
+      if (denials.length > 0 && !(await isConfirmed(context, denialLines(denials)))) return 1;
+      const words = 'Error importing; run the command again to continue';
+      const remarks = await attempt(words, write(context, plan.parts));
+      // The state may have changed since it was copied.
+      report.add(findingsOf(source, remarks));
+      const rows = stored(plan.rows, remarks);
+      summarise(context, 'Imported', rows);
+      if (rows.some(({ subject }) => subject.name.endsWith('/serfHealth'))) {
+        const time = formatGoDuration(waitMs * 1e6);
+        say(`Nodes whose agents do not join within ${time} are removed, with their sessions.`);
+      }
     }
-    const serviceCount = nodes.reduce((sum, node) => sum + node.registrations.length - 1, 0);
-    const counts = [
-      counted(takeover.keys.length, 'keys'),
-      counted(nodes.length, 'nodes'),
-      counted(serviceCount, 'services'),
-      counted(queries.count, 'prepared queries'),
-    ];
-    const verb = isDry ? 'Would import' : 'Imported';
-    say(`${verb} ${counts.join(', ')}`);
-    const rights = countedAll(access.written);
-    if (rights !== '') say(`${verb} ${rights}`);
-    const others = countedAll(leftOut);
-    if (others !== '') say(`Left out ${others}`);
-    const problems = [...refused, ...queries.problems, ...reportAccess(context, access)];
-    for (const problem of problems) context.complain(problem);
-    return problems.length > 0 ? 1 : 0;
+    return report.hasRefusals ? 1 : 0;
   },
 };
 
-/**
- * Prints the notes about the import of access control.
- * @returns the problems that an operator must solve. Objects that were left out because access
- * control is off are only a note.
- */
-function reportAccess(
-  { say }: CommandContext,
-  { untried, refusal, isOff, notes, problems }: WrittenAccess,
-): readonly string[] {
-  for (const note of notes) say(note);
-  if (refusal === undefined) return problems;
-  const text = `Left out ${countedAll(untried)}: ${refusal}`;
-  if (isOff !== true) return [...problems, text];
-  say(text);
-  return problems;
+function waitOf(text: string): number {
+  const waitMs = parseGoDurationMs(text);
+  if (waitMs !== undefined && waitMs >= 0) return Math.round(waitMs);
+  throw new AgentError('INVALID_USAGE', `-keep-nodes must be a duration such as 30m, got ${text}`);
 }
 
-/** Lists the counts, leaving out those that are 0. */
-function countedAll(counts: ReadonlyMap<string, number>): string {
-  const some = [...counts].filter(([, count]) => count > 0);
-  return some.map(([what, count]) => counted(count, what)).join(', ');
+interface Part {
+  readonly target: Target;
+  readonly batches: readonly ImportBatch[];
 }
 
-function counted(count: number, what: string): string {
-  return `${what}: ${count}`;
+interface Plan {
+  /** In the order of writing. The primary comes first, since local tokens link to its policies. */
+  readonly parts: readonly Part[];
+  /** The rows that no earlier attempt has written. */
+  readonly rows: readonly ConvertedRow[];
+  readonly findings: readonly Finding[];
+  readonly remarks: readonly RowRemark[];
+  readonly isComplete: boolean;
 }
 
-function readTakeover(path: string, state: Uint8Array, nowMs: number): Takeover {
+/** Finds out what the import would do, and writes nothing. */
+async function planImport(context: CommandContext, source: Source, waitMs: number): Promise<Plan> {
+  const { client, flags, host, say } = context;
+  const found = await findTarget(context);
+  const target = found ?? emptyTarget();
+  const hasAccessControl =
+    found === undefined ||
+    (await client.request('GET /v1/acl/roles', { accepts: [401] })).status !== 401;
+  const { local, forPrimary, findings } = sortRows(source, target, hasAccessControl);
+  const isRestart = flags.isOn('again');
+  const terms = {
+    ...{ id: source.id, indexFloor: source.indexFloor, datacenter: '', waitMs },
+    nowMs: Math.round(host.wallMs()),
+    replacesAuthority: flags.isOn('replace-authority'),
+  };
+  const parts = [{ target, batches: batchesOf(local, terms, isRestart) }];
+  if (forPrimary.length > 0) {
+    const primary = await readTarget(context, otherPrimary(target.state, target.datacenter));
+    // The indexes of one datacenter mean nothing in another.
+    const batches = batchesOf(forPrimary, { ...terms, indexFloor: 0 }, isRestart);
+    parts.unshift({ target: primary, batches });
+  }
+  const progress = isRestart ? undefined : treeOf(target.state, importTable).get(source.id);
+  const { position = 0, isComplete = false } = progress ?? {};
+  if (position > 0 && !isComplete) say('An earlier import of this snapshot is continued.');
+  const isOpened =
+    !hasAccessControl && source.rows.some(({ table }) => ACCESS_TABLES.includes(table));
+  return {
+    parts,
+    rows: [...forPrimary, ...local].filter((row) => row.position > position),
+    findings: [...source.findings, ...findings, ...(isOpened ? [OPEN_CLUSTER] : [])],
+    remarks: parts.flatMap((part) => rehearse(part.target, part.batches).remarks),
+    isComplete,
+  };
+}
+
+const OPEN_CLUSTER: Finding = {
+  ...{ kind: 'setting', name: 'acl.enabled', type: 'changed', denies: true },
+  text: 'it is off here, so every caller may do everything',
+};
+
+/** Copies the state of the target. A dry run also works while there is none. */
+async function findTarget(context: CommandContext): Promise<Target | undefined> {
   try {
-    return takeoverOf(consulRecords(state), nowMs);
-  } catch (cause) {
-    if (!(cause instanceof RangeError)) throw cause;
-    throw new AgentError('INVALID_USAGE', `${path}: state.bin is damaged: ${cause.message}`, {
-      cause,
-    });
+    return await readTarget(context, undefined);
+  } catch (error) {
+    const isAbsent = isAgentError(error, 'UNREACHABLE') || error instanceof ConsulAnswers;
+    if (!isAbsent || !context.flags.isOn('dry-run')) throw error;
+    context.complain('Warning: no agent of Konsul answers, so this assumes an empty cluster.');
+    return undefined;
   }
 }
 
-/**
- * Separates the registrations that Konsul accepts (`nodes`) from those that only Consul accepts,
- * such as one with a URL as address. `refused` has a message for each of the latter.
- */
-function judged(nodes: readonly TakenNode[]): {
-  readonly nodes: readonly TakenNode[];
-  readonly refused: readonly string[];
-} {
-  const refused: string[] = [];
-  const kept = nodes.flatMap((node) => {
-    const registrations = node.registrations.filter((registration, at) => {
-      const problem = registrationProblem(registration);
-      if (problem !== undefined) {
-        const what = at === 0 ? '' : `service ${at} on `;
-        refused.push(`Left out ${what}node ${JSON.stringify(node.name)}: ${problem}`);
+class ConsulAnswers extends AgentError {
+  constructor() {
+    super('INVALID_USAGE', 'this is Consul: name an agent of Konsul with -http-addr');
+  }
+}
+
+async function readTarget({ client }: CommandContext, dc: string | undefined): Promise<Target> {
+  const query = dc === undefined ? {} : { dc };
+  const words = 'Nothing was imported, since the state of the servers cannot be read';
+  const { body: bytes } = await attempt(words, client.request('GET /v1/snapshot', { query }));
+  if (!isOurs(await openArchive(bytes))) throw new ConsulAnswers();
+  const image = await openImage(bytes);
+  const { datacenter, index } = image.origin;
+  return { datacenter, index, state: restorableState(image, `The state of ${datacenter}`) };
+}
+
+async function write(
+  { client, host }: CommandContext,
+  parts: readonly Part[],
+): Promise<readonly RowRemark[]> {
+  const remarks: RowRemark[] = [];
+  for (const { target, batches } of parts) {
+    for (const [at, batch] of batches.entries()) {
+      host.progress?.describe(`Importing part ${at + 1} of ${batches.length}`);
+      const body = importBatchCodec.encode({ ...batch, nowMs: Math.round(host.wallMs()) });
+      const query = { dc: target.datacenter };
+      const answer = await client.find('PUT /v1/snapshot/import', { body, query });
+      if (answer === undefined) {
+        throw new AgentError('INVALID_USAGE', 'this agent is too old for the import: upgrade it');
       }
-      return problem === undefined;
-    });
-    // If the node itself was refused, leave out its services, too.
-    return registrations[0] === node.registrations[0] ? [{ ...node, registrations }] : [];
+      for (const { Position: position, LeftOut: isLeftOut, Text: text } of answer) {
+        remarks.push({ position, isLeftOut, text });
+      }
+    }
+  }
+  return remarks;
+}
+
+/** Prints each finding once. */
+class Report {
+  readonly denials: Finding[] = [];
+  hasRefusals = false;
+  readonly #context: CommandContext;
+  readonly #printed = new Set<string>();
+
+  constructor(context: CommandContext) {
+    this.#context = context;
+  }
+
+  add(findings: readonly Finding[]): void {
+    for (const finding of findings) {
+      const line = findingText(finding);
+      if (this.#printed.has(line)) continue;
+      this.#printed.add(line);
+      if (finding.denies === true) this.denials.push(finding);
+      this.hasRefusals ||= finding.type === 'refused';
+      (finding.type === 'refused' ? this.#context.complain : this.#context.say)(line);
+    }
+  }
+}
+
+function denialLines(denials: readonly Finding[]): readonly string[] {
+  return [
+    'The import drops denials, so callers may be allowed more than in Consul:',
+    ...denials.map(({ kind, name }) => `  ${kind} ${JSON.stringify(name)}`),
+  ];
+}
+
+function stored(
+  rows: readonly ConvertedRow[],
+  remarks: readonly RowRemark[],
+): readonly ConvertedRow[] {
+  const remarked = new Map(remarks.map((remark) => [remark.position, remark]));
+  return rows.flatMap((row) => {
+    const remark = remarked.get(row.position);
+    if (remark === undefined) return row;
+    // A key with a remark has lost its lock.
+    return remark.isLeftOut ? [] : { ...row, counts: { ...row.counts, locks: 0 } };
   });
-  return { nodes: kept, refused };
 }
 
-async function writeKeys({ client }: CommandContext, keys: readonly TakenKey[]): Promise<void> {
-  for (const batch of batchesOf(keys)) {
-    const [first] = batch;
-    if (first === undefined) continue;
-    if (isLarge(first)) {
-      const { key, flags, value: body } = first;
-      await client.call('PUT /v1/kv/*key', {
-        params: { key },
-        query: { flags: BigInt(flags) },
-        body,
-      });
-      continue;
-    }
-    const body = batch.map((key) => ({ KV: operationOf({ ...key, flags: BigInt(key.flags) }) }));
-    await client.request('PUT /v1/txn', { body });
-  }
-}
-
-/**
- * Divides keys into batches, each for one request. Global keys and other keys are never in the same
- * batch. If a batch begins with a large key, it has no other key.
- */
-function* batchesOf(keys: readonly TakenKey[]): Generator<readonly TakenKey[]> {
-  let batch: TakenKey[] = [];
-  let length = 0;
-  const isGlobal = ({ key }: TakenKey): boolean => key.startsWith('global/');
-  for (const key of keys) {
-    const added = lengthOf(key.value) + 2 * key.key.length;
-    const [first] = batch;
-    const isFull = batch.length === KEY_COUNT_MAX || length + added > BODY_LENGTH_MAX;
-    if (first !== undefined && (isFull || isLarge(first) || isGlobal(first) !== isGlobal(key))) {
-      yield batch;
-      batch = [];
-      length = 0;
-    }
-    batch.push(key);
-    length += added;
-  }
-  yield batch;
-}
-
-/**
- * Whether a value is large: over half the size limit of a transaction. If such a key begins a
- * batch, it is written alone, by a plain PUT.
- */
-function isLarge({ value }: TakenKey): boolean {
-  return value.length > BODY_LENGTH_MAX / 2;
-}
-
-function lengthOf(value: Buffer): number {
-  return Math.ceil(value.length / 3) * 4;
-}
-
-async function writeNodes(
-  { client, flags }: CommandContext,
-  nodes: readonly TakenNode[],
-): Promise<void> {
-  const Datacenter = flags.text('datacenter') ?? '';
-  for (const { registrations } of nodes) {
-    for (const registration of registrations) {
-      const body = Buffer.from(JSON.stringify({ ...registration, Datacenter }));
-      await client.call('PUT /v1/catalog/register', { body });
-    }
+function summarise({ say }: CommandContext, verb: string, rows: readonly ConvertedRow[]): void {
+  for (const [at, nouns] of SUMMARY.entries()) {
+    const counts = nouns.flatMap((noun) => {
+      const count = rows.reduce((sum, { counts }) => sum + (counts[noun] ?? 0), 0);
+      return count > 0 || at === 0 ? `${noun}: ${count}` : [];
+    });
+    if (counts.length > 0) say(`${verb} ${counts.join(', ')}`);
   }
 }

@@ -74,7 +74,7 @@ export const importToken: Command<'acl-import-token', TokenDefinition, AclToken>
     }
     const holder = tokens.bySecret(token.secretId);
     if (holder !== undefined) return holder;
-    const problem = newIdsProblem(transaction, token);
+    const problem = importedIdsProblem(transaction, token);
     if (problem !== undefined) return commandFailure('INVALID', `Invalid Token: ${problem}`);
     return refuseGlobal(transaction, token) ?? putToken(transaction, token);
   },
@@ -88,7 +88,7 @@ export type ImportCommand = Tagged<typeof importPolicy | typeof importRole | typ
  * with `-imported` appended as often as needed. Links to the original name therefore keep pointing
  * to the object that had it first.
  */
-function freeName(
+export function freeName(
   things: NamedLookup<{ readonly id: string }>,
   { id, name }: { readonly id: string; readonly name: string },
 ): string {
@@ -103,7 +103,7 @@ function freeName(
  * clusters had such secrets. Only secrets that others could know are refused: the placeholder
  * `<hidden>` and accessor ids.
  */
-function newIdsProblem(
+export function importedIdsProblem(
   transaction: StateTransaction,
   { accessorId, secretId }: TokenDefinition,
 ): string | undefined {

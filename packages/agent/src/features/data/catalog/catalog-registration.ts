@@ -48,15 +48,12 @@ export async function registrationBody(
   return commandOf(await request.json(registration), ownDatacenter);
 }
 
-/** Why the body of a registration would be refused; undefined: it would be accepted. */
-export function registrationProblem(body: object): string | undefined {
-  try {
-    const made = catalogRegister.command(commandOf(registration.read(body, 'body'), ''));
-    return made instanceof Uint8Array ? undefined : made.message;
-  } catch (error) {
-    if (error instanceof HttpError) return error.text;
-    throw error;
-  }
+/** Reads a registration as the API would. @throws HttpError if the API would refuse it. */
+export function registrationOf(body: object): RegisterCommand {
+  const command = commandOf(registration.read(body, 'body'), '');
+  const made = catalogRegister.command(command);
+  if (made instanceof Uint8Array) return command;
+  throw new HttpError(400, made.message);
 }
 
 function commandOf(body: (typeof registration)['zero'], ownDatacenter: string): RegisterCommand {

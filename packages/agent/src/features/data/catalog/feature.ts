@@ -1,5 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import { catalogAddressOwner } from './address-owner.js';
+import { awaitedNodeTable, endWaitsCommand } from './awaited-nodes.js';
 import { deregisterCommand, registerCommand } from './commands.js';
 import { coordinateTable } from './coordinates.js';
 import {
@@ -19,8 +20,15 @@ import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.
 
 /** Nodes with their coordinates, services and checks. */
 export const catalog: Feature = defineFeature({
-  tables: [nodeTable, serviceTable, serviceIndexTable, checkTable, coordinateTable],
-  commands: [registerCommand, deregisterCommand],
+  tables: [
+    nodeTable,
+    serviceTable,
+    serviceIndexTable,
+    checkTable,
+    coordinateTable,
+    awaitedNodeTable,
+  ],
+  commands: [registerCommand, deregisterCommand, endWaitsCommand],
   endpoints: [
     catalogAddressOwner,
     catalogConnectNodes,

@@ -7,6 +7,7 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../stor
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import type { WatchSet } from '../../../store/watch-set.js';
+import { awaitedNodeTable } from './awaited-nodes.js';
 import { deleteCoordinates } from './coordinates.js';
 import { nodeDeletedHook } from './hooks.js';
 import type { CatalogNode, HealthCheck, NodeDefinition, NodeService } from './model.js';
@@ -82,6 +83,7 @@ export function deleteNode(transaction: StateTransaction, name: string): void {
   const key = tableKey(name);
   if (!transaction.table(nodeTable).delete(key)) return;
   deleteCoordinates(transaction, name);
+  transaction.table(awaitedNodeTable).delete(key);
   transaction.later(emptying(transaction, key));
   for (const react of transaction.hooks.of(nodeDeletedHook)) react(transaction, name);
 }

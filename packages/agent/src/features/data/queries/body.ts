@@ -100,7 +100,15 @@ export interface QueryOfBody {
 
 /** Reads a query from the body of a request. */
 export async function queryOfBody(request: ApiRequest): Promise<QueryOfBody> {
-  const body = await request.json(queryBody);
+  return queryOf(await request.json(queryBody));
+}
+
+/** Reads a query from JSON. @throws HttpError if it is invalid. */
+export function queryOfJson(json: unknown): QueryDefinition {
+  return queryOf(queryBody.read(json, 'body')).query;
+}
+
+function queryOf(body: (typeof queryBody)['zero']): QueryOfBody {
   const { Service: service } = body;
   const { Failover: failover } = service;
   const query = {

@@ -11,6 +11,8 @@ export interface NodeFindings {
   readonly name: string;
   /** The status in the gossip pool; undefined: the node runs no agent. */
   readonly status: string | undefined;
+  /** For an imported node whose agent has yet to join: the time until the leader removes it. */
+  readonly awaitedMs?: number | undefined;
   /** Whether its agent has announced that its disk is full. */
   readonly isDiskFull: boolean;
   /**
@@ -24,7 +26,7 @@ export interface NodeFindings {
 
 /** Derives the causes of a node's problems from the findings about it. A pure function. */
 export function explainNode(findings: NodeFindings): Diagnosis {
-  const { name, status, isDiskFull, failure, checks } = findings;
+  const { name, status, awaitedMs, isDiskFull, failure, checks } = findings;
   const causes: Cause[] = [...checkCauses(name, checks)];
   const note = (cause: Cause['cause'], evidence: string): void =>
     void causes.push({ cause, subject: name, evidence: [evidence] });
@@ -32,6 +34,13 @@ export function explainNode(findings: NodeFindings): Diagnosis {
   if (failure !== undefined) note(failure.cause, failure.detail);
   if (status === 'left') note('node-left', 'its agent has said so');
   if (status === 'failed') note('node-failed', 'the other members get no answer');
+  if (status === undefined && awaitedMs !== undefined) {
+    note('node-awaited', `it is removed in ${Math.max(0, Math.ceil(awaitedMs / 60_000))} min`);
+    const title = 'This node has no agent yet';
+    const detail = 'Its checks show the results from before the import.';
+    const verdict: Verdict = { kind: 'node', status: 'critical', title, detail, steps: [] };
+    return { isWorking: false, causes, verdict };
+  }
   // Gossip takes seconds to notice a killed agent, but its port refuses connections at once.
   const isThere = (status === undefined || status === 'alive') && failure?.cause !== 'refused';
   const verdict = nodeVerdict(checks, isThere ? 'there' : status === 'left' ? 'left' : 'down');

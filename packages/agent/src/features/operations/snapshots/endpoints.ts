@@ -1,9 +1,12 @@
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import { writeEndpoint } from '../../../kit/write-endpoint.js';
 import { demandGlobally } from '../../../request/access-rule.js';
-import type { ServerEndpoint } from '../../../request/endpoint.js';
+import type { ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import { count, listCodec, messageCodec, nested, text } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+import { type ImportBatch, type ImportResult, importResultCodec } from './import/batch.js';
+import { importCommand } from './import/command.js';
 
 /**
  * Maximum size of an image (a backup of the state) that can be restored. It is limited because
@@ -94,4 +97,16 @@ export const snapshotRestore: ServerEndpoint<RestorePiece, NoRequest> = {
   response: noRequestCodec,
   isLeaderOnly: true,
   isRepeatable: false,
+};
+
+const importBatch = writeEndpoint<ImportBatch, ImportResult>(importCommand, {
+  name: 'Snapshot.Import',
+  rule: everything,
+  response: importResultCodec,
+});
+
+/** Merges rows from a snapshot of Consul into the state. */
+export const snapshotImport: WriteEndpoint<ImportBatch, ImportResult> = {
+  ...importBatch,
+  command: (batch, facts) => importBatch.command({ ...batch, datacenter: facts?.datacenter ?? '' }),
 };

@@ -1,11 +1,15 @@
 import { defineFeature, type Feature } from '../../feature.js';
-import { snapshotCheck, snapshotRestore, snapshotSave } from './endpoints.js';
+import { snapshotCheck, snapshotImport, snapshotRestore, snapshotSave } from './endpoints.js';
+import { importTable } from './import/batch.js';
+import { importCommand } from './import/command.js';
 import { snapshotRoutes } from './routes.js';
 import { snapshotServer } from './server/snapshot-server.js';
 
-/** Backups of the replicated state. */
+/** Backups of the replicated state, and imports from Consul. */
 export const snapshots: Feature = defineFeature({
-  endpoints: [snapshotCheck, snapshotRestore, snapshotSave],
+  tables: [importTable],
+  commands: [importCommand],
+  endpoints: [snapshotCheck, snapshotImport, snapshotRestore, snapshotSave],
   routes: snapshotRoutes,
   server: snapshotServer,
 });

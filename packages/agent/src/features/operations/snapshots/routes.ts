@@ -1,17 +1,22 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { done } from '../../../kit/http/api-response.js';
+import { done, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
+import { isMalformed } from '../../../store/codec.js';
 import { hasTrailer } from '../../../store/snapshot-contents.js';
 import { decidedDatacenter } from '../../global/federation/decided-datacenter.js';
 import type { RouteContext } from '../../route-context.js';
 import { ArchiveError, type Image, openImage, packImage } from './archive.js';
-import { snapshotCheck, snapshotRestore, snapshotSave } from './endpoints.js';
+import { snapshotCheck, snapshotImport, snapshotRestore, snapshotSave } from './endpoints.js';
+import { importBatchCodec } from './import/batch.js';
 
 /** Maximum size of an archive that is accepted. */
 const ARCHIVE_BYTES_MAX = 1024 * 1024 * 1024;
 /** Size of the parts that are sent to the leader, well below the limit of a message. */
 const PIECE_BYTES = 4 * 1024 * 1024;
+
+/** Maximum size of one batch of an import. It has room for the largest value of a key. */
+const BATCH_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Routes for backups of everything that is replicated. */
 export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
@@ -30,6 +35,12 @@ export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
       path: '/v1/snapshot/check',
       summary: 'Checks whether the caller may restore a snapshot. Changes nothing.',
       methods: { GET: (request) => check(context, request) },
+    },
+    {
+      path: '/v1/snapshot/import',
+      summary: 'Stores one batch of the rows that `konsul snapshot import` has converted.',
+      methods: { PUT: (request) => importBatch(context, request) },
+      rights: { PUT: ['acl:write'] },
     },
   ];
 }
@@ -75,6 +86,24 @@ async function restore(
     await requester.serve(snapshotRestore, piece, request.options);
   }
   return done();
+}
+
+async function importBatch(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/snapshot/import'>> {
+  await requireRight(context, request);
+  const advice = 'A value of this size cannot be imported.';
+  const batch = importBatchCodec.decode(await request.bytes({ bytesMax: BATCH_BYTES_MAX, advice }));
+  if (isMalformed(batch)) throw new HttpError(400, `this is no batch of rows: ${batch.reason}`);
+  const { remarks } = await context.requester.write(snapshotImport, batch, request.options);
+  return json(
+    remarks.map(({ position, isLeftOut, text }) => ({
+      Position: position,
+      LeftOut: isLeftOut,
+      Text: text,
+    })),
+  );
 }
 
 /**

@@ -4,7 +4,9 @@ import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { tableKey } from '../../../../store/byte-string.js';
+import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
+import { awaitedNode, awaitedNodeTable, endWaitsCommand } from '../awaited-nodes.js';
 import { type CatalogCommand, catalogCommandCodec } from '../commands.js';
 import type { CatalogNode } from '../model.js';
 import { SERF_CHECK_ID, SERVER_SERVICE } from '../reserved-names.js';
@@ -127,16 +129,28 @@ export class CatalogReconciler {
     for (const node of reapedNodes(nodes, members, nodeName)) {
       await pace.spend();
       if (node === undefined) continue;
+      if ((awaitedNode(holder.state, node)?.untilMs ?? 0) > clock.wallMs()) continue;
       logger.info('member reaped', { node });
       commands.push(deregistrationOf(node, datacenter));
     }
     await this.#proposeAll(commands);
+    await this.#endWaits(members);
     metrics.sample('leader.reconcile', clock.nowMs() - startedAtMs);
     // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
     // replaced, which removed the services that its agent would have found in the backup.
     if (backupCount === this.#announcedBackupCount) return;
     await this.#parts.announceRestore();
     this.#announcedBackupCount = backupCount;
+  }
+
+  /** Ends the wait for the imported nodes whose agents have joined. */
+  async #endWaits(members: readonly PoolMember[]): Promise<void> {
+    const { holder, consensus, isBelieved } = this.#parts;
+    if (treeOf(holder.state, awaitedNodeTable).size === 0) return;
+    const nodes = members
+      .filter((member) => isBelieved(member) && awaitedNode(holder.state, member.name))
+      .map(({ name }) => name);
+    if (nodes.length > 0) await consensus.propose(entryOf(endWaitsCommand, { nodes }));
   }
 
   async #proposeAll(commands: readonly CatalogCommand[]): Promise<void> {

@@ -13,6 +13,7 @@ import { treeOf } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import type { AnyTable } from '../../../../store/table.js';
 import type { TouchedKeys } from '../../../../store/watch-set.js';
+import { awaitedNode, awaitedNodeTable } from '../../catalog/awaited-nodes.js';
 import { endSessionsCommand } from '../commands.js';
 import { endLockDelaysCommand, lockDelayTable } from '../lock-delays.js';
 import { type Session, sessionTable } from '../table.js';
@@ -88,6 +89,7 @@ export class SessionReaper {
     for (const { table, keys } of touched ?? []) {
       if (table === sessionTable.name) for (const key of keys) this.#followSession(key);
       if (table === lockDelayTable.name) for (const key of keys) this.#followDelay(key);
+      if (table === awaitedNodeTable.name) for (const key of keys) this.#followNode(key);
     }
     this.#arm();
   }
@@ -133,10 +135,18 @@ export class SessionReaper {
   #followSession(key: string): void {
     if (!this.#isLeading) return;
     const { clock, metrics } = this.#options;
-    const ttlMs = parseGoDurationMs(this.#session(key)?.ttl ?? '') ?? 0;
-    if (ttlMs > 0) this.#sessions.begin(key, ttlMs, clock.nowMs());
+    const { ttl = '', node = '' } = this.#session(key) ?? {};
+    const ttlMs = parseGoDurationMs(ttl) ?? 0;
+    const isPaused = awaitedNode(this.#options.holder.state, node) !== undefined;
+    if (ttlMs > 0 && !isPaused) this.#sessions.begin(key, ttlMs, clock.nowMs());
     else this.#sessions.drop(key);
     metrics.gauge('session_ttl.active', this.#sessions.count);
+  }
+
+  /** Starts the timers of an imported node's sessions when its agent has joined. */
+  #followNode(key: string): void {
+    const sessions = treeOf(this.#options.holder.state, sessionTable, 'node');
+    for (const { value } of sessions.entries(key)) this.#followSession(tableKey(value.id));
   }
 
   #followDelay(key: string): void {

@@ -68,6 +68,11 @@ export function namedOnes(each: Shape): Shape {
   return { type: 'named', each };
 }
 
+/** The shape of one field of an object; undefined: the object has no such field. */
+export function shapeOfField({ known }: ObjectShape, name: string): Shape | undefined {
+  return known.get(plain(name))?.shape;
+}
+
 /**
  * Reduces a field name to a common form, so that `upstream_config`, `upstreamConfig` and
  * `UpstreamConfig` are the same name.

@@ -7,6 +7,7 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { allOf } from '../../../../store/filtered.js';
 import { treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
+import { awaitedNode } from '../../../data/catalog/awaited-nodes.js';
 import { checksOfNode } from '../../../data/catalog/checks.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
@@ -42,9 +43,11 @@ export class NodeInquiry {
     if (ownName === undefined || !asker.may({ resource: 'node', name: ownName, access: 'read' }))
       return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
     const checks = allOf(checksOfNode(state, name, ignoredWatches).value);
+    const awaited = awaitedNode(state, ownName);
     return explainNode({
       name: ownName,
       status: member?.status,
+      awaitedMs: awaited && awaited.untilMs - this.#server.context.clock.wallMs(),
       isDiskFull: member?.tags[DISK_TAG] === DISK_IS_FULL,
       failure: member && (await this.#touch(member)),
       checks: checks.filter(({ serviceId }) => serviceId === ''),

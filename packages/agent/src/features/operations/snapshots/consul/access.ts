@@ -1,144 +1,154 @@
 import { jsonNamesOf } from '../../../../config/plain-fields.js';
-import { builtInPolicies, RESERVED_ID_PREFIX } from '../../../access/acl/built-in.js';
+import { Hooks } from '../../../../store/hooks.js';
+import { emptyState, type State } from '../../../../store/state.js';
+import { StateTransaction } from '../../../../store/state-transaction.js';
+import { importedTokenBody, policyBody, roleBody } from '../../../access/acl/acl-body.js';
+import {
+  builtInPolicies,
+  managementPolicy,
+  RESERVED_ID_PREFIX,
+} from '../../../access/acl/built-in.js';
 import { policyFields, roleFields, tokenFields } from '../../../access/acl/model.js';
+import { readRules } from '../../../access/acl/rules/read-rules.js';
+import { policyTable, roleTable, tokenTable } from '../../../access/acl/table.js';
+import { authMethodBody, bindingRuleBody } from '../../../access/auth-methods/auth-method-body.js';
 import { authMethodFields, bindingRuleFields } from '../../../access/auth-methods/model.js';
 import { METHOD_TYPES } from '../../../access/auth-methods/proof/method-config.js';
-import { fieldOf, itemsOf, picked, textOf, timeMsOf } from './consul-records.js';
+import { authMethodTable, bindingRuleTable } from '../../../access/auth-methods/table.js';
+import { methodProblem, ruleProblem } from '../../../access/auth-methods/validation.js';
+import { fieldOf, itemsOf, picked, type RecordsOf, textOf, timeMsOf } from './consul-records.js';
+import { type Conversion, demandValid, indexesOf } from './conversion.js';
 import type { Packed } from './msgpack.js';
 
-/** An object of access control, as a body for the API. */
-export type AccessBody = Readonly<Record<string, unknown>>;
-
-/**
- * The ACL objects of a snapshot, in the order in which they can be imported: policies and roles
- * before the tokens that link to them.
- */
-export interface TakenAccess {
-  readonly policies: readonly AccessBody[];
-  readonly roles: readonly AccessBody[];
-  readonly authMethods: readonly AccessBody[];
-  readonly bindingRules: readonly AccessBody[];
-  readonly tokens: readonly AccessBody[];
-}
-
-/**
- * Buffers a snapshot's ACL records until all have been read, because tokens come before the
- * policies and roles that they link to.
- */
-export class AccessRecords {
-  readonly #records: Readonly<Record<string, Packed[]>> = {
-    ACLPolicy: [],
-    ACLRole: [],
-    ACLAuthMethod: [],
-    ACLBindingRule: [],
-    ACLToken: [],
-  };
-
-  /** Adds a record. @returns false if the record does not belong to access control. */
-  add(type: string, value: Packed): boolean {
-    const records = Object.hasOwn(this.#records, type) ? this.#records[type] : undefined;
-    records?.push(value);
-    return records !== undefined;
-  }
-
-  /**
-   * Selects the objects that can be imported.
-   *
-   * @param nowMs Milliseconds since 1970; expired tokens are left out.
-   * @param leave is called for each object that is left out, with a plural description of its kind.
-   * @throws RangeError for invalid times.
-   */
-  taken(nowMs: number, leave: (what: string) => void): TakenAccess {
-    const { ACLPolicy = [], ACLRole = [], ACLToken = [] } = this.#records;
-    const { ACLAuthMethod = [], ACLBindingRule = [] } = this.#records;
-    // A Consul snapshot may contain links to deleted policies and roles. They grant nothing, so
-    // drop them.
-    const known = [...builtInPolicies.map(({ id }) => id), ...[...ACLPolicy, ...ACLRole].map(idOf)];
-    const ids = new Set(known);
-    const authMethods = ACLAuthMethod.flatMap((method) => methodOf(method, leave));
-    const names = new Set(authMethods.map((method) => method['Name']));
-    const bindingRules = ACLBindingRule.flatMap((rule) => {
-      if (names.has(textOf(rule, 'AuthMethod'))) return [picked(rule, RULE_FIELDS)];
-      leave('binding rules of auth methods that are not here');
-      return [];
-    });
-    return {
-      // Built-in policies exist in every cluster already.
-      policies: ACLPolicy.filter((policy) => !idOf(policy).startsWith(RESERVED_ID_PREFIX)).map(
-        (policy) => picked(policy, POLICY_FIELDS),
-      ),
-      roles: ACLRole.map((role) => ({
-        ...picked(role, jsonNamesOf(roleFields)),
-        ...grantsOf(role, ids),
-      })),
-      authMethods,
-      bindingRules,
-      tokens: ACLToken.flatMap((token) => tokenOf(token, { ids, nowMs, leave })),
-    };
-  }
-}
-
-const POLICY_FIELDS = jsonNamesOf(policyFields);
 const METHOD_FIELDS = [...jsonNamesOf(authMethodFields), 'MaxTokenTTL', 'TokenLocality', 'Config'];
 const RULE_FIELDS = [...jsonNamesOf(bindingRuleFields), 'BindVars'];
 const TOKEN_FIELDS = [...jsonNamesOf(tokenFields), 'Local', 'AuthMethod'];
 
-function idOf(value: Packed): string {
-  return textOf(value, 'ID');
+/** The tables of access control. A cluster that has it turned off gets none of their rows. */
+export const ACCESS_TABLES: readonly number[] = [
+  policyTable,
+  roleTable,
+  authMethodTable,
+  bindingRuleTable,
+  tokenTable,
+].map(({ number }) => number);
+
+/**
+ * Converts access control. Every object comes after those that it links to.
+ *
+ * @param nowMs Milliseconds since 1970; expired tokens are left out.
+ * @throws RangeError for invalid times.
+ */
+export function convertAccess(into: Conversion, recordsOf: RecordsOf, nowMs: number): void {
+  // A snapshot may contain links to deleted policies and roles. They grant nothing, so drop them.
+  const ids = new Set([
+    ...builtInPolicies.map(({ id }) => id),
+    ...[...recordsOf('ACLPolicy'), ...recordsOf('ACLRole')].map(idOf),
+  ]);
+  for (const policy of recordsOf('ACLPolicy')) convertPolicy(into, policy);
+  for (const record of recordsOf('ACLRole')) {
+    const subject = { kind: 'role', name: textOf(record, 'Name') };
+    into.attempt(subject, record, () => {
+      const body = { ...picked(record, jsonNamesOf(roleFields)), ...grantsOf(record, ids) };
+      const role = { ...roleBody.read(body, 'role'), ...indexesOf(record) };
+      into.add(subject, [roleTable, role], { counts: { roles: 1 } });
+    });
+  }
+  const methods = convertMethods(into, recordsOf('ACLAuthMethod'));
+  for (const rule of recordsOf('ACLBindingRule')) convertRule(into, rule, methods);
+  for (const token of recordsOf('ACLToken')) convertToken(into, token, { ids, nowMs });
 }
 
-function methodOf(method: Packed, leave: (what: string) => void): readonly AccessBody[] {
-  const type = textOf(method, 'Type');
-  if (!METHOD_TYPES.includes(type)) {
-    leave(`auth methods of type ${type}`);
-  } else if (itemsOf(fieldOf(method, 'NamespaceRules')).length > 0) {
-    leave('auth methods with rules for namespaces');
-  } else {
-    return [picked(method, METHOD_FIELDS)];
-  }
-  return [];
+function idOf(record: Packed): string {
+  return textOf(record, 'ID');
 }
 
-function tokenOf(
-  token: Packed,
-  {
-    ids,
-    nowMs,
-    leave,
-  }: {
-    readonly ids: ReadonlySet<string>;
-    readonly nowMs: number;
-    readonly leave: (what: string) => void;
-  },
-): readonly AccessBody[] {
-  const accessorId = textOf(token, 'AccessorID');
-  // Skip legacy tokens from Consul versions before policies existed. They have inline rules or no
-  // accessor id.
-  if (accessorId === '' || textOf(token, 'Rules') !== '') {
-    leave('legacy tokens');
-    return [];
+function hasDenial(record: Packed): boolean {
+  return /\bdeny\b/i.test(textOf(record, 'Rules'));
+}
+
+function convertPolicy(into: Conversion, record: Packed): void {
+  // Built-in policies exist in every cluster already.
+  if (idOf(record).startsWith(RESERVED_ID_PREFIX)) return;
+  const subject = { kind: 'policy', name: textOf(record, 'Name'), denies: hasDenial(record) };
+  into.attempt(subject, record, () => {
+    const policy = policyBody.read(picked(record, jsonNamesOf(policyFields)), 'policy');
+    const read = readRules(policy.rules);
+    demandValid(read.type === 'problem' ? read.reason : undefined);
+    const row = { ...policy, ...indexesOf(record) };
+    into.add(subject, [policyTable, row], { counts: { policies: 1 } });
+  });
+}
+
+/** @returns a state with the converted methods, against which their rules can be validated. */
+function convertMethods(into: Conversion, records: readonly Packed[]): State {
+  const empty = emptyState({ hooks: new Hooks([]) });
+  const converted = new StateTransaction(empty, 1);
+  for (const record of records) {
+    const subject = { kind: 'auth method', name: textOf(record, 'Name') };
+    into.attempt(subject, record, () => {
+      const type = textOf(record, 'Type');
+      if (!METHOD_TYPES.includes(type)) return into.leave(subject, `Konsul has no type ${type}`);
+      if (itemsOf(fieldOf(record, 'NamespaceRules')).length > 0) {
+        return into.leave(subject, 'it has rules for namespaces');
+      }
+      const method = authMethodBody.read(picked(record, METHOD_FIELDS), 'method');
+      demandValid(methodProblem(method, empty, ''));
+      const row = { ...method, ...indexesOf(record) };
+      converted.table(authMethodTable).put(row);
+      into.add(subject, [authMethodTable, row], { counts: { 'auth methods': 1 } });
+    });
   }
-  const expirationMs = timeMsOf(token, 'ExpirationTime');
-  if (expirationMs !== undefined && expirationMs <= nowMs) {
-    leave('expired tokens');
-    return [];
-  }
-  const grants = { ...grantsOf(token, ids), Roles: linksOf(token, 'Roles', ids) };
-  // The anonymous token exists in every cluster already. If it has no rights in the snapshot, do
-  // not change it.
-  const isEmpty = Object.values(grants).every((list) => list.length === 0);
-  if (accessorId.startsWith(RESERVED_ID_PREFIX) && isEmpty) return [];
-  const createdMs = timeMsOf(token, 'CreateTime');
-  return [
-    {
-      ...picked(token, TOKEN_FIELDS),
-      ...grants,
-      ...(createdMs === undefined ? {} : { CreateTime: new Date(createdMs).toISOString() }),
-      ...(expirationMs === undefined
-        ? {}
-        : { ExpirationTime: new Date(expirationMs).toISOString() }),
-    },
-  ];
+  return converted.commit().state;
+}
+
+function convertRule(into: Conversion, record: Packed, methods: State): void {
+  const subject = { kind: 'binding rule', name: idOf(record) };
+  into.attempt(subject, record, () => {
+    const rule = bindingRuleBody.read(picked(record, RULE_FIELDS), 'rule');
+    const problem = ruleProblem(rule, methods);
+    // The rule is of no use without its method, and the method's message has the reason.
+    if (problem !== undefined) return into.leave(subject, problem.message);
+    const row = { ...rule, ...indexesOf(record) };
+    into.add(subject, [bindingRuleTable, row], { counts: { 'binding rules': 1 } });
+  });
+}
+
+function convertToken(
+  into: Conversion,
+  record: Packed,
+  { ids, nowMs }: { readonly ids: ReadonlySet<string>; readonly nowMs: number },
+): void {
+  const accessorId = textOf(record, 'AccessorID');
+  const isAnonymous = accessorId.startsWith(RESERVED_ID_PREFIX);
+  const name = accessorId || textOf(record, 'Description');
+  const subject = { kind: 'token', name, denies: isAnonymous && hasDenial(record) };
+  into.attempt(subject, record, () => {
+    if (accessorId === '' || textOf(record, 'Rules') !== '') {
+      return into.leave(subject, 'it is a legacy token; give it policies in place of its rules');
+    }
+    const expirationMs = timeMsOf(record, 'ExpirationTime');
+    if (expirationMs !== undefined && expirationMs <= nowMs) {
+      return into.leave(subject, 'it has expired', 'unneeded');
+    }
+    const grants = {
+      ...grantsOf(record, ids),
+      Roles: linksOf(record, 'Roles', ids),
+      // A legacy token of this type may do everything, whatever its links are.
+      ...(textOf(record, 'Type') === 'management' && { Policies: [{ ID: managementPolicy.id }] }),
+    };
+    // The anonymous token exists in every cluster. Without rights in the snapshot, it is unchanged.
+    if (isAnonymous && Object.values(grants).every((list) => list.length === 0)) return;
+    const iso = (ms: number | undefined): string | null =>
+      ms === undefined ? null : new Date(ms).toISOString();
+    const times = {
+      CreateTime: iso(timeMsOf(record, 'CreateTime')),
+      ExpirationTime: iso(expirationMs),
+    };
+    const body = { ...picked(record, TOKEN_FIELDS), ...grants, ...times };
+    const token = { ...importedTokenBody.read(body, 'token'), ...indexesOf(record) };
+    into.add(subject, [tokenTable, token], { counts: { tokens: 1 } });
+  });
 }
 
 function grantsOf(

@@ -30,6 +30,10 @@ const TYPES: Readonly<Record<number, string>> = {
   31: 'SystemMetadata',
   32: 'ServiceVirtualIP',
   33: 'FreeVirtualIP',
+  35: 'Peering',
+  38: 'PeeringTrustBundle',
+  40: 'PeeringSecrets',
+  42: 'Resource',
 };
 
 /** A record in a snapshot of Consul. */
@@ -39,6 +43,9 @@ export interface ConsulRecord {
   readonly value: Packed;
   readonly sizeBytes: number;
 }
+
+/** Returns the records of one type. */
+export type RecordsOf = (type: string) => readonly Packed[];
 
 /**
  * Yields the records of a Consul snapshot's state, in order.
@@ -85,6 +92,23 @@ export function textOf(value: Packed, name: string): string {
   return field instanceof Uint8Array ? Buffer.from(field).toString('utf8') : '';
 }
 
+/** A field of bytes; empty if there is none. */
+export function bytesOf(value: Packed, name: string): Uint8Array {
+  const field = fieldOf(value, name);
+  return field instanceof Uint8Array ? field : new Uint8Array(0);
+}
+
+/** A field with a list of texts; empty if there is none. */
+export function textsOf(value: Packed, name: string): readonly string[] {
+  return itemsOf(fieldOf(value, name)).map((item) => String(jsonOf(item)));
+}
+
+/** A field with a whole number from 0 to 2^53; 0 for anything else. */
+export function countOf(value: Packed, name: string): number {
+  const field = fieldOf(value, name);
+  return typeof field === 'number' && Number.isSafeInteger(field) && field > 0 ? field : 0;
+}
+
 /** Returns the items of a list; an empty array if the value is not a list. */
 export function itemsOf(value: Packed): readonly Packed[] {
   return Array.isArray(value) ? (value as readonly Packed[]) : [];
@@ -127,4 +151,21 @@ export function jsonOf(value: Packed): unknown {
 export function picked(value: Packed, names: readonly string[]): Record<string, unknown> {
   const found = names.map((name) => [name, jsonOf(fieldOf(value, name))] as const);
   return Object.fromEntries(found.filter(([, inner]) => inner !== null));
+}
+
+/** JSON without the fields that have Go's zero values; undefined if nothing is left. */
+export function withoutZeros(json: unknown): unknown {
+  if (Array.isArray(json)) return json.length === 0 ? undefined : json;
+  if (typeof json !== 'object' || json === null) return json || undefined;
+  const fields = Object.entries(json).map(([name, inner]) => [name, withoutZeros(inner)]);
+  const used = fields.filter(([, inner]) => inner !== undefined);
+  return used.length === 0 ? undefined : Object.fromEntries(used);
+}
+
+/** JSON in the form of a record. Consul's JSON files have the same fields as its snapshots. */
+export function packedOf(json: unknown): Packed {
+  if (typeof json === 'string') return Buffer.from(json);
+  if (Array.isArray(json)) return json.map(packedOf);
+  if (typeof json !== 'object' || json === null) return (json ?? null) as Packed;
+  return new Map(Object.entries(json).map(([name, inner]) => [name, packedOf(inner)]));
 }

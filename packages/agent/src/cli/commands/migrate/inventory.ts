@@ -1,0 +1,187 @@
+import { createHash } from 'node:crypto';
+import type { HttpRequest } from '@konsul/client/fetch';
+import { AgentError } from '../../../errors.js';
+import { RESERVED_ID_PREFIX } from '../../../features/access/acl/built-in.js';
+import { SERVER_SERVICE } from '../../../features/data/catalog/reserved-names.js';
+import { kindNames } from '../../../features/mesh/config-entries/kinds.js';
+import { INTENTIONS_KIND } from '../../../features/mesh/intentions/model.js';
+import { type CommandClient, unexpected } from '../../http-client.js';
+
+type Json = Readonly<Record<string, unknown>>;
+
+/** The hashes of an object's fields. Fields with zero values are missing. */
+export type Fingerprint = Readonly<Record<string, string>>;
+
+/** The objects of one kind, as pairs of name and fingerprint. */
+export type Objects = readonly (readonly [name: string, fields: Fingerprint])[];
+
+/** A datacenter's objects by their kinds, such as `key`. */
+export type Inventory = Readonly<Record<string, Objects>>;
+
+/** How many objects are read at a time. */
+const READ_COUNT = 16;
+/** Fields that only one of the programs has, or that say nothing about the data. */
+const IGNORED = /^(?:Hash|Precedence|Namespace|Partition|[ck]onsul-version)$/;
+const GRANTS = 'Policies ServiceIdentities NodeIdentities TemplatedPolicies Description';
+const INDEXES = 'CreateIndex ModifyIndex';
+
+/**
+ * Reads a datacenter through the API that both programs have. It shares no code with the import,
+ * so that a mistake of the import shows as a difference.
+ */
+export async function readInventory(client: CommandClient): Promise<Inventory> {
+  const api = new Lists(client);
+  const nodes = await api.list('internal/ui/nodes');
+  const onNodes = (field: string, id: string): readonly Json[] =>
+    nodes.flatMap((node) =>
+      listOf(node[field]).map((one) => ({ ...one, Path: `${node['Node']}/${one[id]}` })),
+    );
+  const services = onNodes('Services', 'ID').filter(({ ID }) => ID !== SERVER_SERVICE);
+  const intentions = (await api.list('connect/intentions', NO_MESH)).map((one) => ({
+    ...one,
+    Path: `${one['SourceName']} => ${one['DestinationName']}`,
+  }));
+  const [authority] = await api.list('connect/ca/roots', NO_MESH);
+  const roots = listOf(authority?.['Roots']).map((root) => ({ ...authority, ...root }));
+  return {
+    key: objects(await api.list('kv/?recurse'), 'Key', `Value Flags Session LockIndex ${INDEXES}`),
+    node: objects(nodes, 'Node', 'ID Address Meta'),
+    service: objects(services, 'Path', 'Service Kind Tags Address Port Meta Weights Proxy Connect'),
+    check: objects(onNodes('Checks', 'CheckID'), 'Path', 'Name Status ServiceID Notes'),
+    session: objects(
+      await api.list('session/list'),
+      'ID',
+      'Name Node Behavior TTL LockDelay Checks NodeChecks ServiceChecks',
+    ),
+    'prepared query': objects(
+      await api.list('query'),
+      'ID',
+      'Name Session Token Template Service DNS',
+    ),
+    intention: objects(intentions, 'Path', 'ID Action Permissions Description Meta'),
+    'config entry': await readEntries(api),
+    'root certificate': objects(roots, 'ID', 'RootCert Active TrustDomain'),
+    ...(await readAccess(api)),
+  };
+}
+
+const NO_MESH = /Connect must be enabled/i;
+const NO_ACL = /ACL support disabled/i;
+const NO_KIND = /invalid config entry kind|enterprise/i;
+
+async function readEntries(api: Lists): Promise<Objects> {
+  const entries: Json[] = [];
+  for (const kind of kindNames().filter((one) => one !== INTENTIONS_KIND)) {
+    entries.push(...(await api.list(`config/${kind}`, NO_KIND)));
+  }
+  return entries.map(({ Kind, Name = '', CreateIndex: _c, ModifyIndex: _m, ...content }) => [
+    `${Kind}/${Name}`,
+    fingerprintOf(content, Object.keys(content)),
+  ]);
+}
+
+async function readAccess(api: Lists): Promise<Inventory> {
+  const list = (path: string): Promise<readonly Json[]> => api.list(`acl/${path}`, NO_ACL);
+  const withLinks = (owner: Json): Json => {
+    const ids = (field: string): unknown =>
+      listOf(owner[field])
+        .map(({ ID }) => ID)
+        .sort();
+    return { ...owner, Policies: ids('Policies'), Roles: ids('Roles') };
+  };
+  const policies = (await list('policies')).filter(
+    ({ ID }) => !String(ID).startsWith(RESERVED_ID_PREFIX),
+  );
+  const tokens = await api.details(await list('tokens'), 'acl/token', 'AccessorID');
+  const methods = await api.details(await list('auth-methods'), 'acl/auth-method', 'Name');
+  return {
+    policy: objects(
+      await api.details(policies, 'acl/policy', 'ID'),
+      'ID',
+      'Name Description Rules Datacenters',
+    ),
+    role: objects((await list('roles')).map(withLinks), 'ID', `Name ${GRANTS}`),
+    token: objects(tokens.map(withLinks), 'AccessorID', `SecretID Local Roles Rules ${GRANTS}`),
+    'auth method': objects(methods, 'Name', 'Type Config MaxTokenTTL TokenLocality'),
+    'binding rule': objects(
+      await list('binding-rules'),
+      'ID',
+      'AuthMethod Selector BindType BindName',
+    ),
+  };
+}
+
+const PLAIN_GET: Omit<HttpRequest, 'target'> = {
+  method: 'GET',
+  headers: {},
+  token: undefined,
+  body: undefined,
+  signal: undefined,
+  timeoutMs: undefined,
+  onData: undefined,
+  isBackground: false,
+};
+
+class Lists {
+  readonly #client: CommandClient;
+
+  constructor(client: CommandClient) {
+    this.#client = client;
+  }
+
+  /** @param absent matches the error of an agent that does not have the feature. */
+  async list(path: string, absent?: RegExp): Promise<readonly Json[]> {
+    const response = await this.#client.exchange({ ...PLAIN_GET, target: `/v1/${path}` });
+    const text = new TextDecoder().decode(response.body);
+    if (response.status === 404 || (response.status !== 200 && absent?.test(text))) return [];
+    if (response.status !== 200) throw unexpected(response);
+    if (this.#client.hiddenPartsOf(response) !== 'none') {
+      const detail = `access control hides a part of /v1/${path}: use a management token`;
+      throw new AgentError('INVALID_USAGE', detail);
+    }
+    // Flags use all 64 bits, and a number would round them.
+    const exact = path.startsWith('kv/') ? text.replace(/("Flags": ?)([1-9]\d*)/g, '$1"$2"') : text;
+    return listOf(JSON.parse(exact));
+  }
+
+  /** Reads the listed objects one by one, since lists lack their rules and secrets. */
+  async details(listed: readonly Json[], path: string, id: string): Promise<readonly Json[]> {
+    const whole: Json[] = [];
+    for (let at = 0; at < listed.length; at += READ_COUNT) {
+      const paths = listed.slice(at, at + READ_COUNT).map((one) => `${path}/${one[id]}`);
+      const answers = await Promise.all(paths.map((one) => this.list(one, /ACL not found/)));
+      whole.push(...answers.flat());
+    }
+    return whole;
+  }
+}
+
+function listOf(value: unknown): readonly Json[] {
+  return value === null || value === undefined ? [] : ([value].flat() as Json[]);
+}
+
+function objects(list: readonly Json[], name: string, fields: string): Objects {
+  return list.map((one) => [String(one[name]), fingerprintOf(one, fields.split(' '))]);
+}
+
+function fingerprintOf(object: Json, fields: readonly string[]): Fingerprint {
+  const used = normalised(Object.fromEntries(fields.map((name) => [name, object[name]])));
+  return Object.fromEntries(
+    Object.entries(used ?? {}).map(([name, value]) => [
+      name,
+      createHash('sha256').update(JSON.stringify(value)).digest('base64url').slice(0, 16),
+    ]),
+  );
+}
+
+/** A value with sorted fields and without zero values, which the programs print differently. */
+function normalised(value: unknown): unknown {
+  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(normalised);
+  if (typeof value !== 'object' || value === null)
+    return value === '0s' ? undefined : value || undefined;
+  const fields = Object.entries(value)
+    .map(([name, inner]) => [name, normalised(inner)] as const)
+    .filter(([name, inner]) => inner !== undefined && !IGNORED.test(name))
+    .sort(([one], [other]) => (one < other ? -1 : 1));
+  return fields.length === 0 ? undefined : Object.fromEntries(fields);
+}

@@ -1,0 +1,97 @@
+import { Buffer } from 'node:buffer';
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { inFederation } from '../../../../test/federation/simulated-calls.js';
+import { hostAt } from '../../../../test/support/agent-commands.js';
+import { consulSnapshot } from '../../../../test/support/consul-snapshot.js';
+import { FakeHost } from '../../testing/fake-host.js';
+
+const SNAPSHOT = new URL('../../../../test/fixtures/consul-1.7.3.snap', import.meta.url);
+const self = (GRPCPort: number = -1): object => ({
+  Config: { Version: '1.7.3', Datacenter: 'dc1' },
+  DebugConfig: { GRPCPort },
+});
+
+/** Lets a host answer some paths itself. Requests to the host `konsul` are passed on unchanged. */
+function answering(host: FakeHost, answers: Readonly<Record<string, object>>): FakeHost {
+  const { http } = host;
+  host.http = async (request) => {
+    const answer = request.url.hostname === 'konsul' ? undefined : answers[request.url.pathname];
+    if (answer === undefined) return await http(request);
+    const body = answer instanceof Uint8Array ? answer : Buffer.from(JSON.stringify(answer));
+    return { status: 200, headers: {}, body };
+  };
+  return host;
+}
+
+function consulWith(snapshot: Uint8Array, grpcPort?: number): FakeHost {
+  return answering(new FakeHost(), {
+    '/v1/agent/self': self(grpcPort),
+    '/v1/snapshot': snapshot,
+    '/v1/catalog/datacenters': ['dc1'],
+  });
+}
+
+test('the check names Envoy, legacy tokens, idle entries and refused keys of the configuration', async () => {
+  const host = consulWith(readFileSync(SNAPSHOT), 8502);
+  host.files['c.hcl'] = 'data_dir = "d"\nauto_config { enabled = true }';
+  const { code, stdout } = await host.run('migrate', 'check', '-format=json', 'c.hcl');
+  expect(code).toBe(1);
+  expect(JSON.parse(stdout)).toMatchObject({
+    Problems: [
+      expect.stringMatching(/^c\.hcl.*auto_config/),
+      expect.stringContaining('it is a legacy token'),
+      expect.stringContaining('"web-sidecar-proxy" seems to be Envoy'),
+      expect.stringContaining('service-router "web"'),
+    ],
+    Notes: expect.arrayContaining([expect.stringContaining('Keys below global/')]),
+  });
+});
+
+test('the check names peers, namespaces and auth methods, and passes plain data', async () => {
+  const key = [2, { Key: 'a' }] as const;
+  const clean = await consulWith(consulSnapshot([key])).run('migrate', 'check');
+  expect([clean.code, clean.stdout.split('\n')[1]]).toEqual([0, 'No problem was found.']);
+  const { stdout } = await consulWith(
+    consulSnapshot([
+      [2, { Key: 'b', Namespace: 'team' }],
+      [27, { Name: 'aws', Type: 'aws-iam' }],
+      [35, new Uint8Array([1])],
+    ]),
+  ).run('migrate', 'check');
+  expect(stdout.split('\n').slice(1, -1)).toEqual([
+    'Problem: Left out auth method "aws": Konsul has no type aws-iam',
+    'Problem: Left out key "b": it belongs to namespace "team"',
+    'Problem: Left out 1 record of "Peering": Konsul has no peering',
+    'Problems: 3',
+  ]);
+});
+
+test('the comparison names each missing or changed object, and refuses to compare a program with itself', () =>
+  inFederation({ datacenters: ['dc1'] }, async ({ federation, dc1 }) => {
+    const files = { 'c.snap': readFileSync(SNAPSHOT) };
+    const run = (line: string, isConsul: boolean = false): ReturnType<FakeHost['run']> => {
+      const host = hostAt(federation.agent('dc1'), federation.world.clock.wallMs());
+      host.files = files;
+      host.env = { CONSUL_HTTP_TOKEN: federation.token };
+      return answering(host, isConsul ? { '/v1/agent/self': self() } : {}).run(...line.split(' '));
+    };
+    await run('snapshot import c.snap');
+    expect((await run('migrate record c.json')).stderr).toContain('this is Konsul');
+    expect(await run('migrate record c.json', true)).toMatchObject({ code: 0, stderr: '' });
+    expect(JSON.stringify(files)).not.toContain('00000000c0de');
+    expect((await run('migrate verify c.json', true)).stderr).toContain('this is Consul');
+    const live = await run('migrate verify -http-addr=konsul -consul-addr=consul', true);
+    expect([live.code, live.stdout]).toEqual([0, (await run('migrate verify c.json')).stdout]);
+    expect(live.stdout).toMatch(/\nAll \d+ objects of Consul are equal here\.\n$/);
+
+    await dc1.ok('PUT kv/app/flags?flags=18446744073709551614', 'x');
+    await dc1.ok('PUT kv/more', 'x');
+    await dc1.ok('DELETE connect/intentions/exact?source=web&destination=db');
+    const { code, stdout } = await run('migrate verify c.json');
+    expect(stdout).toContain(
+      'key: 2 of 3 equal, 1 only in Konsul\n  "app/flags" differs in Flags, ModifyIndex\n',
+    );
+    expect(stdout).toContain('intention: 1 of 2 equal\n  "web => db" is missing\n');
+    expect([code, stdout.split('\n').at(-2)]).toEqual([1, 'Differences: 2']);
+  }));

@@ -1,0 +1,31 @@
+import { AgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
+import type { CommandClient } from '../../http-client.js';
+
+/** The facts of `/v1/agent/self` that both programs report. */
+export interface AgentFacts {
+  readonly version: string;
+  readonly datacenter: string;
+  /** Whether the agent has a port from which Envoy gets its configuration. */
+  readonly servesEnvoy: boolean;
+}
+
+/**
+ * Makes sure that a client reaches the expected program. Both have the same API and ports, and a
+ * comparison of one with itself would find no difference.
+ *
+ * @throws AgentError `INVALID_USAGE` if the other program answers.
+ */
+export async function expectProgram(
+  client: CommandClient,
+  program: 'Consul' | 'Konsul',
+): Promise<AgentFacts> {
+  const self = await attempt(`Error asking ${program}`, client.call('GET /v1/agent/self'));
+  const found = 'KonsulVersion' in self.Config ? 'Konsul' : 'Consul';
+  if (found !== program) {
+    throw new AgentError('INVALID_USAGE', `this is ${found}: name an agent of ${program}`);
+  }
+  const { GRPCPort = 0, GRPCTLSPort = 0 } = (self.DebugConfig ?? {}) as Record<string, unknown>;
+  const { Version: version, Datacenter: datacenter } = self.Config;
+  return { version, datacenter, servesEnvoy: Number(GRPCPort) > 0 || Number(GRPCTLSPort) > 0 };
+}

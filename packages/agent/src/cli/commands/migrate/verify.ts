@@ -1,0 +1,127 @@
+import { decodeText } from '@konsul/runtime';
+import { FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { CommandClient } from '../../http-client.js';
+import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { type Inventory, type Objects, readInventory } from './inventory.js';
+import { expectProgram } from './program-of.js';
+
+const RECORD_FORMAT = 'konsul-migrate-record-1';
+/** The most differences of one kind that the text names. */
+const SHOWN_COUNT_MAX = 20;
+
+/** `migrate record`. */
+export const migrateRecord: CliCommand = {
+  usage: '[options] FILE',
+  help: 'Reads all data of a running Consul over HTTP, and saves the names of its objects with hashes of their fields. "konsul migrate verify" compares Konsul with this file, for a move on the same machines, where both programs cannot run at once. Needs a management token.',
+  flags: serverFlags,
+  async run({ client, host, positionals, say }) {
+    const [path, ...more] = positionals;
+    if (path === undefined || more.length > 0) {
+      throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
+    }
+    const inventory = await inventoryOf(client, 'Consul');
+    await host.writeSecret(path, JSON.stringify({ Format: RECORD_FORMAT, Objects: inventory }));
+    const count = Object.values(inventory).reduce((sum, { length }) => sum + length, 0);
+    say(`Recorded ${count} objects of Consul in ${path}`);
+    return 0;
+  },
+};
+
+/** `migrate verify`. */
+export const migrateVerify: CliCommand = {
+  usage: '[options] [FILE]',
+  help: 'Compares the data of Konsul with that of Consul: keys with their indexes and locks, the catalogue with its health, sessions, prepared queries, intentions, config entries, root certificates and access control. Consul\'s side is a file of "konsul migrate record", or the agent that -consul-addr names. Exits with 1 if an object of Consul is missing or differs; objects that only Konsul has are counted. Needs a management token.',
+  flags: [
+    ...serverFlags,
+    ...formatFlag,
+    ...valueFlags({
+      'consul-addr': 'Address of a running Consul agent. It gets the same token and TLS options.',
+    }),
+  ],
+  async run(context) {
+    const { client, flags, say } = context;
+    const isJson = wantsJson(flags);
+    const consul = await consulSide(context);
+    const konsul = await inventoryOf(client, 'Konsul');
+    const results = Object.entries(konsul).map(([kind, own]) =>
+      compare(kind, consul[kind] ?? [], own),
+    );
+    const count = results.reduce((sum, { Differences }) => sum + Differences.length, 0);
+    if (isJson) {
+      sayJson(say, results);
+    } else {
+      for (const line of results.flatMap(linesOf)) say(line);
+      const total = results.reduce((sum, { Equal }) => sum + Equal, 0);
+      say(count === 0 ? `All ${total} objects of Consul are equal here.` : `Differences: ${count}`);
+    }
+    return count === 0 ? 0 : 1;
+  },
+};
+
+async function inventoryOf(
+  client: CommandClient,
+  program: 'Consul' | 'Konsul',
+): Promise<Inventory> {
+  await expectProgram(client, program);
+  return await attempt(`Error reading ${program}'s data`, readInventory(client));
+}
+
+async function consulSide({ flags, host, positionals }: CommandContext): Promise<Inventory> {
+  const address = flags.text('consul-addr');
+  const [path = ''] = positionals;
+  if (positionals.length !== (address === undefined ? 1 : 0)) {
+    throw new AgentError('INVALID_USAGE', 'Give either one FILE or -consul-addr');
+  }
+  if (address !== undefined) {
+    const values = new Map([...flags.all(), ['http-addr', [address]]]);
+    return await inventoryOf(new CommandClient(new FlagValues(values), host), 'Consul');
+  }
+  try {
+    const { Format, Objects } = JSON.parse(decodeText(await host.readFile(path)));
+    if (Format !== RECORD_FORMAT) throw new RangeError('it has another format');
+    return Objects as Inventory;
+  } catch (cause) {
+    const detail = `${path} is no readable file of "konsul migrate record": ${(cause as Error).message}`;
+    throw new AgentError('INVALID_USAGE', detail, { cause });
+  }
+}
+
+interface Comparison {
+  readonly Kind: string;
+  readonly Equal: number;
+  readonly OnlyInKonsul: number;
+  /** `Fields` is empty for an object that is missing. */
+  readonly Differences: readonly { readonly Name: string; readonly Fields: readonly string[] }[];
+}
+
+function compare(Kind: string, consul: Objects, konsul: Objects): Comparison {
+  const own = new Map(konsul);
+  const Differences = consul.flatMap(([Name, expected]) => {
+    const found = own.get(Name);
+    if (found === undefined) return { Name, Fields: [] };
+    const Fields = Object.keys({ ...expected, ...found }).filter(
+      (one) => expected[one] !== found[one],
+    );
+    return Fields.length === 0 ? [] : { Name, Fields };
+  });
+  for (const [name] of consul) own.delete(name);
+  return { Kind, Equal: consul.length - Differences.length, OnlyInKonsul: own.size, Differences };
+}
+
+function linesOf({ Kind, Equal, OnlyInKonsul, Differences }: Comparison): readonly string[] {
+  if (Equal + OnlyInKonsul + Differences.length === 0) return [];
+  const extra = OnlyInKonsul === 0 ? '' : `, ${OnlyInKonsul} only in Konsul`;
+  const hiddenCount = Differences.length - SHOWN_COUNT_MAX;
+  return [
+    `${Kind}: ${Equal} of ${Equal + Differences.length} equal${extra}`,
+    ...Differences.slice(0, SHOWN_COUNT_MAX).map(({ Name, Fields }) => {
+      const how = Fields.length === 0 ? 'is missing' : `differs in ${Fields.join(', ')}`;
+      return `  ${JSON.stringify(Name)} ${how}`;
+    }),
+    ...(hiddenCount > 0 ? [`  and ${hiddenCount} more; -format=json lists all`] : []),
+  ];
+}
