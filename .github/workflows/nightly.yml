@@ -49,4 +49,5 @@ jobs:
       - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
       - run: sudo --preserve-env=PATH node interop/consul-dashboard.mjs
+      - run: sudo --preserve-env=PATH npm run e2e -- move-from-consul
       - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools
