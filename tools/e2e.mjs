@@ -34,7 +34,7 @@ const TESTS = [
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
   ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],
-  ['move-from-consul', 3, 'a real Consul with Vault on top moves by the guide, and back'],
+  ['move-from-consul', 2, 'a real Consul with Vault on top moves by the guide, and back'],
   ['publish', 4, 'the guides, with packages from a local registry by npm, pnpm and Yarn'],
   ['restore', 2, 'a datacenter that is restored from its snapshot on other servers'],
   ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],

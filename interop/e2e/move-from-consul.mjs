@@ -4,6 +4,8 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { ip, isInOwnNetwork } from '../federation/separate-network.mjs';
 import {
   addressesOf,
@@ -22,6 +24,10 @@ import { endProgram, eventually } from '../releases/agent-process.mjs';
 const STOP_FOLLOWERS = '1. Stop all servers but the leader';
 const BACK = 'Go back to Consul';
 
+const { values: options } = parseArgs({ options: { pause: { type: 'string' } }, strict: false });
+/** The time between the import and the start of the client agents. */
+const PAUSE_MS = Number(options.pause ?? 0) * 1000;
+
 const onAll = (machines, work) => Promise.all(machines.map(work));
 
 /** The hashes of Consul's files on a machine. */
@@ -39,10 +45,12 @@ function consulFiles(machine) {
 
 /** Each instance with the index at which it was registered. */
 async function registrations(machine) {
-  const nodes = await machine.ok('GET internal/ui/nodes');
-  const lines = nodes.flatMap(({ Node, Services }) =>
-    (Services ?? []).map(({ ID, CreateIndex }) => `${Node}/${ID} ${CreateIndex}`),
-  );
+  const lines = [];
+  for (const { Node } of await machine.ok('GET catalog/nodes')) {
+    const { Services } = await machine.ok(`GET catalog/node/${Node}`);
+    for (const { ID, CreateIndex } of Object.values(Services))
+      lines.push(`${Node}/${ID} ${CreateIndex}`);
+  }
   return lines.filter((line) => !line.includes('/consul ')).sort();
 }
 
@@ -120,6 +128,7 @@ async function move(site) {
     assert.match(output, /^All \d+ objects of Consul are equal here\.$/m);
     return `\n${output.slice(output.search(/^(?:Left out|Imported)/m))}`;
   });
+  await delay(PAUSE_MS);
   await typed("6. Start Konsul's client agents", async (command) => {
     for (const client of clients) client.startAgent(command);
     await onAll(clients, (one) =>
@@ -205,7 +214,7 @@ async function play(site, programs) {
     );
     const verify = leader.type('konsul migrate verify -format=json consul.json');
     const results = JSON.parse(await verify.catch(({ output }) => output));
-    // Vault has taken its lock with a new session.
+    // After a long outage, Vault takes its lock with a new session.
     const others = results.flatMap(({ Kind, Differences }) =>
       Differences.filter(({ Name }) => !Name.startsWith('vault/core/') && Kind !== 'session'),
     );

@@ -84,6 +84,9 @@ export async function deploy(site) {
   await app.ok('PUT kv/app/config', 'old');
   await app.ok('POST query', { Name: 'any-web', Service: { Service: 'web' } });
   await app.ok('PUT config', { Kind: 'service-resolver', Name: 'mail', ConnectTimeout: '5s' });
+  await app.ok('PUT config', { Kind: 'service-defaults', Name: 'mail', Protocol: 'http' });
+  await app.ok('PUT config', { Kind: 'proxy-defaults', Name: 'global', Config: { limit: 7 } });
+  await app.ok('PUT acl/role', { Name: 'apps', Policies: [{ Name: 'apps' }] });
   await app.type('consul intention create -deny web db && consul intention create -allow "*" db');
   await eventually('both machines offer web', async () =>
     assert.equal((await addressesOf(app, 'web')).length, 2),

@@ -31,12 +31,17 @@ const INDEXES = 'CreateIndex ModifyIndex';
  */
 export async function readInventory(client: CommandClient): Promise<Inventory> {
   const api = new Lists(client);
-  const nodes = await api.list('internal/ui/nodes');
-  const onNodes = (field: string, id: string): readonly Json[] =>
-    nodes.flatMap((node) =>
-      listOf(node[field]).map((one) => ({ ...one, Path: `${node['Node']}/${one[id]}` })),
-    );
-  const services = onNodes('Services', 'ID').filter(({ ID }) => ID !== SERVER_SERVICE);
+  const nodes = await api.list('catalog/nodes');
+  const services = (await api.details(nodes, 'catalog/node', 'Node')).flatMap(
+    ({ Node, Services }) =>
+      Object.values((Services ?? {}) as Record<string, Json>)
+        .filter(({ ID }) => ID !== SERVER_SERVICE)
+        .map((one) => ({ ...one, Path: `${(Node as Json)['Node']}/${one['ID']}` })),
+  );
+  const checks = (await api.list('health/state/any')).map((one) => ({
+    ...one,
+    Path: `${one['Node']}/${one['CheckID']}`,
+  }));
   const intentions = (await api.list('connect/intentions', NO_MESH)).map((one) => ({
     ...one,
     Path: `${one['SourceName']} => ${one['DestinationName']}`,
@@ -47,7 +52,7 @@ export async function readInventory(client: CommandClient): Promise<Inventory> {
     key: objects(await api.list('kv/?recurse'), 'Key', `Value Flags Session LockIndex ${INDEXES}`),
     node: objects(nodes, 'Node', 'ID Address Meta'),
     service: objects(services, 'Path', 'Service Kind Tags Address Port Meta Weights Proxy Connect'),
-    check: objects(onNodes('Checks', 'CheckID'), 'Path', 'Name Status ServiceID Notes'),
+    check: objects(checks, 'Path', 'Name Status ServiceID Notes'),
     session: objects(
       await api.list('session/list'),
       'ID',
@@ -133,7 +138,8 @@ class Lists {
   async list(path: string, absent?: RegExp): Promise<readonly Json[]> {
     const response = await this.#client.exchange({ ...PLAIN_GET, target: `/v1/${path}` });
     const text = new TextDecoder().decode(response.body);
-    if (response.status === 404 || (response.status !== 200 && absent?.test(text))) return [];
+    if (response.status !== 200 && absent?.test(text)) return [];
+    if (response.status === 404 && path.startsWith('kv/')) return [];
     if (response.status !== 200) throw unexpected(response);
     if (this.#client.hiddenPartsOf(response) !== 'none') {
       const detail = `access control hides a part of /v1/${path}: use a management token`;
@@ -144,12 +150,16 @@ class Lists {
     return listOf(JSON.parse(exact));
   }
 
-  /** Reads the listed objects one by one, since lists lack their rules and secrets. */
+  /** Reads the listed objects one by one, since lists lack their rules, secrets and services. */
   async details(listed: readonly Json[], path: string, id: string): Promise<readonly Json[]> {
     const whole: Json[] = [];
     for (let at = 0; at < listed.length; at += READ_COUNT) {
-      const paths = listed.slice(at, at + READ_COUNT).map((one) => `${path}/${one[id]}`);
-      const answers = await Promise.all(paths.map((one) => this.list(one, /ACL not found/)));
+      const paths = listed
+        .slice(at, at + READ_COUNT)
+        .map((one) => `${path}/${encodeURIComponent(String(one[id]))}`);
+      const answers = await Promise.all(
+        paths.map((one) => this.list(one, /not found|does not exist/i)),
+      );
       whole.push(...answers.flat());
     }
     return whole;

@@ -83,6 +83,7 @@ test('the comparison names each missing or changed object, and refuses to compar
     expect((await run('migrate verify c.json', true)).stderr).toContain('this is Consul');
     const live = await run('migrate verify -http-addr=konsul -consul-addr=consul', true);
     expect([live.code, live.stdout]).toEqual([0, (await run('migrate verify c.json')).stdout]);
+    expect(live.stdout).toMatch(/node: 5 of 5 equal\nservice: 6 of 6 equal\ncheck: 11 of 11 equal/);
     expect(live.stdout).toMatch(/\nAll \d+ objects of Consul are equal here\.\n$/);
 
     await dc1.ok('PUT kv/app/flags?flags=18446744073709551614', 'x');
