@@ -17,6 +17,10 @@ export function Servers(): JSX.Element {
   const servers = value?.Raft.Value?.Servers ?? [];
   const hasLeader = servers.some(({ Leader }) => Leader);
   const newest = Math.max(0, ...servers.map(({ LastIndex }) => LastIndex));
+  const labelColumn = (title: string, field: 'Zone' | 'UpgradeVersion') =>
+    servers.some((server) => server[field] !== '')
+      ? [{ title, cell: (server: api.UiServer) => server[field] || '–' }]
+      : [];
   const quick = value?.Verdict;
   const examination = useExamination({
     kind: 'datacenter',
@@ -47,6 +51,8 @@ export function Servers(): JSX.Element {
               title: 'State',
               cell: (server) => <State server={server} hasLeader={hasLeader} />,
             },
+            ...labelColumn('Zone', 'Zone'),
+            ...labelColumn('Version', 'UpgradeVersion'),
             { title: 'Log', cell: (server) => logOf(server, newest), isNumber: true },
             {
               title: 'Last contact',
@@ -79,7 +85,7 @@ function State({
   readonly server: api.UiServer;
   readonly hasLeader: boolean;
 }): JSX.Element {
-  const { Name, Leader, Status, Healthy, Voter } = server;
+  const { Name, Leader, Status, Healthy, Voter, Standby } = server;
   if (Leader) return <Mark tone="good">leads</Mark>;
   if (Status !== 'alive')
     return (
@@ -89,6 +95,7 @@ function State({
     );
   if (!hasLeader) return <Mark tone="warning">waits for a leader</Mark>;
   if (!Healthy) return <Mark tone="warning">out of contact or behind</Mark>;
+  if (Standby) return <Mark tone="good">stands by, no vote</Mark>;
   return <Mark tone="good">{Voter ? 'follows' : 'copies, no vote'}</Mark>;
 }
 

@@ -50,6 +50,40 @@ test('operator autopilot state shows the voters, and each server with its health
   ]);
 });
 
+test('operator autopilot state shows zones, an upgrade and the labels of a server', async () => {
+  const labels = { RedundancyZone: 'a', UpgradeVersion: '2.0', Meta: { zone: 'a' } };
+  const answer = {
+    ...state,
+    Servers: { i1: { ...server, ...labels } },
+    ReadReplicas: ['i4'],
+    RedundancyZones: { a: { Servers: ['i1', 'i3'], Voters: ['i1'], FailureTolerance: 1 } },
+    Upgrade: { Status: 'demoting', TargetVersion: '2.0', OtherVersionVoters: ['i2'] },
+  };
+  const agent = new FakeHost({ 'GET /v1/operator/autopilot/state': answer });
+  const lines = (await agent.run('operator', 'autopilot', 'state')).stdout.split('\n');
+  expect([...lines.slice(7, lines.indexOf('Servers:')), ...lines.slice(-5, -1)]).toEqual([
+    'Read Replicas:',
+    '   i4',
+    'Redundancy Zones:',
+    '   a:',
+    '      Failure Tolerance: 1',
+    '      Voters:',
+    '         i1',
+    '      Servers:',
+    '         i1',
+    '         i3',
+    'Upgrade:',
+    '   Status:         demoting',
+    '   Target Version: 2.0',
+    '   Other Version Voters:',
+    '      i2',
+    '      Redundancy Zone: a',
+    '      Upgrade Version: 2.0',
+    '      Meta',
+    '         "zone": "a"',
+  ]);
+});
+
 test("operator autopilot state prints the API's answer with -format=json, and refuses other formats", async () => {
   const { stdout } = await host().run('operator', 'autopilot', 'state', '-format=json');
   expect(JSON.parse(stdout)).toEqual(state);
@@ -94,6 +128,17 @@ describe('the settings of autopilot', () => {
     expect(JSON.parse(String(done.sent.at(-1)?.body))).toEqual(expected);
     const late = await run(false, 'set-config', '-server-stabilization-time=20s');
     expect(late).toMatchObject({ code: 1, stdout: expect.stringContaining('try again') });
+  });
+
+  test('include the tags, and an empty tag is sent too', async () => {
+    const flags = [
+      '-redundancy-zone-tag=az',
+      '-upgrade-version-tag=',
+      '-disable-upgrade-migration=true',
+    ];
+    const body = JSON.parse(String((await run(true, 'set-config', ...flags)).sent.at(-1)?.body));
+    expect(body).toEqual({ ...settings, RedundancyZoneTag: 'az', DisableUpgradeMigration: true });
+    expect((await run(true, 'set-config', '-redundancy-zone-tag=')).code).toBe(0);
   });
 
   test.each([

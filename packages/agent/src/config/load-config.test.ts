@@ -252,10 +252,14 @@ test('autopilot is on with the documented defaults, and every part of it can be 
     trailingLogCountMax: 250,
     minQuorum: 0,
     serverStabilizationTimeMs: 10_000,
+    redundancyZoneTag: '',
+    upgradeVersionTag: '',
+    disableUpgradeMigration: false,
   });
   const { autopilot, warnings } = await load(
     hcl(`autopilot { cleanup_dead_servers = false last_contact_threshold = "1s" max_trailing_logs = 500
-      min_quorum = 3 server_stabilization_time = "30s" redundancy_zone_tag = "zone" }`),
+      min_quorum = 3 server_stabilization_time = "30s" redundancy_zone_tag = "zone"
+      upgrade_version_tag = "build" disable_upgrade_migration = true }`),
   );
   expect(autopilot).toEqual({
     cleanupDeadServers: false,
@@ -263,10 +267,11 @@ test('autopilot is on with the documented defaults, and every part of it can be 
     trailingLogCountMax: 500,
     minQuorum: 3,
     serverStabilizationTimeMs: 30_000,
+    redundancyZoneTag: 'zone',
+    upgradeVersionTag: 'build',
+    disableUpgradeMigration: true,
   });
-  expect(warnings).toEqual([
-    'flag -hcl: autopilot.redundancy_zone_tag has no effect here, because autopilot does not group servers by zone or version',
-  ]);
+  expect(warnings).toEqual([]);
 });
 
 test('dial_only together with the WAN pool leads to a warning', async () => {

@@ -36,7 +36,7 @@ export const autopilotFields = {
   ],
   minQuorum: [
     'count',
-    "Smallest number of voters that the removal of dead servers may leave. With 0, it is the servers' `bootstrap_expect`.",
+    "Smallest number of voters that the removal of dead servers may leave. With 0, it is the servers' `bootstrap_expect`, or 3 with redundancy zones. Standbys get votes up to this number.",
     { max: 255 },
   ],
   serverStabilizationTimeMs: [
@@ -44,6 +44,17 @@ export const autopilotFields = {
     'How long a new server must be healthy before it votes.',
     { default: '10s' },
   ],
+  redundancyZoneTag: [
+    'text',
+    "The key of `node_meta` that names a server's zone. One server in each zone votes, and the others are standbys.",
+    { default: '' },
+  ],
+  upgradeVersionTag: [
+    'text',
+    "The key of `node_meta` that holds a server's version. Servers of a newer version take over the votes once there are enough of them.",
+    { default: '' },
+  ],
+  disableUpgradeMigration: ['flag', 'Let servers vote whatever their `upgrade_version_tag` says.'],
 } as const;
 
 export type AutopilotSettings = SettingsOf<typeof autopilotFields>;

@@ -51,6 +51,7 @@ export type CauseName =
   | 'server-unhealthy'
   | 'no-spare-server'
   | 'frequent-elections'
+  | 'server-placement'
   | 'node-left'
   | 'node-failed'
   | 'maintenance'
@@ -238,6 +239,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'frequent-elections': {
     text: 'changes its leader often',
     cure: 'Give the servers more processor time or faster disks, or raise performance.raft_multiplier.',
+  },
+  'server-placement': {
+    text: 'has redundancy zones or automated upgrades that do not protect it as intended',
+    cure: "Run servers in at least three zones. Give each server the node_meta that autopilot's tags name, and an agent token that may register its node: konsul operator autopilot state.",
   },
   'node-left': {
     text: 'has left the cluster',

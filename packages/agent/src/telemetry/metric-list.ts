@@ -87,6 +87,14 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
     ['autopilot.failure_tolerance', 'Servers that may fail before writes stop.'],
     ['autopilot.healthy', '1 while all servers are healthy, else 0.'],
+    [
+      'autopilot.optimistic_failure_tolerance',
+      'Servers that may fail one after the other, while standbys replace them.',
+    ],
+    [
+      'autopilot.placement_warnings',
+      'Warnings about zones and versions, such as a zone whose loss stops writes.',
+    ],
     ['server.has_leader', '1 while this server leads or knows the leader, else 0.'],
     ['server.isLeader', '1 while this server leads, else 0.'],
     ['session_ttl.active', 'Sessions with a TTL, as the leader counts them.'],

@@ -176,6 +176,12 @@ export interface UiServer {
   readonly Status: string;
   readonly Leader: boolean;
   readonly Voter: boolean;
+  /** Whether the server has no vote, and can replace a voter that fails. */
+  readonly Standby: boolean;
+  /** The redundancy zone; empty if the server has none. */
+  readonly Zone: string;
+  /** The version for automated upgrades; empty if the server has none. */
+  readonly UpgradeVersion: string;
   readonly Healthy: boolean;
   readonly LastContactMs: number | null;
   readonly LastIndex: number;

@@ -50,11 +50,11 @@ export interface AutopilotSettings {
   readonly MinQuorum: number;
   /** How long a new server must be healthy before it gets a vote. */
   readonly ServerStabilizationTime: Duration;
-  /** Konsul has no redundancy zones, so it is empty. */
+  /** The key of the node metadata that names a server's zone; empty for no redundancy zones. */
   readonly RedundancyZoneTag: string;
-  /** Has no effect in Konsul. */
+  /** Whether servers vote whatever their `UpgradeVersionTag` says. */
   readonly DisableUpgradeMigration: boolean;
-  /** Konsul has no upgrade migrations, so it is empty. */
+  /** The key of the node metadata that holds a server's version; empty for no automated upgrades. */
   readonly UpgradeVersionTag: string;
 }
 
@@ -100,13 +100,55 @@ export interface AutopilotServer extends AutopilotServerBase {
   readonly NodeStatus: string;
   /** Only Consul reports `staging` and `none`. */
   readonly Status: 'leader' | 'voter' | 'non-voter' | 'staging' | 'none';
+  /** `voter`, `read-replica`, `zone-voter`, `zone-extra-voter` or `zone-standby`. */
   readonly NodeType: string;
+  readonly RedundancyZone?: string | undefined;
+  /** The value of the node metadata that `UpgradeVersionTag` names. */
+  readonly UpgradeVersion?: string | undefined;
+  /** Whether the server is configured never to vote. */
+  readonly ReadReplica?: boolean;
+  /** The metadata of the server's node. */
   readonly Meta: TextMap | null;
+}
+
+/** A redundancy zone, with the ids of its servers. */
+export interface AutopilotZone {
+  readonly Servers: readonly string[];
+  readonly Voters: readonly string[];
+  /** How many servers of the zone may fail while a healthy one remains. */
+  readonly FailureTolerance: number;
+}
+
+/** The ids of servers by version and vote. An empty list is left out. */
+export interface AutopilotVersions {
+  readonly TargetVersionVoters?: readonly string[] | undefined;
+  readonly TargetVersionNonVoters?: readonly string[] | undefined;
+  readonly OtherVersionVoters?: readonly string[] | undefined;
+  readonly OtherVersionNonVoters?: readonly string[] | undefined;
+}
+
+/** The progress of an automated upgrade. */
+export interface AutopilotUpgrade extends AutopilotVersions {
+  readonly Status:
+    | 'idle'
+    | 'await-new-voters'
+    | 'promoting'
+    | 'leader-transfer'
+    | 'demoting'
+    | 'await-new-servers'
+    | 'await-server-removal'
+    | 'disabled';
+  /** The newest version of the servers that may vote. */
+  readonly TargetVersion?: string | undefined;
+  readonly TargetVersionReadReplicas?: readonly string[] | undefined;
+  readonly OtherVersionReadReplicas?: readonly string[] | undefined;
+  /** By the name of the zone. */
+  readonly RedundancyZones?: Readonly<Record<string, AutopilotVersions>> | undefined;
 }
 
 /** The health and the votes of the servers. */
 export interface AutopilotState extends Omit<OperatorHealthReply, 'Servers'> {
-  /** Equal to `FailureTolerance`, since Konsul has no redundancy zones. */
+  /** How many servers may fail one after the other, if standbys have the time to replace them. */
   readonly OptimisticFailureTolerance?: number;
   /** By id. */
   readonly Servers: Readonly<Record<string, AutopilotServer>>;
@@ -114,6 +156,12 @@ export interface AutopilotState extends Omit<OperatorHealthReply, 'Servers'> {
   readonly Leader: string;
   /** The ids of the voters. */
   readonly Voters: readonly string[] | null;
+  /** The ids of the servers that are configured never to vote; missing if there are none. */
+  readonly ReadReplicas?: readonly string[] | undefined;
+  /** By name; missing if no server has a zone. */
+  readonly RedundancyZones?: Readonly<Record<string, AutopilotZone>> | undefined;
+  /** Missing without `UpgradeVersionTag`. */
+  readonly Upgrade?: AutopilotUpgrade | undefined;
 }
 
 /** The gossip keys of one pool. */

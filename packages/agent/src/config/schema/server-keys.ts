@@ -28,15 +28,8 @@ export const performance: ValueKind<Fragment<PerformanceSettings>> = section<Per
   }),
 });
 
-const ONE_KIND = 'autopilot does not group servers by zone or version';
-
 export const autopilot: ValueKind<Fragment<AutopilotSettings>> = section<AutopilotSettings>({
   ...plainKeys(autopilotFields),
-  ...idle(ONE_KIND, {
-    disable_upgrade_migration: 'Keeps old servers voting while new ones join.',
-    redundancy_zone_tag: "Node metadata that names a server's zone.",
-    upgrade_version_tag: "Node metadata that names a server's version.",
-  }),
 });
 
 export const backup: ValueKind<Fragment<BackupSettings>> = section<BackupSettings>({

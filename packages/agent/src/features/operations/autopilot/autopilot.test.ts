@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { HttpHarness, parse } from '../../../../test/http/http-harness.js';
 import { defaultSettings } from '../../../config/defaults.js';
-import type { AutopilotReport, ServerReport } from './endpoints.js';
+import { formatOfEntry } from '../../../store/command-set.js';
+import { type AutopilotReport, autopilotApply, type ServerReport } from './endpoints.js';
 import { settingsInForce } from './settings.js';
 
 let api: HttpHarness;
@@ -25,6 +26,12 @@ const leader: ServerReport = {
   lastIndex: 40,
   isHealthy: true,
   stableSince: '2030-01-01T00:00:00.000Z',
+  meta: {},
+  zone: '',
+  upgradeVersion: '',
+  isTargetVersion: true,
+  isReadReplica: false,
+  isStandby: false,
 };
 const learner: ServerReport = {
   ...leader,
@@ -42,6 +49,9 @@ function serve(report: Partial<AutopilotReport>): void {
     failureTolerance: 1,
     servers: [leader],
     warnings: ['too many elections'],
+    placementWarnings: [],
+    upgradeStatus: '',
+    targetVersion: '',
     ...report,
   };
   api.requester.served.set('Operator.AutopilotState', () => whole);
@@ -121,6 +131,18 @@ describe('the settings', () => {
     });
   });
 
+  test.each([
+    [{}, 2],
+    [{ redundancyZoneTag: 'zone' }, 4],
+    [{ upgradeVersionTag: 'build' }, 4],
+    [{ disableUpgradeMigration: true }, 4],
+  ])('with %j need log format %i', (change, format) => {
+    const settings = { ...defaultSettings.autopilot, ...change };
+    const command = { ...settings, isConditional: false, expectedIndex: 0 };
+    const entry = autopilotApply.request.encode({ type: 'autopilot-configure', ...command });
+    expect(formatOfEntry(entry)).toBe(format);
+  });
+
   test('are changed only if ?cas has the current index', async () => {
     // Write something first, because in a real log the entry at index 1 is never a command.
     await api.put('/v1/kv/x', '1');
@@ -139,7 +161,7 @@ describe('the settings', () => {
   test.each([
     ['', { MinQuorum: -1 }, 'MinQuorum'],
     ['', { ServerStabilizationTime: '-1s' }, 'ServerStabilizationTime'],
-    ['', { UpgradeVersionTag: 'build' }, 'UpgradeVersionTag'],
+    ['', { UpgradeVersionTag: 'build=2' }, 'UpgradeVersionTag "build=2": must be a key'],
     ['?cas=soon', {}, 'soon'],
   ])('are refused with the reason: %s %j', async (query, body, reason) => {
     const { status, body: text } = await api.put(`${path}${query}`, body);

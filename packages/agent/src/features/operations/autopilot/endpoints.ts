@@ -11,6 +11,7 @@ import {
   maybeDecimal,
   messageCodec,
   text,
+  textMap,
   texts,
 } from '../../../store/message.js';
 import {
@@ -40,6 +41,17 @@ export interface ServerReport {
   readonly isHealthy: boolean;
   /** When the server last became healthy or unhealthy, as an ISO 8601 time. */
   readonly stableSince: string;
+  /** The metadata of the server's node in the catalogue. */
+  readonly meta: Readonly<Record<string, string>>;
+  /** The server's redundancy zone; empty if it has none. */
+  readonly zone: string;
+  /** The value of the server's `upgrade_version_tag`; empty if it has none. */
+  readonly upgradeVersion: string;
+  readonly isTargetVersion: boolean;
+  /** Whether the server is configured never to vote. */
+  readonly isReadReplica: boolean;
+  /** Whether the server has no vote, and can replace a voter that fails. */
+  readonly isStandby: boolean;
 }
 
 /** The health of the Raft group. */
@@ -48,8 +60,24 @@ export interface AutopilotReport {
   /** How many more voters may fail before no leader can be elected. */
   readonly failureTolerance: number;
   readonly servers: readonly ServerReport[];
-  /** Problems of the group as a whole, as sentences for operators. */
+  /** A sentence for operators while the leader changes often. */
   readonly warnings: readonly string[];
+  /** Problems of zones and versions, as sentences for operators. */
+  readonly placementWarnings: readonly string[];
+  /** The phase of an automated upgrade; empty without `upgrade_version_tag`. */
+  readonly upgradeStatus: string;
+  readonly targetVersion: string;
+}
+
+/** All warnings of a report. */
+export function warningsOf({ warnings, placementWarnings }: AutopilotReport): readonly string[] {
+  return [...warnings, ...placementWarnings];
+}
+
+/** How many servers may fail one after the other, if standbys have the time to replace them. */
+export function optimisticTolerance({ servers, failureTolerance }: AutopilotReport): number {
+  if (!servers.some(({ isLeader }) => isLeader)) return failureTolerance;
+  return failureTolerance + servers.filter((one) => one.isStandby && one.isHealthy).length;
 }
 
 /** Codec of {@link AutopilotReport}. */
@@ -71,9 +99,18 @@ export const autopilotReportCodec: Codec<AutopilotReport> = messageCodec({
       lastIndex: count(10),
       isHealthy: flag(11),
       stableSince: text(12),
+      meta: textMap(13),
+      zone: text(14),
+      upgradeVersion: text(15),
+      isTargetVersion: flag(16),
+      isReadReplica: flag(17),
+      isStandby: flag(18),
     }),
   ),
   warnings: texts(4),
+  placementWarnings: texts(5),
+  upgradeStatus: text(6),
+  targetVersion: text(7),
 });
 
 const operatorReadRule = demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]);

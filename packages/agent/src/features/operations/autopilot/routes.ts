@@ -12,7 +12,7 @@ import {
   optional,
   type ReadersOf,
   record,
-  unsupported,
+  text,
   whole,
 } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
@@ -32,15 +32,26 @@ function notNegative(reader: JsonReader<number>): JsonReader<number | undefined>
   });
 }
 
+/** Reads the key of a node's metadata. A key that no node can have would silently match nothing. */
+const metaKey: JsonReader<string> = {
+  zero: '',
+  read(value, field) {
+    const key = text.read(value, field);
+    if (/^[\w-]{0,128}$/.test(key)) return key;
+    const rule = 'must be a key of node_meta: at most 128 letters, digits, "_" and "-"';
+    throw new HttpError(400, `Invalid ${field} ${JSON.stringify(key.slice(0, 200))}: ${rule}`);
+  },
+};
+
 const settingsBody = record({
   CleanupDeadServers: optional(flag),
   LastContactThreshold: notNegative(durationMs),
   MaxTrailingLogs: notNegative(whole),
   MinQuorum: notNegative(whole),
   ServerStabilizationTime: notNegative(durationMs),
-  RedundancyZoneTag: unsupported,
-  DisableUpgradeMigration: ignored,
-  UpgradeVersionTag: unsupported,
+  RedundancyZoneTag: metaKey,
+  DisableUpgradeMigration: flag,
+  UpgradeVersionTag: metaKey,
   CreateIndex: ignored,
   ModifyIndex: ignored,
 } satisfies ReadersOf<api.AutopilotSettings>);
@@ -64,7 +75,8 @@ export function autopilotRoutes(context: RouteContext): readonly TypedRoute[] {
     },
     {
       path: '/v1/operator/autopilot/state',
-      summary: 'The health of the servers, their votes, and how many more may fail.',
+      summary:
+        'The health of the servers, their votes, zones and versions, and how many more may fail.',
       methods: {
         GET: async ({ serveOptions }) =>
           json(stateView(await requester.serve(autopilotState, {}, serveOptions))),
@@ -109,6 +121,9 @@ async function changeSettings(
       trailingLogCountMax: body.MaxTrailingLogs ?? defaults.trailingLogCountMax,
       minQuorum: body.MinQuorum ?? defaults.minQuorum,
       serverStabilizationTimeMs: body.ServerStabilizationTime ?? defaults.serverStabilizationTimeMs,
+      redundancyZoneTag: body.RedundancyZoneTag,
+      upgradeVersionTag: body.UpgradeVersionTag,
+      disableUpgradeMigration: body.DisableUpgradeMigration,
       isConditional,
       expectedIndex: isConditional ? storedIndexOf(expected) : 0,
     },

@@ -3,7 +3,7 @@ import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
 import type { Indexed } from '../../../store/indexed.js';
-import { count, type Fields, flag, messageCodec } from '../../../store/message.js';
+import { count, type Fields, flag, messageCodec, text } from '../../../store/message.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { defineTable, type Table } from '../../../store/table.js';
 
@@ -26,6 +26,8 @@ const THE_ONLY_KEY = tableKey('settings');
  * are added.
  */
 const SETTINGS_COMMAND_FORMAT = 2;
+/** The log format of the release that added the settings of zones and upgrades. */
+const PLACEMENT_FORMAT = 4;
 
 const settingsFields: Fields<AutopilotSettings> = {
   cleanupDeadServers: flag(1),
@@ -33,6 +35,9 @@ const settingsFields: Fields<AutopilotSettings> = {
   trailingLogCountMax: count(3),
   minQuorum: count(4),
   serverStabilizationTimeMs: count(5),
+  redundancyZoneTag: text(8),
+  upgradeVersionTag: text(9),
+  disableUpgradeMigration: flag(10),
 };
 
 /** Codec of the settings, for the state and for answers. */
@@ -59,7 +64,10 @@ export const configureAutopilot: Command<'autopilot-configure', SettingsChange, 
   defineCommand({
     type: 'autopilot-configure',
     number: 21,
-    format: () => SETTINGS_COMMAND_FORMAT,
+    format: ({ redundancyZoneTag, upgradeVersionTag, disableUpgradeMigration }) =>
+      redundancyZoneTag !== '' || upgradeVersionTag !== '' || disableUpgradeMigration
+        ? PLACEMENT_FORMAT
+        : SETTINGS_COMMAND_FORMAT,
     body: messageCodec({ ...settingsFields, isConditional: flag(6), expectedIndex: count(7) }),
     reduce(transaction, { isConditional, expectedIndex, ...settings }) {
       const stored = transaction.table(autopilotTable);

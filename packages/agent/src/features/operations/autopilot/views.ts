@@ -1,6 +1,11 @@
 import type * as api from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime';
-import type { AutopilotReport, ServerReport } from './endpoints.js';
+import {
+  type AutopilotReport,
+  optimisticTolerance,
+  type ServerReport,
+  warningsOf,
+} from './endpoints.js';
 import type { StoredSettings } from './settings.js';
 
 /** Consul's text for a server that has never been in contact with the leader. */
@@ -41,25 +46,21 @@ export function settingsView(settings: StoredSettings): api.AutopilotConfigurati
     MaxTrailingLogs: settings.trailingLogCountMax,
     MinQuorum: settings.minQuorum,
     ServerStabilizationTime: duration(settings.serverStabilizationTimeMs),
-    RedundancyZoneTag: '',
-    DisableUpgradeMigration: false,
-    UpgradeVersionTag: '',
+    RedundancyZoneTag: settings.redundancyZoneTag,
+    DisableUpgradeMigration: settings.disableUpgradeMigration,
+    UpgradeVersionTag: settings.upgradeVersionTag,
     CreateIndex: settings.createIndex || UNCHANGED_INDEX,
     ModifyIndex: settings.modifyIndex || UNCHANGED_INDEX,
   };
 }
 
 /** The health of the servers, as a list. */
-export function healthView({
-  isHealthy,
-  failureTolerance,
-  servers,
-  warnings,
-}: AutopilotReport): api.OperatorHealthReply {
+export function healthView(report: AutopilotReport): api.OperatorHealthReply {
+  const { isHealthy, failureTolerance, servers } = report;
   return {
     Healthy: isHealthy,
     FailureTolerance: failureTolerance,
-    Warnings: warnings,
+    Warnings: warningsOf(report),
     Servers: servers.map((server) => ({
       ...commonView(server),
       SerfStatus: server.status,
@@ -70,34 +71,97 @@ export function healthView({
 }
 
 /** The state of the servers, by id. */
-export function stateView({
-  isHealthy,
-  failureTolerance,
-  servers,
-  warnings,
-}: AutopilotReport): api.AutopilotState {
-  const statusOf = ({ isLeader, isVoter }: ServerReport): api.AutopilotServer['Status'] =>
-    isLeader ? 'leader' : isVoter ? 'voter' : 'non-voter';
+export function stateView(report: AutopilotReport): api.AutopilotState {
+  const { servers } = report;
+  const zones = zonesOf(servers);
+  const replicas = idsOf(servers.filter(({ isReadReplica }) => isReadReplica));
   return {
-    Healthy: isHealthy,
-    FailureTolerance: failureTolerance,
-    // Equal to `FailureTolerance`. In Consul the two differ only with redundancy zones, which
-    // Konsul does not support.
-    OptimisticFailureTolerance: failureTolerance,
-    Warnings: warnings,
-    Servers: Object.fromEntries(
-      servers.map((server) => [
-        server.id,
-        {
-          ...commonView(server),
-          NodeStatus: server.status,
-          Status: statusOf(server),
-          NodeType: 'voter',
-          Meta: null,
-        },
-      ]),
-    ),
+    Healthy: report.isHealthy,
+    FailureTolerance: report.failureTolerance,
+    OptimisticFailureTolerance: optimisticTolerance(report),
+    Warnings: warningsOf(report),
+    Servers: Object.fromEntries(servers.map((server) => [server.id, serverView(server, servers)])),
     Leader: servers.find(({ isLeader }) => isLeader)?.id ?? '',
-    Voters: servers.filter(({ isVoter }) => isVoter).map(({ id }) => id),
+    Voters: idsOf(servers.filter(({ isVoter }) => isVoter)),
+    ReadReplicas: unlessEmpty(replicas),
+    RedundancyZones: byZone(zones, (members) => ({
+      Servers: idsOf(members),
+      Voters: idsOf(members.filter(({ isVoter }) => isVoter)),
+      FailureTolerance: Math.max(0, members.filter(({ isHealthy }) => isHealthy).length - 1),
+    })),
+    Upgrade: report.upgradeStatus === '' ? undefined : upgradeView(report, zones),
   };
+}
+
+function serverView(server: ServerReport, all: readonly ServerReport[]): api.AutopilotServer {
+  return {
+    ...commonView(server),
+    NodeStatus: server.status,
+    Status: server.isLeader ? 'leader' : server.isVoter ? 'voter' : 'non-voter',
+    NodeType: nodeTypeOf(server, all),
+    RedundancyZone: server.zone || undefined,
+    UpgradeVersion: server.upgradeVersion || undefined,
+    ReadReplica: server.isReadReplica,
+    Meta: Object.keys(server.meta).length === 0 ? null : server.meta,
+  };
+}
+
+function nodeTypeOf(server: ServerReport, all: readonly ServerReport[]): string {
+  if (server.isReadReplica) return 'read-replica';
+  if (server.zone === '') return 'voter';
+  if (!server.isVoter) return 'zone-standby';
+  const voters = all.filter(({ zone, isVoter }) => isVoter && zone === server.zone);
+  // Of several voters in a zone, the leader is the last to lose its vote.
+  const regular = voters.find(({ isLeader }) => isLeader) ?? voters[0];
+  return server === regular ? 'zone-voter' : 'zone-extra-voter';
+}
+
+function upgradeView(report: AutopilotReport, zones: Zones): api.AutopilotUpgrade {
+  const replicas = report.servers.filter(({ isReadReplica }) => isReadReplica);
+  return {
+    Status: report.upgradeStatus as api.AutopilotUpgrade['Status'],
+    TargetVersion: report.targetVersion || undefined,
+    ...versionsView(report.servers.filter(({ isReadReplica }) => !isReadReplica)),
+    TargetVersionReadReplicas: unlessEmpty(idsOf(replicas.filter((one) => one.isTargetVersion))),
+    OtherVersionReadReplicas: unlessEmpty(idsOf(replicas.filter((one) => !one.isTargetVersion))),
+    RedundancyZones: byZone(zones, versionsView),
+  };
+}
+
+function versionsView(servers: readonly ServerReport[]): api.AutopilotVersions {
+  const list = (isTarget: boolean, isVoter: boolean): readonly string[] | undefined =>
+    unlessEmpty(
+      idsOf(servers.filter((one) => one.isTargetVersion === isTarget && one.isVoter === isVoter)),
+    );
+  return {
+    TargetVersionVoters: list(true, true),
+    TargetVersionNonVoters: list(true, false),
+    OtherVersionVoters: list(false, true),
+    OtherVersionNonVoters: list(false, false),
+  };
+}
+
+type Zones = readonly (readonly [name: string, members: readonly ServerReport[]])[];
+
+/** The zones with their servers. Read replicas belong to none, since they replace no voter. */
+function zonesOf(servers: readonly ServerReport[]): Zones {
+  const members = servers.filter(({ zone, isReadReplica }) => zone !== '' && !isReadReplica);
+  const names = [...new Set(members.map(({ zone }) => zone))].sort();
+  return names.map((name) => [name, members.filter(({ zone }) => zone === name)]);
+}
+
+function byZone<View>(
+  zones: Zones,
+  view: (members: readonly ServerReport[]) => View,
+): Record<string, View> | undefined {
+  if (zones.length === 0) return undefined;
+  return Object.fromEntries(zones.map(([name, members]) => [name, view(members)]));
+}
+
+function idsOf(servers: readonly ServerReport[]): readonly string[] {
+  return servers.map(({ id }) => id);
+}
+
+function unlessEmpty(ids: readonly string[]): readonly string[] | undefined {
+  return ids.length === 0 ? undefined : ids;
 }

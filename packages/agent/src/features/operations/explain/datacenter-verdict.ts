@@ -2,12 +2,14 @@ import type { Cause } from '../../../request/causes.js';
 import type { ServerReport } from '../autopilot/endpoints.js';
 import { countOf, type Verdict, type VerdictStep } from './verdict.js';
 
-type Server = Pick<ServerReport, 'name' | 'address' | 'status' | 'isVoter' | 'isHealthy'>;
+type Server = Pick<ServerReport, 'name' | 'address' | 'status' | 'isVoter' | 'isHealthy'> &
+  Partial<Pick<ServerReport, 'isStandby'>>;
 
 /** The part of autopilot's report that a verdict depends on. */
 export interface RaftGroup {
   readonly servers: readonly Server[];
   readonly warnings: readonly string[];
+  readonly placementWarnings?: readonly string[];
 }
 
 const RECOVER: VerdictStep = {
@@ -29,10 +31,15 @@ export function datacenterVerdict(hasLeader: boolean | undefined, group?: RaftGr
   }
   const voters = votersOf(group);
   if (!hasLeader) return leaderless(voters);
-  const led = withLeader(voters);
-  return led.status === 'passing' && (group?.warnings.length ?? 0) > 0
-    ? { ...led, status: 'warning', title: `${led.title}, but the leader changes often` }
-    : led;
+  const led = withLeader(voters, standbysOf(group));
+  if (led.status !== 'passing' || group === undefined) return led;
+  const warned = (reason: string): Verdict => ({
+    ...led,
+    status: 'warning',
+    title: `${led.title}, but ${reason}`,
+  });
+  if (group.warnings.length > 0) return warned('the leader changes often');
+  return group.placementWarnings?.length ? warned('zones or versions need attention') : led;
 }
 
 /** How many more voters may fail before writes stop; undefined if no voter is known. */
@@ -53,7 +60,7 @@ export function groupCauses(
 ): readonly Cause[] {
   const voters = votersOf(group);
   const explained = new Set(found.map(({ subject }) => subject));
-  const causes = voters
+  const causes = [...voters, ...standbysOf(group)]
     .filter(({ isHealthy }) => !isHealthy)
     .filter(({ name }) => !explained.has(name) && !explained.has(`${name}.${datacenter}`))
     .map(
@@ -67,6 +74,12 @@ export function groupCauses(
     causes.push({ cause: 'no-spare-server', subject: datacenter, evidence: [quorumText(voters)] });
   if (group !== undefined && group.warnings.length > 0)
     causes.push({ cause: 'frequent-elections', subject: datacenter, evidence: group.warnings });
+  if (group?.placementWarnings?.length)
+    causes.push({
+      cause: 'server-placement',
+      subject: datacenter,
+      evidence: group.placementWarnings,
+    });
   return causes;
 }
 
@@ -91,13 +104,15 @@ function leaderless(voters: readonly Server[]): Verdict {
   return verdict('critical', title, detail, steps);
 }
 
-function withLeader(voters: readonly Server[]): Verdict {
+function withLeader(voters: readonly Server[], standbys: readonly Server[]): Verdict {
   const title = 'Writes work';
   if (voters.length === 0) return verdict('passing', title, 'The datacenter has a leader.');
-  if (voters.length === 1)
-    return verdict('passing', title, 'There is one server. If it fails, nothing can be written.');
-  const steps = repairsOf(voters.filter(({ isHealthy }) => !isHealthy));
+  const steps = repairsOf([...voters, ...standbys].filter(({ isHealthy }) => !isHealthy));
   const isWhole = steps.length === 0;
+  if (voters.length === 1) {
+    const detail = `There is one ${standbys.length === 0 ? 'server' : 'voter'}. If it fails, nothing can be written.`;
+    return verdict(isWhole ? 'passing' : 'warning', title, detail, steps);
+  }
   const spare = spareAmong(voters);
   if (spare === 0) {
     return verdict(
@@ -108,7 +123,10 @@ function withLeader(voters: readonly Server[]): Verdict {
     );
   }
   const detail = `The datacenter survives the loss of ${countOf(spare, isWhole ? 'server' : 'more server')}.`;
-  return verdict(isWhole ? 'passing' : 'warning', title, detail, steps);
+  const readyCount = healthyAmong(standbys);
+  const reserve =
+    readyCount === 0 ? '' : ` ${countOf(readyCount, 'standby server')} can replace failed voters.`;
+  return verdict(isWhole ? 'passing' : 'warning', title, `${detail}${reserve}`, steps);
 }
 
 function repairsOf(unhealthy: readonly Server[]): readonly VerdictStep[] {
@@ -122,6 +140,10 @@ function repairsOf(unhealthy: readonly Server[]): readonly VerdictStep[] {
 
 function votersOf(group: RaftGroup | undefined): readonly Server[] {
   return group?.servers.filter(({ isVoter }) => isVoter) ?? [];
+}
+
+function standbysOf(group: RaftGroup | undefined): readonly Server[] {
+  return group?.servers.filter(({ isStandby }) => isStandby) ?? [];
 }
 
 function majorityOf(voters: readonly Server[]): number {

@@ -66,6 +66,24 @@ test('callers who may not see the servers still learn whether writes work', () =
   });
 });
 
+test('standbys and problems of zones are part of the verdict', () => {
+  const withStandbys = (names: string): RaftGroup => {
+    const standbys = groupOf(names).servers.map((one) => ({
+      ...one,
+      isVoter: false,
+      isStandby: true,
+    }));
+    return { servers: [...groupOf('abc').servers, ...standbys], warnings: [] };
+  };
+  expect(datacenterVerdict(true, withStandbys('de')).detail).toBe(
+    'The datacenter survives the loss of 1 server. 2 standby servers can replace failed voters.',
+  );
+  expect(explained(withStandbys('dE'))).toEqual(['warning: Writes work', 'server-unhealthy']);
+  expect(explained({ ...groupOf('abc'), placementWarnings: ['zone a has 2 of 3 voters'] })).toEqual(
+    ['warning: Writes work, but zones or versions need attention', 'server-placement'],
+  );
+});
+
 test('every warning about a datacenter has a cause, and every cause gives a warning', () => {
   expect(explained(groupOf('abc'))).toEqual(['passing: Writes work']);
   expect(explained(groupOf('ab'))).toEqual([

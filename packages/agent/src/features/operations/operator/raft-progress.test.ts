@@ -11,6 +11,9 @@ const report: AutopilotReport = {
   isHealthy: true,
   failureTolerance: 0,
   warnings: [],
+  placementWarnings: [],
+  upgradeStatus: '',
+  targetVersion: '',
   servers: [['a', 12] as const, ['b', 11] as const].map(([id, lastIndex]) => ({
     id,
     name: id,
@@ -24,6 +27,8 @@ const report: AutopilotReport = {
     lastIndex,
     isHealthy: true,
     stableSince: '2026-01-01T00:00:00.000Z',
+    ...{ meta: {}, zone: '', upgradeVersion: '' },
+    ...{ isTargetVersion: true, isReadReplica: false, isStandby: false },
   })),
 };
 

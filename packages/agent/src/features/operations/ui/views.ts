@@ -3,7 +3,7 @@ import { fromByteString } from '../../../store/byte-string.js';
 import type { FederationReport } from '../../global/federation/messages.js';
 import type { ReachedDatacenter } from '../../links/reach/messages.js';
 import { reachedDatacenterView } from '../../links/reach/views.js';
-import type { AutopilotReport } from '../autopilot/endpoints.js';
+import { type AutopilotReport, warningsOf } from '../autopilot/endpoints.js';
 import { datacenterVerdict } from '../explain/datacenter-verdict.js';
 import { nodeVerdict } from '../explain/explain-node.js';
 import { verdictView } from '../explain/explanation.js';
@@ -191,16 +191,19 @@ export function causeView(cause: CriticalCause, changes: readonly Change[]): api
 }
 
 /** The servers as their leader sees them, or as one of them does if there is no leader. */
-export function serversView({ servers, warnings }: AutopilotReport): api.UiRaft {
+export function serversView(report: AutopilotReport): api.UiRaft {
   return {
-    Warnings: warnings,
-    Servers: servers.map((server) => ({
+    Warnings: warningsOf(report),
+    Servers: report.servers.map((server) => ({
       Name: server.name,
       Address: server.address,
       Version: server.version,
       Status: server.status,
       Leader: server.isLeader,
       Voter: server.isVoter,
+      Standby: server.isStandby,
+      Zone: server.zone,
+      UpgradeVersion: server.upgradeVersion,
       Healthy: server.isHealthy,
       LastContactMs: server.lastContactMs === undefined ? null : Math.round(server.lastContactMs),
       LastIndex: server.lastIndex,

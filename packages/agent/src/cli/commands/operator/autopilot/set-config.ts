@@ -13,7 +13,14 @@ const SETTINGS = {
   'max-trailing-logs': ['MaxTrailingLogs', readCount],
   'min-quorum': ['MinQuorum', readCount],
   'server-stabilization-time': ['ServerStabilizationTime', readDuration],
+  'redundancy-zone-tag': ['RedundancyZoneTag', readKey],
+  'disable-upgrade-migration': ['DisableUpgradeMigration', readFlag],
+  'upgrade-version-tag': ['UpgradeVersionTag', readKey],
 } as const satisfies Record<string, readonly [keyof api.AutopilotSettings, unknown]>;
+
+function readKey(text: string): string {
+  return text.trim();
+}
 
 function readFlag(text: string, name: string): boolean {
   if (/^(true|t|1)$/i.test(text)) return true;
@@ -43,9 +50,13 @@ export const setConfig: CliCommand = {
         'Longest time without contact to the leader before a server counts as unhealthy, such as 200ms.',
       'max-trailing-logs': 'How many log entries a healthy server may be behind.',
       'min-quorum':
-        'Minimum number of voters; dead servers are not removed below it. 0: bootstrap_expect.',
+        'Minimum number of voters; dead servers are not removed below it. 0: bootstrap_expect, or 3 with zones.',
       'server-stabilization-time':
         'How long a new server must be healthy before it votes, such as 10s.',
+      'redundancy-zone-tag': "The key of node_meta that names a server's zone. Empty: no zones.",
+      'disable-upgrade-migration': 'Whether servers vote whatever their version: true or false.',
+      'upgrade-version-tag':
+        "The key of node_meta that holds a server's version. Empty: no automated upgrades.",
     }),
   ],
   async run({ client, flags, positionals, say }) {

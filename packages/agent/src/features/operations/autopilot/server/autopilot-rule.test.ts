@@ -15,6 +15,9 @@ const settings: AutopilotSettings = {
   trailingLogCountMax: 250,
   minQuorum: 0,
   serverStabilizationTimeMs: 10_000,
+  redundancyZoneTag: '',
+  upgradeVersionTag: '',
+  disableUpgradeMigration: false,
 };
 /**
  * The settings and the time for autopilot's decisions in these tests: the leader has been watching
@@ -29,6 +32,9 @@ function server(name: string, changes: Partial<ObservedServer> = {}): ObservedSe
     name,
     status: 'alive',
     version: '1.0.0',
+    meta: {},
+    zone: '',
+    upgradeVersion: '',
     isLeader: name === 'leader',
     isVoter: true,
     isVoteWanted: true,

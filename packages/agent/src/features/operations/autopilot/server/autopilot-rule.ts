@@ -10,6 +10,12 @@ export interface ObservedServer {
   /** The status in the gossip pool; `unknown`: no member has this id. */
   readonly status: PoolMemberStatus | 'unknown';
   readonly version: string;
+  /** The metadata of the server's node in the catalogue. */
+  readonly meta: Readonly<Record<string, string>>;
+  /** The value of the metadata that `redundancy_zone_tag` names; empty if there is none. */
+  readonly zone: string;
+  /** The value of the metadata that `upgrade_version_tag` names; empty if there is none. */
+  readonly upgradeVersion: string;
   readonly isLeader: boolean;
   readonly isVoter: boolean;
   /** False if the server was configured as a non-voter. */
@@ -37,7 +43,7 @@ export interface AutopilotMoment {
 
 /** The changes that a leader should make to its Raft group. */
 export interface AutopilotPlan {
-  /** Non-voters that should get a vote. */
+  /** Stable non-voters. All get a vote, unless zones or versions choose the voters. */
   readonly promoted: readonly ObservedServer[];
   /** Dead servers to remove from the group. */
   readonly removed: readonly ObservedServer[];
@@ -141,7 +147,8 @@ export function planAutopilot(
   };
 }
 
-function isDead(server: ObservedServer, settings: AutopilotSettings): boolean {
+/** Whether gossip has given a server up, and the leader has no contact with it either. */
+export function isDead(server: ObservedServer, settings: AutopilotSettings): boolean {
   if (server.isLeader || server.status === 'alive' || server.status === 'leaving') return false;
   return server.lastContactMs > settings.lastContactThresholdMs;
 }

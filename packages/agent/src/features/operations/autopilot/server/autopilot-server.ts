@@ -2,8 +2,14 @@ import { bind, type ServerModule, type ServerParts } from '../../../../cluster/s
 import { autopilotSettings, autopilotState } from '../endpoints.js';
 import { Autopilot } from './autopilot.js';
 
+/** The server module of autopilot, with the facts that other features read. */
+export interface AutopilotModule extends ServerModule {
+  /** Whether zones or versions leave this server without a vote on purpose. */
+  readonly isStandby: boolean;
+}
+
 /** The server module of autopilot: gives new servers a vote once they are stable, and removes dead ones. */
-export function autopilotServer(server: ServerParts): ServerModule {
+export function autopilotServer(server: ServerParts): AutopilotModule {
   const { context, group, holder, lan, lanMembers } = server;
   const autopilot = new Autopilot({
     ...context,
@@ -19,6 +25,9 @@ export function autopilotServer(server: ServerParts): ServerModule {
     ],
     get isProbationWanted() {
       return autopilot.isProbationWanted;
+    },
+    get isStandby() {
+      return autopilot.isStandby;
     },
     begin: () => autopilot.begin(),
     end: () => autopilot.end(),

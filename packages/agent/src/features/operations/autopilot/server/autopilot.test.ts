@@ -93,6 +93,9 @@ beforeEach(() => {
         lastContactThresholdMs: 200,
         trailingLogCountMax: 250,
         minQuorum: 0,
+        redundancyZoneTag: '',
+        upgradeVersionTag: '',
+        disableUpgradeMigration: false,
         get serverStabilizationTimeMs() {
           return stabilizationMs;
         },

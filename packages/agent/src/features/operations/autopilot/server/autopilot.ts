@@ -1,4 +1,4 @@
-import { defaultConfig, type Raft } from '@konsul/raft';
+import { defaultConfig } from '@konsul/raft';
 import {
   type Cancel,
   type Clock,
@@ -10,14 +10,13 @@ import {
 } from '@konsul/runtime';
 import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
-import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import type { AutopilotSettings } from '../../../../config/server-settings.js';
 import { tableKey } from '../../../../store/byte-string.js';
-import { type State, treeOf } from '../../../../store/state.js';
+import { treeOf } from '../../../../store/state.js';
 import { sessionTable } from '../../../data/sessions/table.js';
-import type { AutopilotReport } from '../endpoints.js';
+import { type AutopilotReport, optimisticTolerance } from '../endpoints.js';
 import { type StoredSettings, settingsInForce } from '../settings.js';
 import {
   type AutopilotPlan,
@@ -29,6 +28,20 @@ import {
   stabilizationMs,
 } from './autopilot-rule.js';
 import { ElectionCount } from './election-count.js';
+import { observeServers, type ServerSources } from './observe-servers.js';
+import { placementWarnings, upgradeProgress } from './placement-report.js';
+import { compareVersions } from './versions.js';
+import {
+  candidatesOf,
+  choosesVoters,
+  followLabels,
+  isMeantAsStandby,
+  type Labels,
+  NO_LABELS,
+  planVotes,
+  type VoteStep,
+} from './vote-rule.js';
+import { RESILIENT_VOTER_COUNT } from './voter-choice.js';
 
 const LOOK_INTERVAL_MS = 2000;
 /** The shortest time between two looks while a server waits for its vote. */
@@ -36,11 +49,8 @@ const PROBATION_LOOK_MS_MIN = 100;
 /** Dead servers are removed at this interval, which gives a restarting one time to return. */
 const CLEANUP_INTERVAL_MS = 10_000;
 
-export interface AutopilotOptions {
+export interface AutopilotOptions extends ServerSources {
   readonly config: Pick<AgentConfig, 'autopilot' | 'performance' | 'datacenter'>;
-  readonly raft: Raft<unknown>;
-  readonly state: () => State;
-  readonly lanMembers: () => readonly PoolMember[];
   /** Declares that a failed member has left for good. */
   readonly forceLeave: (name: string) => Promise<void>;
   readonly clock: Clock;
@@ -51,8 +61,8 @@ export interface AutopilotOptions {
 
 /**
  * Looks after the Raft group while this server leads: gives new servers a vote once they are
- * stable, and removes dead ones. `autopilot-rule.ts` decides; this class observes the servers and
- * carries the decisions out.
+ * stable, moves votes between zones and versions, and removes dead servers. `autopilot-rule.ts` and
+ * `vote-rule.ts` decide; this class carries the decisions out.
  */
 export class Autopilot {
   readonly #options: AutopilotOptions;
@@ -60,6 +70,7 @@ export class Autopilot {
   readonly #log: OccasionalLog;
   readonly #elections = new ElectionCount();
   #health: HealthRecords = new Map();
+  #labels: Labels = NO_LABELS;
   /** When this server began to lead; undefined while it does not. */
   #beganAtMs: number | undefined;
   #cleanupDueAtMs = 0;
@@ -86,6 +97,7 @@ export class Autopilot {
     this.#beganAtMs = this.#options.clock.nowMs();
     this.#cleanupDueAtMs = this.#beganAtMs + CLEANUP_INTERVAL_MS;
     this.#health = new Map();
+    this.#labels = NO_LABELS;
     this.#looks.trigger();
   }
 
@@ -95,6 +107,8 @@ export class Autopilot {
     const { metrics } = this.#options;
     metrics.gauge('autopilot.healthy', Number.NaN);
     metrics.gauge('autopilot.failure_tolerance', Number.NaN);
+    metrics.gauge('autopilot.optimistic_failure_tolerance', Number.NaN);
+    metrics.gauge('autopilot.placement_warnings', Number.NaN);
   }
 
   /** Ends autopilot for good. */
@@ -115,7 +129,11 @@ export class Autopilot {
     // when the leader sends a heartbeat.
     const heartbeatMs = defaultConfig.heartbeatIntervalMs * raftMultiplier;
     const lastContactThresholdMs = Math.max(settings.lastContactThresholdMs, 2 * heartbeatMs);
-    const minQuorum = settings.minQuorum || this.#expectedCount();
+    // With zones, `bootstrap_expect` may count the standbys, too.
+    const hasZones =
+      settings.redundancyZoneTag !== '' && this.#observe().some(({ zone }) => zone !== '');
+    const minQuorum =
+      settings.minQuorum || (hasZones ? RESILIENT_VOTER_COUNT : this.#expectedCount());
     return { ...settings, lastContactThresholdMs, minQuorum };
   }
 
@@ -135,7 +153,14 @@ export class Autopilot {
   get isProbationWanted(): boolean {
     const beganAtMs = this.#beganAtMs;
     if (beganAtMs === undefined) return false;
-    return stabilizationMs(this.#settings, { nowMs: this.#options.clock.nowMs(), beganAtMs }) > 0;
+    const settings = this.#settings;
+    const nowMs = this.#options.clock.nowMs();
+    return choosesVoters(settings) || stabilizationMs(settings, { nowMs, beganAtMs }) > 0;
+  }
+
+  /** Whether zones or versions leave this server without a vote on purpose. */
+  get isStandby(): boolean {
+    return isMeantAsStandby(this.#options.raft.id, this.#observe(), this.#settings);
   }
 
   /**
@@ -143,14 +168,19 @@ export class Autopilot {
    * server that does not lead knows the others through gossip alone, and reports them as unhealthy.
    */
   report(): AutopilotReport {
-    const { clock, raft } = this.#options;
+    const { clock, raft, config } = this.#options;
     const servers = this.#observe();
     const nowMs = clock.nowMs();
-    const health = followHealth(this.#health, servers, { settings: this.#settings, nowMs });
+    const settings = this.#settings;
+    const health = followHealth(this.#health, servers, { settings, nowMs });
+    const moment = { settings, nowMs, beganAtMs: this.#beganAtMs ?? nowMs };
+    const upgrade = upgradeProgress(servers, candidatesOf(servers, health, moment), settings);
     const { term } = raft.status();
     const warning = this.#elections.warning(nowMs);
     return {
       warnings: warning === undefined ? [] : [warning],
+      placementWarnings: placementWarnings(servers, settings, config.autopilot),
+      ...upgrade,
       isHealthy: [...health.values()].every((server) => server.isHealthy),
       failureTolerance: failureTolerance(servers, health),
       servers: servers.map(({ lastContactMs, ...server }) => {
@@ -158,6 +188,9 @@ export class Autopilot {
         return {
           ...server,
           isHealthy,
+          isReadReplica: !server.isVoteWanted,
+          isStandby: choosesVoters(settings) && server.isVoteWanted && !server.isVoter,
+          isTargetVersion: compareVersions(server.upgradeVersion, upgrade.targetVersion) === 0,
           lastContactMs: Number.isFinite(lastContactMs) ? lastContactMs : undefined,
           lastTerm: term,
           stableSince: new Date(clock.wallMs() - (nowMs - sinceMs)).toISOString(),
@@ -184,27 +217,72 @@ export class Autopilot {
   async #look(): Promise<void> {
     const beganAtMs = this.#beganAtMs;
     if (beganAtMs === undefined) return;
-    const { clock, metrics, raft, logger } = this.#options;
+    const { clock, raft, logger } = this.#options;
     const servers = this.#observe();
     const nowMs = clock.nowMs();
     const settings = this.#settings;
     const health = followHealth(this.#health, servers, { settings, nowMs });
     this.#health = health;
-    const isHealthy = [...health.values()].every((server) => server.isHealthy);
-    metrics.gauge('autopilot.healthy', isHealthy ? 1 : 0);
-    metrics.gauge('autopilot.failure_tolerance', failureTolerance(servers, health));
-    const plan = planAutopilot(servers, health, { settings, nowMs, beganAtMs });
+    this.#labels = followLabels(this.#labels, servers, nowMs);
+    const isSettled = nowMs - this.#labels.changedAtMs >= settings.serverStabilizationTimeMs;
+    this.#publish(isSettled);
+    const moment = { settings, nowMs, beganAtMs };
+    const plan = planAutopilot(servers, health, moment);
     this.#lookEarlyFor(servers, settings);
+    if (choosesVoters(settings)) {
+      const countMin = settings.minQuorum;
+      const step = planVotes(candidatesOf(servers, health, moment), { countMin, isSettled });
+      // The cleanup waits for the next look, since its plan counts the votes before this step.
+      if (step.type !== 'none') return await this.#moveVotes(step, servers);
+    }
     if (nowMs >= this.#cleanupDueAtMs) {
       this.#cleanupDueAtMs = nowMs + CLEANUP_INTERVAL_MS;
       await this.#cleanUp(plan, settings);
     }
+    if (choosesVoters(settings)) return;
     for (const { id, name, address } of plan.promoted) {
       logger.info('server is stable and votes', { id, name, address });
       await raft.promote(id);
       // The new voter may replace a dead one, which raises the quorum until it is removed.
       this.#cleanupDueAtMs = nowMs;
     }
+  }
+
+  /** Sets the metrics, and logs the warnings about labels that are not just on their way. */
+  #publish(isSettled: boolean): void {
+    const { metrics } = this.#options;
+    const report = this.report();
+    metrics.gauge('autopilot.healthy', report.isHealthy ? 1 : 0);
+    metrics.gauge('autopilot.failure_tolerance', report.failureTolerance);
+    metrics.gauge('autopilot.optimistic_failure_tolerance', optimisticTolerance(report));
+    metrics.gauge('autopilot.placement_warnings', report.placementWarnings.length);
+    if (isSettled && report.placementWarnings.length > 0) {
+      this.#log.warn('placement', report.placementWarnings.join('; '));
+    }
+  }
+
+  async #moveVotes(
+    step: Exclude<VoteStep, { type: 'none' }>,
+    servers: readonly ObservedServer[],
+  ): Promise<void> {
+    const { raft, logger } = this.#options;
+    const namesOf = (ids: readonly string[]): string =>
+      ids.map((id) => servers.find((server) => server.id === id)?.name || id).join(' ');
+    if (step.type === 'transfer') {
+      logger.info('handing over the leadership before losing the vote', { to: namesOf([step.to]) });
+      await raft.transferLeadership(step.to);
+      return;
+    }
+    const { promoted, demoted } = step;
+    // The step is valid only for the group that it was planned for.
+    const { configurationIndex: expectedConfigurationIndex, configuration } = raft.status();
+    if (configuration.votersOutgoing.length > 0) return;
+    logger.info('moving votes', { to: namesOf(promoted), from: namesOf(demoted) });
+    const changes = [
+      ...promoted.map((id) => ({ type: 'promote', id }) as const),
+      ...demoted.map((id) => ({ type: 'demote', id }) as const),
+    ];
+    await raft.changeMembership(changes, { expectedConfigurationIndex });
   }
 
   /** Schedules an extra look if a server may earn its vote before the next regular one. */
@@ -256,36 +334,6 @@ export class Autopilot {
   }
 
   #observe(): ObservedServer[] {
-    const { raft, lanMembers, config } = this.#options;
-    const { configuration, peers, lastIndex, role, leaderContactMs } = raft.status();
-    const members = new Map(
-      withoutFormerNames(lanMembers()).flatMap((member) => {
-        const tags = decodeServerTags(member.tags);
-        const isOurs = tags !== undefined && tags.datacenter === config.datacenter;
-        return isOurs ? [[tags.id, { member, tags }] as const] : [];
-      }),
-    );
-    const voters = [...configuration.voters, ...configuration.votersOutgoing];
-    const voterIds = new Set(voters.map(({ id }) => id));
-    const addresses = new Map(
-      [...configuration.learners, ...voters].map(({ id, address }) => [id, address]),
-    );
-    return [...addresses].map(([id, address]) => {
-      const known = members.get(id);
-      const peer = peers.find((one) => one.id === id);
-      const isOwn = id === raft.id;
-      return {
-        id,
-        address,
-        name: known?.member.name ?? '',
-        status: known?.member.status ?? 'unknown',
-        version: known?.tags.build ?? '',
-        isLeader: isOwn && role === 'leader',
-        isVoter: voterIds.has(id),
-        isVoteWanted: known?.tags.isNonVoter !== true,
-        lastContactMs: (isOwn ? leaderContactMs : peer?.lastContactMs) ?? Number.POSITIVE_INFINITY,
-        lastIndex: isOwn ? lastIndex : (peer?.matchIndex ?? 0),
-      };
-    });
+    return observeServers(this.#options, this.settings);
   }
 }

@@ -2,6 +2,7 @@ import { isRaftError } from '@konsul/raft';
 import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { autopilotServer } from '../../autopilot/server/autopilot-server.js';
 import {
   operatorRaftConfiguration,
   operatorRaftRemovePeer,
@@ -27,7 +28,10 @@ export function operatorServer(server: ServerParts): ServerModule {
       bind(statusReady, () => {
         const place = { id: raft.id, configuration: raft.configuration() };
         const { isReadReplica } = context.config;
-        return whyNotReady({ ...place, isReadReplica, dataAgeMs: group.dataAge.ms }) ?? '';
+        const { isStandby } = server.use(autopilotServer);
+        return (
+          whyNotReady({ ...place, isReadReplica, isStandby, dataAgeMs: group.dataAge.ms }) ?? ''
+        );
       }),
       bind(statusLeader, () => raft.status().leader?.address ?? ''),
       bind(statusFarServers, (_, { neighbour }) =>

@@ -7,6 +7,7 @@ const servers = (ids: string): { id: string; address: string }[] =>
 it.each([
   ['a voter', { voters: 'abc' }, undefined],
   ['a voter while another server is added', { voters: 'abcd', outgoing: 'abc' }, undefined],
+  ['a standby', { voters: 'bc', learners: 'a', isStandby: true }, undefined],
   ['a read replica', { voters: 'bc', learners: 'a', isReadReplica: true }, undefined],
   ['a server that waits for its vote', { voters: 'bc', learners: 'a' }, 'does not vote yet'],
   ['a server that is being promoted', { voters: 'abc', outgoing: 'bc' }, 'does not vote yet'],
@@ -14,7 +15,14 @@ it.each([
   ['a voter that is behind', { voters: 'abc', dataAgeMs: 11_500 }, 'leader 11 s ago'],
   ['a voter that has just started', { voters: 'abc', dataAgeMs: undefined }, 'not caught up'],
 ])('readiness of %s', (_, given, expected) => {
-  const facts = { outgoing: '', learners: '', isReadReplica: false, dataAgeMs: 0, ...given };
+  const facts = {
+    outgoing: '',
+    learners: '',
+    isReadReplica: false,
+    isStandby: false,
+    dataAgeMs: 0,
+    ...given,
+  };
   const configuration = {
     voters: servers(facts.voters),
     votersOutgoing: servers(facts.outgoing),

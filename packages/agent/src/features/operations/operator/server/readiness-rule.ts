@@ -11,6 +11,8 @@ export interface ReadinessFacts {
   readonly dataAgeMs: number | undefined;
   /** Whether the server is configured never to vote. */
   readonly isReadReplica: boolean;
+  /** Whether autopilot leaves the server without a vote, because of its zone or version. */
+  readonly isStandby: boolean;
 }
 
 /**
@@ -18,7 +20,7 @@ export interface ReadinessFacts {
  * down as soon as this one is ready, so a server that is meant to vote is ready only with its vote.
  */
 export function whyNotReady(facts: ReadinessFacts): string | undefined {
-  const { id, configuration, dataAgeMs, isReadReplica } = facts;
+  const { id, configuration, dataAgeMs, isReadReplica, isStandby } = facts;
   const { voters, votersOutgoing, learners } = configuration;
   const isIn = (servers: readonly ServerAddress[]): boolean =>
     servers.some((server) => server.id === id);
@@ -29,5 +31,5 @@ export function whyNotReady(facts: ReadinessFacts): string | undefined {
   if (!isIn(voters) && !isIn(learners)) return 'this server is not in the Raft group';
   // During a change of the configuration, a decision needs a majority of the old voters, too.
   const isVoter = isIn(voters) && (votersOutgoing.length === 0 || isIn(votersOutgoing));
-  return isVoter || isReadReplica ? undefined : 'this server does not vote yet';
+  return isVoter || isReadReplica || isStandby ? undefined : 'this server does not vote yet';
 }

@@ -1,0 +1,64 @@
+import type { Raft } from '@konsul/raft';
+import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import type { AutopilotSettings } from '../../../../config/server-settings.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import { nodeTable } from '../../../data/catalog/table.js';
+import type { ObservedServer } from './autopilot-rule.js';
+
+/** The sources of a server's knowledge about the others. */
+export interface ServerSources {
+  readonly config: { readonly datacenter: string };
+  readonly raft: Raft<unknown>;
+  readonly state: () => State;
+  readonly lanMembers: () => readonly PoolMember[];
+}
+
+/**
+ * Describes the servers of the Raft group. Zones and versions come from the nodes' metadata in the
+ * catalogue, so every leader sees the same ones, also of servers that are down.
+ */
+export function observeServers(
+  { raft, lanMembers, config, state }: ServerSources,
+  { redundancyZoneTag, upgradeVersionTag }: AutopilotSettings,
+): ObservedServer[] {
+  const { configuration, peers, lastIndex, role, leaderContactMs } = raft.status();
+  const members = new Map(
+    withoutFormerNames(lanMembers()).flatMap((member) => {
+      const tags = decodeServerTags(member.tags);
+      const isOurs = tags !== undefined && tags.datacenter === config.datacenter;
+      return isOurs ? [[tags.id, { member, tags }] as const] : [];
+    }),
+  );
+  const voters = [...configuration.voters, ...configuration.votersOutgoing];
+  const voterIds = new Set(voters.map(({ id }) => id));
+  const addresses = new Map(
+    [...configuration.learners, ...voters].map(({ id, address }) => [id, address]),
+  );
+  const nodes = treeOf(state(), nodeTable, 'id');
+  return [...addresses].map(([id, address]) => {
+    const known = members.get(id);
+    const peer = peers.find((one) => one.id === id);
+    const isOwn = id === raft.id;
+    const meta = nodes.get(tableKey(id))?.meta ?? {};
+    const label = (tag: string): string =>
+      (Object.hasOwn(meta, tag) ? meta[tag]?.trim() : '') ?? '';
+    return {
+      id,
+      address,
+      name: known?.member.name ?? '',
+      status: known?.member.status ?? 'unknown',
+      version: known?.tags.build ?? '',
+      meta,
+      zone: label(redundancyZoneTag),
+      upgradeVersion: label(upgradeVersionTag),
+      isLeader: isOwn && role === 'leader',
+      isVoter: voterIds.has(id),
+      isVoteWanted: known?.tags.isNonVoter !== true,
+      lastContactMs: (isOwn ? leaderContactMs : peer?.lastContactMs) ?? Number.POSITIVE_INFINITY,
+      lastIndex: isOwn ? lastIndex : (peer?.matchIndex ?? 0),
+    };
+  });
+}
