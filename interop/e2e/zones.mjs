@@ -115,10 +115,13 @@ async function loseServers(dc, step, whole) {
     await dc.reach('each zone votes', ({ zones }) => assert.deepEqual(zones, ZONES));
   });
   const lostZone = ZONES.find((zone) => zone !== first.zone);
-  const reduced = await step('both servers of another zone are killed, and the last standby votes', async () => {
-    await kill(dc.servers.filter(({ zone }) => zone === lostZone));
-    return await dc.reach('two zones vote', ({ zones }) => assert.ok(!zones.includes(lostZone)));
-  });
+  const reduced = await step(
+    'both servers of another zone are killed, and the last standby votes',
+    async () => {
+      await kill(dc.servers.filter(({ zone }) => zone === lostZone));
+      return await dc.reach('two zones vote', ({ zones }) => assert.ok(!zones.includes(lostZone)));
+    },
+  );
   assert.match(reduced.Warnings.join(), /has 2 of 3 voters/);
   await step('the next leader is killed, and the last two servers elect another', async () => {
     await kill([reduced.leader]);
@@ -191,9 +194,15 @@ async function run(fleet) {
     await writer.stop();
   }
   const stored = new Set(await dc.client().get('kv/written/?keys&consistent'));
-  assert.deepEqual(writer.keys.filter((key) => !stored.has(key)), []);
+  assert.deepEqual(
+    writer.keys.filter((key) => !stored.has(key)),
+    [],
+  );
   assert.deepEqual([...fleet.coverage.problems], []);
-  assert.deepEqual(fleet.agents.filter(({ hasFailed }) => hasFailed).map(({ name }) => name), []);
+  assert.deepEqual(
+    fleet.agents.filter(({ hasFailed }) => hasFailed).map(({ name }) => name),
+    [],
+  );
   console.log(`zones: all ${writer.keys.length} acknowledged writes are stored`);
 }
 

@@ -105,6 +105,7 @@ test('six founders in three zones lose their leader, a zone and one more voter, 
       );
       const first = leaderOf(whole);
       const standby = ((first + 2) % 6) + 1;
+      await federation.sleep(500);
       await servers.at(standby).ok('GET status/ready');
       const others = federation.namesIn('dc1').filter((name) => name !== nameOf(standby));
       const heal = federation.world.block([nameOf(standby)], others);
@@ -123,7 +124,9 @@ test('six founders in three zones lose their leader, a zone and one more voter, 
       ).toEqual(['zone-extra-voter', 'zone-voter', 'zone-voter']);
       expect(reduced.Warnings).toEqual([expect.stringContaining('has 2 of 3 voters')]);
       await servers.reach((state) => Object.keys(state.Servers).length === 3);
-      expect((await servers.calls.ask('GET internal/explain/dc1')).text).toContain('server-placement');
+      expect((await servers.calls.ask('GET internal/explain/dc1')).text).toContain(
+        'server-placement',
+      );
       servers.crash(standby);
       await federation.sleep(60_000);
       expect(numbersOf(await servers.reach(() => true))).toEqual(numbersOf(reduced));
