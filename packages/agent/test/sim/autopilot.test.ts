@@ -139,6 +139,21 @@ test('six founders in three zones lose their leader, a zone and one more voter, 
     },
   ));
 
+test('a standby reports no leader once all voters are lost, and may recover the datacenter', () =>
+  withServers(
+    (number) =>
+      `autopilot { redundancy_zone_tag = "zone" }\nnode_meta { zone = "${zoneOf(number)}" }`,
+    async (servers, { federation }) => {
+      const state = await servers.reachZones(/^abc$/);
+      const standby = servers.at(((leaderOf(state) + 2) % 6) + 1);
+      await federation.sleep(500);
+      servers.crash(...numbersOf(state));
+      await federation.sleep(20_000);
+      expect(await standby.ok('GET status/leader')).toBe('');
+      expect(await standby.ok('GET operator/raft/recover')).toMatchObject({ Refusal: '' });
+    },
+  ));
+
 test('zones that are set while the servers run follow a reload, and end with their tag', () =>
   withServers(
     (number) => (number === 6 ? '' : `node_meta { zone = "${zoneOf(number)}" }`),

@@ -91,6 +91,15 @@ export function becomeFollower(
 }
 
 /**
+ * Makes a follower give up a silent leader without a campaign. A learner would otherwise name a dead
+ * leader for as long as no other one is elected.
+ */
+export function forgetLeader(state: RaftState): void {
+  if (state.role.type !== 'follower') return;
+  enterRole(state, { type: 'follower', leader: undefined }, 'election-timeout');
+}
+
+/**
  * Makes this server a pre-candidate: it will ask whether it could win an election, without raising
  * its term. Source: dissertation, section 9.6.
  */

@@ -9,7 +9,7 @@ import type { LeaderRole } from '../roles.js';
 import { expireSnapshots } from '../snapshot-offers.js';
 import { stepDown } from '../step-down.js';
 import { expireTransfer, pursueTransfer } from '../transfer.js';
-import { becomeFollower } from '../transitions.js';
+import { becomeFollower, forgetLeader } from '../transitions.js';
 
 /** Handles the deadlines that have passed. */
 export function onTick(state: RaftState): void {
@@ -19,17 +19,19 @@ export function onTick(state: RaftState): void {
 }
 
 /**
- * Campaigns, if this server may. Source: dissertation, section 3.4; the pre-vote is section 9.6.
+ * Campaigns, if this server may; a server without a vote only forgets its leader. Source:
+ * dissertation, section 3.4; the pre-vote is section 9.6.
  */
 function onElectionTimeout(state: RaftState): void {
+  // If the timer fired late, this process may have been paused and heartbeats may be waiting unread.
+  const isLate = state.nowMs - state.electionDeadlineMs > state.config.heartbeatIntervalMs;
   if (!mayCampaign(state)) {
+    if (!state.isSelfVoter && !isLate) forgetLeader(state);
     state.redrawElectionTimer();
     return;
   }
-  // The timer fired late, so this process may have been paused and heartbeats may be waiting
-  // unread. Wait one more heartbeat interval before treating the leader as silent.
-  const lateMs = state.nowMs - state.electionDeadlineMs;
-  if (lateMs > state.config.heartbeatIntervalMs && !state.isElectionPutOff) {
+  // Wait one more heartbeat interval before treating the leader as silent.
+  if (isLate && !state.isElectionPutOff) {
     state.electionDeadlineMs = state.nowMs + state.config.heartbeatIntervalMs;
     state.isElectionPutOff = true;
     return;
