@@ -41,7 +41,7 @@ const TESTS = [
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],
   ['upgrade', 3, 'an upgrade and a downgrade of two datacenters, while clients write'],
-  ['zones', 2, 'six servers in three zones lose voters and a zone, and newer ones take over'],
+  ['zones', 3, 'six servers in three zones lose voters and a zone, and newer ones take over'],
 ];
 
 function describeTests() {

@@ -160,6 +160,7 @@ export class Autopilot {
 
   /** Whether zones or versions leave this server without a vote on purpose. */
   get isStandby(): boolean {
+    if (!choosesVoters(this.settings)) return false;
     return isMeantAsStandby(this.#options.raft.id, this.#observe(), this.#settings);
   }
 

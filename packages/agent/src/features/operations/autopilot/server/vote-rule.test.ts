@@ -163,7 +163,6 @@ test.each<[string, Partial<ObservedServer>, boolean, number, boolean]>([
 test('a server that is about to get a vote is no standby', () => {
   const servers = observed(groupOf('A1 a2 B3 c4'));
   expect(['a2', 'c4'].map((id) => isMeantAsStandby(id, servers, settings))).toEqual([true, false]);
-  expect(isMeantAsStandby('a2', servers, defaultSettings.autopilot)).toBe(false);
 });
 
 test('warnings name missing labels, a zone with too many votes, and an overridden tag', () => {

@@ -120,7 +120,6 @@ export function isMeantAsStandby(
   servers: readonly ObservedServer[],
   settings: AutopilotSettings,
 ): boolean {
-  if (!choosesVoters(settings)) return false;
   const candidates = servers.map((server): Candidate => {
     const isHealthy = server.status === 'alive';
     const version = isMigrationOn(settings) ? server.upgradeVersion : '';
