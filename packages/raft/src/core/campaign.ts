@@ -25,6 +25,11 @@ export function mayCampaign(state: RaftState): boolean {
   return isVoter(state.configurations.at(index - 1).configuration, state.id);
 }
 
+/** Starts a pre-vote before the election timeout, if this server is a follower that may campaign. */
+export function campaignNow(state: RaftState): void {
+  if (state.role.type === 'follower' && mayCampaign(state)) startPreVote(state, 'told-to-campaign');
+}
+
 /** Asks every voter whether it would vote for this server in the next term. */
 export function startPreVote(state: RaftState, reason: RoleChangeReason): void {
   becomePreCandidate(state, reason);

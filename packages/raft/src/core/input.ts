@@ -59,6 +59,14 @@ export interface TransferLeadershipInput {
 }
 
 /**
+ * Starts a pre-vote at once, without waiting for an election timeout. The other servers still
+ * protect a live leader. It is meant for a server that led when it stopped, and has just restarted.
+ */
+export interface CampaignInput {
+  readonly type: 'campaign';
+}
+
+/**
  * The write of a `persist` effect has become durable. Writes complete in the order of their
  * `sequence`.
  */
@@ -153,6 +161,7 @@ export type RaftInput =
   | ReadIndexInput
   | ChangeMembershipInput
   | TransferLeadershipInput
+  | CampaignInput
   | PersistedInput
   | AppliedInput
   | LoadedInput

@@ -1,5 +1,6 @@
 import type { ProtocolCore } from '@konsul/runtime/core';
 import { emitApply } from './apply.js';
+import { campaignNow } from './campaign.js';
 import type { IndexedConfiguration } from './configuration-stack.js';
 import type { RaftEffect } from './effect.js';
 import { findForeignLeader } from './foreign-leader.js';
@@ -131,6 +132,9 @@ function dispatch(state: RaftState, input: RaftInput): void {
       return;
     case 'transfer-leadership':
       onTransferLeadership(state, input);
+      return;
+    case 'campaign':
+      campaignNow(state);
       return;
     case 'persisted':
       onPersisted(state, input);

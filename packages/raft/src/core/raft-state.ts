@@ -1,4 +1,4 @@
-import { invariant, type Rng } from '@konsul/runtime/core';
+import { invariant, type Rng, randomBetween } from '@konsul/runtime/core';
 import { decodeConfiguration } from './configuration-codec.js';
 import { ConfigurationStack } from './configuration-stack.js';
 import type { RaftCoreConfig } from './core-config.js';
@@ -33,6 +33,11 @@ export interface RaftCoreOptions {
   readonly recovered: RecoveredState;
   /** The start time, on the same clock as the times passed to `step`. */
   readonly nowMs: number;
+  /**
+   * After a lost, split or unanswered vote, the server campaigns again within this time. It helps
+   * groups whose election timeout is much longer than a round trip. Default: an election timeout.
+   */
+  readonly electionRetryMs?: number | undefined;
 }
 
 /** Entries that were given to the state machine in one effect. */
@@ -74,6 +79,7 @@ export class RaftState {
   /** The server campaigns at this instant, unless it hears a leader before. */
   electionDeadlineMs: number;
   electionTimeoutMs: number;
+  readonly electionRetryMs: number | undefined;
   /**
    * True once the election has been postponed because its timer fired late: the process may have
    * been paused.
@@ -162,6 +168,7 @@ export class RaftState {
     this.outbox = new Outbox(recovered.hardState);
     this.votesFromMs =
       config.leaseClockRatioMax === 0 ? nowMs : nowMs + config.electionTimeoutMinMs;
+    this.electionRetryMs = options.electionRetryMs;
     this.electionTimeoutMs = drawElectionTimeoutMs(config, rng);
     this.electionDeadlineMs = nowMs + this.electionTimeoutMs;
   }
@@ -216,6 +223,14 @@ export class RaftState {
   redrawElectionTimer(): void {
     this.electionTimeoutMs = drawElectionTimeoutMs(this.config, this.rng);
     this.resetElectionTimer();
+  }
+
+  /** Sets the timer for the next campaign. Contact with a leader restores the whole timeout. */
+  scheduleElectionRetry(): void {
+    this.redrawElectionTimer();
+    const { electionRetryMs: retryMs } = this;
+    if (retryMs === undefined) return;
+    this.electionDeadlineMs = this.nowMs + randomBetween(this.rng, retryMs / 2, retryMs);
   }
 
   nextLoadId(): number {

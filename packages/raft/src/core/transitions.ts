@@ -18,7 +18,8 @@ function enterRole(state: RaftState, role: RaftRole, reason: RoleChangeReason): 
   if (earlier.type === 'leader') abandonLeadership(state, earlier);
   state.role = role;
   if (role.type !== earlier.type) {
-    if (role.type === 'follower') state.redrawElectionTimer();
+    if (reason === 'pre-vote-lost' || reason === 'election-lost') state.scheduleElectionRetry();
+    else if (role.type === 'follower') state.redrawElectionTimer();
     state.outbox.notify({ type: 'role-changed', role: role.type, term: state.term, reason });
   }
   announceLeader(state);
@@ -105,7 +106,7 @@ export function forgetLeader(state: RaftState): void {
  */
 export function becomePreCandidate(state: RaftState, reason: RoleChangeReason): void {
   enterRole(state, { type: 'pre-candidate', votes: new Map() }, reason);
-  state.redrawElectionTimer();
+  state.scheduleElectionRetry();
 }
 
 /**
@@ -121,7 +122,7 @@ export function becomeCandidate(
   enterTerm(state, state.term + 1, state.isSelfVoter ? state.id : undefined);
   const { isTransfer, reason } = start;
   enterRole(state, { type: 'candidate', votes: new Map(), isTransfer }, reason);
-  state.redrawElectionTimer();
+  state.scheduleElectionRetry();
 }
 
 /**

@@ -36,11 +36,14 @@ function onPreVoteRequest(state: RaftState, request: VoteRequest): void {
 
 /**
  * Whether the vote must be refused because it could depose a live leader. Requests from the leader
- * itself, or from the target of a leadership transfer, are exempt.
+ * itself, or from the target of a leadership transfer, are exempt. So is the candidate that has
+ * this term's vote, because it may have missed the answer. A vote from before a restart does not
+ * count: this server may have followed another leader since, whose lease relies on it.
  */
 function isProtectedFrom(state: RaftState, request: VoteRequest): boolean {
   if (request.isTransfer || !state.hasLiveLeader) return false;
-  return state.leader !== request.from;
+  const votedFor = state.nowMs < state.votesFromMs ? undefined : state.votedFor;
+  return (state.leader ?? votedFor) !== request.from;
 }
 
 function mayVoteFor(state: RaftState, request: VoteRequest): boolean {
