@@ -23,7 +23,7 @@ const ALLOWED_ARROWS: Record<string, readonly string[]> = {
   rpc: ['runtime'],
   'area-transport': ['runtime', 'swim', 'rpc'],
   'federation-router': ['runtime', 'serf', 'rpc'],
-  replicator: ['runtime', 'rpc'],
+  replicator: ['runtime', 'rpc', 'raft'],
   client: ['runtime'],
   discovery: ['runtime', 'client'],
   mesh: ['runtime', 'client', 'discovery'],

@@ -14,7 +14,13 @@ export type { Replicator, ReplicatorOptions } from './node/replicator.js';
 export { createReplicator } from './node/replicator.js';
 export type { Route } from './node/seal.js';
 export { sealFinder, sealsOf } from './node/seal.js';
-export type { Peers, ReplicationSource, ReplicationTarget } from './store.js';
+export type {
+  ElectionHost,
+  ElectionPart,
+  Peers,
+  ReplicationSource,
+  ReplicationTarget,
+} from './store.js';
 export { commandCodec } from './wire/command-codec.js';
 export type { Codec, Malformed } from './wire/malformed.js';
 export { isMalformed } from './wire/malformed.js';

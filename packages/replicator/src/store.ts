@@ -54,3 +54,27 @@ export interface Peers {
     options: { signal: AbortSignal },
   ): Promise<Uint8Array>;
 }
+
+/**
+ * A datacenter's part in the elections of the primary. They begin once the primary is a `voter`,
+ * and two other members are voters or witnesses.
+ *
+ * - `voter`: it votes, and may become the primary.
+ * - `witness`: it votes and holds the data, but never becomes the primary.
+ * - `non-voter`: it follows only elected primaries.
+ * - `unsupported`: its log cannot store commands for which `concernsElections` is true. It follows
+ *   every higher claim, as releases without elections do.
+ */
+export type ElectionPart = 'voter' | 'witness' | 'non-voter' | 'unsupported';
+
+/** The functions that elections of the primary need from a datacenter. */
+export interface ElectionHost {
+  /** Called once in each heartbeat interval, so the result may change. */
+  part(): ElectionPart;
+  /**
+   * Resolves if this process still led the datacenter at some time after the call; rejects if that
+   * is not certain. A datacenter of one process resolves at once. All commits of an earlier
+   * replicator must have ended before the next one is created.
+   */
+  confirmLeadership(): Promise<void>;
+}

@@ -4,8 +4,9 @@
  */
 export interface Claim {
   /**
-   * The number of datacenters removed from the federation so far. Claims are compared by this
-   * number first. A removed datacenter has not counted its own removal, so its claims always lose.
+   * The number of removals of a datacenter, and of promotions without a majority, so far. Claims
+   * are compared by this number first. A datacenter that was left out has not counted that, so its
+   * claims always lose.
    */
   readonly cuts: number;
   /** How often the primary has changed. */

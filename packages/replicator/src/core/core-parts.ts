@@ -4,7 +4,8 @@ import type { Claim } from './claim.js';
 import type { ReplicatorConfig } from './config.js';
 import type { ItemReader } from './item.js';
 import type { ItemIndex } from './item-index.js';
-import type { RequestMessage, ResponseMessage } from './messages.js';
+import type { Beat, RequestMessage, ResponseMessage } from './messages.js';
+import { hasElections } from './record.js';
 import type { ReplicatorEffect, ReplicatorReport } from './replicator-io.js';
 import { isChange, reduceRole } from './role/reduce-role.js';
 import { mustSettle } from './role/settling.js';
@@ -45,6 +46,8 @@ export class CoreParts implements CommittedData {
   readonly config: ReplicatorConfig;
   readonly rng: Rng;
   pool: readonly string[] = [];
+  /** The fields about elections that this datacenter's heartbeats carry. */
+  announced: Pick<Beat, 'offer' | 'groupMembers'> = {};
   /**
    * Set while another datacenter copies all data from this one to become the primary. Meanwhile
    * this datacenter copies nothing itself, since its data must stay the same.
@@ -112,15 +115,27 @@ export class CoreParts implements CommittedData {
     return commandId;
   }
 
+  confirmLeadership(): number {
+    const checkId = this.#nextId();
+    this.#effects.push({ type: 'confirm-leadership', checkId });
+    return checkId;
+  }
+
+  endWait(waitId: number, isDurable: boolean): void {
+    this.#effects.push({ type: 'durable', waitId, isDurable });
+  }
+
   report(report: ReplicatorReport): void {
     this.#effects.push({ type: 'report', report });
   }
 
   /**
    * Pauses this datacenter's own pulling for a while. A future primary with this claim is copying
-   * all of this datacenter's data, which must not change meanwhile.
+   * all of this datacenter's data, which must not change meanwhile. An elected primary needs no
+   * pause: it is the source already, and sends nothing until it accepts writes.
    */
   holdStill(claim: Claim, nowMs: number): void {
+    if (hasElections(this.state.record)) return;
     this.still = { claim, untilMs: nowMs + this.config.callTimeoutMs };
   }
 

@@ -1,8 +1,12 @@
 import type { CoreParts } from './core-parts.js';
+import { voterNames } from './election/voter-state.js';
 import type { RequestMessage } from './messages.js';
-import { uniteNames } from './record.js';
+import { hasElections, uniteNames } from './record.js';
 import { beatOf } from './role/hearing.js';
 import type { Freeze, RoleState } from './role-state.js';
+
+/** With elections, an unanswered call is repeated after this time, since writes may wait for it. */
+const ELECTION_CALL_TIMEOUT_MS = 2_000;
 
 interface OpenCall {
   readonly callId: number;
@@ -55,7 +59,8 @@ export class HeartbeatSender {
     const isNews =
       announced?.record !== record ||
       announced.closed?.question !== closed?.question ||
-      announced.freeze !== freeze;
+      announced.freeze !== freeze ||
+      announced.voter?.id !== state.voter?.id;
     if (!isNews && this.#nextAtMs > nowMs) return;
     this.#announced = state;
     this.#nextAtMs = nowMs + config.beatIntervalMs;
@@ -77,18 +82,25 @@ export class HeartbeatSender {
     const message = this.#messageTo(datacenter);
     if (message === undefined) return;
     const callId = this.#parts.call(datacenter, message);
-    this.#calls.set(datacenter, { callId, lostAtMs: nowMs + this.#parts.config.callTimeoutMs });
+    const isUrgent = message.type !== 'beat' && hasElections(this.#parts.state.record);
+    const timeoutMs = isUrgent ? ELECTION_CALL_TIMEOUT_MS : this.#parts.config.callTimeoutMs;
+    this.#calls.set(datacenter, { callId, lostAtMs: nowMs + timeoutMs });
   }
 
   #messageTo(datacenter: string): RequestMessage | undefined {
-    const { record, closed, freeze } = this.#parts.state;
+    const { state, announced } = this.#parts;
+    const { record, closed, freeze, voter } = state;
     if (record === undefined) return undefined;
+    const isAsked =
+      !hasElections(record) ||
+      (closed?.reason === 'election' && voterNames(voter).includes(datacenter));
     const isHeard = closed?.heard.some((one) => one.datacenter === datacenter);
     const isDoubted = this.#parts.doubted.delete(datacenter);
-    if (closed !== undefined && (isHeard !== true || isDoubted)) {
+    if (closed !== undefined && isAsked && (isHeard !== true || isDoubted)) {
       return { type: 'ask', record, question: closed.question };
     }
-    if (freeze?.to !== datacenter) return beatOf(this.#parts.state);
+    const beat = beatOf(state);
+    if (freeze?.to !== datacenter) return beat && { ...beat, ...announced };
     const { id: federation, cuts, epoch, primary } = record;
     return { type: 'prove', federation, claim: { cuts, epoch, primary }, token: freeze.token };
   }

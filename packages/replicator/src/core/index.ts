@@ -10,6 +10,9 @@ export type { ReplicatorCoreOptions, ReplicatorStore } from './core-parts.js';
 export { drawId, drawSecret } from './core-parts.js';
 export type { Digest } from './digest.js';
 export { digestOf } from './digest.js';
+export type { UnheldWrites } from './durability.js';
+export type { ElectionStatus, VoterStatus } from './election/election-status.js';
+export type { VoterLog, VoterState } from './election/voter-state.js';
 export type {
   Run,
   RunHistory,
@@ -41,6 +44,8 @@ export type {
   AnswerContent,
   Ask,
   Beat,
+  ElectionOffer,
+  GroupMessages,
   Join,
   Joined,
   Message,
@@ -57,8 +62,8 @@ export type {
 } from './messages.js';
 export type { Reading, SentPull } from './read-answer.js';
 export { readAnswer } from './read-answer.js';
-export type { FederationRecord } from './record.js';
-export { isOneFederation, SECRETS_MAX } from './record.js';
+export type { ElectionGroup, FederationRecord } from './record.js';
+export { hasElections, isOneFederation, SECRETS_MAX } from './record.js';
 export type { ReplicatorStatus } from './replicator-core.js';
 export { ReplicatorCore } from './replicator-core.js';
 export type {
@@ -67,11 +72,13 @@ export type {
   ReplicatorInput,
   ReplicatorReport,
 } from './replicator-io.js';
+export { concernsElections } from './role/electing.js';
 export { beatOf } from './role/hearing.js';
 export { isChange, reduceRole } from './role/reduce-role.js';
 export { nextVersion, noteWrite, refuseWrite } from './role/writing.js';
 export type { RoleContext, RoleOutcome, SetAside, SetAsideReason } from './role-change.js';
 export type {
+  ElectionAction,
   Expectation,
   GlobalWrite,
   RoleAction,
@@ -104,6 +111,7 @@ export {
   /** @deprecated Use `membershipOf`. */
   membershipOf as standingOf,
   sealingSecrets,
+  withoutGroup,
   withoutSecrets,
 } from './secrecy.js';
 export type { Position, RunId, Version } from './version.js';

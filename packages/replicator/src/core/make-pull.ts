@@ -68,6 +68,7 @@ export function makePull(data: CommittedData, step: PullStep): SentPull | undefi
       revision: merge?.revision,
       wish: query,
       waitMs: step.waitMs,
+      ...(state.voter && { voterId: state.voter.id }),
     },
     todo: progress?.todo ?? [],
   };

@@ -1,3 +1,4 @@
+import type { RaftMessage } from '@konsul/raft/core';
 import type { Claim } from './claim.js';
 import type { Run, RunHistory } from './history.js';
 import type { Item } from './item.js';
@@ -17,6 +18,23 @@ export interface Beat {
   readonly seen: readonly Version[];
   /** The id of the `Ask` that this heartbeat answers; undefined for an ordinary heartbeat. */
   readonly question: string | undefined;
+  /** The sender's id and term in the group that elects the primary; absent: it has none. */
+  readonly voter?: { readonly id: string; readonly term: number } | undefined;
+  /** The part that the sender offers to play in elections; absent: it does not vote. */
+  readonly offer?: ElectionOffer | undefined;
+  /** The ids of the group's members. Only its leader sends them. */
+  readonly groupMembers?: readonly string[] | undefined;
+}
+
+/** A `witness` votes and holds the data, as a `voter` does, but never becomes the primary. */
+export type ElectionOffer = 'voter' | 'witness';
+
+/** Carries Raft messages of the group that elects the primary, in a call or in its answer. */
+export interface GroupMessages {
+  readonly type: 'group';
+  /** The id of the group. */
+  readonly group: string;
+  readonly messages: readonly RaftMessage[];
 }
 
 /**
@@ -110,6 +128,8 @@ export interface Pull {
    * Whether the sender belongs to no federation, and only wants to see what joining would change.
    */
   readonly isPreview?: boolean;
+  /** The requester's id in the group that elects the primary; absent: it has none. */
+  readonly voterId?: string | undefined;
 }
 
 /**
@@ -186,12 +206,12 @@ export interface Proof {
 }
 
 /** The messages that begin a call between datacenters. */
-export type RequestMessage = Beat | Ask | Join | Pull | Prove;
+export type RequestMessage = Beat | Ask | Join | Pull | Prove | GroupMessages;
 
 /**
  * The answers to calls between datacenters. A datacenter with a different `Claim` about the primary
  * answers with a heartbeat.
  */
-export type ResponseMessage = Beat | Stranger | Joined | Answer | Proof;
+export type ResponseMessage = Beat | Stranger | Joined | Answer | Proof | GroupMessages;
 
 export type Message = RequestMessage | ResponseMessage;

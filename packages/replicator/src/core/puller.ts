@@ -12,6 +12,9 @@ import { type CatchUp, isPrimary, nextToMerge } from './role-state.js';
 import { splitTakeOver } from './split-take-over.js';
 import type { Version } from './version.js';
 
+/** How long an elected primary waits for one part of a voter's data. It may not need that voter. */
+const MERGE_TIMEOUT_MS = 4_000;
+
 interface OpenPull extends SentPull {
   readonly callId: number;
   readonly source: string;
@@ -94,6 +97,8 @@ export class Puller {
    * the backoff short.
    */
   #isLinkLost = false;
+  /** The source of the last failure. */
+  #failed: string | undefined;
 
   constructor(parts: CoreParts) {
     this.#parts = parts;
@@ -123,6 +128,11 @@ export class Puller {
       // any more.
       this.#parts.forgetCall(this.#pull.callId);
       this.#pull = undefined;
+      this.#nextAtMs = nowMs;
+    }
+    // The pause after a former primary's failures does not apply to the next source.
+    if (this.#failed !== undefined && this.#failed !== this.#source()) {
+      this.#failed = undefined;
       this.#nextAtMs = nowMs;
     }
     if (this.#pull !== undefined && this.#pull.lostAtMs <= nowMs) {
@@ -249,7 +259,9 @@ export class Puller {
       source,
       revision: state.revision,
       sentAtMs: nowMs,
-      lostAtMs: nowMs + config.waitMs + config.callTimeoutMs,
+      lostAtMs:
+        nowMs +
+        (closed?.reason === 'election' ? MERGE_TIMEOUT_MS : config.waitMs + config.callTimeoutMs),
     };
   }
 
@@ -342,8 +354,14 @@ export class Puller {
     this.#failureCount += 1;
     this.#backoffCount = Math.min(this.#backoffCount + 1, this.#failureCount);
     this.#lastError = reason;
+    this.#failed = source;
+    // Keep the pause short while a federation waits for its elected primary.
+    if (this.#parts.state.closed?.reason === 'election') this.#backoffCount = 1;
     this.#nextAtMs = nowMs + this.#parts.retryDelayMs(this.#backoffCount);
-    if (this.#parts.state.closed !== undefined) this.#parts.doubted.add(source);
+    const { closed } = this.#parts.state;
+    if (closed?.reason === 'election') {
+      this.#parts.commit(this.#parts.commandOf({ type: 'skip', datacenter: source }));
+    } else if (closed !== undefined) this.#parts.doubted.add(source);
     this.#parts.report({ type: 'failed', source, reason });
   }
 }

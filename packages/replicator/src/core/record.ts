@@ -1,4 +1,4 @@
-import type { Claim } from './claim.js';
+import { type Claim, compareTexts } from './claim.js';
 
 /**
  * A datacenter's view of its federation: primary, members and secrets. A datacenter outside any
@@ -18,6 +18,38 @@ export interface FederationRecord extends Claim {
   readonly members: readonly string[];
   /** The names of removed datacenters. */
   readonly gone: readonly string[];
+  /** Absent if elections were never turned on. Releases without elections drop the field. */
+  readonly group?: ElectionGroup | undefined;
+}
+
+/** Names the Raft group of datacenters that elects the primary. */
+export interface ElectionGroup {
+  /** Rises whenever elections are turned on or off. */
+  readonly generation: number;
+  /** A random id; empty while elections are off. */
+  readonly id: string;
+}
+
+/** Whether the federation's primary is elected, and not named by an operator. */
+export function hasElections(record: FederationRecord | undefined): boolean {
+  return (record?.group?.id ?? '') !== '';
+}
+
+/** Compares the election groups of two records. The result is negative if that of `one` is older. */
+export function compareGroups(one: FederationRecord, other: FederationRecord): number {
+  return (
+    (one.group?.generation ?? 0) - (other.group?.generation ?? 0) ||
+    compareTexts(one.group?.id ?? '', other.group?.id ?? '')
+  );
+}
+
+/**
+ * Whether a claim comes from outside the elections that this datacenter knows: from an earlier
+ * group, or from an operator at an older release. Its primary may lack durable writes, so no
+ * datacenter follows it.
+ */
+export function isUnelected(heard: FederationRecord, own: FederationRecord): boolean {
+  return hasElections(own) && compareGroups(heard, own) < 0;
 }
 
 /** Maximum number of secrets. A member that misses more removals than this must join again. */

@@ -1,15 +1,18 @@
 import { type ProtocolCore, unreachable } from '@konsul/runtime/core';
 import { CoreParts, type ReplicatorCoreOptions } from './core-parts.js';
+import { Durability, type UnheldWrites } from './durability.js';
+import { Election } from './election/election.js';
+import type { ElectionStatus } from './election/election-status.js';
 import { type FollowerStatus, Followers } from './followers.js';
 import { HeartbeatSender } from './heartbeat-sender.js';
 import type { Ask, Beat, Pull, RequestMessage, ResponseMessage, Stranger } from './messages.js';
 import { Neighbours } from './neighbours.js';
 import { PullHandler } from './pull-handler.js';
 import { Puller } from './puller.js';
-import type { FederationRecord } from './record.js';
+import { type FederationRecord, hasElections } from './record.js';
 import type { CommitResult, ReplicatorEffect, ReplicatorInput } from './replicator-io.js';
 import { prove } from './role/switching.js';
-import type { RoleAction } from './role-command.js';
+import type { RoleAction, RoleRefusal } from './role-command.js';
 import { Settler } from './settler.js';
 
 interface OpenCommand {
@@ -50,6 +53,12 @@ export interface ReplicatorStatus {
   readonly listedBy: string | undefined;
   /** How far each of the other members is behind; empty unless this datacenter is the primary. */
   readonly followers: readonly FollowerStatus[];
+  /** The group that elects the primary; absent while elections are off. */
+  readonly election?: ElectionStatus | undefined;
+  /** The members that offer to vote, including this datacenter if it does. */
+  readonly offering?: readonly string[] | undefined;
+  /** The writes of this primary that a majority of the datacenters lacks; absent: there are none. */
+  readonly unheld?: UnheldWrites | undefined;
 }
 
 /** Maximum number of proposed commands that may wait for their commit. */
@@ -70,6 +79,8 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   readonly #commands: Map<number, OpenCommand> = new Map();
   readonly #neighbours: Neighbours;
   readonly #followers: Followers;
+  readonly #durability: Durability;
+  readonly #election: Election;
 
   constructor(options: ReplicatorCoreOptions) {
     this.#parts = new CoreParts(options);
@@ -79,6 +90,21 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#pullHandler = new PullHandler(this.#parts);
     this.#puller = new Puller(this.#parts);
     this.#settler = new Settler(this.#parts);
+    this.#durability = new Durability(this.#parts);
+    this.#election = new Election(this.#parts, this.#durability);
+  }
+
+  /**
+   * The reason why an action must not be proposed at this moment. The reducer cannot know it,
+   * because it depends on the time and on the other datacenters.
+   */
+  refusalOf(action: RoleAction, nowMs: number): RoleRefusal | undefined {
+    return this.#election.refusalOf(action, nowMs);
+  }
+
+  /** Whether no other datacenter can be elected at this moment. Always true without elections. */
+  hasLease(nowMs: number): boolean {
+    return this.#election.hasLease(nowMs);
   }
 
   status(nowMs: number): ReplicatorStatus {
@@ -92,6 +118,9 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       failureCount,
       listedBy: this.#neighbours.listedBy(),
       followers: this.#followers.status(nowMs),
+      election: this.#election.status(nowMs),
+      offering: this.#election.offering(nowMs),
+      unheld: this.#durability.unheld(nowMs),
     };
   }
 
@@ -111,6 +140,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         break;
       case 'call-failed':
         this.#heartbeats.finish(input.callId);
+        this.#election.onAnswer(input.callId, undefined);
         this.#puller.onFailure(input.callId, input.reason, nowMs);
         break;
       case 'committed-command':
@@ -122,6 +152,15 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       case 'pool':
         this.#parts.pool = input.datacenters;
         break;
+      case 'offer':
+        this.#parts.announced = { ...this.#parts.announced, offer: input.offer };
+        break;
+      case 'leadership-checked':
+        this.#election.onLeadershipChecked(input.checkId, input.isLeader, nowMs);
+        break;
+      case 'await-durable':
+        this.#durability.wait(input.waitId, input.version, nowMs + input.timeoutMs);
+        break;
       default:
         unreachable(input);
     }
@@ -131,6 +170,8 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   flush(nowMs: number): readonly ReplicatorEffect[] {
     this.#neighbours.begin(nowMs);
     this.#followers.begin(nowMs);
+    this.#election.go(nowMs);
+    this.#durability.go(nowMs);
     this.#heartbeats.go(nowMs);
     // Once all items have versions from the state's history, the requests that waited for that can
     // be answered.
@@ -141,7 +182,8 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   }
 
   nextDeadlineMs(): number | undefined {
-    const deadlines = [this.#heartbeats, this.#settler, this.#pullHandler, this.#puller]
+    const copying = [this.#settler, this.#pullHandler, this.#puller];
+    const deadlines = [this.#heartbeats, this.#election, this.#durability, ...copying]
       .map((part) => part.nextDeadlineMs())
       .filter((deadlineMs) => deadlineMs !== undefined);
     return deadlines.length === 0 ? undefined : Math.min(...deadlines);
@@ -171,6 +213,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     switch (message.type) {
       case 'beat':
         this.#neighbours.noteRecord(from, message.record);
+        if (this.#isOurs(message.record)) this.#election.onBeat(from, message, nowMs);
         this.#hear({ from, message, requestId }, nowMs);
         return;
       case 'pull':
@@ -178,6 +221,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
           this.#pullHandler.serve(from, requestId, { ...message, isRecovery: false }, nowMs);
           return;
         }
+        this.#durability.notePull(from, message);
         this.#hear({ from, message, requestId }, nowMs);
         return;
       case 'ask':
@@ -187,7 +231,11 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         this.#onJoin(from, requestId, message.isPreview === true);
         return;
       case 'prove':
+        if (message.federation === this.#parts.state.record?.id) this.#election.onAskedToProve();
         this.#parts.respond(requestId, prove(this.#parts.state, message));
+        return;
+      case 'group':
+        this.#election.onCall({ from, requestId, message }, nowMs);
         return;
       default:
         unreachable(message);
@@ -217,6 +265,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     if (message.type === 'ask' && this.#isOurs(message.record)) {
       this.#parts.holdStill(message.record, nowMs);
     }
+    if ('record' in message && this.#isOurs(message.record)) this.#election.onClaim(message.record);
     const { outcome, isChange } = this.#parts.tryOut(this.#parts.commandOf(action));
     const pull = message.type === 'pull' ? { from, message } : undefined;
     if (isChange) {
@@ -228,6 +277,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   }
 
   #onResponse(callId: number, message: ResponseMessage | undefined, nowMs: number): void {
+    this.#election.onAnswer(callId, message);
     const from = this.#heartbeats.finish(callId) ?? this.#puller.onResponse(callId, message, nowMs);
     if (from === undefined) return;
     this.#noteSign(from, message, nowMs);
@@ -235,7 +285,12 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     if (message.type === 'beat' || message.type === 'stranger') {
       this.#hear({ from, message, requestId: undefined }, nowMs);
     } else if (message.type === 'proof') {
-      this.#propose({ type: 'hand-over', from, proof: message }, { subject: `proof ${from}` });
+      const action: RoleAction = { type: 'hand-over', from, proof: message };
+      if (!hasElections(this.#parts.state.record))
+        this.#propose(action, { subject: `proof ${from}` });
+      else if (this.#parts.tryOut(this.#parts.commandOf(action)).isChange) {
+        this.#election.onProven(message.token);
+      }
     }
   }
 
@@ -253,6 +308,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   #onCommitted(commandId: number, result: CommitResult | string, nowMs: number): void {
     this.#puller.onCommitted(commandId, result, nowMs);
     this.#settler.onCommitted(commandId, result, nowMs);
+    this.#election.onCommitted(commandId, result, nowMs);
     if (typeof result !== 'string' && result.setAside.length > 0) {
       this.#parts.report({ type: 'set-aside', items: result.setAside });
     }

@@ -1,4 +1,4 @@
-import type { RequestMessage, ResponseMessage } from './messages.js';
+import type { ElectionOffer, RequestMessage, ResponseMessage } from './messages.js';
 import type { SetAside } from './role-change.js';
 import type { RoleCommand, RoleRefusal } from './role-command.js';
 import type { Version } from './version.js';
@@ -41,7 +41,18 @@ export type ReplicatorInput =
     }
   | { readonly type: 'command-failed'; readonly commandId: number; readonly reason: string }
   /** All datacenters in the wide-area gossip pool, including failed ones. */
-  | { readonly type: 'pool'; readonly datacenters: readonly string[] };
+  | { readonly type: 'pool'; readonly datacenters: readonly string[] }
+  /** The part that this datacenter offers to play in elections; undefined: it does not vote. */
+  | { readonly type: 'offer'; readonly offer: ElectionOffer | undefined }
+  /** Answers `confirm-leadership`. */
+  | { readonly type: 'leadership-checked'; readonly checkId: number; readonly isLeader: boolean }
+  /** Waits until a majority of the datacenters holds a version. Answered by one `durable`. */
+  | {
+      readonly type: 'await-durable';
+      readonly waitId: number;
+      readonly version: Version;
+      readonly timeoutMs: number;
+    };
 
 export type ReplicatorEffect =
   | {
@@ -59,6 +70,9 @@ export type ReplicatorEffect =
     }
   /** Write a command to this datacenter's log. The result comes back as an input. */
   | { readonly type: 'commit'; readonly commandId: number; readonly command: RoleCommand }
+  /** Ask this datacenter's servers whether this one still leads them. Only emitted by voters. */
+  | { readonly type: 'confirm-leadership'; readonly checkId: number }
+  | { readonly type: 'durable'; readonly waitId: number; readonly isDurable: boolean }
   | { readonly type: 'report'; readonly report: ReplicatorReport };
 
 /** Events for metrics, the log and listeners. */
@@ -71,4 +85,11 @@ export type ReplicatorReport =
   | { readonly type: 'failed'; readonly source: string; readonly reason: string }
   /** Another datacenter belongs to a different federation. */
   | { readonly type: 'other-federation'; readonly datacenter: string; readonly primary: string }
+  /** This datacenter has become the leader of the group that elects the primary, or has stopped. */
+  | {
+      readonly type: 'leadership';
+      readonly isLeader: boolean;
+      readonly term: number;
+      readonly reason: string;
+    }
   | { readonly type: 'set-aside'; readonly items: readonly SetAside[] };

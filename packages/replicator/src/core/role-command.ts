@@ -1,4 +1,5 @@
 import type { Claim } from './claim.js';
+import type { VoterLog } from './election/voter-state.js';
 import type { RunHistory } from './history.js';
 import type { Item, ItemKind } from './item.js';
 import type { Ask, Beat, Proof, Pull, Stranger } from './messages.js';
@@ -57,8 +58,41 @@ export interface TakeOver {
   readonly rest: CatchUp | undefined;
 }
 
+/** The actions that concern elections of the primary. */
+export type ElectionAction =
+  /** Creates the group, with the primary as its only voter. */
+  | { readonly type: 'start-elections' }
+  /** Ends the group, after the primary has become its only voter. */
+  | { readonly type: 'stop-elections' }
+  /** Gives this datacenter an id and an empty log, so that the group's leader can add it. */
+  | { readonly type: 'join-group' }
+  /** Drops the log of a datacenter that the group has removed. */
+  | { readonly type: 'leave-group'; readonly id: string }
+  /** Replaces this datacenter's log in the group, unless it was saved since `saveCount`. */
+  | {
+      readonly type: 'save-voter';
+      readonly id: string;
+      readonly saveCount: number;
+      readonly log: VoterLog;
+    }
+  /**
+   * Makes the group's leader the primary. `rival` is a higher claim that nobody elected, which the
+   * new claim must exceed. `isPlanned` says that the former primary has handed over.
+   */
+  | {
+      readonly type: 'lead';
+      readonly term: number;
+      readonly rival: FederationRecord | undefined;
+      readonly isPlanned: boolean;
+    }
+  /** Forgets the answer of a voter that fails to send its data to the elected primary. */
+  | { readonly type: 'skip'; readonly datacenter: string }
+  /** Ends the group at an operator's request, and begins a promotion of this datacenter. */
+  | { readonly type: 'promote-without-majority'; readonly epoch: number };
+
 /** The actions that change the role of a datacenter. Each is one log entry. */
 export type RoleAction =
+  | ElectionAction
   /**
    * Creates a new federation with this datacenter as its only member. The secret has 128 random
    * bits.
@@ -150,6 +184,10 @@ export interface RoleCommand {
  *   this reason, not the reducer.
  * - `never-level`: this datacenter never had all data of its federation.
  * - `unknown-datacenter`: the datacenter is not a member, or is this one itself.
+ * - `elected`: the primary is elected, so an operator cannot name it in this way.
+ * - `no-majority`: the primary has no lease from a majority of the voters, or would lose it.
+ * - `majority-behind`: a majority of the voters has lacked a write for too long.
+ * - `not-voter`: the datacenter has no vote or is a witness, so it cannot become the primary.
  */
 export type RoleRefusal =
   | 'not-federated'
@@ -164,4 +202,8 @@ export type RoleRefusal =
   | 'outdated'
   | 'list-full'
   | 'never-level'
-  | 'unknown-datacenter';
+  | 'unknown-datacenter'
+  | 'elected'
+  | 'no-majority'
+  | 'majority-behind'
+  | 'not-voter';

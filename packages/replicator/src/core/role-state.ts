@@ -1,4 +1,5 @@
 import { type Claim, compareClaims } from './claim.js';
+import type { VoterState } from './election/voter-state.js';
 import { covers, type RunHistory, syncedVersionOf } from './history.js';
 import type { FederationRecord } from './record.js';
 import type { Position, RunId, Version } from './version.js';
@@ -38,7 +39,7 @@ export interface Heard {
   readonly isMerged: boolean;
 }
 
-export type ClosedReason = 'emptied' | 'restored' | 'behind' | 'promotion';
+export type ClosedReason = 'emptied' | 'restored' | 'behind' | 'promotion' | 'election';
 
 /**
  * Which datacenters a new primary may skip before it accepts writes. `nobody`: it waits for all.
@@ -109,6 +110,11 @@ export interface RoleState {
    * which still lists this datacenter, cannot make it a member again.
    */
   readonly removal?: Removal | undefined;
+  /**
+   * This datacenter's Raft log in the group that elects the primary. It is dropped whenever the
+   * datacenter loses data, so that the datacenter returns as another voter.
+   */
+  readonly voter?: VoterState | undefined;
   /**
    * Increases with each change that makes older commands invalid. It never falls, even when the
    * datacenter leaves its federation or restores a backup.

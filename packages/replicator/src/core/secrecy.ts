@@ -114,6 +114,16 @@ export function heardAs<Heard extends Message>(
 }
 
 /**
+ * Removes the election group from a message, for a datacenter whose log cannot store it. Such a
+ * datacenter follows every higher claim, as releases without elections do.
+ */
+export function withoutGroup<Heard extends Message>(message: Heard): Heard {
+  if (!('record' in message) || message.record.group === undefined) return message;
+  const { group: _, ...record } = message.record;
+  return { ...message, record };
+}
+
+/**
  * Whether a message is a join or the preview of one. Its sender is not a member yet, so it needs
  * permission to join instead of a secret.
  */

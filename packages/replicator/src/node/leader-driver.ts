@@ -17,17 +17,21 @@ import {
   ReplicatorCore,
   type ReplicatorEffect,
   type ReplicatorInput,
-  type ReplicatorReport,
   type ReplicatorStatus,
   type RequestMessage,
   type ResponseMessage,
+  type RoleAction,
   type RoleCommand,
+  type RoleRefusal,
+  type Version,
+  withoutGroup,
 } from '../core/index.js';
 import type { ReplicatorEvents } from '../events.js';
-import type { Peers, ReplicationTarget } from '../store.js';
+import type { ElectionHost, ElectionPart, Peers, ReplicationTarget } from '../store.js';
 import { isMalformed } from '../wire/malformed.js';
 import { IndexUpdater } from './index-updater.js';
 import { NOTHING, readLetter, writeLetter } from './letters.js';
+import { publishReport } from './publish-report.js';
 import type { Route } from './seal.js';
 import { StatusReport } from './status-report.js';
 
@@ -43,6 +47,7 @@ export interface LeaderDriverOptions {
   readonly events: EventHub<ReplicatorEvents>;
   readonly isJoinExplicit: boolean;
   readonly checkItem?: ((item: Item) => string | undefined) | undefined;
+  readonly elections?: ElectionHost | undefined;
 }
 
 /** Maximum number of calls from one datacenter that may wait for an answer. */
@@ -63,7 +68,9 @@ export class LeaderDriver {
   readonly #statusReport: StatusReport;
   readonly #requests: Map<number, OpenRequest> = new Map();
   readonly #calls: Map<number, AbortController> = new Map();
+  readonly #waits: Map<number, (isDurable: boolean) => void> = new Map();
   #lastRequestId = 0;
+  #part: ElectionPart = 'unsupported';
   readonly #indexUpdater: IndexUpdater;
   readonly #core: ReplicatorCore;
   readonly #driver: Driver<ReplicatorInput, ReplicatorEffect>;
@@ -108,6 +115,29 @@ export class LeaderDriver {
     return { ...status, lastError: status.lastError ?? 'the data is still being read' };
   }
 
+  refusalOf(action: RoleAction): RoleRefusal | undefined {
+    return this.#core.refusalOf(action, this.#options.clock.nowMs());
+  }
+
+  hasLease(): boolean {
+    return this.#core.hasLease(this.#options.clock.nowMs());
+  }
+
+  whenDurable(version: Version, timeoutMs: number): Promise<boolean> {
+    this.#lastRequestId += 1;
+    const waitId = this.#lastRequestId;
+    return new Promise((resolve) => {
+      this.#waits.set(waitId, resolve);
+      this.#driver.input({ type: 'await-durable', waitId, version, timeoutMs });
+    });
+  }
+
+  /** Removes from a message what this datacenter's log cannot store. */
+  storable<Heard extends Message>(message: Heard): Heard {
+    const isKnown = this.#options.store.state.record?.group !== undefined;
+    return isKnown || this.#part !== 'unsupported' ? message : withoutGroup(message);
+  }
+
   handle(from: string, bytes: Uint8Array): Promise<Uint8Array> {
     const message = this.#read(bytes, { kind: 'call', from });
     // Do not answer a sender that has not heard of the latest removal of a datacenter. It learns of
@@ -132,7 +162,8 @@ export class LeaderDriver {
     { kind, from }: Pick<Route, 'kind' | 'from'>,
   ): ReturnType<typeof readLetter> {
     const { datacenter: to, store, isJoinExplicit } = this.#options;
-    return readLetter(bytes, { kind, from, to }, { state: store.state, isJoinExplicit });
+    const read = readLetter(bytes, { kind, from, to }, { state: store.state, isJoinExplicit });
+    return read === undefined || isMalformed(read) ? read : this.storable(read);
   }
 
   #write(message: Message | undefined, { kind, to }: Pick<Route, 'kind' | 'to'>): Uint8Array {
@@ -151,6 +182,8 @@ export class LeaderDriver {
     this.#calls.clear();
     for (const { resolve } of this.#requests.values()) resolve(NOTHING);
     this.#requests.clear();
+    for (const resolve of this.#waits.values()) resolve(false);
+    this.#waits.clear();
   }
 
   #onCommit(keys: readonly string[], many: Iterable<string> | undefined): void {
@@ -193,8 +226,15 @@ export class LeaderDriver {
       case 'commit':
         void this.#commit(effect.commandId, effect.command);
         return;
+      case 'confirm-leadership':
+        void this.#confirmLeadership(effect.checkId);
+        return;
+      case 'durable':
+        this.#waits.get(effect.waitId)?.(effect.isDurable);
+        this.#waits.delete(effect.waitId);
+        return;
       case 'report':
-        this.#report(effect.report);
+        publishReport(effect.report, { ...this.#options, log: this.#log });
         return;
       default:
         unreachable(effect);
@@ -229,6 +269,17 @@ export class LeaderDriver {
     this.#requests.delete(requestId);
     if (request === undefined) return;
     request.resolve(this.#write(message, { kind: 'answer', to: request.from }));
+  }
+
+  async #confirmLeadership(checkId: number): Promise<void> {
+    const { elections } = this.#options;
+    let isLeader = elections !== undefined;
+    try {
+      await elections?.confirmLeadership();
+    } catch {
+      isLeader = false;
+    }
+    this.#driver.input({ type: 'leadership-checked', checkId, isLeader });
   }
 
   async #commit(commandId: number, command: RoleCommand): Promise<void> {
@@ -266,43 +317,6 @@ export class LeaderDriver {
     this.#log.warn(`rejected ${from}`, 'message of another datacenter rejected', { from, reason });
   }
 
-  #report(report: ReplicatorReport): void {
-    const { metrics, events } = this.#options;
-    switch (report.type) {
-      case 'proven':
-        events.emit('proven', { source: report.source });
-        return;
-      case 'differs':
-        this.#log.warn(
-          `differs ${report.source}`,
-          'digests differ; everything is compared',
-          report,
-        );
-        events.emit('differs', { source: report.source });
-        return;
-      case 'taken-over':
-        metrics.increment('federation.replication.items', report.itemCount);
-        return;
-      case 'failed':
-        this.#log.warn(`failed ${report.source}`, 'replication failed; it is tried again', report);
-        return;
-      case 'other-federation':
-        this.#log.warn(
-          `other ${report.datacenter}`,
-          'a datacenter belongs to another federation; global data is not shared with it',
-          report,
-        );
-        return;
-      case 'set-aside':
-        metrics.increment('federation.replication.set_aside', report.items.length);
-        this.#log.warn('set aside', 'items set aside', { count: report.items.length });
-        events.emit('set-aside', report.items);
-        return;
-      default:
-        unreachable(report);
-    }
-  }
-
   #afterTurn(): void {
     const { clock, config, store, events } = this.#options;
     const { record } = store.state;
@@ -318,6 +332,12 @@ export class LeaderDriver {
   }
 
   #lookAround(): void {
+    const part = this.#options.elections?.part() ?? 'unsupported';
+    if (part !== this.#part) {
+      this.#part = part;
+      const offer = part === 'voter' || part === 'witness' ? part : undefined;
+      this.#driver.input({ type: 'offer', offer });
+    }
     const datacenters = this.#options.peers.datacenters();
     if (datacenters.join('\n') === this.#pool.join('\n')) return;
     this.#pool = datacenters;
@@ -330,8 +350,15 @@ type AnswerInput =
   | { readonly type: 'response'; readonly message: ResponseMessage | undefined }
   | { readonly type: 'call-failed'; readonly reason: string };
 
-const REQUESTS: readonly Message['type'][] = ['beat', 'ask', 'join', 'pull', 'prove'];
-const RESPONSES: readonly Message['type'][] = ['beat', 'stranger', 'joined', 'answer', 'proof'];
+const REQUESTS: readonly Message['type'][] = ['beat', 'ask', 'join', 'pull', 'prove', 'group'];
+const RESPONSES: readonly Message['type'][] = [
+  'beat',
+  'stranger',
+  'joined',
+  'answer',
+  'proof',
+  'group',
+];
 
 function isRequest(message: Message): message is RequestMessage {
   return REQUESTS.includes(message.type);

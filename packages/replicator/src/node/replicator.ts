@@ -29,13 +29,14 @@ import {
   type ReplicatorStatus,
   type RequestMessage,
   type RoleAction,
+  type RoleRefusal,
   type SentPull,
   type Version,
   type WriteOperation,
 } from '../core/index.js';
 import { ReplicatorError, refuseOption } from '../errors.js';
 import { REPLICATOR_EVENT_NAMES, type ReplicatorEvents } from '../events.js';
-import type { Peers, ReplicationTarget } from '../store.js';
+import type { ElectionHost, Peers, ReplicationTarget } from '../store.js';
 import { isMalformed } from '../wire/malformed.js';
 import { buildIndex } from './build-index.js';
 import { LeaderDriver } from './leader-driver.js';
@@ -63,6 +64,8 @@ export interface ReplicatorOptions {
    * control of an empty one.
    */
   readonly isJoinExplicit?: boolean;
+  /** Lets this datacenter take part in elections of the primary. Default: it ignores them. */
+  readonly elections?: ElectionHost;
   readonly clock?: Clock;
   readonly rng?: Rng;
   readonly logger?: Logger;
@@ -95,7 +98,7 @@ export interface Replicator extends EventSource<ReplicatorEvents> {
   /**
    * Writes global data, and resolves with the version that the written items got. Rejects with
    * `REFUSED` if this datacenter is not a primary that accepts writes, or if a condition is not
-   * met.
+   * met. Rejects with `UNREACHABLE` if an elected primary lost its lease while it wrote.
    */
   write(operations: readonly WriteOperation[]): Promise<Version>;
   /**
@@ -105,6 +108,23 @@ export interface Replicator extends EventSource<ReplicatorEvents> {
    * @returns true once it has; false on a timeout, or if the replicator stops meanwhile.
    */
   whenHeld(version: Version, timeoutMs: number): Promise<boolean>;
+  /**
+   * Waits on the primary until a majority of the datacenters holds the write with this version. No
+   * election loses such a write.
+   *
+   * @returns false on a timeout, if the primary changes, or if the replicator stops meanwhile.
+   */
+  whenDurable(version: Version, timeoutMs: number): Promise<boolean>;
+  /**
+   * The reason why {@link propose} would refuse an action before it reaches the log. A host that
+   * writes global data by commands of its own asks this before each write.
+   */
+  refusalOf(action: RoleAction): RoleRefusal | undefined;
+  /**
+   * Whether no other datacenter can have been elected. A host asks this before it answers a write.
+   * Always true without elections.
+   */
+  hasLease(): boolean;
   status(): ReplicatorStatus;
   stop(): void;
 }
@@ -119,6 +139,7 @@ const RULES: OptionRules<ReplicatorOptions> = {
     config: option.group,
     checkItem: option.callback,
     isJoinExplicit: option.flag,
+    elections: option.methods<ElectionHost>('part', 'confirmLeadership'),
     clock: option.clock,
     rng: option.rng,
     logger: option.logger,
@@ -182,6 +203,9 @@ class RunningReplicator implements Replicator {
 
   async propose(action: RoleAction): Promise<CommitResult> {
     if (this.#isStopped) throw new ReplicatorError('STOPPED', 'the replicator was stopped');
+    const refusal = this.refusalOf(action);
+    if (refusal !== undefined)
+      return { refusal, reply: undefined, version: undefined, setAside: [] };
     const pool = this.#options.peers.datacenters();
     return this.#options.store.commit({ action, random: drawId(this.#rng), pool });
   }
@@ -226,7 +250,7 @@ class RunningReplicator implements Replicator {
     // then asks that primary.
     for (let attempt = 0; attempt < 2; attempt += 1) {
       const answer = await this.#call(asked, request);
-      if (answer?.type === 'joined') return answer.record;
+      if (answer?.type === 'joined') return this.#driver.storable(answer).record;
       if (answer?.type === 'stranger') {
         const refusal = 'not-federated';
         throw new ReplicatorError('REFUSED', `${asked} belongs to no federation`, { refusal });
@@ -248,21 +272,40 @@ class RunningReplicator implements Replicator {
       operations,
     });
     if (version === undefined) throw new ReplicatorError('STOPPED', 'the write has no version');
-    return version;
+    if (this.hasLease()) return version;
+    throw new ReplicatorError('UNREACHABLE', 'the lease ended during the write, which may be lost');
+  }
+
+  async whenDurable(version: Version, timeoutMs: number): Promise<boolean> {
+    if (this.#isStopped) return false;
+    const release = this.#keepAlive();
+    const isDurable = await this.#driver.whenDurable(version, timeoutMs);
+    release();
+    return isDurable;
+  }
+
+  refusalOf(action: RoleAction): RoleRefusal | undefined {
+    return this.#driver.refusalOf(action);
+  }
+
+  hasLease(): boolean {
+    return this.#driver.hasLease();
+  }
+
+  /** Keeps the process alive. The clock's timers do not, and peers in memory have no sockets that would. */
+  #keepAlive(): Cancel {
+    if (this.#clock !== systemClock) return () => undefined;
+    const timer = setInterval(() => undefined, KEEP_ALIVE_INTERVAL_MS);
+    return () => clearInterval(timer);
   }
 
   whenHeld(version: Version, timeoutMs: number): Promise<boolean> {
     const isHeld = (): boolean => holdsVersion(this.#options.store.state, version);
     if (isHeld()) return Promise.resolve(true);
     return new Promise((resolve) => {
-      // This timer keeps the process alive. The clock's own timers do not, and peers in memory have
-      // no sockets that would.
-      const keepAlive =
-        this.#clock === systemClock
-          ? setInterval(() => undefined, KEEP_ALIVE_INTERVAL_MS)
-          : undefined;
+      const release = this.#keepAlive();
       const finish = (outcome: boolean): void => {
-        clearInterval(keepAlive);
+        release();
         this.#waiters.delete(look);
         cancel();
         resolve(outcome);

@@ -19,6 +19,7 @@ export class StatusReport {
     const { lagMs, proofAgeMs, failureCount, connectedCount } = status;
     this.#metrics.gauge('federation.connected_datacenters', connectedCount);
     this.#publishFollowers(status.followers);
+    this.#publishElection(status, record);
     const source = record?.primary === this.#datacenter ? undefined : record?.primary;
     // When the source changes, reset the former source's metrics. They would otherwise show the
     // last lag forever.
@@ -33,7 +34,26 @@ export class StatusReport {
   stop(): void {
     this.#metrics.gauge('federation.connected_datacenters', Number.NaN);
     this.#publishFollowers([]);
+    this.#publishElection({}, undefined);
     this.#forget(Number.NaN);
+  }
+
+  /** A gauge that does not apply to this datacenter is removed, so that no alert reads it. */
+  #publishElection(
+    { election, unheld }: Pick<ReplicatorStatus, 'election' | 'unheld'>,
+    record: FederationRecord | undefined,
+  ): void {
+    const metrics = this.#metrics;
+    const isVoter = election?.voters.some(({ datacenter }) => datacenter === this.#datacenter);
+    const isPrimary = record?.primary === this.#datacenter;
+    const none = Number.NaN;
+    metrics.gauge('federation.voters', isVoter ? (election?.voters.length ?? 0) : none);
+    metrics.gauge(
+      'federation.has_majority',
+      isVoter ? Number(election?.leader !== undefined) : none,
+    );
+    metrics.gauge('federation.failure_tolerance', election?.failureTolerance ?? none);
+    metrics.gauge('federation.unheld_seconds', isPrimary ? (unheld?.ageMs ?? 0) / 1_000 : none);
   }
 
   #publishFollowers(followers: ReplicatorStatus['followers']): void {

@@ -6,6 +6,7 @@ import type {
   TakeOver,
   WriteOperation,
 } from '../core/index.js';
+import { readElectionAction, writeElectionAction } from './election-codec.js';
 import { konsul } from './gen/replication.js';
 import { checkSize, DATACENTER_COUNT_MAX, readList, readText } from './limits.js';
 import { type Codec, codecOf, reject } from './malformed.js';
@@ -106,6 +107,8 @@ function writeAction(action: RoleAction): Raw<'RoleCommand'> {
       const { revision, keys, isLast } = action;
       return { settle: { revision, keys: [...keys], isLast } };
     }
+    default:
+      return writeElectionAction(action);
   }
 }
 
@@ -159,7 +162,7 @@ function readUpkeep(raw: Raw<'RoleCommand'>): RoleAction {
       isLast: isLast ?? false,
     };
   }
-  return readExchange(raw);
+  return readElectionAction(raw) ?? readExchange(raw);
 }
 
 function readExchange({ hear, handOver, write, apply, merge }: Raw<'RoleCommand'>): RoleAction {

@@ -1,4 +1,10 @@
 import type { Answer, AnswerContent, Message, Pull, PullQuery } from '../core/index.js';
+import {
+  readBeatElection,
+  readGroupMessages,
+  writeBeatElection,
+  writeGroupMessages,
+} from './election-codec.js';
 import { konsul } from './gen/replication.js';
 import { checkSize, readList, readText } from './limits.js';
 import { type Codec, codecOf, reject } from './malformed.js';
@@ -48,6 +54,7 @@ export function writeMessage(message: Message): Raw<'Message'> {
           last: last === undefined ? null : writeRun(last),
           seen: seen.map(writeVersion),
           question: question ?? null,
+          ...writeBeatElection(message),
         },
       };
     }
@@ -63,6 +70,8 @@ export function writeMessage(message: Message): Raw<'Message'> {
       return { pull: writePull(message) };
     case 'answer':
       return { answer: writeAnswer(message) };
+    case 'group':
+      return { group: writeGroupMessages(message) };
     case 'prove':
       return { prove: message };
     case 'proof': {
@@ -73,7 +82,7 @@ export function writeMessage(message: Message): Raw<'Message'> {
 }
 
 export function readMessage(raw: Part<'Message'>): Message {
-  const { beat, ask, stranger, join, joined, pull, answer, prove, proof } = raw ?? {};
+  const { beat, ask, stranger, join, joined, pull, answer, prove, proof, group } = raw ?? {};
   if (beat != null) {
     return {
       type: 'beat',
@@ -81,6 +90,7 @@ export function readMessage(raw: Part<'Message'>): Message {
       last: beat.last == null ? undefined : readRun(beat.last),
       seen: readSeen(beat.seen),
       question: readText(beat.question) || undefined,
+      ...readBeatElection(beat),
     };
   }
   if (ask != null) {
@@ -89,6 +99,7 @@ export function readMessage(raw: Part<'Message'>): Message {
   if (stranger != null) return { type: 'stranger', question: readText(stranger.question) };
   if (join != null) return join.isPreview ? { type: 'join', isPreview: true } : { type: 'join' };
   if (joined != null) return { type: 'joined', record: readRecord(joined.record) };
+  if (group != null) return readGroupMessages(group);
   if (pull != null) return readPull(pull);
   if (answer != null) return readAnswer(answer);
   if (prove != null) {
@@ -124,6 +135,7 @@ function writePull(pull: Pull): Raw<'ReplicationRequest'> {
     revision: revision ?? null,
     waitMs: pull.waitMs,
     isPreview: pull.isPreview ?? null,
+    voterId: pull.voterId ?? null,
     digests: wish.type === 'buckets' ? null : (wish.nodes ?? null),
     isChangesFirst: wish.type === 'changes',
     buckets: wish.type === 'buckets' ? [...wish.buckets] : null,
@@ -151,6 +163,7 @@ function readPull(raw: Raw<'ReplicationRequest'>): Pull {
     wish: readQuery(raw),
     waitMs: raw.waitMs ?? 0,
     ...(raw.isPreview ? { isPreview: true } : {}),
+    ...(raw.voterId ? { voterId: readText(raw.voterId) } : {}),
   };
 }
 

@@ -109,25 +109,28 @@ export function readHistory(raw: readonly Raw<'Run'>[] | null | undefined): Run[
 }
 
 export function writeRecord(record: FederationRecord): Raw<'FederationRecord'> {
-  const { id, secrets, members, gone, cuts, epoch, primary } = record;
+  const { id, secrets, members, gone, cuts, epoch, primary, group } = record;
   return {
     id,
     secrets: [...secrets],
     members: [...members],
     gone: [...gone],
     claim: { cuts, epoch, primary },
+    groupGeneration: group?.generation ?? null,
+    groupId: group?.id || null,
   };
 }
 
 export function readRecord(raw: Part<'FederationRecord'>): FederationRecord {
   if (raw == null) return reject('a record is missing');
-  const { members, gone } = raw;
+  const { members, gone, groupGeneration: generation } = raw;
   return {
     ...readClaim(raw.claim),
     id: readName(raw.id),
     secrets: readList(raw.secrets, SECRETS_MAX, readName),
     members: readNames(members),
     gone: readNames(gone),
+    ...(generation ? { group: { generation, id: readText(raw.groupId) } } : {}),
   };
 }
 

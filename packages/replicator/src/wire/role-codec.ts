@@ -6,6 +6,7 @@ import {
   type RoleState,
 } from '../core/index.js';
 import { patiences } from './command-codec.js';
+import { readVoter, writeVoter } from './election-codec.js';
 import { konsul } from './gen/replication.js';
 import { checkSize, DATACENTER_COUNT_MAX, readList, readText } from './limits.js';
 import { type Codec, codecOf, reject } from './malformed.js';
@@ -25,11 +26,11 @@ import {
   writeVersion,
 } from './parts.js';
 
-const reasons: readonly ClosedReason[] = ['emptied', 'restored', 'behind', 'promotion'];
+const reasons: readonly ClosedReason[] = ['emptied', 'restored', 'behind', 'promotion', 'election'];
 
 /** Encodes the role of a datacenter for snapshots of its state. */
 export const roleCodec: Codec<RoleState> = codecOf({
-  encode({ record, line, catchUp, horizon, freeze, closed, origin, removal, revision }) {
+  encode({ record, line, catchUp, horizon, freeze, closed, origin, removal, revision, voter }) {
     return konsul.federation.RoleState.encode({
       record: record === undefined ? null : writeRecord(record),
       line: line.map(writeRun),
@@ -40,6 +41,7 @@ export const roleCodec: Codec<RoleState> = codecOf({
       revision,
       origin: origin === undefined ? null : writeVersion(origin),
       removal: removal === undefined ? null : writeRemoval(removal),
+      voter: voter === undefined ? null : writeVoter(voter),
     }).finish();
   },
   decode(bytes): RoleState {
@@ -57,6 +59,7 @@ export const roleCodec: Codec<RoleState> = codecOf({
       origin: readOptionalVersion(raw.origin),
       removal: readRemoval(raw.removal),
       revision: raw.revision,
+      ...(raw.voter == null ? {} : { voter: readVoter(raw.voter) }),
     };
   },
 });

@@ -1,7 +1,14 @@
 import { claimOf, compareClaims, isSameClaim } from '../claim.js';
+import { isVoterAnswer } from '../election/voter-state.js';
 import type { Run } from '../history.js';
 import type { Ask, Beat, Pull, Stranger } from '../messages.js';
-import { enlist, type FederationRecord } from '../record.js';
+import {
+  compareGroups,
+  enlist,
+  type FederationRecord,
+  hasElections,
+  isUnelected,
+} from '../record.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleRefusal } from '../role-command.js';
 import {
@@ -20,9 +27,12 @@ import { close, lacks, noteAnswer, openRun, proceed } from './opening.js';
  * federation.
  */
 export function beatOf(state: RoleState, question?: string): Beat | undefined {
-  const { record, line } = state;
+  const { record, line, voter } = state;
   if (record === undefined) return undefined;
-  return { type: 'beat', record, last: line.at(-1), seen: seenBy(state), question };
+  const beat: Beat = { type: 'beat', record, last: line.at(-1), seen: seenBy(state), question };
+  return voter === undefined
+    ? beat
+    : { ...beat, voter: { id: voter.id, term: voter.log.hardState.term } };
 }
 
 export function hear(
@@ -54,6 +64,7 @@ function hearBeat(change: RoleChange, from: string, beat: Beat): void {
   if (isPrimary(change.state, change.context.datacenter)) list(change, [from]);
   closeIfBehind(change, beat.last, beat.seen);
   if (closed === undefined || beat.question !== closed.question) return;
+  if (hasElections(record) && !isVoterAnswer(change.state.voter, from, beat)) return;
   noteAnswer(change, closed, { datacenter: from, seen: beat.seen });
   list(change, beat.record.members);
   proceed(change);
@@ -79,8 +90,8 @@ function hearAsk(change: RoleChange, from: string, ask: Ask): void {
 }
 
 function hearStranger(change: RoleChange, from: string, { question }: Stranger): void {
-  const { closed } = change.state;
-  if (closed === undefined || closed.question !== question) return;
+  const { closed, record } = change.state;
+  if (closed === undefined || closed.question !== question || hasElections(record)) return;
   noteAnswer(change, closed, { datacenter: from, seen: [] });
   proceed(change);
 }
@@ -111,7 +122,10 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (change.state.record === undefined && !returnHome(change, heard)) return false;
   const { record, removal, revision } = change.state;
   if (record === undefined || record.id !== heard.id) return false;
-  if (compareClaims(heard, record) <= 0) return true;
+  const order = compareClaims(heard, record);
+  if (order === 0) adoptGroup(change, heard);
+  if (order <= 0) return true;
+  if (isUnelected(heard, record)) return false;
   const carriesSecrets = heard.secrets.length > 0;
   // After a removal, a claim may arrive without the new secret. If it still lists this datacenter
   // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
@@ -134,12 +148,14 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
     };
     return false;
   }
+  adoptGroup(change, heard);
+  const group = change.state.record?.group;
   const catchUp = abandonMerge(change.state);
   change.update({
-    record: heard,
+    record: group === undefined ? heard : { ...heard, group },
+    catchUp,
     freeze: undefined,
     closed: undefined,
-    catchUp,
     revision: revision + 1,
   });
   if (heard.primary !== datacenter) return true;
@@ -147,9 +163,20 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   // datacenter was already the primary and was reset to a state from before that. Accept writes at
   // once only if this datacenter has all of the sender's data.
   const isWhole = beat?.last !== undefined && catchUp === undefined && !lacks(change, beat.seen);
-  if (isWhole) openRun(change);
+  if (isWhole && !hasElections(change.state.record)) openRun(change);
   else close(change, 'behind');
   return true;
+}
+
+/** Takes over the news that elections were turned on or off. */
+function adoptGroup(change: RoleChange, heard: FederationRecord): void {
+  const { record, closed, revision } = change.state;
+  if (record === undefined || compareGroups(heard, record) <= 0) return;
+  change.update({ record: { ...record, group: heard.group }, voter: undefined });
+  if (!hasElections(heard) || closed?.reason !== 'promotion') return;
+  if (isPrimary(change.state, change.context.datacenter)) return;
+  // An operator began to promote this datacenter before it had heard of the elections.
+  change.update({ closed: undefined, catchUp: abandonMerge(change.state), revision: revision + 1 });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { enlist, isOneFederation, SECRETS_MAX, uniteNames } from '../record.js';
+import { enlist, hasElections, isOneFederation, SECRETS_MAX, uniteNames } from '../record.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleAction, RoleRefusal } from '../role-command.js';
 import { abandonMerge, beginAnew, isBeforeRemoval, isOpen, isPrimary } from '../role-state.js';
@@ -79,7 +79,8 @@ export function remove(
       epoch: record.epoch + 1,
     },
   });
-  openRun(change);
+  if (hasElections(record)) close(change, 'election');
+  else openRun(change);
   return undefined;
 }
 
@@ -109,5 +110,7 @@ export function restore(change: RoleChange, action: Action<'restore'>): void {
   }
   const catchUp = abandonMerge(change.state);
   change.update({ record, freeze: undefined, closed: undefined, catchUp, revision });
+  // The backup may lack votes and writes that the group relies on.
+  if (change.state.voter !== undefined) change.update({ voter: undefined });
   if (record.primary === datacenter) close(change, 'restored');
 }

@@ -1,4 +1,5 @@
 import { claimOf } from '../claim.js';
+import { isElectedBy } from '../election/voter-state.js';
 import {
   covers,
   HISTORY_LENGTH_MAX,
@@ -7,7 +8,7 @@ import {
   type RunHistory,
   syncedVersionOf,
 } from '../history.js';
-import { uniteNames } from '../record.js';
+import { hasElections, uniteNames } from '../record.js';
 import type { RoleChange } from '../role-change.js';
 import { type Closed, type ClosedReason, isPrimary, nextToMerge } from '../role-state.js';
 import { isSameVersion, type Version } from '../version.js';
@@ -109,21 +110,26 @@ function othersOf(change: RoleChange): readonly string[] {
 /**
  * Starts to accept global writes once all other datacenters have answered and this one has all
  * their versions. `closed.without` may allow it to skip datacenters that are silent or cannot send
- * their data.
+ * their data. An elected primary needs only a majority of the voters.
  */
 export function proceed(change: RoleChange): void {
   const { closed, record } = change.state;
   if (closed === undefined || record === undefined) return;
   const { heard, without, hasMerged } = closed;
   const isHeard = (name: string): boolean => heard.some(({ datacenter }) => datacenter === name);
-  if (without === 'nobody' && !othersOf(change).every(isHeard)) return;
+  const isElected = hasElections(record);
+  const isEnough = isElected
+    ? closed.reason === 'election' && isElectedBy(change.state.voter, isHeard)
+    : without !== 'nobody' || othersOf(change).every(isHeard);
+  if (!isEnough) return;
   if (without !== 'unmerged' && nextToMerge(closed) !== undefined) return;
   const { datacenter } = change.context;
   // Begin a new epoch in three cases: this datacenter was not the primary, it merged data, or it
   // was allowed to skip data that it could not merge. Its state may then exist nowhere else, and
-  // the new epoch makes the other datacenters compare their data with it.
+  // the new epoch makes the other datacenters compare their data with it. An elected primary has
+  // raised its epoch before it asked, and must keep the claim that the majority has accepted.
   const isNewReign = hasMerged || without === 'unmerged' || !isPrimary(change.state, datacenter);
-  const epoch = record.epoch + (isNewReign ? 1 : 0);
+  const epoch = record.epoch + (isNewReign && !isElected ? 1 : 0);
   change.update({ record: { ...record, primary: datacenter, epoch } });
   openRun(change);
   const last = change.state.line.at(-1);

@@ -1,6 +1,7 @@
 import { RoleChange, type RoleContext, type RoleOutcome } from '../role-change.js';
 import type { RoleCommand, RoleRefusal } from '../role-command.js';
 import type { RoleState } from '../role-state.js';
+import { applyElection } from './electing.js';
 import { hear } from './hearing.js';
 import { admit, coldStart, found, join, remove, restore } from './membership.js';
 import { reap, settle } from './settling.js';
@@ -67,5 +68,7 @@ function apply(change: RoleChange): RoleRefusal | undefined {
       return undefined;
     case 'settle':
       return settle(change, action);
+    default:
+      return applyElection(change, action);
   }
 }

@@ -1,6 +1,7 @@
 import { claimOf, isSameClaim } from '../claim.js';
 import { syncedVersionOf } from '../history.js';
 import type { Proof, Prove } from '../messages.js';
+import { hasElections } from '../record.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleAction, RoleRefusal } from '../role-command.js';
 import { isOpen, isPrimary, type Patience, type RoleState } from '../role-state.js';
@@ -87,6 +88,7 @@ export function promote(
   const { record, closed, line } = change.state;
   if (record === undefined) return 'not-federated';
   if (epoch !== record.epoch) return 'other-claim';
+  if (hasElections(record)) return 'elected';
   if (isOpen(change.state, change.context.datacenter)) return undefined;
   if (syncedVersionOf(line) === undefined) return 'never-level';
   if (closed === undefined) {

@@ -52,8 +52,11 @@ export namespace konsul {
             /** Message proof. */
             proof?: (konsul.federation.Proof.$Properties|null);
 
+            /** Message group. */
+            group?: (konsul.federation.GroupMessages.$Properties|null);
+
             /** Message body. */
-            body?: ("beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof");
+            body?: ("beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof"|"group");
 
             /**
              * Creates a new Message instance using the specified properties.
@@ -114,8 +117,11 @@ export namespace konsul {
                 /** Message proof */
                 proof?: (konsul.federation.Proof.$Properties|null);
 
+                /** Message group */
+                group?: (konsul.federation.GroupMessages.$Properties|null);
+
                 /** Message body */
-                body?: ("beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof");
+                body?: ("beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof"|"group");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -132,9 +138,10 @@ export namespace konsul {
               answer?: konsul.federation.ReplicationResponse.$Shape|null;
               prove?: konsul.federation.Prove.$Shape|null;
               proof?: konsul.federation.Proof.$Shape|null;
+              group?: konsul.federation.GroupMessages.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "beat"; beat: konsul.federation.Beat.$Shape; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "ask"; beat?: null; ask: konsul.federation.Ask.$Shape; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "stranger"; beat?: null; ask?: null; stranger: konsul.federation.Stranger.$Shape; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "join"; beat?: null; ask?: null; stranger?: null; join: konsul.federation.Join.$Shape; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "joined"; beat?: null; ask?: null; stranger?: null; join?: null; joined: konsul.federation.Joined.$Shape; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "pull"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull: konsul.federation.ReplicationRequest.$Shape; answer?: null; prove?: null; proof?: null }|{ body?: "answer"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer: konsul.federation.ReplicationResponse.$Shape; prove?: null; proof?: null }|{ body?: "prove"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove: konsul.federation.Prove.$Shape; proof?: null }|{ body?: "proof"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof: konsul.federation.Proof.$Shape })
+              ({ body?: undefined; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "beat"; beat: konsul.federation.Beat.$Shape; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "ask"; beat?: null; ask: konsul.federation.Ask.$Shape; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "stranger"; beat?: null; ask?: null; stranger: konsul.federation.Stranger.$Shape; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "join"; beat?: null; ask?: null; stranger?: null; join: konsul.federation.Join.$Shape; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "joined"; beat?: null; ask?: null; stranger?: null; join?: null; joined: konsul.federation.Joined.$Shape; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "pull"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull: konsul.federation.ReplicationRequest.$Shape; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "answer"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer: konsul.federation.ReplicationResponse.$Shape; prove?: null; proof?: null; group?: null }|{ body?: "prove"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove: konsul.federation.Prove.$Shape; proof?: null; group?: null }|{ body?: "proof"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof: konsul.federation.Proof.$Shape; group?: null }|{ body?: "group"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group: konsul.federation.GroupMessages.$Shape })
             );
         }
 
@@ -480,6 +487,12 @@ export namespace konsul {
             /** FederationRecord secrets. */
             secrets: string[];
 
+            /** FederationRecord groupGeneration. */
+            groupGeneration: number;
+
+            /** FederationRecord groupId. */
+            groupId: string;
+
             /**
              * Creates a new FederationRecord instance using the specified properties.
              * @param [properties] Properties to set
@@ -526,6 +539,12 @@ export namespace konsul {
 
                 /** FederationRecord secrets */
                 secrets?: (string[]|null);
+
+                /** FederationRecord groupGeneration */
+                groupGeneration?: (number|null);
+
+                /** FederationRecord groupId */
+                groupId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -637,6 +656,18 @@ export namespace konsul {
             /** Beat question. */
             question: string;
 
+            /** Beat voterId. */
+            voterId: string;
+
+            /** Beat voterTerm. */
+            voterTerm: number;
+
+            /** Beat offer. */
+            offer: konsul.federation.Offer;
+
+            /** Beat groupMembers. */
+            groupMembers: string[];
+
             /**
              * Creates a new Beat instance using the specified properties.
              * @param [properties] Properties to set
@@ -681,12 +712,591 @@ export namespace konsul {
                 /** Beat question */
                 question?: (string|null);
 
+                /** Beat voterId */
+                voterId?: (string|null);
+
+                /** Beat voterTerm */
+                voterTerm?: (number|null);
+
+                /** Beat offer */
+                offer?: (konsul.federation.Offer|null);
+
+                /** Beat groupMembers */
+                groupMembers?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Beat. */
             type $Shape = konsul.federation.Beat.$Properties;
+        }
+
+        /** Offer enum. */
+        enum Offer {
+
+            /** NO_VOTE value */
+            NO_VOTE = 0,
+
+            /** VOTER value */
+            VOTER = 1,
+
+            /** WITNESS value */
+            WITNESS = 2
+        }
+
+        /**
+         * Properties of a GroupMessages.
+         * @deprecated Use konsul.federation.GroupMessages.$Properties instead.
+         */
+        interface IGroupMessages extends konsul.federation.GroupMessages.$Properties {
+        }
+
+        /** Represents a GroupMessages. */
+        class GroupMessages {
+
+            /**
+             * Constructs a new GroupMessages.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.GroupMessages.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupMessages group. */
+            group: string;
+
+            /** GroupMessages messages. */
+            messages: konsul.federation.RaftMessage.$Properties[];
+
+            /**
+             * Creates a new GroupMessages instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupMessages instance
+             */
+            static create(properties: konsul.federation.GroupMessages.$Shape): konsul.federation.GroupMessages & konsul.federation.GroupMessages.$Shape;
+            static create(properties?: konsul.federation.GroupMessages.$Properties): konsul.federation.GroupMessages;
+
+            /**
+             * Encodes the specified GroupMessages message. Does not implicitly {@link konsul.federation.GroupMessages.verify|verify} messages.
+             * @param message GroupMessages message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.GroupMessages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupMessages message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.GroupMessages & konsul.federation.GroupMessages.$Shape} GroupMessages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.GroupMessages & konsul.federation.GroupMessages.$Shape;
+        }
+
+        namespace GroupMessages {
+
+            /** Properties of a GroupMessages. */
+            interface $Properties {
+
+                /** GroupMessages group */
+                group?: (string|null);
+
+                /** GroupMessages messages */
+                messages?: (konsul.federation.RaftMessage.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupMessages. */
+            type $Shape = konsul.federation.GroupMessages.$Properties;
+        }
+
+        /**
+         * Properties of a RaftMessage.
+         * @deprecated Use konsul.federation.RaftMessage.$Properties instead.
+         */
+        interface IRaftMessage extends konsul.federation.RaftMessage.$Properties {
+        }
+
+        /** Represents a RaftMessage. */
+        class RaftMessage {
+
+            /**
+             * Constructs a new RaftMessage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.RaftMessage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaftMessage type. */
+            type: konsul.federation.RaftMessage.Type;
+
+            /** RaftMessage from. */
+            from: string;
+
+            /** RaftMessage to. */
+            to: string;
+
+            /** RaftMessage term. */
+            term: number;
+
+            /** RaftMessage session. */
+            session: number;
+
+            /** RaftMessage round. */
+            round: number;
+
+            /** RaftMessage isPreVote. */
+            isPreVote: boolean;
+
+            /** RaftMessage isTransfer. */
+            isTransfer: boolean;
+
+            /** RaftMessage isGranted. */
+            isGranted: boolean;
+
+            /** RaftMessage lastIndex. */
+            lastIndex: number;
+
+            /** RaftMessage lastTerm. */
+            lastTerm: number;
+
+            /** RaftMessage previousIndex. */
+            previousIndex: number;
+
+            /** RaftMessage previousTerm. */
+            previousTerm: number;
+
+            /** RaftMessage commitIndex. */
+            commitIndex: number;
+
+            /** RaftMessage entries. */
+            entries: konsul.federation.RaftEntry.$Properties[];
+
+            /** RaftMessage isAccepted. */
+            isAccepted: boolean;
+
+            /** RaftMessage index. */
+            index: number;
+
+            /** RaftMessage hintIndex. */
+            hintIndex: number;
+
+            /** RaftMessage hintTerm. */
+            hintTerm: number;
+
+            /** RaftMessage snapshot. */
+            snapshot?: (konsul.federation.RaftSnapshot.$Properties|null);
+
+            /** RaftMessage isInstalled. */
+            isInstalled: boolean;
+
+            /**
+             * Creates a new RaftMessage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RaftMessage instance
+             */
+            static create(properties: konsul.federation.RaftMessage.$Shape): konsul.federation.RaftMessage & konsul.federation.RaftMessage.$Shape;
+            static create(properties?: konsul.federation.RaftMessage.$Properties): konsul.federation.RaftMessage;
+
+            /**
+             * Encodes the specified RaftMessage message. Does not implicitly {@link konsul.federation.RaftMessage.verify|verify} messages.
+             * @param message RaftMessage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.RaftMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaftMessage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.RaftMessage & konsul.federation.RaftMessage.$Shape} RaftMessage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.RaftMessage & konsul.federation.RaftMessage.$Shape;
+        }
+
+        namespace RaftMessage {
+
+            /** Properties of a RaftMessage. */
+            interface $Properties {
+
+                /** RaftMessage type */
+                type?: (konsul.federation.RaftMessage.Type|null);
+
+                /** RaftMessage from */
+                from?: (string|null);
+
+                /** RaftMessage to */
+                to?: (string|null);
+
+                /** RaftMessage term */
+                term?: (number|null);
+
+                /** RaftMessage session */
+                session?: (number|null);
+
+                /** RaftMessage round */
+                round?: (number|null);
+
+                /** RaftMessage isPreVote */
+                isPreVote?: (boolean|null);
+
+                /** RaftMessage isTransfer */
+                isTransfer?: (boolean|null);
+
+                /** RaftMessage isGranted */
+                isGranted?: (boolean|null);
+
+                /** RaftMessage lastIndex */
+                lastIndex?: (number|null);
+
+                /** RaftMessage lastTerm */
+                lastTerm?: (number|null);
+
+                /** RaftMessage previousIndex */
+                previousIndex?: (number|null);
+
+                /** RaftMessage previousTerm */
+                previousTerm?: (number|null);
+
+                /** RaftMessage commitIndex */
+                commitIndex?: (number|null);
+
+                /** RaftMessage entries */
+                entries?: (konsul.federation.RaftEntry.$Properties[]|null);
+
+                /** RaftMessage isAccepted */
+                isAccepted?: (boolean|null);
+
+                /** RaftMessage index */
+                index?: (number|null);
+
+                /** RaftMessage hintIndex */
+                hintIndex?: (number|null);
+
+                /** RaftMessage hintTerm */
+                hintTerm?: (number|null);
+
+                /** RaftMessage snapshot */
+                snapshot?: (konsul.federation.RaftSnapshot.$Properties|null);
+
+                /** RaftMessage isInstalled */
+                isInstalled?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaftMessage. */
+            type $Shape = konsul.federation.RaftMessage.$Properties;
+
+            /** Type enum. */
+            enum Type {
+
+                /** VOTE_REQUEST value */
+                VOTE_REQUEST = 0,
+
+                /** VOTE_RESPONSE value */
+                VOTE_RESPONSE = 1,
+
+                /** APPEND_REQUEST value */
+                APPEND_REQUEST = 2,
+
+                /** APPEND_RESPONSE value */
+                APPEND_RESPONSE = 3,
+
+                /** HEARTBEAT value */
+                HEARTBEAT = 4,
+
+                /** HEARTBEAT_RESPONSE value */
+                HEARTBEAT_RESPONSE = 5,
+
+                /** SNAPSHOT_OFFER value */
+                SNAPSHOT_OFFER = 6,
+
+                /** SNAPSHOT_RESPONSE value */
+                SNAPSHOT_RESPONSE = 7,
+
+                /** TIMEOUT_NOW value */
+                TIMEOUT_NOW = 8
+            }
+        }
+
+        /**
+         * Properties of a RaftEntry.
+         * @deprecated Use konsul.federation.RaftEntry.$Properties instead.
+         */
+        interface IRaftEntry extends konsul.federation.RaftEntry.$Properties {
+        }
+
+        /** Represents a RaftEntry. */
+        class RaftEntry {
+
+            /**
+             * Constructs a new RaftEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.RaftEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaftEntry term. */
+            term: number;
+
+            /** RaftEntry configuration. */
+            configuration: Uint8Array;
+
+            /**
+             * Creates a new RaftEntry instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RaftEntry instance
+             */
+            static create(properties: konsul.federation.RaftEntry.$Shape): konsul.federation.RaftEntry & konsul.federation.RaftEntry.$Shape;
+            static create(properties?: konsul.federation.RaftEntry.$Properties): konsul.federation.RaftEntry;
+
+            /**
+             * Encodes the specified RaftEntry message. Does not implicitly {@link konsul.federation.RaftEntry.verify|verify} messages.
+             * @param message RaftEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.RaftEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaftEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.RaftEntry & konsul.federation.RaftEntry.$Shape} RaftEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.RaftEntry & konsul.federation.RaftEntry.$Shape;
+        }
+
+        namespace RaftEntry {
+
+            /** Properties of a RaftEntry. */
+            interface $Properties {
+
+                /** RaftEntry term */
+                term?: (number|null);
+
+                /** RaftEntry configuration */
+                configuration?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaftEntry. */
+            type $Shape = konsul.federation.RaftEntry.$Properties;
+        }
+
+        /**
+         * Properties of a RaftSnapshot.
+         * @deprecated Use konsul.federation.RaftSnapshot.$Properties instead.
+         */
+        interface IRaftSnapshot extends konsul.federation.RaftSnapshot.$Properties {
+        }
+
+        /** Represents a RaftSnapshot. */
+        class RaftSnapshot {
+
+            /**
+             * Constructs a new RaftSnapshot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.RaftSnapshot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaftSnapshot id. */
+            id: string;
+
+            /** RaftSnapshot index. */
+            index: number;
+
+            /** RaftSnapshot term. */
+            term: number;
+
+            /** RaftSnapshot configuration. */
+            configuration: Uint8Array;
+
+            /** RaftSnapshot configurationIndex. */
+            configurationIndex: number;
+
+            /**
+             * Creates a new RaftSnapshot instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RaftSnapshot instance
+             */
+            static create(properties: konsul.federation.RaftSnapshot.$Shape): konsul.federation.RaftSnapshot & konsul.federation.RaftSnapshot.$Shape;
+            static create(properties?: konsul.federation.RaftSnapshot.$Properties): konsul.federation.RaftSnapshot;
+
+            /**
+             * Encodes the specified RaftSnapshot message. Does not implicitly {@link konsul.federation.RaftSnapshot.verify|verify} messages.
+             * @param message RaftSnapshot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.RaftSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaftSnapshot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.RaftSnapshot & konsul.federation.RaftSnapshot.$Shape} RaftSnapshot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.RaftSnapshot & konsul.federation.RaftSnapshot.$Shape;
+        }
+
+        namespace RaftSnapshot {
+
+            /** Properties of a RaftSnapshot. */
+            interface $Properties {
+
+                /** RaftSnapshot id */
+                id?: (string|null);
+
+                /** RaftSnapshot index */
+                index?: (number|null);
+
+                /** RaftSnapshot term */
+                term?: (number|null);
+
+                /** RaftSnapshot configuration */
+                configuration?: (Uint8Array|null);
+
+                /** RaftSnapshot configurationIndex */
+                configurationIndex?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaftSnapshot. */
+            type $Shape = konsul.federation.RaftSnapshot.$Properties;
+        }
+
+        /**
+         * Properties of a VoterState.
+         * @deprecated Use konsul.federation.VoterState.$Properties instead.
+         */
+        interface IVoterState extends konsul.federation.VoterState.$Properties {
+        }
+
+        /** Represents a VoterState. */
+        class VoterState {
+
+            /**
+             * Constructs a new VoterState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.VoterState.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VoterState id. */
+            id: string;
+
+            /** VoterState saveCount. */
+            saveCount: number;
+
+            /** VoterState term. */
+            term: number;
+
+            /** VoterState votedFor. */
+            votedFor?: (string|null);
+
+            /** VoterState commitIndex. */
+            commitIndex: number;
+
+            /** VoterState snapshot. */
+            snapshot?: (konsul.federation.RaftSnapshot.$Properties|null);
+
+            /** VoterState entries. */
+            entries: konsul.federation.RaftEntry.$Properties[];
+
+            /** VoterState claimTerm. */
+            claimTerm: number;
+
+            /**
+             * Creates a new VoterState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VoterState instance
+             */
+            static create(properties: konsul.federation.VoterState.$Shape): konsul.federation.VoterState & konsul.federation.VoterState.$Shape;
+            static create(properties?: konsul.federation.VoterState.$Properties): konsul.federation.VoterState;
+
+            /**
+             * Encodes the specified VoterState message. Does not implicitly {@link konsul.federation.VoterState.verify|verify} messages.
+             * @param message VoterState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.VoterState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VoterState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.VoterState & konsul.federation.VoterState.$Shape} VoterState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.VoterState & konsul.federation.VoterState.$Shape;
+        }
+
+        namespace VoterState {
+
+            /** Properties of a VoterState. */
+            interface $Properties {
+
+                /** VoterState id */
+                id?: (string|null);
+
+                /** VoterState saveCount */
+                saveCount?: (number|null);
+
+                /** VoterState term */
+                term?: (number|null);
+
+                /** VoterState votedFor */
+                votedFor?: (string|null);
+
+                /** VoterState commitIndex */
+                commitIndex?: (number|null);
+
+                /** VoterState snapshot */
+                snapshot?: (konsul.federation.RaftSnapshot.$Properties|null);
+
+                /** VoterState entries */
+                entries?: (konsul.federation.RaftEntry.$Properties[]|null);
+
+                /** VoterState claimTerm */
+                claimTerm?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VoterState. */
+            type $Shape = konsul.federation.VoterState.$Properties;
         }
 
         /**
@@ -1031,6 +1641,9 @@ export namespace konsul {
             /** ReplicationRequest isPreview. */
             isPreview: boolean;
 
+            /** ReplicationRequest voterId. */
+            voterId: string;
+
             /**
              * Creates a new ReplicationRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -1119,6 +1732,9 @@ export namespace konsul {
 
                 /** ReplicationRequest isPreview */
                 isPreview?: (boolean|null);
+
+                /** ReplicationRequest voterId */
+                voterId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1784,8 +2400,32 @@ export namespace konsul {
             /** RoleCommand settle. */
             settle?: (konsul.federation.Settle.$Properties|null);
 
+            /** RoleCommand startElections. */
+            startElections?: (boolean|null);
+
+            /** RoleCommand stopElections. */
+            stopElections?: (boolean|null);
+
+            /** RoleCommand joinGroup. */
+            joinGroup?: (boolean|null);
+
+            /** RoleCommand leaveGroup. */
+            leaveGroup?: (string|null);
+
+            /** RoleCommand saveVoter. */
+            saveVoter?: (konsul.federation.VoterState.$Properties|null);
+
+            /** RoleCommand lead. */
+            lead?: (konsul.federation.Lead.$Properties|null);
+
+            /** RoleCommand skip. */
+            skip?: (string|null);
+
+            /** RoleCommand promoteWithoutMajority. */
+            promoteWithoutMajority?: (number|null);
+
             /** RoleCommand action. */
-            action?: ("found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle");
+            action?: ("found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle"|"startElections"|"stopElections"|"joinGroup"|"leaveGroup"|"saveVoter"|"lead"|"skip"|"promoteWithoutMajority");
 
             /**
              * Creates a new RoleCommand instance using the specified properties.
@@ -1873,8 +2513,32 @@ export namespace konsul {
                 /** RoleCommand settle */
                 settle?: (konsul.federation.Settle.$Properties|null);
 
+                /** RoleCommand startElections */
+                startElections?: (boolean|null);
+
+                /** RoleCommand stopElections */
+                stopElections?: (boolean|null);
+
+                /** RoleCommand joinGroup */
+                joinGroup?: (boolean|null);
+
+                /** RoleCommand leaveGroup */
+                leaveGroup?: (string|null);
+
+                /** RoleCommand saveVoter */
+                saveVoter?: (konsul.federation.VoterState.$Properties|null);
+
+                /** RoleCommand lead */
+                lead?: (konsul.federation.Lead.$Properties|null);
+
+                /** RoleCommand skip */
+                skip?: (string|null);
+
+                /** RoleCommand promoteWithoutMajority */
+                promoteWithoutMajority?: (number|null);
+
                 /** RoleCommand action */
-                action?: ("found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle");
+                action?: ("found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle"|"startElections"|"stopElections"|"joinGroup"|"leaveGroup"|"saveVoter"|"lead"|"skip"|"promoteWithoutMajority");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1900,10 +2564,95 @@ export namespace konsul {
               restore?: konsul.federation.Restore.$Shape|null;
               reap?: konsul.federation.Reap.$Shape|null;
               settle?: konsul.federation.Settle.$Shape|null;
+              startElections?: boolean|null;
+              stopElections?: boolean|null;
+              joinGroup?: boolean|null;
+              leaveGroup?: string|null;
+              saveVoter?: konsul.federation.VoterState.$Shape|null;
+              lead?: konsul.federation.Lead.$Shape|null;
+              skip?: string|null;
+              promoteWithoutMajority?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ action?: undefined; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "found"; found: konsul.federation.Found.$Shape; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "admit"; found?: null; admit: konsul.federation.Admit.$Shape; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "join"; found?: null; admit?: null; join: konsul.federation.Joined.$Shape; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "remove"; found?: null; admit?: null; join?: null; remove: konsul.federation.Remove.$Shape; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "hear"; found?: null; admit?: null; join?: null; remove?: null; hear: konsul.federation.Hear.$Shape; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "promote"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote: konsul.federation.Promote.$Shape; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "freeze"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze: konsul.federation.Freeze.$Shape; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "thaw"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw: string; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "handOver"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver: konsul.federation.HandOver.$Shape; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "write"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write: konsul.federation.GlobalWrite.$Shape; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "apply"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply: konsul.federation.TakeOver.$Shape; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "merge"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge: konsul.federation.TakeOver.$Shape; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "coldStart"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart: konsul.federation.ColdStart.$Shape; restore?: null; reap?: null; settle?: null }|{ action?: "restore"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore: konsul.federation.Restore.$Shape; reap?: null; settle?: null }|{ action?: "reap"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap: konsul.federation.Reap.$Shape; settle?: null }|{ action?: "settle"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle: konsul.federation.Settle.$Shape })
+              ({ action?: undefined; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "found"; found: konsul.federation.Found.$Shape; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "admit"; found?: null; admit: konsul.federation.Admit.$Shape; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "join"; found?: null; admit?: null; join: konsul.federation.Joined.$Shape; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "remove"; found?: null; admit?: null; join?: null; remove: konsul.federation.Remove.$Shape; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "hear"; found?: null; admit?: null; join?: null; remove?: null; hear: konsul.federation.Hear.$Shape; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "promote"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote: konsul.federation.Promote.$Shape; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "freeze"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze: konsul.federation.Freeze.$Shape; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "thaw"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw: string; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "handOver"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver: konsul.federation.HandOver.$Shape; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "write"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write: konsul.federation.GlobalWrite.$Shape; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "apply"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply: konsul.federation.TakeOver.$Shape; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "merge"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge: konsul.federation.TakeOver.$Shape; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "coldStart"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart: konsul.federation.ColdStart.$Shape; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "restore"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore: konsul.federation.Restore.$Shape; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "reap"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap: konsul.federation.Reap.$Shape; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "settle"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle: konsul.federation.Settle.$Shape; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "startElections"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections: boolean; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "stopElections"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections: boolean; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "joinGroup"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup: boolean; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "leaveGroup"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup: string; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "saveVoter"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter: konsul.federation.VoterState.$Shape; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "lead"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead: konsul.federation.Lead.$Shape; skip?: null; promoteWithoutMajority?: null }|{ action?: "skip"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip: string; promoteWithoutMajority?: null }|{ action?: "promoteWithoutMajority"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority: number })
             );
+        }
+
+        /**
+         * Properties of a Lead.
+         * @deprecated Use konsul.federation.Lead.$Properties instead.
+         */
+        interface ILead extends konsul.federation.Lead.$Properties {
+        }
+
+        /** Represents a Lead. */
+        class Lead {
+
+            /**
+             * Constructs a new Lead.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.Lead.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Lead term. */
+            term: number;
+
+            /** Lead rival. */
+            rival?: (konsul.federation.FederationRecord.$Properties|null);
+
+            /** Lead isPlanned. */
+            isPlanned: boolean;
+
+            /**
+             * Creates a new Lead instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Lead instance
+             */
+            static create(properties: konsul.federation.Lead.$Shape): konsul.federation.Lead & konsul.federation.Lead.$Shape;
+            static create(properties?: konsul.federation.Lead.$Properties): konsul.federation.Lead;
+
+            /**
+             * Encodes the specified Lead message. Does not implicitly {@link konsul.federation.Lead.verify|verify} messages.
+             * @param message Lead message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.Lead.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Lead message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.Lead & konsul.federation.Lead.$Shape} Lead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.Lead & konsul.federation.Lead.$Shape;
+        }
+
+        namespace Lead {
+
+            /** Properties of a Lead. */
+            interface $Properties {
+
+                /** Lead term */
+                term?: (number|null);
+
+                /** Lead rival */
+                rival?: (konsul.federation.FederationRecord.$Properties|null);
+
+                /** Lead isPlanned */
+                isPlanned?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Lead. */
+            type $Shape = konsul.federation.Lead.$Properties;
         }
 
         /**
@@ -3134,6 +3883,9 @@ export namespace konsul {
             /** RoleState removal. */
             removal?: (konsul.federation.Removal.$Properties|null);
 
+            /** RoleState voter. */
+            voter?: (konsul.federation.VoterState.$Properties|null);
+
             /**
              * Creates a new RoleState instance using the specified properties.
              * @param [properties] Properties to set
@@ -3192,6 +3944,9 @@ export namespace konsul {
 
                 /** RoleState removal */
                 removal?: (konsul.federation.Removal.$Properties|null);
+
+                /** RoleState voter */
+                voter?: (konsul.federation.VoterState.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3385,7 +4140,10 @@ export namespace konsul {
                 BEHIND = 2,
 
                 /** PROMOTION value */
-                PROMOTION = 3
+                PROMOTION = 3,
+
+                /** ELECTION value */
+                ELECTION = 4
             }
         }
 

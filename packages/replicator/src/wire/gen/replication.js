@@ -40,7 +40,8 @@ export const konsul = $root.konsul = (() => {
              * @property {konsul.federation.ReplicationResponse.$Properties|null} [answer] Message answer
              * @property {konsul.federation.Prove.$Properties|null} [prove] Message prove
              * @property {konsul.federation.Proof.$Properties|null} [proof] Message proof
-             * @property {"beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof"} [body] Message body
+             * @property {konsul.federation.GroupMessages.$Properties|null} [group] Message group
+             * @property {"beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof"|"group"} [body] Message body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -64,9 +65,10 @@ export const konsul = $root.konsul = (() => {
              *   answer?: konsul.federation.ReplicationResponse.$Shape|null;
              *   prove?: konsul.federation.Prove.$Shape|null;
              *   proof?: konsul.federation.Proof.$Shape|null;
+             *   group?: konsul.federation.GroupMessages.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "beat"; beat: konsul.federation.Beat.$Shape; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "ask"; beat?: null; ask: konsul.federation.Ask.$Shape; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "stranger"; beat?: null; ask?: null; stranger: konsul.federation.Stranger.$Shape; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "join"; beat?: null; ask?: null; stranger?: null; join: konsul.federation.Join.$Shape; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "joined"; beat?: null; ask?: null; stranger?: null; join?: null; joined: konsul.federation.Joined.$Shape; pull?: null; answer?: null; prove?: null; proof?: null }|{ body?: "pull"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull: konsul.federation.ReplicationRequest.$Shape; answer?: null; prove?: null; proof?: null }|{ body?: "answer"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer: konsul.federation.ReplicationResponse.$Shape; prove?: null; proof?: null }|{ body?: "prove"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove: konsul.federation.Prove.$Shape; proof?: null }|{ body?: "proof"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof: konsul.federation.Proof.$Shape })
+             *   ({ body?: undefined; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "beat"; beat: konsul.federation.Beat.$Shape; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "ask"; beat?: null; ask: konsul.federation.Ask.$Shape; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "stranger"; beat?: null; ask?: null; stranger: konsul.federation.Stranger.$Shape; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "join"; beat?: null; ask?: null; stranger?: null; join: konsul.federation.Join.$Shape; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "joined"; beat?: null; ask?: null; stranger?: null; join?: null; joined: konsul.federation.Joined.$Shape; pull?: null; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "pull"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull: konsul.federation.ReplicationRequest.$Shape; answer?: null; prove?: null; proof?: null; group?: null }|{ body?: "answer"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer: konsul.federation.ReplicationResponse.$Shape; prove?: null; proof?: null; group?: null }|{ body?: "prove"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove: konsul.federation.Prove.$Shape; proof?: null; group?: null }|{ body?: "proof"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof: konsul.federation.Proof.$Shape; group?: null }|{ body?: "group"; beat?: null; ask?: null; stranger?: null; join?: null; joined?: null; pull?: null; answer?: null; prove?: null; proof?: null; group: konsul.federation.GroupMessages.$Shape })
              * )} konsul.federation.Message.$Shape
              */
 
@@ -157,17 +159,25 @@ export const konsul = $root.konsul = (() => {
              */
             Message.prototype.proof = null;
 
+            /**
+             * Message group.
+             * @member {konsul.federation.GroupMessages.$Properties|null|undefined} group
+             * @memberof konsul.federation.Message
+             * @instance
+             */
+            Message.prototype.group = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * Message body.
-             * @member {"beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof"|undefined} body
+             * @member {"beat"|"ask"|"stranger"|"join"|"joined"|"pull"|"answer"|"prove"|"proof"|"group"|undefined} body
              * @memberof konsul.federation.Message
              * @instance
              */
             $Object.defineProperty(Message.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["beat", "ask", "stranger", "join", "joined", "pull", "answer", "prove", "proof"]),
+                get: $util.oneOfGetter($oneOfFields = ["beat", "ask", "stranger", "join", "joined", "pull", "answer", "prove", "proof", "group"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -221,6 +231,8 @@ export const konsul = $root.konsul = (() => {
                     $root.konsul.federation.Prove.encode(message.prove, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.proof != null && $Object.hasOwnProperty.call(message, "proof"))
                     $root.konsul.federation.Proof.encode(message.proof, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
+                    $root.konsul.federation.GroupMessages.encode(message.group, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -326,6 +338,13 @@ export const konsul = $root.konsul = (() => {
                                 break;
                             message.proof = $root.konsul.federation.Proof.decode(reader, reader.size(), $undefined, _depth + 1, message.proof);
                             message.body = "proof";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.group = $root.konsul.federation.GroupMessages.decode(reader, reader.size(), $undefined, _depth + 1, message.group);
+                            message.body = "group";
                             continue;
                         }
                     }
@@ -1130,6 +1149,8 @@ export const konsul = $root.konsul = (() => {
              * @property {Array.<string>|null} [members] FederationRecord members
              * @property {Array.<string>|null} [gone] FederationRecord gone
              * @property {Array.<string>|null} [secrets] FederationRecord secrets
+             * @property {number|null} [groupGeneration] FederationRecord groupGeneration
+             * @property {string|null} [groupId] FederationRecord groupId
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1205,6 +1226,22 @@ export const konsul = $root.konsul = (() => {
             FederationRecord.prototype.secrets = $util.emptyArray;
 
             /**
+             * FederationRecord groupGeneration.
+             * @member {number} groupGeneration
+             * @memberof konsul.federation.FederationRecord
+             * @instance
+             */
+            FederationRecord.prototype.groupGeneration = 0;
+
+            /**
+             * FederationRecord groupId.
+             * @member {string} groupId
+             * @memberof konsul.federation.FederationRecord
+             * @instance
+             */
+            FederationRecord.prototype.groupId = "";
+
+            /**
              * Creates a new FederationRecord instance using the specified properties.
              * @function create
              * @memberof konsul.federation.FederationRecord
@@ -1249,6 +1286,10 @@ export const konsul = $root.konsul = (() => {
                 if (message.secrets != null && message.secrets.length)
                     for (let i = 0; i < message.secrets.length; ++i)
                         writer.uint32(/* id 5, wireType 2 =*/42).string(message.secrets[i]);
+                if (message.groupGeneration != null && $Object.hasOwnProperty.call(message, "groupGeneration") && message.groupGeneration !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.groupGeneration);
+                if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.groupId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1330,6 +1371,24 @@ export const konsul = $root.konsul = (() => {
                             if (!(message.secrets && message.secrets.length))
                                 message.secrets = [];
                             message.secrets.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupGeneration = value;
+                            else
+                                delete message.groupGeneration;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.groupId = value;
+                            else
+                                delete message.groupId;
                             continue;
                         }
                     }
@@ -1534,6 +1593,10 @@ export const konsul = $root.konsul = (() => {
              * @property {konsul.federation.Run.$Properties|null} [last] Beat last
              * @property {Array.<konsul.federation.Version.$Properties>|null} [seen] Beat seen
              * @property {string|null} [question] Beat question
+             * @property {string|null} [voterId] Beat voterId
+             * @property {number|null} [voterTerm] Beat voterTerm
+             * @property {konsul.federation.Offer|null} [offer] Beat offer
+             * @property {Array.<string>|null} [groupMembers] Beat groupMembers
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1560,6 +1623,7 @@ export const konsul = $root.konsul = (() => {
              */
             const Beat = function (properties) {
                 this.seen = [];
+                this.groupMembers = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1597,6 +1661,38 @@ export const konsul = $root.konsul = (() => {
              * @instance
              */
             Beat.prototype.question = "";
+
+            /**
+             * Beat voterId.
+             * @member {string} voterId
+             * @memberof konsul.federation.Beat
+             * @instance
+             */
+            Beat.prototype.voterId = "";
+
+            /**
+             * Beat voterTerm.
+             * @member {number} voterTerm
+             * @memberof konsul.federation.Beat
+             * @instance
+             */
+            Beat.prototype.voterTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Beat offer.
+             * @member {konsul.federation.Offer} offer
+             * @memberof konsul.federation.Beat
+             * @instance
+             */
+            Beat.prototype.offer = 0;
+
+            /**
+             * Beat groupMembers.
+             * @member {Array.<string>} groupMembers
+             * @memberof konsul.federation.Beat
+             * @instance
+             */
+            Beat.prototype.groupMembers = $util.emptyArray;
 
             /**
              * Creates a new Beat instance using the specified properties.
@@ -1639,6 +1735,15 @@ export const konsul = $root.konsul = (() => {
                         $root.konsul.federation.Version.encode(message.seen[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.question != null && $Object.hasOwnProperty.call(message, "question") && message.question !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.question);
+                if (message.voterId != null && $Object.hasOwnProperty.call(message, "voterId") && message.voterId !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.voterId);
+                if (message.voterTerm != null && $Object.hasOwnProperty.call(message, "voterTerm") && (typeof message.voterTerm === "object" ? message.voterTerm.low || message.voterTerm.high : message.voterTerm !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.voterTerm);
+                if (message.offer != null && $Object.hasOwnProperty.call(message, "offer") && message.offer !== 0)
+                    writer.uint32(/* id 7, wireType 0 =*/56).int32(message.offer);
+                if (message.groupMembers != null && message.groupMembers.length)
+                    for (let i = 0; i < message.groupMembers.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.groupMembers[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1712,6 +1817,41 @@ export const konsul = $root.konsul = (() => {
                                 delete message.question;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.voterId = value;
+                            else
+                                delete message.voterId;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.voterTerm = value;
+                            else
+                                delete message.voterTerm;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.offer = value;
+                            else
+                                delete message.offer;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.groupMembers && message.groupMembers.length))
+                                message.groupMembers = [];
+                            message.groupMembers.push(reader.stringVerify());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1730,6 +1870,1474 @@ export const konsul = $root.konsul = (() => {
             };
 
             return Beat;
+        })();
+
+        /**
+         * Offer enum.
+         * @name konsul.federation.Offer
+         * @enum {number}
+         * @property {number} NO_VOTE=0 NO_VOTE value
+         * @property {number} VOTER=1 VOTER value
+         * @property {number} WITNESS=2 WITNESS value
+         */
+        federation.Offer = (function() {
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
+            values[valuesById[0] = "NO_VOTE"] = 0;
+            values[valuesById[1] = "VOTER"] = 1;
+            values[valuesById[2] = "WITNESS"] = 2;
+            return values;
+        })();
+
+        federation.GroupMessages = (function() {
+
+            /**
+             * Properties of a GroupMessages.
+             * @typedef {Object} konsul.federation.GroupMessages.$Properties
+             * @property {string|null} [group] GroupMessages group
+             * @property {Array.<konsul.federation.RaftMessage.$Properties>|null} [messages] GroupMessages messages
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a GroupMessages.
+             * @memberof konsul.federation
+             * @interface IGroupMessages
+             * @augments konsul.federation.GroupMessages.$Properties
+             * @deprecated Use konsul.federation.GroupMessages.$Properties instead.
+             */
+
+            /**
+             * Shape of a GroupMessages.
+             * @typedef {konsul.federation.GroupMessages.$Properties} konsul.federation.GroupMessages.$Shape
+             */
+
+            /**
+             * Constructs a new GroupMessages.
+             * @memberof konsul.federation
+             * @classdesc Represents a GroupMessages.
+             * @constructor
+             * @param {konsul.federation.GroupMessages.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const GroupMessages = function (properties) {
+                this.messages = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * GroupMessages group.
+             * @member {string} group
+             * @memberof konsul.federation.GroupMessages
+             * @instance
+             */
+            GroupMessages.prototype.group = "";
+
+            /**
+             * GroupMessages messages.
+             * @member {Array.<konsul.federation.RaftMessage.$Properties>} messages
+             * @memberof konsul.federation.GroupMessages
+             * @instance
+             */
+            GroupMessages.prototype.messages = $util.emptyArray;
+
+            /**
+             * Creates a new GroupMessages instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.GroupMessages
+             * @static
+             * @param {konsul.federation.GroupMessages.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.GroupMessages} GroupMessages instance
+             * @type {{
+             *   (properties: konsul.federation.GroupMessages.$Shape): konsul.federation.GroupMessages & konsul.federation.GroupMessages.$Shape;
+             *   (properties?: konsul.federation.GroupMessages.$Properties): konsul.federation.GroupMessages;
+             * }}
+             */
+            GroupMessages.create = function(properties) {
+                return new GroupMessages(properties);
+            };
+
+            /**
+             * Encodes the specified GroupMessages message. Does not implicitly {@link konsul.federation.GroupMessages.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.GroupMessages
+             * @static
+             * @param {konsul.federation.GroupMessages.$Properties} message GroupMessages message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GroupMessages.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && message.group !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.group);
+                if (message.messages != null && message.messages.length)
+                    for (let i = 0; i < message.messages.length; ++i)
+                        $root.konsul.federation.RaftMessage.encode(message.messages[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a GroupMessages message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.GroupMessages
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.GroupMessages & konsul.federation.GroupMessages.$Shape} GroupMessages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GroupMessages.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.GroupMessages();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.group = value;
+                            else
+                                delete message.group;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.messages && message.messages.length))
+                                message.messages = [];
+                            message.messages.push($root.konsul.federation.RaftMessage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GroupMessages;
+        })();
+
+        federation.RaftMessage = (function() {
+
+            /**
+             * Properties of a RaftMessage.
+             * @typedef {Object} konsul.federation.RaftMessage.$Properties
+             * @property {konsul.federation.RaftMessage.Type|null} [type] RaftMessage type
+             * @property {string|null} [from] RaftMessage from
+             * @property {string|null} [to] RaftMessage to
+             * @property {number|null} [term] RaftMessage term
+             * @property {number|null} [session] RaftMessage session
+             * @property {number|null} [round] RaftMessage round
+             * @property {boolean|null} [isPreVote] RaftMessage isPreVote
+             * @property {boolean|null} [isTransfer] RaftMessage isTransfer
+             * @property {boolean|null} [isGranted] RaftMessage isGranted
+             * @property {number|null} [lastIndex] RaftMessage lastIndex
+             * @property {number|null} [lastTerm] RaftMessage lastTerm
+             * @property {number|null} [previousIndex] RaftMessage previousIndex
+             * @property {number|null} [previousTerm] RaftMessage previousTerm
+             * @property {number|null} [commitIndex] RaftMessage commitIndex
+             * @property {Array.<konsul.federation.RaftEntry.$Properties>|null} [entries] RaftMessage entries
+             * @property {boolean|null} [isAccepted] RaftMessage isAccepted
+             * @property {number|null} [index] RaftMessage index
+             * @property {number|null} [hintIndex] RaftMessage hintIndex
+             * @property {number|null} [hintTerm] RaftMessage hintTerm
+             * @property {konsul.federation.RaftSnapshot.$Properties|null} [snapshot] RaftMessage snapshot
+             * @property {boolean|null} [isInstalled] RaftMessage isInstalled
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RaftMessage.
+             * @memberof konsul.federation
+             * @interface IRaftMessage
+             * @augments konsul.federation.RaftMessage.$Properties
+             * @deprecated Use konsul.federation.RaftMessage.$Properties instead.
+             */
+
+            /**
+             * Shape of a RaftMessage.
+             * @typedef {konsul.federation.RaftMessage.$Properties} konsul.federation.RaftMessage.$Shape
+             */
+
+            /**
+             * Constructs a new RaftMessage.
+             * @memberof konsul.federation
+             * @classdesc Represents a RaftMessage.
+             * @constructor
+             * @param {konsul.federation.RaftMessage.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RaftMessage = function (properties) {
+                this.entries = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RaftMessage type.
+             * @member {konsul.federation.RaftMessage.Type} type
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.type = 0;
+
+            /**
+             * RaftMessage from.
+             * @member {string} from
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.from = "";
+
+            /**
+             * RaftMessage to.
+             * @member {string} to
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.to = "";
+
+            /**
+             * RaftMessage term.
+             * @member {number} term
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage session.
+             * @member {number} session
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.session = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage round.
+             * @member {number} round
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.round = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage isPreVote.
+             * @member {boolean} isPreVote
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.isPreVote = false;
+
+            /**
+             * RaftMessage isTransfer.
+             * @member {boolean} isTransfer
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.isTransfer = false;
+
+            /**
+             * RaftMessage isGranted.
+             * @member {boolean} isGranted
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.isGranted = false;
+
+            /**
+             * RaftMessage lastIndex.
+             * @member {number} lastIndex
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.lastIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage lastTerm.
+             * @member {number} lastTerm
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.lastTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage previousIndex.
+             * @member {number} previousIndex
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.previousIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage previousTerm.
+             * @member {number} previousTerm
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.previousTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage commitIndex.
+             * @member {number} commitIndex
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.commitIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage entries.
+             * @member {Array.<konsul.federation.RaftEntry.$Properties>} entries
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.entries = $util.emptyArray;
+
+            /**
+             * RaftMessage isAccepted.
+             * @member {boolean} isAccepted
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.isAccepted = false;
+
+            /**
+             * RaftMessage index.
+             * @member {number} index
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage hintIndex.
+             * @member {number} hintIndex
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.hintIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage hintTerm.
+             * @member {number} hintTerm
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.hintTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftMessage snapshot.
+             * @member {konsul.federation.RaftSnapshot.$Properties|null|undefined} snapshot
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.snapshot = null;
+
+            /**
+             * RaftMessage isInstalled.
+             * @member {boolean} isInstalled
+             * @memberof konsul.federation.RaftMessage
+             * @instance
+             */
+            RaftMessage.prototype.isInstalled = false;
+
+            /**
+             * Creates a new RaftMessage instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.RaftMessage
+             * @static
+             * @param {konsul.federation.RaftMessage.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.RaftMessage} RaftMessage instance
+             * @type {{
+             *   (properties: konsul.federation.RaftMessage.$Shape): konsul.federation.RaftMessage & konsul.federation.RaftMessage.$Shape;
+             *   (properties?: konsul.federation.RaftMessage.$Properties): konsul.federation.RaftMessage;
+             * }}
+             */
+            RaftMessage.create = function(properties) {
+                return new RaftMessage(properties);
+            };
+
+            /**
+             * Encodes the specified RaftMessage message. Does not implicitly {@link konsul.federation.RaftMessage.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.RaftMessage
+             * @static
+             * @param {konsul.federation.RaftMessage.$Properties} message RaftMessage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RaftMessage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).int32(message.type);
+                if (message.from != null && $Object.hasOwnProperty.call(message, "from") && message.from !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.from);
+                if (message.to != null && $Object.hasOwnProperty.call(message, "to") && message.to !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.to);
+                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.term);
+                if (message.session != null && $Object.hasOwnProperty.call(message, "session") && (typeof message.session === "object" ? message.session.low || message.session.high : message.session !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.session);
+                if (message.round != null && $Object.hasOwnProperty.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.round);
+                if (message.isPreVote != null && $Object.hasOwnProperty.call(message, "isPreVote") && message.isPreVote !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isPreVote);
+                if (message.isTransfer != null && $Object.hasOwnProperty.call(message, "isTransfer") && message.isTransfer !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.isTransfer);
+                if (message.isGranted != null && $Object.hasOwnProperty.call(message, "isGranted") && message.isGranted !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.isGranted);
+                if (message.lastIndex != null && $Object.hasOwnProperty.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.lastIndex);
+                if (message.lastTerm != null && $Object.hasOwnProperty.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.lastTerm);
+                if (message.previousIndex != null && $Object.hasOwnProperty.call(message, "previousIndex") && (typeof message.previousIndex === "object" ? message.previousIndex.low || message.previousIndex.high : message.previousIndex !== 0))
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.previousIndex);
+                if (message.previousTerm != null && $Object.hasOwnProperty.call(message, "previousTerm") && (typeof message.previousTerm === "object" ? message.previousTerm.low || message.previousTerm.high : message.previousTerm !== 0))
+                    writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.previousTerm);
+                if (message.commitIndex != null && $Object.hasOwnProperty.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
+                    writer.uint32(/* id 14, wireType 0 =*/112).uint64(message.commitIndex);
+                if (message.entries != null && message.entries.length)
+                    for (let i = 0; i < message.entries.length; ++i)
+                        $root.konsul.federation.RaftEntry.encode(message.entries[i], writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
+                if (message.isAccepted != null && $Object.hasOwnProperty.call(message, "isAccepted") && message.isAccepted !== false)
+                    writer.uint32(/* id 16, wireType 0 =*/128).bool(message.isAccepted);
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.index);
+                if (message.hintIndex != null && $Object.hasOwnProperty.call(message, "hintIndex") && (typeof message.hintIndex === "object" ? message.hintIndex.low || message.hintIndex.high : message.hintIndex !== 0))
+                    writer.uint32(/* id 18, wireType 0 =*/144).uint64(message.hintIndex);
+                if (message.hintTerm != null && $Object.hasOwnProperty.call(message, "hintTerm") && (typeof message.hintTerm === "object" ? message.hintTerm.low || message.hintTerm.high : message.hintTerm !== 0))
+                    writer.uint32(/* id 19, wireType 0 =*/152).uint64(message.hintTerm);
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                    $root.konsul.federation.RaftSnapshot.encode(message.snapshot, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
+                if (message.isInstalled != null && $Object.hasOwnProperty.call(message, "isInstalled") && message.isInstalled !== false)
+                    writer.uint32(/* id 21, wireType 0 =*/168).bool(message.isInstalled);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RaftMessage message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.RaftMessage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.RaftMessage & konsul.federation.RaftMessage.$Shape} RaftMessage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RaftMessage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.RaftMessage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.type = value;
+                            else
+                                delete message.type;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.from = value;
+                            else
+                                delete message.from;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.to = value;
+                            else
+                                delete message.to;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.session = value;
+                            else
+                                delete message.session;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.round = value;
+                            else
+                                delete message.round;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isPreVote = value;
+                            else
+                                delete message.isPreVote;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isTransfer = value;
+                            else
+                                delete message.isTransfer;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isGranted = value;
+                            else
+                                delete message.isGranted;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.lastIndex = value;
+                            else
+                                delete message.lastIndex;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.lastTerm = value;
+                            else
+                                delete message.lastTerm;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.previousIndex = value;
+                            else
+                                delete message.previousIndex;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.previousTerm = value;
+                            else
+                                delete message.previousTerm;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.commitIndex = value;
+                            else
+                                delete message.commitIndex;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.entries && message.entries.length))
+                                message.entries = [];
+                            message.entries.push($root.konsul.federation.RaftEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isAccepted = value;
+                            else
+                                delete message.isAccepted;
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.hintIndex = value;
+                            else
+                                delete message.hintIndex;
+                            continue;
+                        }
+                    case 19: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.hintTerm = value;
+                            else
+                                delete message.hintTerm;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.snapshot = $root.konsul.federation.RaftSnapshot.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshot);
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isInstalled = value;
+                            else
+                                delete message.isInstalled;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Type enum.
+             * @name konsul.federation.RaftMessage.Type
+             * @enum {number}
+             * @property {number} VOTE_REQUEST=0 VOTE_REQUEST value
+             * @property {number} VOTE_RESPONSE=1 VOTE_RESPONSE value
+             * @property {number} APPEND_REQUEST=2 APPEND_REQUEST value
+             * @property {number} APPEND_RESPONSE=3 APPEND_RESPONSE value
+             * @property {number} HEARTBEAT=4 HEARTBEAT value
+             * @property {number} HEARTBEAT_RESPONSE=5 HEARTBEAT_RESPONSE value
+             * @property {number} SNAPSHOT_OFFER=6 SNAPSHOT_OFFER value
+             * @property {number} SNAPSHOT_RESPONSE=7 SNAPSHOT_RESPONSE value
+             * @property {number} TIMEOUT_NOW=8 TIMEOUT_NOW value
+             */
+            RaftMessage.Type = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "VOTE_REQUEST"] = 0;
+                values[valuesById[1] = "VOTE_RESPONSE"] = 1;
+                values[valuesById[2] = "APPEND_REQUEST"] = 2;
+                values[valuesById[3] = "APPEND_RESPONSE"] = 3;
+                values[valuesById[4] = "HEARTBEAT"] = 4;
+                values[valuesById[5] = "HEARTBEAT_RESPONSE"] = 5;
+                values[valuesById[6] = "SNAPSHOT_OFFER"] = 6;
+                values[valuesById[7] = "SNAPSHOT_RESPONSE"] = 7;
+                values[valuesById[8] = "TIMEOUT_NOW"] = 8;
+                return values;
+            })();
+
+            return RaftMessage;
+        })();
+
+        federation.RaftEntry = (function() {
+
+            /**
+             * Properties of a RaftEntry.
+             * @typedef {Object} konsul.federation.RaftEntry.$Properties
+             * @property {number|null} [term] RaftEntry term
+             * @property {Uint8Array|null} [configuration] RaftEntry configuration
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RaftEntry.
+             * @memberof konsul.federation
+             * @interface IRaftEntry
+             * @augments konsul.federation.RaftEntry.$Properties
+             * @deprecated Use konsul.federation.RaftEntry.$Properties instead.
+             */
+
+            /**
+             * Shape of a RaftEntry.
+             * @typedef {konsul.federation.RaftEntry.$Properties} konsul.federation.RaftEntry.$Shape
+             */
+
+            /**
+             * Constructs a new RaftEntry.
+             * @memberof konsul.federation
+             * @classdesc Represents a RaftEntry.
+             * @constructor
+             * @param {konsul.federation.RaftEntry.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RaftEntry = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RaftEntry term.
+             * @member {number} term
+             * @memberof konsul.federation.RaftEntry
+             * @instance
+             */
+            RaftEntry.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftEntry configuration.
+             * @member {Uint8Array} configuration
+             * @memberof konsul.federation.RaftEntry
+             * @instance
+             */
+            RaftEntry.prototype.configuration = $util.newBuffer([]);
+
+            /**
+             * Creates a new RaftEntry instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.RaftEntry
+             * @static
+             * @param {konsul.federation.RaftEntry.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.RaftEntry} RaftEntry instance
+             * @type {{
+             *   (properties: konsul.federation.RaftEntry.$Shape): konsul.federation.RaftEntry & konsul.federation.RaftEntry.$Shape;
+             *   (properties?: konsul.federation.RaftEntry.$Properties): konsul.federation.RaftEntry;
+             * }}
+             */
+            RaftEntry.create = function(properties) {
+                return new RaftEntry(properties);
+            };
+
+            /**
+             * Encodes the specified RaftEntry message. Does not implicitly {@link konsul.federation.RaftEntry.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.RaftEntry
+             * @static
+             * @param {konsul.federation.RaftEntry.$Properties} message RaftEntry message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RaftEntry.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.term);
+                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration") && message.configuration.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.configuration);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RaftEntry message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.RaftEntry
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.RaftEntry & konsul.federation.RaftEntry.$Shape} RaftEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RaftEntry.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.RaftEntry();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.configuration = value;
+                            else
+                                delete message.configuration;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RaftEntry;
+        })();
+
+        federation.RaftSnapshot = (function() {
+
+            /**
+             * Properties of a RaftSnapshot.
+             * @typedef {Object} konsul.federation.RaftSnapshot.$Properties
+             * @property {string|null} [id] RaftSnapshot id
+             * @property {number|null} [index] RaftSnapshot index
+             * @property {number|null} [term] RaftSnapshot term
+             * @property {Uint8Array|null} [configuration] RaftSnapshot configuration
+             * @property {number|null} [configurationIndex] RaftSnapshot configurationIndex
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RaftSnapshot.
+             * @memberof konsul.federation
+             * @interface IRaftSnapshot
+             * @augments konsul.federation.RaftSnapshot.$Properties
+             * @deprecated Use konsul.federation.RaftSnapshot.$Properties instead.
+             */
+
+            /**
+             * Shape of a RaftSnapshot.
+             * @typedef {konsul.federation.RaftSnapshot.$Properties} konsul.federation.RaftSnapshot.$Shape
+             */
+
+            /**
+             * Constructs a new RaftSnapshot.
+             * @memberof konsul.federation
+             * @classdesc Represents a RaftSnapshot.
+             * @constructor
+             * @param {konsul.federation.RaftSnapshot.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RaftSnapshot = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RaftSnapshot id.
+             * @member {string} id
+             * @memberof konsul.federation.RaftSnapshot
+             * @instance
+             */
+            RaftSnapshot.prototype.id = "";
+
+            /**
+             * RaftSnapshot index.
+             * @member {number} index
+             * @memberof konsul.federation.RaftSnapshot
+             * @instance
+             */
+            RaftSnapshot.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftSnapshot term.
+             * @member {number} term
+             * @memberof konsul.federation.RaftSnapshot
+             * @instance
+             */
+            RaftSnapshot.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RaftSnapshot configuration.
+             * @member {Uint8Array} configuration
+             * @memberof konsul.federation.RaftSnapshot
+             * @instance
+             */
+            RaftSnapshot.prototype.configuration = $util.newBuffer([]);
+
+            /**
+             * RaftSnapshot configurationIndex.
+             * @member {number} configurationIndex
+             * @memberof konsul.federation.RaftSnapshot
+             * @instance
+             */
+            RaftSnapshot.prototype.configurationIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new RaftSnapshot instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.RaftSnapshot
+             * @static
+             * @param {konsul.federation.RaftSnapshot.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.RaftSnapshot} RaftSnapshot instance
+             * @type {{
+             *   (properties: konsul.federation.RaftSnapshot.$Shape): konsul.federation.RaftSnapshot & konsul.federation.RaftSnapshot.$Shape;
+             *   (properties?: konsul.federation.RaftSnapshot.$Properties): konsul.federation.RaftSnapshot;
+             * }}
+             */
+            RaftSnapshot.create = function(properties) {
+                return new RaftSnapshot(properties);
+            };
+
+            /**
+             * Encodes the specified RaftSnapshot message. Does not implicitly {@link konsul.federation.RaftSnapshot.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.RaftSnapshot
+             * @static
+             * @param {konsul.federation.RaftSnapshot.$Properties} message RaftSnapshot message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RaftSnapshot.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.index);
+                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.term);
+                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration") && message.configuration.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.configuration);
+                if (message.configurationIndex != null && $Object.hasOwnProperty.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.configurationIndex);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RaftSnapshot message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.RaftSnapshot
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.RaftSnapshot & konsul.federation.RaftSnapshot.$Shape} RaftSnapshot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RaftSnapshot.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.RaftSnapshot();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.configuration = value;
+                            else
+                                delete message.configuration;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.configurationIndex = value;
+                            else
+                                delete message.configurationIndex;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RaftSnapshot;
+        })();
+
+        federation.VoterState = (function() {
+
+            /**
+             * Properties of a VoterState.
+             * @typedef {Object} konsul.federation.VoterState.$Properties
+             * @property {string|null} [id] VoterState id
+             * @property {number|null} [saveCount] VoterState saveCount
+             * @property {number|null} [term] VoterState term
+             * @property {string|null} [votedFor] VoterState votedFor
+             * @property {number|null} [commitIndex] VoterState commitIndex
+             * @property {konsul.federation.RaftSnapshot.$Properties|null} [snapshot] VoterState snapshot
+             * @property {Array.<konsul.federation.RaftEntry.$Properties>|null} [entries] VoterState entries
+             * @property {number|null} [claimTerm] VoterState claimTerm
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a VoterState.
+             * @memberof konsul.federation
+             * @interface IVoterState
+             * @augments konsul.federation.VoterState.$Properties
+             * @deprecated Use konsul.federation.VoterState.$Properties instead.
+             */
+
+            /**
+             * Shape of a VoterState.
+             * @typedef {konsul.federation.VoterState.$Properties} konsul.federation.VoterState.$Shape
+             */
+
+            /**
+             * Constructs a new VoterState.
+             * @memberof konsul.federation
+             * @classdesc Represents a VoterState.
+             * @constructor
+             * @param {konsul.federation.VoterState.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const VoterState = function (properties) {
+                this.entries = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * VoterState id.
+             * @member {string} id
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.id = "";
+
+            /**
+             * VoterState saveCount.
+             * @member {number} saveCount
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.saveCount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * VoterState term.
+             * @member {number} term
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * VoterState votedFor.
+             * @member {string|null|undefined} votedFor
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.votedFor = null;
+
+            /**
+             * VoterState commitIndex.
+             * @member {number} commitIndex
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.commitIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * VoterState snapshot.
+             * @member {konsul.federation.RaftSnapshot.$Properties|null|undefined} snapshot
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.snapshot = null;
+
+            /**
+             * VoterState entries.
+             * @member {Array.<konsul.federation.RaftEntry.$Properties>} entries
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.entries = $util.emptyArray;
+
+            /**
+             * VoterState claimTerm.
+             * @member {number} claimTerm
+             * @memberof konsul.federation.VoterState
+             * @instance
+             */
+            VoterState.prototype.claimTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VoterState.prototype, "_votedFor", {
+                get: $util.oneOfGetter($oneOfFields = ["votedFor"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new VoterState instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.VoterState
+             * @static
+             * @param {konsul.federation.VoterState.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.VoterState} VoterState instance
+             * @type {{
+             *   (properties: konsul.federation.VoterState.$Shape): konsul.federation.VoterState & konsul.federation.VoterState.$Shape;
+             *   (properties?: konsul.federation.VoterState.$Properties): konsul.federation.VoterState;
+             * }}
+             */
+            VoterState.create = function(properties) {
+                return new VoterState(properties);
+            };
+
+            /**
+             * Encodes the specified VoterState message. Does not implicitly {@link konsul.federation.VoterState.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.VoterState
+             * @static
+             * @param {konsul.federation.VoterState.$Properties} message VoterState message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            VoterState.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.saveCount != null && $Object.hasOwnProperty.call(message, "saveCount") && (typeof message.saveCount === "object" ? message.saveCount.low || message.saveCount.high : message.saveCount !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.saveCount);
+                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.term);
+                if (message.votedFor != null && $Object.hasOwnProperty.call(message, "votedFor"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.votedFor);
+                if (message.commitIndex != null && $Object.hasOwnProperty.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.commitIndex);
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                    $root.konsul.federation.RaftSnapshot.encode(message.snapshot, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.entries != null && message.entries.length)
+                    for (let i = 0; i < message.entries.length; ++i)
+                        $root.konsul.federation.RaftEntry.encode(message.entries[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.claimTerm != null && $Object.hasOwnProperty.call(message, "claimTerm") && (typeof message.claimTerm === "object" ? message.claimTerm.low || message.claimTerm.high : message.claimTerm !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.claimTerm);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a VoterState message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.VoterState
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.VoterState & konsul.federation.VoterState.$Shape} VoterState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            VoterState.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.VoterState();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.saveCount = value;
+                            else
+                                delete message.saveCount;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.votedFor = reader.stringVerify();
+                            message._votedFor = "votedFor";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.commitIndex = value;
+                            else
+                                delete message.commitIndex;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.snapshot = $root.konsul.federation.RaftSnapshot.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshot);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.entries && message.entries.length))
+                                message.entries = [];
+                            message.entries.push($root.konsul.federation.RaftEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.claimTerm = value;
+                            else
+                                delete message.claimTerm;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VoterState;
         })();
 
         federation.Ask = (function() {
@@ -2378,6 +3986,7 @@ export const konsul = $root.konsul = (() => {
              * @property {boolean|null} [isChangesFirst] ReplicationRequest isChangesFirst
              * @property {Uint8Array|null} [known] ReplicationRequest known
              * @property {boolean|null} [isPreview] ReplicationRequest isPreview
+             * @property {string|null} [voterId] ReplicationRequest voterId
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2563,6 +4172,14 @@ export const konsul = $root.konsul = (() => {
              */
             ReplicationRequest.prototype.isPreview = false;
 
+            /**
+             * ReplicationRequest voterId.
+             * @member {string} voterId
+             * @memberof konsul.federation.ReplicationRequest
+             * @instance
+             */
+            ReplicationRequest.prototype.voterId = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -2673,6 +4290,8 @@ export const konsul = $root.konsul = (() => {
                     writer.uint32(/* id 21, wireType 2 =*/170).bytes(message.known);
                 if (message.isPreview != null && $Object.hasOwnProperty.call(message, "isPreview") && message.isPreview !== false)
                     writer.uint32(/* id 22, wireType 0 =*/176).bool(message.isPreview);
+                if (message.voterId != null && $Object.hasOwnProperty.call(message, "voterId") && message.voterId !== "")
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.voterId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2872,6 +4491,15 @@ export const konsul = $root.konsul = (() => {
                                 message.isPreview = value;
                             else
                                 delete message.isPreview;
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.voterId = value;
+                            else
+                                delete message.voterId;
                             continue;
                         }
                     }
@@ -4434,7 +6062,15 @@ export const konsul = $root.konsul = (() => {
              * @property {konsul.federation.Restore.$Properties|null} [restore] RoleCommand restore
              * @property {konsul.federation.Reap.$Properties|null} [reap] RoleCommand reap
              * @property {konsul.federation.Settle.$Properties|null} [settle] RoleCommand settle
-             * @property {"found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle"} [action] RoleCommand action
+             * @property {boolean|null} [startElections] RoleCommand startElections
+             * @property {boolean|null} [stopElections] RoleCommand stopElections
+             * @property {boolean|null} [joinGroup] RoleCommand joinGroup
+             * @property {string|null} [leaveGroup] RoleCommand leaveGroup
+             * @property {konsul.federation.VoterState.$Properties|null} [saveVoter] RoleCommand saveVoter
+             * @property {konsul.federation.Lead.$Properties|null} [lead] RoleCommand lead
+             * @property {string|null} [skip] RoleCommand skip
+             * @property {number|null} [promoteWithoutMajority] RoleCommand promoteWithoutMajority
+             * @property {"found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle"|"startElections"|"stopElections"|"joinGroup"|"leaveGroup"|"saveVoter"|"lead"|"skip"|"promoteWithoutMajority"} [action] RoleCommand action
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -4467,9 +6103,17 @@ export const konsul = $root.konsul = (() => {
              *   restore?: konsul.federation.Restore.$Shape|null;
              *   reap?: konsul.federation.Reap.$Shape|null;
              *   settle?: konsul.federation.Settle.$Shape|null;
+             *   startElections?: boolean|null;
+             *   stopElections?: boolean|null;
+             *   joinGroup?: boolean|null;
+             *   leaveGroup?: string|null;
+             *   saveVoter?: konsul.federation.VoterState.$Shape|null;
+             *   lead?: konsul.federation.Lead.$Shape|null;
+             *   skip?: string|null;
+             *   promoteWithoutMajority?: number|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ action?: undefined; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "found"; found: konsul.federation.Found.$Shape; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "admit"; found?: null; admit: konsul.federation.Admit.$Shape; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "join"; found?: null; admit?: null; join: konsul.federation.Joined.$Shape; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "remove"; found?: null; admit?: null; join?: null; remove: konsul.federation.Remove.$Shape; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "hear"; found?: null; admit?: null; join?: null; remove?: null; hear: konsul.federation.Hear.$Shape; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "promote"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote: konsul.federation.Promote.$Shape; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "freeze"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze: konsul.federation.Freeze.$Shape; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "thaw"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw: string; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "handOver"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver: konsul.federation.HandOver.$Shape; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "write"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write: konsul.federation.GlobalWrite.$Shape; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "apply"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply: konsul.federation.TakeOver.$Shape; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "merge"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge: konsul.federation.TakeOver.$Shape; coldStart?: null; restore?: null; reap?: null; settle?: null }|{ action?: "coldStart"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart: konsul.federation.ColdStart.$Shape; restore?: null; reap?: null; settle?: null }|{ action?: "restore"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore: konsul.federation.Restore.$Shape; reap?: null; settle?: null }|{ action?: "reap"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap: konsul.federation.Reap.$Shape; settle?: null }|{ action?: "settle"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle: konsul.federation.Settle.$Shape })
+             *   ({ action?: undefined; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "found"; found: konsul.federation.Found.$Shape; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "admit"; found?: null; admit: konsul.federation.Admit.$Shape; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "join"; found?: null; admit?: null; join: konsul.federation.Joined.$Shape; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "remove"; found?: null; admit?: null; join?: null; remove: konsul.federation.Remove.$Shape; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "hear"; found?: null; admit?: null; join?: null; remove?: null; hear: konsul.federation.Hear.$Shape; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "promote"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote: konsul.federation.Promote.$Shape; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "freeze"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze: konsul.federation.Freeze.$Shape; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "thaw"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw: string; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "handOver"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver: konsul.federation.HandOver.$Shape; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "write"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write: konsul.federation.GlobalWrite.$Shape; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "apply"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply: konsul.federation.TakeOver.$Shape; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "merge"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge: konsul.federation.TakeOver.$Shape; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "coldStart"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart: konsul.federation.ColdStart.$Shape; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "restore"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore: konsul.federation.Restore.$Shape; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "reap"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap: konsul.federation.Reap.$Shape; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "settle"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle: konsul.federation.Settle.$Shape; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "startElections"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections: boolean; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "stopElections"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections: boolean; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "joinGroup"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup: boolean; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "leaveGroup"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup: string; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "saveVoter"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter: konsul.federation.VoterState.$Shape; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "lead"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead: konsul.federation.Lead.$Shape; skip?: null; promoteWithoutMajority?: null }|{ action?: "skip"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip: string; promoteWithoutMajority?: null }|{ action?: "promoteWithoutMajority"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority: number })
              * )} konsul.federation.RoleCommand.$Shape
              */
 
@@ -4633,17 +6277,81 @@ export const konsul = $root.konsul = (() => {
              */
             RoleCommand.prototype.settle = null;
 
+            /**
+             * RoleCommand startElections.
+             * @member {boolean|null|undefined} startElections
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.startElections = null;
+
+            /**
+             * RoleCommand stopElections.
+             * @member {boolean|null|undefined} stopElections
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.stopElections = null;
+
+            /**
+             * RoleCommand joinGroup.
+             * @member {boolean|null|undefined} joinGroup
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.joinGroup = null;
+
+            /**
+             * RoleCommand leaveGroup.
+             * @member {string|null|undefined} leaveGroup
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.leaveGroup = null;
+
+            /**
+             * RoleCommand saveVoter.
+             * @member {konsul.federation.VoterState.$Properties|null|undefined} saveVoter
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.saveVoter = null;
+
+            /**
+             * RoleCommand lead.
+             * @member {konsul.federation.Lead.$Properties|null|undefined} lead
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.lead = null;
+
+            /**
+             * RoleCommand skip.
+             * @member {string|null|undefined} skip
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.skip = null;
+
+            /**
+             * RoleCommand promoteWithoutMajority.
+             * @member {number|null|undefined} promoteWithoutMajority
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.promoteWithoutMajority = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * RoleCommand action.
-             * @member {"found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle"|undefined} action
+             * @member {"found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle"|"startElections"|"stopElections"|"joinGroup"|"leaveGroup"|"saveVoter"|"lead"|"skip"|"promoteWithoutMajority"|undefined} action
              * @memberof konsul.federation.RoleCommand
              * @instance
              */
             $Object.defineProperty(RoleCommand.prototype, "action", {
-                get: $util.oneOfGetter($oneOfFields = ["found", "admit", "join", "remove", "hear", "promote", "freeze", "thaw", "handOver", "write", "apply", "merge", "coldStart", "restore", "reap", "settle"]),
+                get: $util.oneOfGetter($oneOfFields = ["found", "admit", "join", "remove", "hear", "promote", "freeze", "thaw", "handOver", "write", "apply", "merge", "coldStart", "restore", "reap", "settle", "startElections", "stopElections", "joinGroup", "leaveGroup", "saveVoter", "lead", "skip", "promoteWithoutMajority"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4716,6 +6424,22 @@ export const konsul = $root.konsul = (() => {
                     $root.konsul.federation.Reap.encode(message.reap, writer.uint32(/* id 17, wireType 2 =*/138).fork(), _depth + 1).ldelim();
                 if (message.settle != null && $Object.hasOwnProperty.call(message, "settle"))
                     $root.konsul.federation.Settle.encode(message.settle, writer.uint32(/* id 18, wireType 2 =*/146).fork(), _depth + 1).ldelim();
+                if (message.startElections != null && $Object.hasOwnProperty.call(message, "startElections"))
+                    writer.uint32(/* id 19, wireType 0 =*/152).bool(message.startElections);
+                if (message.stopElections != null && $Object.hasOwnProperty.call(message, "stopElections"))
+                    writer.uint32(/* id 20, wireType 0 =*/160).bool(message.stopElections);
+                if (message.joinGroup != null && $Object.hasOwnProperty.call(message, "joinGroup"))
+                    writer.uint32(/* id 21, wireType 0 =*/168).bool(message.joinGroup);
+                if (message.leaveGroup != null && $Object.hasOwnProperty.call(message, "leaveGroup"))
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.leaveGroup);
+                if (message.saveVoter != null && $Object.hasOwnProperty.call(message, "saveVoter"))
+                    $root.konsul.federation.VoterState.encode(message.saveVoter, writer.uint32(/* id 23, wireType 2 =*/186).fork(), _depth + 1).ldelim();
+                if (message.lead != null && $Object.hasOwnProperty.call(message, "lead"))
+                    $root.konsul.federation.Lead.encode(message.lead, writer.uint32(/* id 24, wireType 2 =*/194).fork(), _depth + 1).ldelim();
+                if (message.skip != null && $Object.hasOwnProperty.call(message, "skip"))
+                    writer.uint32(/* id 25, wireType 2 =*/202).string(message.skip);
+                if (message.promoteWithoutMajority != null && $Object.hasOwnProperty.call(message, "promoteWithoutMajority"))
+                    writer.uint32(/* id 26, wireType 0 =*/208).uint32(message.promoteWithoutMajority);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4889,6 +6613,62 @@ export const konsul = $root.konsul = (() => {
                             message.action = "settle";
                             continue;
                         }
+                    case 19: {
+                            if (wireType !== 0)
+                                break;
+                            message.startElections = reader.bool();
+                            message.action = "startElections";
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            message.stopElections = reader.bool();
+                            message.action = "stopElections";
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            message.joinGroup = reader.bool();
+                            message.action = "joinGroup";
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            message.leaveGroup = reader.stringVerify();
+                            message.action = "leaveGroup";
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            message.saveVoter = $root.konsul.federation.VoterState.decode(reader, reader.size(), $undefined, _depth + 1, message.saveVoter);
+                            message.action = "saveVoter";
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 2)
+                                break;
+                            message.lead = $root.konsul.federation.Lead.decode(reader, reader.size(), $undefined, _depth + 1, message.lead);
+                            message.action = "lead";
+                            continue;
+                        }
+                    case 25: {
+                            if (wireType !== 2)
+                                break;
+                            message.skip = reader.stringVerify();
+                            message.action = "skip";
+                            continue;
+                        }
+                    case 26: {
+                            if (wireType !== 0)
+                                break;
+                            message.promoteWithoutMajority = reader.uint32();
+                            message.action = "promoteWithoutMajority";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4907,6 +6687,195 @@ export const konsul = $root.konsul = (() => {
             };
 
             return RoleCommand;
+        })();
+
+        federation.Lead = (function() {
+
+            /**
+             * Properties of a Lead.
+             * @typedef {Object} konsul.federation.Lead.$Properties
+             * @property {number|null} [term] Lead term
+             * @property {konsul.federation.FederationRecord.$Properties|null} [rival] Lead rival
+             * @property {boolean|null} [isPlanned] Lead isPlanned
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Lead.
+             * @memberof konsul.federation
+             * @interface ILead
+             * @augments konsul.federation.Lead.$Properties
+             * @deprecated Use konsul.federation.Lead.$Properties instead.
+             */
+
+            /**
+             * Shape of a Lead.
+             * @typedef {konsul.federation.Lead.$Properties} konsul.federation.Lead.$Shape
+             */
+
+            /**
+             * Constructs a new Lead.
+             * @memberof konsul.federation
+             * @classdesc Represents a Lead.
+             * @constructor
+             * @param {konsul.federation.Lead.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Lead = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Lead term.
+             * @member {number} term
+             * @memberof konsul.federation.Lead
+             * @instance
+             */
+            Lead.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Lead rival.
+             * @member {konsul.federation.FederationRecord.$Properties|null|undefined} rival
+             * @memberof konsul.federation.Lead
+             * @instance
+             */
+            Lead.prototype.rival = null;
+
+            /**
+             * Lead isPlanned.
+             * @member {boolean} isPlanned
+             * @memberof konsul.federation.Lead
+             * @instance
+             */
+            Lead.prototype.isPlanned = false;
+
+            /**
+             * Creates a new Lead instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.Lead
+             * @static
+             * @param {konsul.federation.Lead.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.Lead} Lead instance
+             * @type {{
+             *   (properties: konsul.federation.Lead.$Shape): konsul.federation.Lead & konsul.federation.Lead.$Shape;
+             *   (properties?: konsul.federation.Lead.$Properties): konsul.federation.Lead;
+             * }}
+             */
+            Lead.create = function(properties) {
+                return new Lead(properties);
+            };
+
+            /**
+             * Encodes the specified Lead message. Does not implicitly {@link konsul.federation.Lead.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.Lead
+             * @static
+             * @param {konsul.federation.Lead.$Properties} message Lead message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Lead.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.term);
+                if (message.rival != null && $Object.hasOwnProperty.call(message, "rival"))
+                    $root.konsul.federation.FederationRecord.encode(message.rival, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.isPlanned != null && $Object.hasOwnProperty.call(message, "isPlanned") && message.isPlanned !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isPlanned);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Lead message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.Lead
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.Lead & konsul.federation.Lead.$Shape} Lead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Lead.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.Lead();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.rival = $root.konsul.federation.FederationRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.rival);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isPlanned = value;
+                            else
+                                delete message.isPlanned;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Lead;
         })();
 
         federation.Found = (function() {
@@ -7819,6 +9788,7 @@ export const konsul = $root.konsul = (() => {
              * @property {number|null} [revision] RoleState revision
              * @property {konsul.federation.Version.$Properties|null} [origin] RoleState origin
              * @property {konsul.federation.Removal.$Properties|null} [removal] RoleState removal
+             * @property {konsul.federation.VoterState.$Properties|null} [voter] RoleState voter
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -7924,6 +9894,14 @@ export const konsul = $root.konsul = (() => {
             RoleState.prototype.removal = null;
 
             /**
+             * RoleState voter.
+             * @member {konsul.federation.VoterState.$Properties|null|undefined} voter
+             * @memberof konsul.federation.RoleState
+             * @instance
+             */
+            RoleState.prototype.voter = null;
+
+            /**
              * Creates a new RoleState instance using the specified properties.
              * @function create
              * @memberof konsul.federation.RoleState
@@ -7974,6 +9952,8 @@ export const konsul = $root.konsul = (() => {
                     $root.konsul.federation.Version.encode(message.origin, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.removal != null && $Object.hasOwnProperty.call(message, "removal"))
                     $root.konsul.federation.Removal.encode(message.removal, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                if (message.voter != null && $Object.hasOwnProperty.call(message, "voter"))
+                    $root.konsul.federation.VoterState.encode(message.voter, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8075,6 +10055,12 @@ export const konsul = $root.konsul = (() => {
                             if (wireType !== 2)
                                 break;
                             message.removal = $root.konsul.federation.Removal.decode(reader, reader.size(), $undefined, _depth + 1, message.removal);
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.voter = $root.konsul.federation.VoterState.decode(reader, reader.size(), $undefined, _depth + 1, message.voter);
                             continue;
                         }
                     }
@@ -8545,6 +10531,7 @@ export const konsul = $root.konsul = (() => {
              * @property {number} RESTORED=1 RESTORED value
              * @property {number} BEHIND=2 BEHIND value
              * @property {number} PROMOTION=3 PROMOTION value
+             * @property {number} ELECTION=4 ELECTION value
              */
             Closed.Reason = (function() {
                 const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -8552,6 +10539,7 @@ export const konsul = $root.konsul = (() => {
                 values[valuesById[1] = "RESTORED"] = 1;
                 values[valuesById[2] = "BEHIND"] = 2;
                 values[valuesById[3] = "PROMOTION"] = 3;
+                values[valuesById[4] = "ELECTION"] = 4;
                 return values;
             })();
 

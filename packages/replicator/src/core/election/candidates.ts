@@ -1,0 +1,69 @@
+import type { CoreParts } from '../core-parts.js';
+import type { Beat } from '../messages.js';
+import type { Candidate } from './plan-voters.js';
+
+/** A datacenter's offer counts for this many heartbeat intervals. */
+const RECENT_BEATS = 4;
+
+/** Remembers from the other members' heartbeats which of them offer to vote. */
+export class Candidates {
+  readonly #parts: CoreParts;
+  readonly #beats: Map<string, { readonly beat: Beat; readonly atMs: number }> = new Map();
+  #sinceMs: number | undefined;
+
+  constructor(parts: CoreParts) {
+    this.#parts = parts;
+  }
+
+  begin(nowMs: number): void {
+    this.#sinceMs ??= nowMs;
+  }
+
+  note(datacenter: string, beat: Beat, nowMs: number): void {
+    if (this.#isMember(datacenter)) this.#beats.set(datacenter, { beat, atMs: nowMs });
+  }
+
+  /** Whether this leader has listened long enough to have heard every reachable member. */
+  isComplete(nowMs: number): boolean {
+    return (this.#sinceMs ?? nowMs) <= this.#recentSinceMs(nowMs);
+  }
+
+  /** The members that have sent a heartbeat recently, by name. */
+  recent(nowMs: number): ReadonlyMap<string, Candidate> {
+    const group = this.#parts.state.record?.group?.id;
+    const recent = new Map<string, Candidate>();
+    for (const [datacenter, { beat, atMs }] of this.#beats) {
+      if (atMs < this.#recentSinceMs(nowMs) || !this.#isMember(datacenter)) continue;
+      const id = beat.record.group?.id === group ? beat.voter?.id : undefined;
+      recent.set(datacenter, { offer: beat.offer, id });
+    }
+    return recent;
+  }
+
+  offering(nowMs: number): readonly string[] {
+    const { datacenter, announced } = this.#parts;
+    const others = [...this.recent(nowMs)].flatMap(([name, { offer }]) => (offer ? [name] : []));
+    return [...others, ...(announced.offer ? [datacenter] : [])].sort();
+  }
+
+  /** Whether a datacenter's last heartbeat, however old, said that it is a witness. */
+  isWitness(datacenter: string): boolean {
+    const isOwn = datacenter === this.#parts.datacenter;
+    const { offer } = (isOwn ? this.#parts.announced : this.#beats.get(datacenter)?.beat) ?? {};
+    return offer === 'witness';
+  }
+
+  /** Whether a datacenter's calls arrive. One lost heartbeat holds the next back for a whole timeout. */
+  hasCalled(datacenter: string, nowMs: number): boolean {
+    const atMs = this.#beats.get(datacenter)?.atMs ?? this.#sinceMs ?? nowMs;
+    return atMs + this.#parts.config.callTimeoutMs >= this.#recentSinceMs(nowMs);
+  }
+
+  #recentSinceMs(nowMs: number): number {
+    return nowMs - RECENT_BEATS * this.#parts.config.beatIntervalMs;
+  }
+
+  #isMember(datacenter: string): boolean {
+    return this.#parts.state.record?.members.includes(datacenter) === true;
+  }
+}

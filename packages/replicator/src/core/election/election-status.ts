@@ -1,0 +1,67 @@
+import type { RaftStatus } from '@konsul/raft/core';
+import { GROUP_CONFIG } from './group-member.js';
+import { datacenterOf } from './voter-state.js';
+
+/** A datacenter that votes in the elections of the primary. */
+export interface VoterStatus {
+  readonly id: string;
+  readonly datacenter: string;
+  /** False also if the datacenter has sent no heartbeat since this leader began. */
+  readonly isWitness: boolean;
+  /** Whether the voter follows this leader; undefined unless this datacenter leads the group. */
+  readonly isReachable: boolean | undefined;
+}
+
+/** The group that elects the primary, as one datacenter sees it. */
+export interface ElectionStatus {
+  /** Empty if this datacenter is no member of the group. */
+  readonly voters: readonly VoterStatus[];
+  /** The datacenter that leads the group; undefined if none is known. */
+  readonly leader: string | undefined;
+  readonly term: number;
+  /** Whether this datacenter is the primary, and no other can be elected at this moment. */
+  readonly hasLease: boolean;
+  /**
+   * How many more datacenters may be lost before global writes stop; undefined unless this
+   * datacenter leads the group.
+   */
+  readonly failureTolerance: number | undefined;
+}
+
+interface StatusFacts {
+  readonly raft: RaftStatus | undefined;
+  readonly hasLease: boolean;
+  readonly isWitness: (datacenter: string) => boolean;
+  readonly nowMs: number;
+}
+
+export function electionStatusOf({
+  raft,
+  hasLease,
+  isWitness,
+  nowMs,
+}: StatusFacts): ElectionStatus {
+  const voters = (raft?.configuration.voters ?? []).map(({ id }): VoterStatus => {
+    const datacenter = datacenterOf(id);
+    const isReachable = raft?.role === 'leader' ? follows(raft, id, nowMs) : undefined;
+    return { id, datacenter, isWitness: isWitness(datacenter), isReachable };
+  });
+  const reachable = voters.filter(({ isReachable }) => isReachable === true);
+  const spareCount = reachable.length - (Math.floor(voters.length / 2) + 1);
+  const successorCount = reachable.filter((voter) => !voter.isWitness).length - 1;
+  return {
+    voters: voters.sort((one, other) => (one.datacenter < other.datacenter ? -1 : 1)),
+    leader: raft?.leader === undefined ? undefined : datacenterOf(raft.leader),
+    term: raft?.term ?? 0,
+    hasLease,
+    failureTolerance:
+      raft?.role === 'leader' ? Math.max(0, Math.min(spareCount, successorCount)) : undefined,
+  };
+}
+
+/** A new leader counts every peer as in contact, so the peer must also have acknowledged an entry. */
+function follows(raft: RaftStatus, id: string, nowMs: number): boolean {
+  const peer = raft.peers.find((one) => one.id === id);
+  if (peer === undefined) return id === raft.id;
+  return peer.matchIndex > 0 && nowMs - peer.contactAtMs < GROUP_CONFIG.checkQuorumTimeoutMs;
+}

@@ -1,0 +1,311 @@
+import { allMembers, type RaftStatus } from '@konsul/raft/core';
+import { compareClaims } from '../claim.js';
+import type { CoreParts } from '../core-parts.js';
+import type { Durability } from '../durability.js';
+import { syncedVersionOf } from '../history.js';
+import type { Beat, GroupMessages, ResponseMessage } from '../messages.js';
+import { type FederationRecord, hasElections, isUnelected } from '../record.js';
+import type { CommitResult } from '../replicator-io.js';
+import { keepsClaim } from '../role/electing.js';
+import type { ElectionAction, RoleAction, RoleRefusal } from '../role-command.js';
+import { isOpen, isPrimary } from '../role-state.js';
+import type { Version } from '../version.js';
+import { Candidates } from './candidates.js';
+import { type ElectionStatus, electionStatusOf } from './election-status.js';
+import { GroupMember, type MemberListener } from './group-member.js';
+import { GroupTransport } from './group-transport.js';
+import { planVoters, VOTERS_MIN } from './plan-voters.js';
+import { datacenterOf, isMajority } from './voter-state.js';
+
+/**
+ * Global writes wait while a majority has lacked a write for this long. That bounds the writes
+ * which are lost with the primary.
+ */
+const UNHELD_MS_MAX = 5_000;
+/** The pause after a step that failed, or whose result is not known yet. */
+const RETRY_MS = 250;
+
+/** A call that carries Raft messages. */
+interface GroupCall {
+  readonly from: string;
+  readonly requestId: number;
+  readonly message: GroupMessages;
+}
+
+/**
+ * Runs this datacenter's part in the elections of the primary. A Raft group of datacenters chooses
+ * the leader, gives it a lease, and agrees on the voters. The leader then makes itself the primary
+ * by the action `lead`.
+ */
+export class Election {
+  readonly #parts: CoreParts;
+  readonly #durability: Durability;
+  readonly #candidates: Candidates;
+  #group: { readonly member: GroupMember; readonly transport: GroupTransport } | undefined;
+  /** The proposed action. There is at most one, since each depends on the result of the last. */
+  #commandId: number | undefined;
+  #nextStepAtMs = Number.NEGATIVE_INFINITY;
+  #nextStartAtMs = Number.NEGATIVE_INFINITY;
+  /** The highest claim heard that nobody elected. */
+  #rival: FederationRecord | undefined;
+  /** The token of the planned switch whose target has proven that it holds all writes. */
+  #provenToken: string | undefined;
+  /** The term that a planned switch to this datacenter begins. */
+  #plannedTerm: number | undefined;
+  /** The newest version when the last change of the group was committed. */
+  #lastChange: { readonly key: string; readonly version: Version } | undefined;
+
+  constructor(parts: CoreParts, durability: Durability) {
+    this.#parts = parts;
+    this.#durability = durability;
+    this.#candidates = new Candidates(parts);
+  }
+
+  nextDeadlineMs(): number | undefined {
+    if (this.#group === undefined) return undefined;
+    const { member, transport } = this.#group;
+    const never = Number.POSITIVE_INFINITY;
+    const deadlineMs = Math.min(
+      member.nextDeadlineMs() ?? never,
+      transport.nextDeadlineMs() ?? never,
+    );
+    return deadlineMs === never ? undefined : deadlineMs;
+  }
+
+  status(nowMs: number): ElectionStatus | undefined {
+    if (!hasElections(this.#parts.state.record)) return undefined;
+    return electionStatusOf({
+      raft: this.#group?.member.status(),
+      hasLease: this.hasLease(nowMs),
+      isWitness: (datacenter) => this.#candidates.isWitness(datacenter),
+      nowMs,
+    });
+  }
+
+  offering(nowMs: number): readonly string[] {
+    return this.#candidates.offering(nowMs);
+  }
+
+  hasLease(nowMs: number): boolean {
+    const { state, datacenter } = this.#parts;
+    if (!hasElections(state.record)) return true;
+    const member = this.#group?.member;
+    const term = member?.id === state.voter?.id ? member?.leasedTerm(nowMs) : undefined;
+    return term !== undefined && keepsClaim(state, datacenter, term);
+  }
+
+  refusalOf(action: RoleAction, nowMs: number): RoleRefusal | undefined {
+    const { state, datacenter } = this.#parts;
+    // The reducer has the better reason if this datacenter accepts no writes anyway.
+    if (!hasElections(state.record) || !isOpen(state, datacenter)) return undefined;
+    if (action.type !== 'write' && action.type !== 'freeze' && action.type !== 'remove') {
+      return undefined;
+    }
+    if (!this.hasLease(nowMs)) return 'no-majority';
+    if (action.type === 'write') {
+      return this.#durability.unheldAgeMs(nowMs) > UNHELD_MS_MAX ? 'majority-behind' : undefined;
+    }
+    const voters = this.status(nowMs)?.voters ?? [];
+    if (action.type === 'freeze') {
+      const isAble = voters.some((one) => one.datacenter === action.to && !one.isWitness);
+      return isAble || !state.record?.members.includes(action.to) ? undefined : 'not-voter';
+    }
+    // A removed datacenter stops voting at once, but counts until the group has removed it.
+    const isLeft = isMajority(
+      voters,
+      (one) => one.isReachable === true && one.datacenter !== action.datacenter,
+    );
+    return isLeft || action.datacenter === datacenter ? undefined : 'no-majority';
+  }
+
+  onBeat(from: string, beat: Beat, nowMs: number): void {
+    this.#candidates.note(from, beat, nowMs);
+    const { state, announced } = this.#parts;
+    const { voter, record } = state;
+    if (voter === undefined || announced.offer !== undefined || from !== record?.primary) return;
+    const isRemoved = beat.groupMembers?.includes(voter.id) === false;
+    if (isRemoved) this.#propose({ type: 'leave-group', id: voter.id });
+  }
+
+  onClaim(heard: FederationRecord): void {
+    const { record } = this.#parts.state;
+    // A claim without secrets comes from a datacenter that has removed this one.
+    if (record === undefined || !isUnelected(heard, record) || heard.secrets.length === 0) return;
+    if (compareClaims(heard, this.#rival ?? record) > 0) this.#rival = heard;
+  }
+
+  onProven(token: string): void {
+    this.#provenToken = token;
+  }
+
+  /** Notes that the primary is about to hand its role to this datacenter. */
+  onAskedToProve(): void {
+    this.#plannedTerm = (this.#parts.state.voter?.log.hardState.term ?? 0) + 1;
+  }
+
+  onCall({ from, requestId, message }: GroupCall, nowMs: number): void {
+    if (!this.#receive(from, message)) this.#parts.respond(requestId, undefined);
+    else this.#group?.transport.hold(from, requestId, message.messages, nowMs);
+  }
+
+  onAnswer(callId: number, message: ResponseMessage | undefined): void {
+    const from = this.#group?.transport.finish(callId);
+    if (from !== undefined && message?.type === 'group') this.#receive(from, message);
+  }
+
+  onLeadershipChecked(checkId: number, isLeader: boolean, nowMs: number): void {
+    this.#group?.transport.onLeadershipChecked(checkId, isLeader, nowMs);
+  }
+
+  onCommitted(commandId: number, result: CommitResult | string, nowMs: number): void {
+    const isDone = typeof result !== 'string' && result.refusal === undefined;
+    this.#group?.member.onCommitted(commandId, isDone);
+    if (commandId !== this.#commandId) return;
+    this.#commandId = undefined;
+    if (!isDone) this.#nextStepAtMs = nowMs + RETRY_MS;
+  }
+
+  go(nowMs: number): void {
+    this.#candidates.begin(nowMs);
+    this.#group?.member.go(nowMs);
+    this.#startOrStop(nowMs);
+    if (this.#commandId === undefined && this.#nextStepAtMs <= nowMs) this.#step(nowMs);
+    const hasLease = this.#group !== undefined && this.hasLease(nowMs);
+    if (!hasLease) this.#parts.announced = { offer: this.#parts.announced.offer };
+    if (this.#group === undefined) return;
+    const token = hasLease ? this.#durability.beginCheck() : undefined;
+    if (token !== undefined) this.#group.member.input({ type: 'read-index', token });
+    this.#group.member.go(nowMs);
+    this.#group.transport.go(nowMs);
+  }
+
+  /** @returns false if the messages are not for this datacenter's group. */
+  #receive(from: string, { group, messages }: GroupMessages): boolean {
+    if (this.#group === undefined || group !== this.#parts.state.record?.group?.id) return false;
+    for (const message of messages) {
+      if (datacenterOf(message.from) === from)
+        this.#group.member.input({ type: 'message', message });
+    }
+    return true;
+  }
+
+  /** Makes the running member match the replicated state. */
+  #startOrStop(nowMs: number): void {
+    const { state, datacenter } = this.#parts;
+    const { voter, record } = state;
+    const running = this.#group?.member;
+    if (running !== undefined && (running.id !== voter?.id || running.mustRestart)) {
+      this.#group?.transport.stop();
+      this.#group = undefined;
+      this.#durability.endCheck(false);
+    }
+    if (this.#group !== undefined || voter === undefined || record?.group === undefined) return;
+    if (this.#nextStartAtMs > nowMs) return;
+    this.#nextStartAtMs = nowMs + RETRY_MS;
+    const transport = new GroupTransport(this.#parts, record.group.id);
+    const listener: MemberListener = {
+      send: (message) => transport.send(message),
+      onRead: (_token, isConfirmed) => this.#durability.endCheck(isConfirmed),
+    };
+    const member = new GroupMember(this.#parts, voter, listener, nowMs);
+    // The primary's former leader has led the group. Without a campaign before the other voters'
+    // timeouts, each election among the primary's servers would move the primary.
+    if (isPrimary(state, datacenter)) member.input({ type: 'campaign' });
+    this.#group = { member, transport };
+  }
+
+  #step(nowMs: number): void {
+    const { state, datacenter, announced } = this.#parts;
+    const { record, voter } = state;
+    if (record === undefined) return;
+    if (!hasElections(record)) {
+      if (announced.offer !== 'voter' || !isOpen(state, datacenter)) return;
+      const isFollowing = (name: string): boolean =>
+        this.#durability.heldBy({ datacenter: name }) !== undefined;
+      const isEnough = this.offering(nowMs).filter(isFollowing).length >= VOTERS_MIN;
+      if (isEnough) this.#propose({ type: 'start-elections' });
+    } else if (voter === undefined) {
+      if (announced.offer !== undefined) this.#propose({ type: 'join-group' });
+    } else if (this.#group !== undefined) this.#lead(this.#group.member, record, nowMs);
+  }
+
+  #lead(member: GroupMember, record: FederationRecord, nowMs: number): void {
+    const { state, datacenter, announced } = this.#parts;
+    const term = member.leasedTerm(nowMs);
+    if (term === undefined) return;
+    if (announced.offer === 'witness' && this.#handOver(member, undefined, nowMs)) return;
+    if (announced.offer === 'witness' && !isPrimary(state, datacenter)) return;
+    if (this.#rival && compareClaims(this.#rival, record) <= 0) this.#rival = undefined;
+    const isClaimed = state.voter?.claimTerm === term && keepsClaim(state, datacenter, term);
+    if (!isClaimed || this.#rival !== undefined) {
+      const isPlanned = term === this.#plannedTerm;
+      this.#propose({ type: 'lead', term, rival: this.#rival, isPlanned });
+    } else if (state.freeze !== undefined) {
+      // Durable writes are answered first, since only this primary can confirm them.
+      const isReady = state.freeze.token === this.#provenToken && !this.#durability.isWaiting;
+      if (isReady) this.#handOver(member, state.freeze.to, nowMs);
+    } else if (state.closed === undefined && this.#candidates.isComplete(nowMs)) {
+      this.#keepVoters(member, record, nowMs);
+    }
+  }
+
+  /** Transfers the leadership to a voter that can be the primary. @returns false if none answers. */
+  #handOver(member: GroupMember, datacenter: string | undefined, nowMs: number): boolean {
+    const { voters = [] } = this.status(nowMs) ?? {};
+    const target = voters.find(
+      (one) =>
+        one.id !== member.id &&
+        one.isReachable === true &&
+        !one.isWitness &&
+        one.datacenter === (datacenter ?? one.datacenter),
+    );
+    if (target === undefined) return false;
+    member.input({ type: 'transfer-leadership', id: 0, to: target.id });
+    this.#nextStepAtMs = nowMs + RETRY_MS;
+    return true;
+  }
+
+  #keepVoters(member: GroupMember, { members }: FederationRecord, nowMs: number): void {
+    const status = member.status();
+    const { configuration, configurationIndex, commitIndex } = status;
+    this.#nextStepAtMs = nowMs + RETRY_MS;
+    if (member.isSaving || configurationIndex > commitIndex) return;
+    const groupMembers = allMembers(configuration).map(({ id }) => id);
+    this.#parts.announced = { ...this.#parts.announced, groupMembers };
+    // A primary that can call the others, but that they cannot call, serves nobody.
+    const isCalled = ({ id }: { readonly id: string }): boolean =>
+      id === member.id || this.#candidates.hasCalled(datacenterOf(id), nowMs);
+    if (!isMajority(configuration.voters, isCalled)) {
+      this.#handOver(member, undefined, nowMs);
+      return;
+    }
+    // Majorities overlap only across one change. So the present voters must hold the durable writes
+    // of the former ones before the voters change again.
+    const version = this.#versionAtLastChange(status);
+    if (version === undefined || !this.#durability.isHeldByMajority(version)) return;
+    const step = planVoters({
+      ownId: member.id,
+      isWanted: this.#parts.announced.offer !== undefined,
+      configuration,
+      members,
+      candidates: this.#candidates.recent(nowMs),
+      isLevel: (id) => this.#durability.holds({ datacenter: datacenterOf(id), id }, version),
+    });
+    if (step === 'stop') this.#propose({ type: 'stop-elections' });
+    else if (step !== undefined)
+      member.input({ type: 'change-membership', id: 0, changes: [step] });
+  }
+
+  #versionAtLastChange({ id, term, configurationIndex }: RaftStatus): Version | undefined {
+    const key = `${id} ${term} ${configurationIndex}`;
+    if (this.#lastChange?.key !== key) {
+      const version = syncedVersionOf(this.#parts.state.line);
+      this.#lastChange = version && { key, version };
+    }
+    return this.#lastChange?.version;
+  }
+
+  #propose(action: ElectionAction): void {
+    this.#commandId ??= this.#parts.commit(this.#parts.commandOf(action));
+  }
+}
