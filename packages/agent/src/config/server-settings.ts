@@ -76,7 +76,7 @@ export const backupFields = {
 
 export type BackupSettings = SettingsOf<typeof backupFields>;
 
-/** `global_data`: the quota, the history and the write path of global data. The primary's leader applies them. */
+/** `global_data`: the quota, the history, the write path and the failover of global data. */
 export const globalDataFields = {
   maxBytes: [
     'count',
@@ -102,6 +102,21 @@ export const globalDataFields = {
     'text',
     'Whether the primary executes global writes in its log. `auto` does so in a new federation, and leaves an upgraded one as it is. `on` makes every datacenter write log format 4, so that its servers cannot be downgraded.',
     { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
+  ],
+  automaticFailover: [
+    'flag',
+    'Whether this datacenter votes in elections of the primary. They are held while the primary and at least two other datacenters vote. They make every datacenter write log format 4.',
+    { isReloaded: true },
+  ],
+  witness: [
+    'flag',
+    'Whether this datacenter votes and holds the global data, but is never elected. It needs no `automatic_failover`.',
+    { isReloaded: true },
+  ],
+  durableWrites: [
+    'flag',
+    'Whether every global write is answered only once a majority of the datacenters holds it. In the primary it applies to the writes of all datacenters.',
+    { isReloaded: true },
   ],
   historyBytes: [
     'count',

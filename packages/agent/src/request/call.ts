@@ -67,6 +67,7 @@ export class Call {
         // Round up: agents exchange whole milliseconds, but a Go duration may include a fraction.
         waitMs: Math.ceil(options.waitMs ?? 0),
         maxStaleMs: Math.ceil(options.maxStaleMs ?? 0),
+        ...(options.isDurable === true && endpoint.kind !== 'read' ? { isDurable: true } : {}),
       },
       { signal: options.signal, longAnswerUse: 'parts' },
     );

@@ -41,6 +41,7 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   traceparent: maybe(text(12)),
   subscriber: maybe(text(16)),
   answerId: maybe(count(17)),
+  isDurable: maybe(flag(20)),
 });
 
 /** Codec of answers between agents. */
@@ -52,6 +53,7 @@ export const answerEnvelopeCodec: Codec<AnswerEnvelope> = messageCodec<AnswerEnv
   body: passingBytes(5),
   isLong: maybe(flag(6)),
   isPending: maybe(flag(7)),
+  isDurable: maybe(flag(20)),
   isTrimmed: maybe(flag(8)),
   route: maybe(texts(9)),
   rolloutId: maybe(text(12)),

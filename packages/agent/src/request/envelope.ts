@@ -29,6 +29,8 @@ export interface RequestEnvelope {
   readonly subscriber?: string;
   /** The id that the subscriber has given to the cached answer. */
   readonly answerId?: number;
+  /** Whether a global write must be held by a majority of the datacenters before it is answered. */
+  readonly isDurable?: boolean;
 }
 
 /**
@@ -42,6 +44,8 @@ export interface AnswerMetadata {
   readonly consistency: Consistency;
   /** The global data was written, but the answering datacenter does not hold it yet. */
   readonly isPending?: boolean;
+  /** A majority of the datacenters holds the global write. */
+  readonly isDurable?: boolean;
   /** The id of the rollout that a global write was turned into. */
   readonly rolloutId?: string;
   /**

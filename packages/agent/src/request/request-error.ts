@@ -90,3 +90,9 @@ export function leaderOverloaded(cause?: unknown): RequestError {
     'rate limit exceeded for operation that can only be performed by the leader, try again later';
   return new RequestError('RATE_LIMITED', text, { cause, reason: 'LEADER_RATE_LIMITED' });
 }
+
+/** The error for a durable write that has taken effect, but that a majority was not seen to hold. */
+export function notDurable(cause: string): RequestError {
+  const text = `the write has taken effect, but may be lost with the primary datacenter: ${cause}`;
+  return new RequestError('UNKNOWN_OUTCOME', text, { reason: 'NOT_DURABLE' });
+}

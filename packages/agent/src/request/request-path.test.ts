@@ -216,6 +216,7 @@ describe('on the leader', () => {
       const path = createPath({ isServer: true });
       role.globalRequests = {
         takes: () => true,
+        writeLocked: (commit) => commit(),
         write: async () => ({ answer: true as never, isHeld }),
       };
       const onPending = vi.fn();

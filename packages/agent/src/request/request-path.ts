@@ -16,7 +16,12 @@ import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { LocalService } from './local-service.js';
 import type { LongAnswer } from './long-answer.js';
 import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
-import { RequestError, type RequestErrorCode, unknownEndpoint } from './request-error.js';
+import {
+  notDurable,
+  RequestError,
+  type RequestErrorCode,
+  unknownEndpoint,
+} from './request-error.js';
 import type {
   ReadAnswer,
   ReadOptions,
@@ -143,6 +148,9 @@ export class RequestPath implements Requester {
     const answer = await this.#route(call);
     reportRoute(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
+    if (answer.metadata.isDurable === true) options.onDurable?.();
+    else if (options.isDurable === true)
+      throw notDurable('a server of an older release ignored "durable"');
     if (answer.metadata.rolloutId !== undefined) options.onRollout?.(answer.metadata.rolloutId);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;
@@ -157,6 +165,7 @@ export class RequestPath implements Requester {
     const answer = await this.#route(call);
     reportRoute(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
+    if (answer.metadata.isDurable === true) options.onDurable?.();
     if (endpoint.standsIn !== undefined) options.onFreshness?.(answer.metadata);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;

@@ -22,6 +22,10 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
   /** Called if global data was written, but the datacenter that was asked does not hold it yet. */
   readonly onPending?: () => void;
+  /** Whether a write of global data waits for a majority of the datacenters. Other writes are refused. */
+  readonly isDurable?: boolean;
+  /** Called if a majority of the datacenters holds the write. */
+  readonly onDurable?: () => void;
   /** Called if a global write was turned into a rollout, with the rollout's id. */
   readonly onRollout?: (id: string) => void;
   /**

@@ -141,6 +141,22 @@ const federation: readonly MetricDescription[] = [
     ['rollouts.active', 'Rollouts of global data that are running or paused.'],
     ['federation.connected_datacenters', 'Datacenters of the federation that answer.'],
     [
+      'federation.voters',
+      'Datacenters that vote in the elections of the primary. Only voters report it.',
+    ],
+    [
+      'federation.has_majority',
+      '1 while a majority of the voting datacenters has a leader that this one follows or is, and 0 otherwise. Only voters report it.',
+    ],
+    [
+      'federation.failure_tolerance',
+      'How many more datacenters may be lost before global writes stop. Only an elected primary reports it.',
+    ],
+    [
+      'federation.unheld_seconds',
+      'Age of the oldest global write that a majority of the datacenters lacks; 0: there is none. Only the primary reports it.',
+    ],
+    [
       'reach.hops',
       'Number of datacenters on the route to a datacenter, including the destination; 0: there is no route.',
       'datacenter',

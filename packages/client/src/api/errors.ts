@@ -43,6 +43,8 @@ export type ResponseErrorCode =
   | 'DATACENTER_UNREACHABLE'
   /** A connection or the leadership was lost meanwhile. A write may or may not have happened. */
   | 'UNKNOWN_OUTCOME'
+  /** A durable write has taken effect, but a majority of the datacenters was not seen to hold it. */
+  | 'NOT_DURABLE'
   /** The agent gave up the request, for example because it shuts down. */
   | 'CANCELLED'
   /** An agent on the route does not have this request, for example because of its older release. */

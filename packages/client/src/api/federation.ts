@@ -6,6 +6,40 @@ export interface SecondaryLag {
   readonly Lag: Duration | null;
 }
 
+/** A datacenter that votes in the elections of the primary. */
+export interface FederationVoter {
+  readonly Datacenter: string;
+  /** A witness votes and holds the global data, but never becomes the primary. */
+  readonly Witness: boolean;
+  /** Whether the voter follows the group's leader. Only that leader reports it. */
+  readonly Reachable?: boolean;
+}
+
+/** The group of datacenters that elects the primary. */
+export interface FederationElection {
+  /** Empty in the answer of a datacenter that is no member of the group. */
+  readonly Voters: readonly FederationVoter[];
+  /** The datacenter that leads the group; empty if this one knows of none. */
+  readonly Leader: string;
+  readonly Term: number;
+  /** How many more datacenters may be lost before global writes stop. Only the leader reports it. */
+  readonly FailureTolerance?: number;
+}
+
+/** The primary's writes that a majority of the datacenters lacks. They would be lost with it. */
+export interface UnheldWrites {
+  /** The primary's index up to which a majority holds all writes; absent if that is not known. */
+  readonly AfterIndex?: number;
+  /** The index of the primary's newest write. */
+  readonly UpToIndex: number;
+  /** The number of items changed after `AfterIndex`, counted up to 1,000; absent with it. */
+  readonly Items?: number;
+  /** The age of the oldest of these writes, as far as the present leader has seen it. */
+  readonly Age: Duration | null;
+  /** The datacenters that count towards the majority, and lack the newest write. */
+  readonly Lacking: readonly string[];
+}
+
 /** The role and the state of a datacenter in its federation. */
 export interface FederationStatus {
   readonly Datacenter: string;
@@ -20,7 +54,7 @@ export interface FederationStatus {
    * primary is being switched), `level` (a secondary in sync), `catching-up`, `none` or `leaderless`.
    */
   readonly State: string;
-  /** Why a primary is closed. */
+  /** Why a primary is closed: `emptied`, `restored`, `behind`, `promotion`, `election` or `no-majority`. */
   readonly Reason?: string;
   /** Comes with `Reason`: the members that have answered the closed primary. */
   readonly Heard?: readonly string[];
@@ -39,10 +73,16 @@ export interface FederationStatus {
   /** The number of global items that joining a federation would remove; 0 for a member. */
   readonly OwnGlobalItems: number;
   readonly GlobalItems: number;
-  /** The number of datacenters removed so far. Of two primaries, the one with more removals wins. */
+  /** Counts removed datacenters and promotions without a majority. Of two primaries, the higher wins. */
   readonly Removals: number;
   /** Distinguishes this federation from others. */
   readonly Federation: string;
+  /** Present while automatic failover is on. */
+  readonly Election?: FederationElection;
+  /** The reachable members whose settings offer a vote; absent: none. Three turn failover on. */
+  readonly Offering?: readonly string[];
+  /** Only the primary reports them; absent if a majority holds every write. */
+  readonly Unheld?: UnheldWrites;
 }
 
 /** A number of global items, and the keys of the first ones. */
@@ -98,9 +138,10 @@ export interface FederationActionQuery {
   readonly epoch?: number;
   /**
    * The members that a promotion may skip: `nobody` (the default), the `silent` ones, or also the
-   * `unmerged` ones, which cannot send their data.
+   * `unmerged` ones, which cannot send their data. With automatic failover a promotion needs a
+   * majority of the voters, unless this is `majority`; durable writes may then be lost.
    */
-  readonly without?: 'nobody' | 'silent' | 'unmerged';
+  readonly without?: 'nobody' | 'silent' | 'unmerged' | 'majority';
 }
 
 /** The routes of the federation of datacenters. */

@@ -53,6 +53,7 @@ export class ApiRequest {
   readonly signal: AbortSignal;
   readonly #parts: ApiRequestParts;
   #isPending = false;
+  #isDurable = false;
   #rolloutId: string | undefined;
   #isTrimmed = false;
   #freshness: Freshness | undefined;
@@ -201,7 +202,21 @@ export class ApiRequest {
     const onRoute = (route: readonly string[]): void => {
       this.#route = route;
     };
-    return { datacenter, token, signal, onPending, onRollout, onTrimmed, onRoute };
+    const onDurable = (): void => {
+      this.#isDurable = true;
+    };
+    const isDurable = this.isOn('durable');
+    return {
+      datacenter,
+      token,
+      signal,
+      isDurable,
+      onDurable,
+      onPending,
+      onRollout,
+      onTrimmed,
+      onRoute,
+    };
   }
 
   /**
@@ -233,6 +248,9 @@ export class ApiRequest {
     return {
       ...(this.#freshness === undefined ? {} : freshnessHeaders(this.#freshness)),
       ...(this.#isPending ? { 'X-Konsul-Global-Write': 'pending' } : {}),
+      ...(this.#isDurable || this.isOn('durable')
+        ? { 'X-Konsul-Durable': String(this.#isDurable) }
+        : {}),
       ...(this.#rolloutId === undefined ? {} : { 'X-Konsul-Rollout': this.#rolloutId }),
       ...(this.#route.length > 0 ? { 'X-Konsul-Route': this.#route.join(' ') } : {}),
       ...(this.#isTrimmed ? { 'X-Consul-Results-Filtered-By-ACLs': 'true' } : {}),

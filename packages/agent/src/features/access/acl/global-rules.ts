@@ -109,6 +109,7 @@ export const tokenUpdateRule: AclRule<TokenUpdate, AclToken> = {
 export const tokenDeletionRule: AclRule<AccessorInput, boolean> = {
   isGlobal: isGlobalOrUnknown,
   subjects: ({ accessorId }) => changing(globalTokenKey(accessorId)),
+  mayRevoke: () => true,
 };
 
 function isGlobalOrUnknown({ accessorId }: AccessorInput, state: State): boolean {

@@ -1,4 +1,5 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import { globalChangeHook } from '../../global/federation/hooks.js';
 import { sessionEndedHook } from '../sessions/end-sessions.js';
 import {
   casKvCommand,
@@ -10,6 +11,7 @@ import {
 } from './commands.js';
 import { kvApply, kvGet, kvKeys, kvList } from './endpoints.js';
 import { globalKeys } from './global-keys.js';
+import { delayLocksAfterFailover } from './global-locks.js';
 import { acquireKvCommand, loseLocks, releaseKvCommand } from './locks.js';
 import { kvRoutes } from './routes.js';
 import { kvServer } from './server/kv-server.js';
@@ -33,7 +35,7 @@ export const kv: Feature = defineFeature({
   ],
   endpoints: [kvApply, kvGet, kvKeys, kvList, kvDeleteUnlocked],
   globalKinds: [globalKeys],
-  hooks: [sessionEndedHook.handle(loseLocks, 1)],
+  hooks: [sessionEndedHook.handle(loseLocks, 1), globalChangeHook.handle(delayLocksAfterFailover)],
   routes: kvRoutes,
   server: kvServer,
 });

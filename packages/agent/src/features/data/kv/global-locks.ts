@@ -2,11 +2,34 @@ import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import type { AppliedChange } from '../../global/federation/hooks.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';
 import { reduceFederation } from '../../global/federation/reduce.js';
 import { currentRole } from '../../global/federation/table.js';
+import { LOCK_DELAY_MAX_MS, lockDelayTable } from '../sessions/lock-delays.js';
 import { GLOBAL_PREFIX, globalValue } from './global-keys.js';
 import type { KvWrite } from './pairs.js';
+
+/** The name of the lock delay that covers all global keys. No key is empty. */
+export const ALL_GLOBAL_KEYS: ByteString = '';
+
+/**
+ * Delays all locks on global keys after a failover. The new primary does not know the locks of the
+ * old one, so it gives their holders the longest lock delay to notice the loss.
+ */
+export function delayLocksAfterFailover(
+  transaction: StateTransaction,
+  { action, before, datacenter }: AppliedChange,
+): void {
+  if (action.type !== 'lead' || action.isPlanned || before.record?.primary === datacenter) return;
+  if (currentRole(transaction).record?.primary !== datacenter) return;
+  const delay = {
+    key: ALL_GLOBAL_KEYS,
+    delayMs: LOCK_DELAY_MAX_MS,
+    modifyIndex: transaction.index,
+  };
+  transaction.table(lockDelayTable).put(delay);
+}
 
 /** Whether a key belongs to the federation, and not to this datacenter alone. */
 export function isGlobal(transaction: StateTransaction, key: ByteString): boolean {

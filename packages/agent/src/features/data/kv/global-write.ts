@@ -10,6 +10,9 @@ export const globalKvRule: GlobalRule<KvCommand | LockCommand, boolean> = {
   isGlobal: (command) =>
     !['kv-acquire', 'kv-release'].includes(command.type) &&
     ('prefix' in command ? command.prefix : command.key).startsWith(GLOBAL_PREFIX),
+  isAboutLock: (command) =>
+    (command.type === 'kv-acquire' || command.type === 'kv-release') &&
+    command.key.startsWith(GLOBAL_PREFIX),
   subjects: (command) => [
     'prefix' in command
       ? { type: 'delete-tree', prefix: command.prefix }

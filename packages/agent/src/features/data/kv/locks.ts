@@ -9,7 +9,13 @@ import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { delayLock, lockDelayTable } from '../sessions/lock-delays.js';
 import { type Session, sessionTable } from '../sessions/table.js';
-import { deleteLocked, isGlobal, publishLocked, refuseElsewhere } from './global-locks.js';
+import {
+  ALL_GLOBAL_KEYS,
+  deleteLocked,
+  isGlobal,
+  publishLocked,
+  refuseElsewhere,
+} from './global-locks.js';
 import { deleteKv, type KvWrite, unlock, writeKv } from './pairs.js';
 import { keyCodec, kvTable, lockTable } from './table.js';
 import { noteUnlocked } from './unlocked-keys.js';
@@ -40,7 +46,10 @@ export function acquireKv(
   }
   const { session: holder = '', lockIndex = 0 } = transaction.table(kvTable).get(write.key) ?? {};
   if (holder !== '' && holder !== session.id) return 'held';
-  if (transaction.table(lockDelayTable).get(write.key) !== undefined) return 'delayed';
+  const delays = transaction.table(lockDelayTable);
+  const isAfterFailover =
+    isGlobal(transaction, write.key) && delays.get(ALL_GLOBAL_KEYS) !== undefined;
+  if (isAfterFailover || delays.get(write.key) !== undefined) return 'delayed';
   const isTaken = holder === '';
   writeKv(transaction, write, {
     session: session.id,

@@ -5,7 +5,8 @@ import type { StateTransaction } from '../../../store/state-transaction.js';
 import { defineTable, type Table } from '../../../store/table.js';
 import type { Session } from './table.js';
 
-const LOCK_DELAY_MAX_MS = 60_000;
+/** A session's longer lock delay is cut to this. */
+export const LOCK_DELAY_MAX_MS = 60_000;
 const NANOSECONDS_PER_MS = 1e6;
 
 /** A key that nobody may lock for a while, because the session that had locked it ended. */

@@ -17,6 +17,7 @@ function subjectsOf({ verb, kv }: TxnOperation): readonly Subject[] {
 /** Transactions of global keys. One that concerns a lock goes directly into the primary's log. */
 export const globalTxnRule: GlobalRule<LoggedTxn, readonly TxnItem[]> = {
   isGlobal: ({ operations }) => operations.every(isGlobal) && !operations.some(isAboutLock),
+  isAboutLock: ({ operations }) => operations.some(isGlobal) && operations.some(isAboutLock),
   subjects: ({ operations }) => operations.flatMap(subjectsOf),
   run: (transaction, request) => applyTxn(transaction, request),
   isMet: (items) => items.every(({ error }) => error === undefined),

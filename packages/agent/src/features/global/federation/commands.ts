@@ -1,4 +1,4 @@
-import type { RoleCommand } from '@konsul/replicator/core';
+import { concernsElections, type RoleCommand } from '@konsul/replicator/core';
 import { commandCodec } from '@konsul/replicator/wire';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
@@ -6,7 +6,7 @@ import { type Command, defineCommand } from '../../../store/command.js';
 import { count, flag, maybe, messageCodec, nested, text, texts } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { type FederationResult, reduceFederation } from './reduce.js';
-import { kindOf } from './replace-items.js';
+import { kindOf, REQUEST_FORMAT } from './replace-items.js';
 import { executionMark, setMark } from './requests/execution-mark.js';
 import { forgetWrite } from './requests/stored-results.js';
 import { setAsidePrefix, setAsideTable, setAsideUpTo } from './table.js';
@@ -49,6 +49,7 @@ function formatOf(
 ): number {
   if (isMarked === true) return executionMark.format;
   const { action } = command;
+  if (concernsElections(action)) return REQUEST_FORMAT;
   const operations = action.type === 'write' ? action.operations : [];
   const written = operations.map((one) => (one.type === 'set' ? one.key : ''));
   const formats = [...readKeys, ...written].map((key) => kindOf(kinds, key)?.format ?? 0);

@@ -13,6 +13,12 @@ import {
   texts,
 } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+import {
+  type ElectionReport,
+  electionReportCodec,
+  type UnheldReport,
+  unheldReportCodec,
+} from './election-report.js';
 
 /** A message from the leader of one datacenter to the leader of another. */
 export interface FederationCall {
@@ -33,7 +39,12 @@ export interface FederationWriteCall {
   readonly seals: readonly Uint8Array[];
   /** Whether an operator writes set-aside items back. */
   readonly isWriteBack?: boolean | undefined;
+  /** A {@link Durability}; absent: the caller runs a release without durable writes. */
+  readonly durability?: string | undefined;
 }
+
+/** When the answer to a write waits for a majority of the datacenters, whatever the primary's setting. */
+export type Durability = 'never' | 'with-elections' | 'always';
 
 /** Codec of {@link FederationWriteCall}. */
 export const federationWriteCallCodec: Codec<FederationWriteCall> = messageCodec({
@@ -41,6 +52,7 @@ export const federationWriteCallCodec: Codec<FederationWriteCall> = messageCodec
   command: nested(2, ownBytesCodec),
   seals: many(3, ownBytesCodec),
   isWriteBack: maybe(flag(4)),
+  durability: maybe(text(5)),
 });
 
 /** Codec of {@link FederationCall}. */
@@ -63,6 +75,7 @@ export interface FederationRequest {
   /**
    * For `promote`: which members the promotion may skip. `nobody` waits for all members, `silent`
    * skips those that do not answer, and `unmerged` also skips those that cannot send their data.
+   * `majority` ends the elections of the primary, if no majority of the voters answers.
    */
   readonly without: string;
 }
@@ -127,6 +140,12 @@ export interface FederationReport {
   readonly itemCount: number;
   /** The secondaries; only the primary knows them. */
   readonly followers: readonly FollowerLag[];
+  /** Absent while automatic failover is off. */
+  readonly election?: ElectionReport | undefined;
+  /** The reachable members whose settings offer a vote. */
+  readonly offering?: readonly string[] | undefined;
+  /** Absent if a majority of the datacenters holds all of this primary's writes. */
+  readonly unheld?: UnheldReport | undefined;
 }
 
 /** How far a secondary is behind, as its primary sees it. */
@@ -155,6 +174,9 @@ export const federationReportCodec: Codec<FederationReport> = messageCodec({
   itemCount: count(16),
   silent: texts(17),
   followers: many(18, messageCodec<FollowerLag>({ datacenter: text(1), lagSeconds: decimal(2) })),
+  election: maybeNested(19, electionReportCodec),
+  offering: maybe(texts(20)),
+  unheld: maybeNested(21, unheldReportCodec),
 });
 
 /**
@@ -201,6 +223,12 @@ export interface GlobalWriteResult {
   readonly rolloutId?: string | undefined;
   /** The encoded answer to an executed request; absent: it was too large to store for a repetition. */
   readonly outcome?: Uint8Array | undefined;
+  /** Whether a majority of the datacenters holds the write. */
+  readonly isDurable?: boolean | undefined;
+  /** Set if the write was applied and had to be durable, but is not: the reason. */
+  readonly notDurableBecause?: string | undefined;
+  /** A finer reason for the refusal `closed`, which older releases would not retry. */
+  readonly cause?: string | undefined;
 }
 
 /** Codec of {@link GlobalWriteResult}. */
@@ -210,4 +238,7 @@ export const globalWriteResultCodec: Codec<GlobalWriteResult> = messageCodec({
   index: count(3),
   rolloutId: maybe(text(4)),
   outcome: maybeNested(5, ownBytesCodec),
+  isDurable: maybe(flag(6)),
+  notDurableBecause: maybe(text(7)),
+  cause: maybe(text(8)),
 });

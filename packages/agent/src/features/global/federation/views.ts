@@ -3,12 +3,13 @@ import { formatGoDuration } from '@konsul/runtime';
 import { flagsView } from '../../../kit/plain-views.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { fromByteString } from '../../../store/byte-string.js';
+import type { ElectionReport, UnheldReport } from './election-report.js';
 import type { FederationReport, JoinForecast } from './messages.js';
 import type { SetAsideItem } from './table.js';
 
 /** JSON of a datacenter's role and state in its federation. */
 export function federationView(report: FederationReport): api.FederationStatus {
-  const { primary, datacenter } = report;
+  const { primary, datacenter, election, offering = [], unheld } = report;
   return {
     Datacenter: datacenter,
     Role: primary === '' ? 'none' : primary === datacenter ? 'primary' : 'secondary',
@@ -36,6 +37,43 @@ export function federationView(report: FederationReport): api.FederationStatus {
     GlobalItems: report.itemCount,
     Removals: report.cuts,
     Federation: report.mark,
+    ...(election && { Election: electionView(election) }),
+    ...(offering.length === 0 ? {} : { Offering: offering }),
+    ...(unheld && { Unheld: unheldView(unheld) }),
+  };
+}
+
+function electionView({
+  voters,
+  leader,
+  term,
+  failureTolerance,
+}: ElectionReport): api.FederationElection {
+  const isLeading = voters.some(({ isReachable }) => isReachable);
+  return {
+    Voters: voters.map(({ datacenter, isWitness, isReachable }) => ({
+      Datacenter: datacenter,
+      Witness: isWitness,
+      ...(isLeading ? { Reachable: isReachable } : {}),
+    })),
+    Leader: leader,
+    Term: term,
+    ...(isLeading ? { FailureTolerance: failureTolerance } : {}),
+  };
+}
+
+function unheldView({
+  afterIndex,
+  upToIndex,
+  itemCount,
+  ageSeconds,
+  lacking,
+}: UnheldReport): api.UnheldWrites {
+  return {
+    ...(afterIndex === 0 ? {} : { AfterIndex: afterIndex, Items: itemCount }),
+    UpToIndex: upToIndex,
+    Age: durationOf(ageSeconds),
+    Lacking: lacking,
   };
 }
 

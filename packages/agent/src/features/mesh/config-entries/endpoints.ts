@@ -142,6 +142,7 @@ function entryRule<Request extends Condition>(
   return {
     subjects: (request) => [{ type: 'change', key: keyOf(request) }],
     run,
+    mayRevoke: (request) => keyOf(request).startsWith(entryKey('service-intentions')),
     isMet: (isMet) => isMet,
     mapIndexes: (request, map) => ({
       ...request,

@@ -205,6 +205,7 @@ export const intentionApply: GlobalWriteEndpoint<IntentionCommand, boolean> = {
     subjects: (command) => [{ type: 'change', key: keyOf(command) }],
     run: applyIntention,
     denialOf,
+    mayRevoke,
     queueName: keyOf,
   },
 };
@@ -261,6 +262,7 @@ export const intentionEdit: GlobalWriteEndpoint<IntentionEdit, EditOutcome> = {
         ? edit
         : { ...edit, expectedIndex: map(keyOf(edit.command), edit.expectedIndex) },
     denialOf: ({ command, isMoved }) => (isMoved ? undefined : denialOf(command)),
+    mayRevoke: ({ command, isMoved }) => isMoved || mayRevoke(command),
     withoutStagedCondition(edit, shown) {
       const key = keyOf(edit.command);
       if (edit.condition !== 'index' || denialOf(edit.command) === undefined) return edit;
@@ -274,6 +276,11 @@ export const intentionEdit: GlobalWriteEndpoint<IntentionEdit, EditOutcome> = {
 
 function keyOf({ destination }: IntentionCommand): string {
   return entryKey(INTENTIONS_KIND, destination);
+}
+
+/** Every change but a plain allow can deny a call: also a deletion, and a list of permissions. */
+function mayRevoke(command: IntentionCommand): boolean {
+  return command.type !== 'intention-set' || definitionOf(command).action !== 'allow';
 }
 
 function denialOf(

@@ -70,7 +70,8 @@ export class CopyPlanner {
       if (committed !== undefined) return committed;
       const isSpent = count >= ATTEMPT_COUNT_MAX || this.#clock.nowMs() >= untilMs;
       if (isSpent || caller.signal?.aborted === true) {
-        return { answer: this.#overtaken(asked), isHeld: true };
+        // The primary has confirmed the durability of each attempt, or else it would have thrown.
+        return { answer: this.#overtaken(asked), isHeld: true, isDurable: caller.isDurable };
       }
       // An empty write resolves once this datacenter holds the write that caused the conflict. It
       // changes nothing, so its failure must not leave the caller in doubt.
@@ -94,7 +95,7 @@ export class CopyPlanner {
   async #attempt<Request, Response>({
     rule,
     request,
-    caller: { may },
+    caller: { may, isDurable: mustBeDurable },
     write,
   }: CopyRequest<Request, Response>): Promise<Committed<Response> | undefined> {
     const before = this.#holder.state;
@@ -106,7 +107,15 @@ export class CopyPlanner {
     if (conflict !== undefined) throw new RequestError('INVALID', conflict);
     const plan = { ...input, ...planOf(rule, request, { ...input, nowMs }) };
     const { response, after } = plan;
-    if (after === undefined) return { answer: response, isHeld: true };
+    if (after === undefined) {
+      // The request has only read this copy. An empty write shows that a majority holds it.
+      const confirmed = mustBeDurable === true ? await write([]) : undefined;
+      return {
+        answer: response,
+        isHeld: true,
+        ...(confirmed?.isDurable ? { isDurable: true } : {}),
+      };
+    }
     // Such a primary writes no item of an active rollout, so the rollout must give way to a denial.
     const abort = deny && rollouts?.abortForDenial(plan, deny, { shown: before, may, nowMs });
     if (typeof abort === 'string') throw new RequestError('INVALID', abort);
@@ -114,7 +123,9 @@ export class CopyPlanner {
       await write([abort]);
       return undefined;
     }
-    const { isDone, isHeld, rolloutId, version } = await write(guardedWrites({ ...plan, after }));
+    const { isDone, isHeld, isDurable, rolloutId, version } = await write(
+      guardedWrites({ ...plan, after }),
+    );
     if (!isDone) return undefined;
     const answer = rule.mapRows?.(
       response as Response,
@@ -125,6 +136,6 @@ export class CopyPlanner {
       },
       request,
     );
-    return { answer: answer ?? response, isHeld, rolloutId };
+    return { answer: answer ?? response, isHeld, isDurable, rolloutId };
   }
 }

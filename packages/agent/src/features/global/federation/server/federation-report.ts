@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import {
   drawId,
   drawSecret,
+  hasElections,
   isOpen,
   isSameClaim,
   type Patience,
@@ -12,6 +13,7 @@ import {
 import type { Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';
+import { electionReportOf, unheldReportOf } from '../election-report.js';
 import { globalKindsOf } from '../kinds.js';
 import { type FederationReport, type FederationRequest, LEADERLESS } from '../messages.js';
 import { roleOf, setAsideTable, unreadTable } from '../table.js';
@@ -47,7 +49,7 @@ export function reportOf(
     members,
     silent,
     state: conditionOf(role, datacenter, status),
-    reason: closed?.reason ?? '',
+    reason: closed?.reason ?? (lacksLease(role, datacenter, status) ? 'no-majority' : ''),
     heard: closed?.heard.map((heard) => heard.datacenter) ?? [],
     lagSeconds: secondsOf(status.lagMs),
     proofAgeSeconds: secondsOf(status.proofAgeMs),
@@ -62,6 +64,9 @@ export function reportOf(
       datacenter: name,
       lagSeconds: lagMs / 1000,
     })),
+    election: hasElections(record) ? electionReportOf(status.election) : undefined,
+    offering: status.offering,
+    unheld: status.unheld && unheldReportOf(status.unheld),
   };
 }
 
@@ -121,9 +126,14 @@ export function ownItemCount(state: State): number {
   }, treeOf(state, unreadTable).size);
 }
 
-function conditionOf(role: RoleState, datacenter: string, { lagMs }: ReplicatorStatus): string {
+function lacksLease(role: RoleState, datacenter: string, { election }: ReplicatorStatus): boolean {
+  return isOpen(role, datacenter) && election?.hasLease === false;
+}
+
+function conditionOf(role: RoleState, datacenter: string, status: ReplicatorStatus): string {
+  const { lagMs } = status;
   if (role.record === undefined) return 'none';
-  if (role.closed !== undefined) return 'closed';
+  if (role.closed !== undefined || lacksLease(role, datacenter, status)) return 'closed';
   if (role.freeze !== undefined) return 'frozen';
   if (isOpen(role, datacenter)) return 'open';
   // An undefined `catchUp` alone does not prove that the datacenter is in sync (`level`): it is
@@ -162,8 +172,10 @@ export function actionOf(
     case 'switch':
       return { type: 'freeze', to: datacenter, token: drawId(rng), epoch };
     case 'promote':
+      // Without elections there is no majority to go without.
+      if (without === 'majority') return { type: 'promote', epoch, without: 'silent' };
       if (!PATIENCES.includes(without)) {
-        const text = `without must be nobody, silent or unmerged, got "${without}"`;
+        const text = `without must be nobody, silent, unmerged or majority, got "${without}"`;
         throw new RequestError('INVALID', text);
       }
       return { type: 'promote', epoch, without: without as Patience };

@@ -1,3 +1,4 @@
+import type { ElectionPart } from '@konsul/replicator';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
@@ -40,6 +41,10 @@ export function federationServer(server: ServerParts): FederationModule {
     startsExecuting: () =>
       context.config.globalData.primaryExecutes !== 'off' &&
       server.formatBlocker(REQUEST_FORMAT) === undefined,
+    elections: {
+      part: () => electionPartOf(server),
+      confirmLeadership: () => server.consensus.verifyLeadership(),
+    },
   });
   const setting = followExecutionSetting(server, federation);
   return {
@@ -62,7 +67,7 @@ export function federationServer(server: ServerParts): FederationModule {
         const text = `"${neighbour}" has no link with "${datacenter}", and learns nothing of it here`;
         throw new RequestError('DENIED', `Permission denied: ${text}`, { reason: 'BLOCKED' });
       }),
-      bind(federationAct, (request) => federation.act(request)),
+      bind(federationAct, (request, { token }) => federation.act(request, token)),
       bind(federationWriteBack, (request, { token }) => federation.writeBack(request, token)),
       bind(federationTrial, (request) => federation.tryOut(request)),
     ],
@@ -74,6 +79,13 @@ export function federationServer(server: ServerParts): FederationModule {
       federation.stop();
     },
   };
+}
+
+function electionPartOf({ context, formatBlocker }: ServerParts): ElectionPart {
+  const { automaticFailover, witness } = context.config.globalData;
+  if (formatBlocker(REQUEST_FORMAT) !== undefined) return 'unsupported';
+  if (witness === true) return 'witness';
+  return automaticFailover === true ? 'voter' : 'non-voter';
 }
 
 /** The parts of a server that are needed to write global data. */

@@ -1,6 +1,7 @@
 import {
   type CommitResult,
   createReplicator,
+  type ElectionHost,
   holdsVersion,
   isPrimary,
   type Replicator,
@@ -31,13 +32,13 @@ import { heldIndexOf } from '../table.js';
 import type { WriteBackFate, WriteBackRequest } from '../write-back.js';
 import { coldStart } from './cold-start.js';
 import { ConfiguredPrimary } from './configured-primary.js';
-import { actionOf, leaderlessReport, type Reporter, reportOf } from './federation-report.js';
+import { leaderlessReport, type Reporter, reportOf } from './federation-report.js';
 import { FederationStore, type FederationStoreOptions } from './federation-store.js';
-import { dryRunRefusal } from './federation-trial.js';
 import { FederationUpkeep } from './federation-upkeep.js';
 import { type GlobalWriteOptions, type GlobalWriteReceipt, GlobalWriter } from './global-writer.js';
 import { reasoned } from './join-refusal.js';
-import { refusalText } from './refusal-texts.js';
+import { carryOut, type OperatedDatacenter, tryOut } from './operator-actions.js';
+import { PrimaryChecks } from './primary-checks.js';
 import { RequestSender } from './request-sender.js';
 import { WriteExchange } from './write-exchange.js';
 import type { Author, WriteGate } from './write-gate.js';
@@ -45,6 +46,8 @@ import { writeItemsBack } from './write-items-back.js';
 
 /** Maximum size of an answer: about a thousand keys, which are read in a short time. */
 const ANSWER_BYTES_MAX = 262_144;
+/** The least time between two pulls. A durable write may wait this long for the next one. */
+const PULL_INTERVAL_MS = 20;
 const NAME_LENGTH_SHOWN = 64;
 
 export interface FederationOptions {
@@ -56,6 +59,8 @@ export interface FederationOptions {
   /** Returns the datacenters that are currently reachable, directly or through relays. */
   readonly reached?: () => readonly string[];
   readonly startsExecuting?: FederationStoreOptions['startsExecuting'];
+  /** Default: this datacenter ignores elections of the primary. */
+  readonly elections?: ElectionHost;
 }
 
 /**
@@ -67,6 +72,7 @@ export class Federation {
   readonly #options: FederationOptions;
   readonly #store: FederationStore;
   readonly #exchange: WriteExchange;
+  readonly #checks: PrimaryChecks;
   readonly #writer: GlobalWriter;
   readonly #gates: WriteGate[] = [];
   readonly #stopListening: Cancel;
@@ -101,7 +107,14 @@ export class Federation {
       startsExecuting: options.startsExecuting,
     });
     const { clock, rng, config } = context;
+    const checks = new PrimaryChecks({
+      config,
+      store: this.#store,
+      replicator: () => this.#leading(),
+    });
+    this.#checks = checks;
     this.#exchange = new WriteExchange({
+      checks,
       datacenter: config.datacenter,
       store: this.#store,
       rng,
@@ -119,6 +132,7 @@ export class Federation {
       whenHeld: (version, timeoutMs) => this.#whenHeld(version, timeoutMs),
     });
     this.requests = new RequestSender({
+      checks,
       ...{ context, holder, gates: this.#gates, writer: this.#writer, exchange: this.#exchange },
       isLeading: () => this.#replicator !== undefined,
       propose: (entry) => this.#runBegun.then(() => consensus.propose(entry)),
@@ -177,7 +191,8 @@ export class Federation {
         datacenters: () => this.#seenDatacenters(),
         call: (datacenter, message, { signal }) => this.#call(datacenter, message, signal),
       },
-      config: { answerBytesMax: ANSWER_BYTES_MAX },
+      config: { answerBytesMax: ANSWER_BYTES_MAX, pullIntervalMs: PULL_INTERVAL_MS },
+      ...(this.#options.elections && { elections: this.#options.elections }),
       isJoinExplicit: this.#isJoinExplicit,
       checkItem: ({ key, value }) => value && problemOf(this.#store.kinds, key, value),
       clock,
@@ -268,24 +283,19 @@ export class Federation {
   }
 
   /** Executes an operator's request. @throws RequestError that says why it was refused. */
-  async act(request: FederationRequest): Promise<FederationReport> {
-    if (request.action === 'join') await this.#join(request.datacenter);
-    else if (request.action === 'compare') this.#compareAnew();
-    else await this.#propose(actionOf(request, this.#options.context.rng));
+  async act(request: FederationRequest, token: string = ''): Promise<FederationReport> {
+    if (request.action === 'compare') await this.#compareAnew();
+    else await carryOut(request, token, this.#operated);
     return this.report();
   }
 
-  /**
-   * A dry run of {@link act}. Returns why the request would be refused in the current state, or an
-   * empty text if it would be accepted.
-   */
+  /** A dry run of {@link act}. Returns why the request would be refused, or else an empty text. */
   tryOut(request: FederationRequest): string {
-    const { context, holder } = this.#options;
-    // Throws unless this server leads: only the leader knows the current state.
-    this.#leading();
-    const { datacenter } = context.config;
-    const blocker = dryRunRefusal(request, { datacenter, state: holder.state, rng: context.rng });
-    return blocker === undefined ? '' : refusalText(blocker);
+    return tryOut(request, this.#operated);
+  }
+
+  get #operated(): OperatedDatacenter {
+    return { ...this.#options, replicator: this.#leading(), requester: () => this.#reach() };
   }
 
   /** Restores set-aside items of this datacenter by sending them to the primary as new writes. */
@@ -298,18 +308,13 @@ export class Federation {
   }
 
   /** Makes a secondary compare all data with the primary at once. */
-  #compareAnew(): void {
-    if (!isPrimary(this.#store.state, this.#options.context.config.datacenter)) this.#renew();
-  }
-
-  async #propose(action: RoleAction): Promise<void> {
-    const { refusal } = await this.#leading().propose(action);
-    if (refusal !== undefined)
-      throw new RequestError('INVALID', `refused: ${refusalText(refusal)}`);
-  }
-
-  #join(datacenter: string): Promise<void> {
-    return reasoned(datacenter, this.#leading().join(datacenter));
+  async #compareAnew(): Promise<void> {
+    const { context, consensus } = this.#options;
+    if (isPrimary(this.#store.state, context.config.datacenter)) return;
+    this.#leading().stop();
+    // The next replicator must find every vote that this one has proposed.
+    await consensus.raft.barrier().catch(() => undefined);
+    this.#renew();
   }
 
   /** Forecasts what joining another datacenter would do to the global data of this one. */
@@ -330,10 +335,13 @@ export class Federation {
   async write(
     operations: readonly WriteOperation[],
     token: string = '',
-    options: GlobalWriteOptions = {},
+    options: Pick<GlobalWriteOptions, 'isWriteBack'> & {
+      readonly isDurable?: boolean | undefined;
+    } = {},
   ): Promise<GlobalWriteReceipt> {
     for (const gate of this.#gates) gate.beforeSend?.({ operations, token });
-    return await this.#writer.write(operations, token, options);
+    const durability = this.#checks.durabilityOf(options);
+    return await this.#writer.write(operations, token, { ...options, durability });
   }
 
   /**

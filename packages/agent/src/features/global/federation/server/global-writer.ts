@@ -1,6 +1,7 @@
 import {
   type Claim,
   drawId,
+  hasElections,
   isSameClaim,
   type RoleRefusal,
   type Version,
@@ -8,8 +9,12 @@ import {
 } from '@konsul/replicator';
 import { isRpcError } from '@konsul/rpc';
 import type { Clock, Rng } from '@konsul/runtime';
-import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
-import type { GlobalWriteResult } from '../messages.js';
+import {
+  notDurable,
+  RequestError,
+  type RequestErrorCode,
+} from '../../../../request/request-error.js';
+import type { Durability, GlobalWriteResult } from '../messages.js';
 import { NOT_EXECUTING } from '../requests/endpoint.js';
 import { OVERTAKEN } from '../requests/messages.js';
 import type { FederationStore } from './federation-store.js';
@@ -23,12 +28,17 @@ const HELD_TIMEOUT_MS = 2000;
 /** Time between two attempts at a write while a new primary or a new leader takes over. */
 const RETRY_INTERVAL_MS = 250;
 
+/** With automatic failover, a write waits at least this long, which most elections need. */
+const ELECTION_HOLD_MS = 12_000;
+
 /** The result of a write to global data. */
 export interface GlobalWriteReceipt {
   /** Whether the write's conditions held. */
   readonly isDone: boolean;
   /** Whether the write has already been replicated to this datacenter. If not, it will be soon. */
   readonly isHeld: boolean;
+  /** Whether a majority of the datacenters was seen to hold the write. */
+  readonly isDurable?: boolean | undefined;
   /** The id of the rollout that the write was turned into; absent: it took effect at once. */
   readonly rolloutId?: string;
 }
@@ -48,9 +58,11 @@ export interface GlobalWriteRequest {
   /** The caller's token; empty: the caller has none, or is this datacenter itself. */
   readonly token: string;
   readonly isWriteBack?: boolean | undefined;
+  /** Default `never`. */
+  readonly durability?: Durability | undefined;
 }
 
-export interface GlobalWriteOptions extends Pick<GlobalWriteRequest, 'isWriteBack'> {
+export interface GlobalWriteOptions extends Pick<GlobalWriteRequest, 'isWriteBack' | 'durability'> {
   /** Called before each attempt. An error that it returns ends the write. */
   readonly blockerOf?: ((claim: Claim) => RequestError | undefined) | undefined;
 }
@@ -87,23 +99,25 @@ export class GlobalWriter {
   write(
     operations: readonly WriteOperation[],
     token: string = '',
-    { blockerOf, isWriteBack }: GlobalWriteOptions = {},
+    options: GlobalWriteOptions = {},
   ): Promise<Delivery> {
     const { send } = this.#options;
+    const { isWriteBack, durability } = options;
     return this.deliver(
-      (claim, id) => send({ claim, id, operations, token, isWriteBack }),
-      blockerOf,
+      (claim, id) => send({ claim, id, operations, token, isWriteBack, durability }),
+      options,
     );
   }
 
   /** Calls `send` with one id until a primary has answered. Rejects as {@link write} does. */
   async deliver(
     send: (claim: Claim, id: string) => Promise<GlobalWriteResult>,
-    blockerOf: GlobalWriteOptions['blockerOf'],
+    { blockerOf, durability }: GlobalWriteOptions,
   ): Promise<Delivery> {
-    const { clock, rng, holdTimeoutMs } = this.#options;
+    const { store, clock, rng, holdTimeoutMs } = this.#options;
     const id = drawId(rng);
-    const untilMs = clock.nowMs() + holdTimeoutMs;
+    const holdMs = Math.max(holdTimeoutMs, hasElections(store.state.record) ? ELECTION_HOLD_MS : 0);
+    const untilMs = clock.nowMs() + holdMs;
     /** The first attempt that got no answer. The primary may or may not have executed it. */
     let doubt: { readonly claim: Claim; readonly error: unknown } | undefined;
     for (;;) {
@@ -114,7 +128,13 @@ export class GlobalWriter {
       const blocker = blockerOf?.(claim);
       if (blocker !== undefined) throw doubt?.error ?? blocker;
       const result = await send(claim, id).then(judgeResult, judgeError);
-      if (result.type === 'done') return await this.#whenHeld(result);
+      if (result.type === 'done') {
+        if (durability !== 'always' || result.isDurable === true)
+          return await this.#whenHeld(result);
+        throw notDurable(
+          `"${claim.primary}", or a datacenter on the way, runs a release without durable writes`,
+        );
+      }
       if (result.isUncertain) doubt ??= { claim, error: result.error };
       if (result.isFinal || clock.nowMs() >= untilMs) throw doubt?.error ?? result.error;
       await pause(clock, RETRY_INTERVAL_MS);
@@ -123,15 +143,16 @@ export class GlobalWriter {
 
   #claim(): Claim {
     const { record } = this.#options.store.state;
-    if (record === undefined) throw refused('not-federated');
+    if (record === undefined) throw writeRefused('not-federated');
     const { cuts, epoch, primary } = record;
     return { cuts, epoch, primary };
   }
 
-  async #whenHeld({ isDone, version, rolloutId, outcome }: Done): Promise<Delivery> {
+  async #whenHeld({ isDone, isDurable, version, rolloutId, outcome }: Done): Promise<Delivery> {
     const isHeld =
       version === undefined || (await this.#options.whenHeld(version, HELD_TIMEOUT_MS));
-    return { isDone, isHeld, version, outcome, ...(rolloutId === undefined ? {} : { rolloutId }) };
+    const receipt = { isDone, isHeld, ...(isDurable === true ? { isDurable } : {}) };
+    return { ...receipt, version, outcome, ...(rolloutId === undefined ? {} : { rolloutId }) };
   }
 }
 
@@ -139,6 +160,7 @@ interface Done {
   readonly type: 'done';
   /** Whether the conditions of the write were met. */
   readonly isDone: boolean;
+  readonly isDurable: boolean | undefined;
   readonly version: Version | undefined;
   readonly rolloutId?: string | undefined;
   readonly outcome?: Uint8Array | undefined;
@@ -164,23 +186,27 @@ const PASSING: ReadonlySet<string> = new Set<RoleRefusal | typeof OVERTAKEN>([
   OVERTAKEN,
 ]);
 
-function judgeResult({
-  refusal,
-  run,
-  index,
-  rolloutId,
-  outcome,
-}: GlobalWriteResult): AttemptResult {
+function judgeResult(result: GlobalWriteResult): AttemptResult {
+  const { refusal, run, index, rolloutId, outcome, isDurable, notDurableBecause, cause } = result;
+  if (notDurableBecause !== undefined) {
+    return {
+      type: 'failed',
+      error: notDurable(notDurableBecause),
+      isFinal: false,
+      isUncertain: true,
+    };
+  }
   const version = run === '' ? undefined : { run, index };
   if (refusal === '' || refusal === 'repeated') {
-    return { type: 'done', isDone: true, version, rolloutId, outcome };
+    return { type: 'done', isDone: true, isDurable, version, rolloutId, outcome };
   }
-  if (refusal === 'conflict') return { type: 'done', isDone: false, version: undefined };
+  if (refusal === 'conflict') return { type: 'done', isDone: false, isDurable, version: undefined };
   const isFinal = !PASSING.has(refusal);
-  return { type: 'failed', error: refused(refusal), isFinal, isUncertain: false };
+  return { type: 'failed', error: writeRefused(cause ?? refusal), isFinal, isUncertain: false };
 }
 
-function refused(refusal: string): RequestError {
+/** The error for a global write that the primary has refused. */
+export function writeRefused(refusal: string): RequestError {
   const text = refusalText(refusal);
   if (refusal === 'unfit')
     return new RequestError('INVALID', text, { reason: 'UNSUPPORTED_VALUE' });

@@ -18,6 +18,13 @@ const texts: Readonly<Record<RoleRefusal | typeof OVERTAKEN, string>> = {
     'this was decided on an older state; to go on without silent datacenters, promote first and wait for the others',
   'never-level': 'this datacenter has never held all global data, so it cannot become primary',
   'unknown-datacenter': 'the datacenter named is no other member of the federation',
+  elected: 'the primary is elected by the datacenters; see "datacenter list" for who votes',
+  'no-majority':
+    'this needs a majority of the voting datacenters; see "datacenter list" for who does not answer',
+  'majority-behind':
+    'a majority of the voting datacenters has lacked earlier writes for over 5 s; see "datacenter list"',
+  'not-voter':
+    'with automatic failover, only a voting datacenter that is no witness can be the primary',
   [OVERTAKEN]: 'other writes keep changing the data before the quota is checked; try again',
 };
 

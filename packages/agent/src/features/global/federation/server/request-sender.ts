@@ -9,7 +9,7 @@ import type {
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { type CommandFailureCode, commandFailure } from '../../../../store/command-failure.js';
 import { demand } from '../../../../store/message.js';
-import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
+import type { Durability, FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import { federationExecute } from '../requests/endpoint.js';
 import { isMarked } from '../requests/execution-mark.js';
 import { indexesOf, NO_VERSION, versionAt } from '../requests/indexes.js';
@@ -19,6 +19,7 @@ import { isFederated } from '../table.js';
 import { CopyPlanner } from './copy-planner.js';
 import type { GlobalWriteOptions, GlobalWriter } from './global-writer.js';
 import { ownWriteBlocker } from './own-write.js';
+import type { PrimaryChecks } from './primary-checks.js';
 import { executeRequest, type RequestExecutorOptions } from './request-executor.js';
 import type { Accept, WriteExchange } from './write-exchange.js';
 
@@ -30,6 +31,7 @@ export interface RequestSenderOptions
   readonly context: Pick<AgentContext, 'config' | 'clock' | 'metrics'>;
   readonly writer: GlobalWriter;
   readonly exchange: WriteExchange;
+  readonly checks: PrimaryChecks;
   readonly isLeading: () => boolean;
 }
 
@@ -74,10 +76,12 @@ export class RequestSender implements GlobalRequests {
       const operations = targetsOf(rule.subjects(request, holder.state));
       for (const gate of gates) gate.beforeSend?.({ operations, token });
     }
+    const durability = this.#options.checks.durabilityOf(caller, rule.mayRevoke?.(request));
+    const sending = { ...caller, durability };
     const isPaused = context.clock.nowMs() < (this.#refusedAtMs ?? -Infinity) + FALLBACK_MS;
     if (isMarked(holder.state) && !isPaused) {
       try {
-        return await this.#send(endpoint, request, caller);
+        return await this.#send(endpoint, request, sending);
       } catch (error) {
         // Only writes of items get through. A request whose answer was lost has the reason
         // `UNKNOWN_OUTCOME`, so the fallback never runs it again.
@@ -91,8 +95,15 @@ export class RequestSender implements GlobalRequests {
       rule,
       request,
       caller,
-      write: (operations) => writer.write(operations, token, caller),
+      write: (operations) => writer.write(operations, token, sending),
     });
+  }
+
+  writeLocked(
+    commit: () => Promise<Committed>,
+    caller: Pick<GlobalCaller, 'isDurable'>,
+  ): Promise<Committed> {
+    return this.#options.checks.aroundLock(commit, caller);
   }
 
   /** Executes a request on this server's own behalf; see {@link ownWriteBlocker}. */
@@ -120,7 +131,7 @@ export class RequestSender implements GlobalRequests {
   async #send<Request, Response>(
     endpoint: GlobalEndpoint<Request, Response>,
     request: Request,
-    { token, blockerOf }: Caller,
+    { token, blockerOf, durability }: Caller & { readonly durability: Durability },
   ): Promise<Committed<Response>> {
     const { holder, writer, exchange, context } = this.#options;
     const { global: rule, name } = endpoint;
@@ -131,11 +142,11 @@ export class RequestSender implements GlobalRequests {
       return index;
     });
     const sent = { endpoint: name, request: endpoint.request.encode(request), versions };
-    const options = { token, endpoint: federationExecute, accept: this.#execute };
-    const { isHeld, rolloutId, outcome } = await writer.deliver(
+    const options = { token, durability, endpoint: federationExecute, accept: this.#execute };
+    const { isHeld, isDurable, rolloutId, outcome } = await writer.deliver(
       (claim, id) =>
         exchange.carry(globalRequestCodec.encode({ ...sent, claim, id }), { ...options, claim }),
-      blockerOf,
+      { blockerOf, durability },
     );
     this.#refusedAtMs = undefined;
     context.metrics.increment('global.requests.executed');
@@ -153,6 +164,6 @@ export class RequestSender implements GlobalRequests {
       (key) => indexesOf([holder.state, before], key, unused.next().value ?? NO_VERSION),
       request,
     );
-    return { answer: answer ?? response, isHeld, rolloutId };
+    return { answer: answer ?? response, isHeld, isDurable, rolloutId };
   }
 }

@@ -17,6 +17,7 @@ import { federationWrite } from '../endpoints.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import type { FederationStore } from './federation-store.js';
 import type { GlobalWriteRequest } from './global-writer.js';
+import type { PrimaryChecks } from './primary-checks.js';
 import type { AdmittedWrite, ArrivedWrite, Author, WriteGate, Writer } from './write-gate.js';
 
 type GlobalWrite = Extract<RoleAction, { readonly type: 'write' }>;
@@ -25,7 +26,8 @@ type GlobalWrite = Extract<RoleAction, { readonly type: 'write' }>;
 export type Accept = (bytes: Uint8Array, writer: Writer) => Promise<GlobalWriteResult>;
 
 /** How an encoded write or request reaches the primary's leader. */
-export interface Delivering extends Pick<GlobalWriteRequest, 'claim' | 'token' | 'isWriteBack'> {
+export interface Delivering
+  extends Pick<GlobalWriteRequest, 'claim' | 'token' | 'isWriteBack' | 'durability'> {
   /** The endpoint to call if that leader is another server. */
   readonly endpoint: typeof federationWrite;
   /** The handler to call if that leader is this server. */
@@ -45,6 +47,7 @@ export interface WriteExchangeOptions {
    */
   readonly requester: () => Requester;
   readonly gates: readonly WriteGate[];
+  readonly checks: Pick<PrimaryChecks, 'around'>;
 }
 
 /** Carries global writes between the datacenters of a federation and their primary. */
@@ -67,15 +70,16 @@ export class WriteExchange {
    * is another one, it uses the token to check the caller's rights.
    */
   async carry(command: Uint8Array, how: Delivering): Promise<GlobalWriteResult> {
-    const { claim, token, isWriteBack, endpoint, accept } = how;
-    const { datacenter, store } = this.#options;
+    const { claim, token, isWriteBack, durability = 'never', endpoint, accept } = how;
+    const { datacenter, store, checks } = this.#options;
     const { primary } = claim;
     const isHere = this.#options.isLeading() && primary === datacenter;
-    if (isHere) return await accept(command, { token, datacenter });
+    if (isHere)
+      return await checks.around(() => accept(command, { token, datacenter }), durability);
     try {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
-      const call = { from: route.from, command, seals, isWriteBack };
+      const call = { from: route.from, command, seals, isWriteBack, durability };
       return await this.#options.requester().serve(endpoint, call, { datacenter: primary, token });
     } catch (error) {
       const failure =
@@ -89,7 +93,7 @@ export class WriteExchange {
 
   /** Accepts a write that another datacenter of the federation sent to this one, the primary. */
   async take(
-    { from, command, seals }: FederationWriteCall,
+    { from, command, seals, durability }: FederationWriteCall,
     token: string,
     accept: Accept = this.#accept,
   ): Promise<GlobalWriteResult> {
@@ -103,7 +107,8 @@ export class WriteExchange {
     // Either the caller or this datacenter has not yet heard that a member was removed, so the
     // caller must retry.
     if (membership !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
-    return await accept(command, { token, datacenter: from });
+    const writer = { token, datacenter: from };
+    return await this.#options.checks.around(() => accept(command, writer), durability);
   }
 
   /** Proposes a write to this datacenter's log, with the operations that gates add to every write. */

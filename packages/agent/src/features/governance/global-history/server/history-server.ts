@@ -32,7 +32,7 @@ export function historyServer(server: ServerParts): ServerModule {
 async function undo(
   { holder, use }: ServerParts,
   request: UndoRequest,
-  { token, may }: RequestCaller,
+  { token, may, isDurable, onDurable }: RequestCaller,
 ): Promise<UndoOutcome> {
   if (!isFederated(holder.state)) {
     throw new RequestError(
@@ -51,8 +51,9 @@ async function undo(
   const written = await requests.write(
     historyUndo,
     { ...request, expected },
-    { token, checkAgain },
+    { token, isDurable, checkAgain },
   );
+  if (written.isDurable === true) onDurable?.();
   const { answer, isHeld, rolloutId = '' } = written;
   if (isFailure(answer)) throw new RequestError('INVALID', answer.message);
   return { ...answer, isPending: !isHeld, rolloutId };

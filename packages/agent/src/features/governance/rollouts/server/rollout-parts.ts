@@ -18,15 +18,16 @@ export interface RolloutParts extends Pick<ServerParts, 'holder' | 'formatBlocke
 }
 
 /** The caller of an endpoint that writes global data. */
-export type Writer = Pick<RequestCaller, 'token' | 'onPending'>;
+export type Writer = Pick<RequestCaller, 'token' | 'onPending' | 'isDurable' | 'onDurable'>;
 
 /** Writes global data with a caller's rights. @returns false if a condition was not met. */
 export async function writeFor(
   { federation }: RolloutParts,
   operations: readonly WriteOperation[],
-  { token, onPending }: Writer,
+  { token, onPending, isDurable, onDurable }: Writer,
 ): Promise<boolean> {
-  const { isDone, isHeld } = await federation.write(operations, token);
+  const { isDone, isHeld, ...receipt } = await federation.write(operations, token, { isDurable });
+  if (isDone && receipt.isDurable === true) onDurable?.();
   if (isDone && !isHeld) onPending();
   return isDone;
 }

@@ -1,0 +1,149 @@
+import {
+  drawId,
+  hasElections,
+  isOpen,
+  isPrimary,
+  type Replicator,
+  type RoleAction,
+  type RoleRefusal,
+  reduceRole,
+} from '@konsul/replicator';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { Requester } from '../../../../request/requester.js';
+import type { State } from '../../../../store/state.js';
+import { federationAct } from '../endpoints.js';
+import { globalItemsOf } from '../global-items.js';
+import type { FederationRequest } from '../messages.js';
+import { NAMED_MAX } from '../reduce.js';
+import { roleOf } from '../table.js';
+import { actionOf } from './federation-report.js';
+import { reasoned } from './join-refusal.js';
+import { refusalText } from './refusal-texts.js';
+
+/** How long a promotion waits for an election, and for the switch that follows it. */
+const ELECTION_WAIT_MS = 15_000;
+const LOOK_INTERVAL_MS = 250;
+
+/** The leader of the datacenter that an operator's request is for. */
+export interface OperatedDatacenter {
+  readonly context: Pick<AgentContext, 'config' | 'clock' | 'rng'>;
+  readonly holder: { readonly state: State };
+  readonly replicator: Replicator;
+  readonly requester: () => Requester;
+}
+
+/** Executes an operator's request. @throws RequestError that says why it was refused. */
+export async function carryOut(
+  request: FederationRequest,
+  token: string,
+  operated: OperatedDatacenter,
+): Promise<void> {
+  const { replicator, context } = operated;
+  const { action, datacenter } = request;
+  if (action === 'join') return await reasoned(datacenter, replicator.join(datacenter));
+  const { refusal } = await replicator.propose(actionOf(request, context.rng));
+  if (refusal === 'elected') await promoteByElection(request, token, operated);
+  else if (refusal !== undefined) throw refused(refusal);
+}
+
+/** Returns why {@link carryOut} would refuse a request in the current state, or else an empty text. */
+export function tryOut(request: FederationRequest, operated: OperatedDatacenter): string {
+  const refusal = dryRunRefusal(request, operated);
+  return refusal === undefined || refusal === 'elected' ? '' : refusalText(refusal);
+}
+
+function dryRunRefusal(
+  request: FederationRequest,
+  { context, holder: { state }, replicator }: OperatedDatacenter,
+): RoleRefusal | undefined {
+  const {
+    config: { datacenter },
+    rng,
+  } = context;
+  const role = roleOf(state);
+  if (request.action === 'compare') return undefined;
+  if (request.action === 'join') {
+    const members = role.record?.members ?? [];
+    const isFree = members.length <= 1 || members.includes(request.datacenter);
+    return isFree ? undefined : 'already-federated';
+  }
+  // Dry-run only the first step of a promotion. That step waits for all members, even if the
+  // operator allows skipping some of them later.
+  const isPromotion = request.action === 'promote' && !isPrimary(role, datacenter);
+  const action = actionOf(isPromotion ? { ...request, without: 'nobody' } : request, rng);
+  const command = { action, random: drawId(rng), pool: [] };
+  const { refusal } = reduceRole(role, command, {
+    datacenter,
+    index: Number.MAX_SAFE_INTEGER,
+    items: globalItemsOf(state),
+    isKnownWrite: () => false,
+    namedMax: NAMED_MAX,
+  });
+  return refusal ?? replicator.refusalOf(action);
+}
+
+/**
+ * Promotes a datacenter whose federation elects its primary: waits for the election, and asks the
+ * winner for a switch. Only if no primary with a majority shows itself does `without=majority` end
+ * the elections.
+ */
+async function promoteByElection(
+  { epoch, without }: FederationRequest,
+  token: string,
+  operated: OperatedDatacenter,
+): Promise<void> {
+  const {
+    context: { config, clock },
+    holder,
+    replicator,
+  } = operated;
+  const untilMs = clock.nowMs() + ELECTION_WAIT_MS;
+  let hasMajority = false;
+  while (clock.nowMs() < untilMs) {
+    const role = roleOf(holder.state);
+    if (!hasElections(role.record)) throw refused('other-claim');
+    if (isOpen(role, config.datacenter) && replicator.hasLease()) return;
+    if (await askForSwitch(token, operated)) hasMajority = true;
+    await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + LOOK_INTERVAL_MS, resolve));
+  }
+  if (hasMajority || replicator.status().election?.leader !== undefined) {
+    throw new RequestError(
+      'INVALID',
+      'refused: a majority has elected a primary, which could not hand its role over in time',
+    );
+  }
+  if (without !== 'majority') {
+    const text =
+      'refused: no majority of the voting datacenters answers; if they are gone for good, promote with -without=majority';
+    throw new RequestError('INVALID', text);
+  }
+  const action: RoleAction = { type: 'promote-without-majority', epoch };
+  const { refusal } = await replicator.propose(action);
+  if (refusal !== undefined) throw refused(refusal);
+}
+
+/** @returns whether the primary has begun a switch to this datacenter. Rejects if it never will. */
+async function askForSwitch(
+  token: string,
+  { context, holder, requester }: OperatedDatacenter,
+): Promise<boolean> {
+  const { datacenter } = context.config;
+  const { primary = datacenter, epoch = 0 } = roleOf(holder.state).record ?? {};
+  if (primary === datacenter) return false;
+  const request = { action: 'switch', datacenter, epoch, without: 'nobody' };
+  try {
+    await requester().serve(federationAct, request, { datacenter: primary, token });
+    return true;
+  } catch (error) {
+    const isFinal =
+      error instanceof RequestError &&
+      (error.code === 'DENIED' || error.detail.includes(refusalText('not-voter')));
+    if (isFinal) throw error;
+    return false;
+  }
+}
+
+function refused(refusal: RoleRefusal): RequestError {
+  return new RequestError('INVALID', `refused: ${refusalText(refusal)}`);
+}

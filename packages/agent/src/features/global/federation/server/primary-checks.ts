@@ -1,0 +1,120 @@
+import {
+  hasElections,
+  isPrimary,
+  type Replicator,
+  type RoleAction,
+  syncedVersionOf,
+  type Version,
+} from '@konsul/replicator';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
+import type { Committed, GlobalCaller } from '../../../../request/global-rule.js';
+import { notDurable, RequestError } from '../../../../request/request-error.js';
+import type { Durability, GlobalWriteResult } from '../messages.js';
+import { NO_VERSION } from '../requests/indexes.js';
+import type { FederationStore } from './federation-store.js';
+import { writeRefused } from './global-writer.js';
+
+/** How long one attempt at a durable write waits for a majority. The writer repeats it. */
+const DURABLE_WAIT_MS = 4000;
+const ANY_WRITE: RoleAction = { type: 'write', claim: undefined, id: undefined, operations: [] };
+/** The results that have read or changed the primary's data. */
+const ANSWERED: readonly string[] = ['', 'repeated', 'conflict'];
+
+export interface PrimaryChecksOptions {
+  readonly config: AgentContext['config'];
+  readonly store: Pick<FederationStore, 'state'>;
+  /** @throws RequestError unless this server leads. */
+  readonly replicator: () => Replicator;
+}
+
+type Confirmation = Pick<GlobalWriteResult, 'isDurable' | 'notDurableBecause'>;
+
+/**
+ * The checks around each global write at the primary's leader. An elected primary must hold its
+ * lease before the write and before the answer. A durable write waits for a majority instead.
+ */
+export class PrimaryChecks {
+  readonly #options: PrimaryChecksOptions;
+
+  constructor(options: PrimaryChecksOptions) {
+    this.#options = options;
+  }
+
+  /** The durability that the caller's datacenter asks the primary for. */
+  durabilityOf({ isDurable }: Pick<GlobalCaller, 'isDurable'>, mayRevoke = false): Durability {
+    if (isDurable === true || this.#options.config.globalData.durableWrites === true)
+      return 'always';
+    return mayRevoke ? 'with-elections' : 'never';
+  }
+
+  /** `durability` is undefined for a writer of an older release. */
+  async around(
+    write: () => Promise<GlobalWriteResult>,
+    durability: string | undefined,
+  ): Promise<GlobalWriteResult> {
+    const replicator = this.#options.replicator();
+    const cause = replicator.refusalOf(ANY_WRITE);
+    if (cause !== undefined) return { refusal: 'closed', cause, ...NO_VERSION };
+    const result = await write();
+    if (!ANSWERED.includes(result.refusal)) return result;
+    const confirmation = await this.#confirm(
+      replicator,
+      result.run === '' ? undefined : result,
+      durability,
+    );
+    const { notDurableBecause } = confirmation;
+    // An older release would take the result for a success.
+    if (durability === undefined && notDurableBecause !== undefined)
+      throw notDurable(notDurableBecause);
+    return { ...result, ...confirmation };
+  }
+
+  /** Like {@link around}, for a lock on a global key. Its reducer refuses it in a secondary. */
+  async aroundLock(
+    commit: () => Promise<Committed>,
+    caller: Pick<GlobalCaller, 'isDurable'>,
+  ): Promise<Committed> {
+    const { store, config } = this.#options;
+    if (!isPrimary(store.state, config.datacenter)) {
+      return { ...(await commit()), isDurable: caller.isDurable };
+    }
+    const replicator = this.#options.replicator();
+    const refusal = replicator.refusalOf(ANY_WRITE);
+    if (refusal !== undefined) throw writeRefused(refusal);
+    const committed = await commit();
+    const { isDurable, notDurableBecause } = await this.#confirm(
+      replicator,
+      undefined,
+      this.durabilityOf(caller),
+    );
+    if (notDurableBecause !== undefined) throw notDurable(notDurableBecause);
+    return { ...committed, isDurable };
+  }
+
+  /** Without `written`, the write has read or changed the primary's newest version. */
+  async #confirm(
+    replicator: Replicator,
+    written: Version | undefined,
+    durability: string | undefined,
+  ): Promise<Confirmation> {
+    const { store, config } = this.#options;
+    const { record, line } = store.state;
+    const isDurable =
+      durability === 'always' ||
+      config.globalData.durableWrites === true ||
+      (durability === 'with-elections' && hasElections(record));
+    if (!isDurable) {
+      if (replicator.hasLease()) return {};
+      const text = 'the primary datacenter lost its majority during the write, which may be lost';
+      throw new RequestError('UNKNOWN_OUTCOME', text);
+    }
+    const { run, index } = written ?? syncedVersionOf(line) ?? NO_VERSION;
+    if (await replicator.whenDurable({ run, index }, DURABLE_WAIT_MS)) return { isDurable };
+    const lacking = replicator.status().unheld?.lacking ?? [];
+    const cause =
+      lacking.length === 0
+        ? 'it has lost its role or its majority'
+        : `it has not reached ${lacking.join(', ')}`;
+    return { notDurableBecause: cause };
+  }
+}
