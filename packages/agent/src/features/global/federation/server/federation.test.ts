@@ -33,6 +33,7 @@ class Site {
       config: {
         datacenter: 'dc1',
         settings,
+        globalData: {},
         performance: { rpcHoldTimeoutMs: 1000 },
         acl: { isEnabled: false, tokens: {} },
         limits: { rpcClientTimeoutMs: 10_000 },

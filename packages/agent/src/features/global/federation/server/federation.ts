@@ -12,8 +12,6 @@ import {
 import type { Cancel } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
-import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
-import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
@@ -40,6 +38,7 @@ import { reasoned } from './join-refusal.js';
 import { carryOut, type OperatedDatacenter, tryOut } from './operator-actions.js';
 import { PrimaryChecks } from './primary-checks.js';
 import { RequestSender } from './request-sender.js';
+import { type DatacenterSources, seenDatacenters } from './seen-datacenters.js';
 import { WriteExchange } from './write-exchange.js';
 import type { Author, WriteGate } from './write-gate.js';
 import { writeItemsBack } from './write-items-back.js';
@@ -50,14 +49,10 @@ const ANSWER_BYTES_MAX = 262_144;
 const PULL_INTERVAL_MS = 20;
 const NAME_LENGTH_SHOWN = 64;
 
-export interface FederationOptions {
+export interface FederationOptions extends DatacenterSources {
   readonly context: AgentContext;
   readonly consensus: Consensus;
   readonly holder: StateHolder;
-  /** Members of all gossip pools that contain other datacenters, failed members included. */
-  readonly wideMembers: () => readonly PoolMember[];
-  /** Returns the datacenters that are currently reachable, directly or through relays. */
-  readonly reached?: () => readonly string[];
   readonly startsExecuting?: FederationStoreOptions['startsExecuting'];
   /** Default: this datacenter ignores elections of the primary. */
   readonly elections?: ElectionHost;
@@ -90,14 +85,11 @@ export class Federation {
    * it.
    */
   #runBegun: Promise<void> = Promise.resolve();
-  /**
-   * All datacenters seen in a gossip pool since this server started. Those that have left are kept,
-   * because they may hold the only copy of some data.
-   */
-  readonly #datacenters: Set<string> = new Set();
+  readonly #seenDatacenters: () => readonly string[];
 
   constructor(options: FederationOptions) {
     this.#options = options;
+    this.#seenDatacenters = seenDatacenters(options);
     const { context, consensus, holder } = options;
     this.#store = new FederationStore({
       datacenter: context.config.datacenter,
@@ -383,14 +375,6 @@ export class Federation {
       ...(isGuest(message) ? { token: acl.tokens.replication ?? '' } : {}),
     };
     return await this.#reach().serve(federationCall, { from, message }, options);
-  }
-
-  #seenDatacenters(): readonly string[] {
-    for (const { tags } of this.#options.wideMembers()) {
-      const server = decodeServerTags(tags);
-      if (server !== undefined) this.#datacenters.add(server.datacenter);
-    }
-    return [...new Set([...this.#datacenters, ...(this.#options.reached?.() ?? [])])].sort();
   }
 
   #leading(): Replicator {

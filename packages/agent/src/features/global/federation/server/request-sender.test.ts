@@ -46,6 +46,7 @@ function createSender(): RequestSender {
     context: { config: { datacenter: 'dc2' }, clock: systemClock, metrics: silentMetrics },
     holder: log,
     gates: [],
+    checks: { durabilityOf: () => 'never' },
     writer,
     exchange: { carry: () => Promise.reject(failures.shift()) },
   } as unknown as RequestSenderOptions);
