@@ -63,8 +63,7 @@ class ZonedDatacenter {
 
   constructor(fleet) {
     this.#datacenter = fleet.datacenter(1, { serverCount: 0 });
-    // Agents join through a server of the first version, or through one of the second.
-    this.#datacenter.serverHosts.push(...[1, 2, 3, 7].map(this.#datacenter.hostOf));
+    this.#datacenter.serverHosts.push(...[1, 2, 3].map(this.#datacenter.hostOf));
     this.clientAgent = this.#datacenter.newAgent('client', 100);
     this.client = () => fleet.callerAt(this.clientAgent);
   }
@@ -159,19 +158,6 @@ async function upgrade(dc, step) {
   });
 }
 
-/** The case that needs an operator: all voters are lost at once, and only standbys are left. */
-async function recoverOnStandby(dc, fleet) {
-  const [standby] = await dc.add(ZONES, '2.0.0');
-  const { voters } = await dc.reach('the new zones are whole', assertWhole);
-  await kill(voters);
-  await eventually('a standby recovers', () =>
-    fleet.callerAt(standby).konsul('cluster recover -yes'),
-  );
-  fleet.reconnect();
-  await dc.reach('the standbys vote', ({ zones }) => assert.deepEqual(zones, ZONES));
-  console.log('ok  all voters are killed, and a standby recovers the datacenter');
-}
-
 async function run(fleet) {
   await fleet.secure();
   const dc = new ZonedDatacenter(fleet);
@@ -207,7 +193,6 @@ async function run(fleet) {
   } finally {
     await writer.stop();
   }
-  await recoverOnStandby(dc, fleet);
   const stored = new Set(await dc.client().get('kv/written/?keys&consistent'));
   assert.deepEqual(
     writer.keys.filter((key) => !stored.has(key)),

@@ -139,7 +139,7 @@ test('six founders in three zones lose their leader, a zone and one more voter, 
     },
   ));
 
-test('a standby reports no leader once all voters are lost, and may recover the datacenter', () =>
+test('a standby reports no leader once all voters are lost', () =>
   withServers(
     (number) =>
       `autopilot { redundancy_zone_tag = "zone" }\nnode_meta { zone = "${zoneOf(number)}" }`,
@@ -150,7 +150,6 @@ test('a standby reports no leader once all voters are lost, and may recover the 
       servers.crash(...numbersOf(state));
       await federation.sleep(20_000);
       expect(await standby.ok('GET status/leader')).toBe('');
-      expect(await standby.ok('GET operator/raft/recover')).toMatchObject({ Refusal: '' });
     },
   ));
 

@@ -32,11 +32,6 @@ test('after the loss of a quorum, a surviving server names the lost servers and 
   });
 });
 
-test('a server without a vote may continue once all voters are lost', () => {
-  const plan = planRecovery({ ...lostQuorum, id: 'd', members: [memberOf('a', 'failed')] });
-  expect([plan.refusal, plan.lost.length]).toEqual(['', 3]);
-});
-
 test('a voter that came back under another name counts as alive, whatever the state of its former name', () => {
   const members = [{ ...memberOf('b', 'alive'), name: 'renamed' }, memberOf('b', 'failed')];
   const plan = planRecovery({ ...lostQuorum, members });
@@ -47,7 +42,7 @@ test('a voter that came back under another name counts as alive, whatever the st
 test.each<[string, Partial<RecoverySituation>, RegExp]>([
   ['there is a leader', { leader: voters[0] }, /there is a leader/],
   ['enough voters live', { members: [memberOf('b', 'alive')] }, /2 of 3 voters as alive/],
-  ['it has no vote, and a voter is alive', { id: 'd' }, /has no vote/],
+  ['it never voted', { id: 'd' }, /has no vote/],
   ['nothing is on disk', { isOnDisk: false }, /nothing on disk/],
 ])('a recovery is refused if %s', (_case, change, refusal) => {
   expect(planRecovery({ ...lostQuorum, ...change }).refusal).toMatch(refusal);

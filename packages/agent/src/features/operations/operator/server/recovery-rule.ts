@@ -53,10 +53,7 @@ function refusalOf(
   if (leader !== undefined) {
     return 'there is a leader: dead servers are removed with "operator raft remove-peer"';
   }
-  // Every commit has waited for voters, so their logs are the better start while one is alive.
-  if (aliveCount > 0 && !voters.some(({ id }) => id === ownId)) {
-    return 'this server has no vote: ask one that had';
-  }
+  if (!voters.some(({ id }) => id === ownId)) return 'this server has no vote: ask one that had';
   if (aliveCount * 2 > voters.length) {
     const listed = `gossip lists ${aliveCount} of ${voters.length} voters as alive, which is enough for an election`;
     return `${listed}. A server that has just died is still listed for some seconds: then try again`;
