@@ -269,6 +269,11 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'PreparedQuery.Instances': instances({ service: { ...query.service, service: 'web' } }),
   'PreparedQuery.List': less('query:read')(),
   'Reach.List': operatorRead,
+  'Region.Apply': operatorWrite,
+  'Region.Check': operatorWrite,
+  'Region.List': operatorRead,
+  'Region.Pin': operatorWrite,
+  'Region.Write': operatorWrite,
   // A caller with rights on a rollout's items does not need operator rights: see
   // `rollouts/rights.test.ts`.
   'Rollout.Get': operatorRead,

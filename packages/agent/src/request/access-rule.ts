@@ -31,6 +31,8 @@ export interface AclDemand {
   readonly isPrefix?: boolean;
   /** Whether it is enough to have the right on at least one name, whichever that is. */
   readonly isAny?: boolean;
+  /** The right guards global data or a filtered answer, so regions do not take it from outsiders. */
+  readonly ignoresRegions?: boolean;
 }
 
 /** A right without the name of its object, as refusals show it: `node:read`. */
@@ -68,6 +70,18 @@ export interface AclPermissions {
    * datacenter has no tokens yet. @throws RequestError NOT_READY
    */
   requireTokens?(): never;
+  /** Present if the call was outside of a region that this datacenter enforces. */
+  readonly withheld?: WithheldData;
+}
+
+/** The data that regions withhold from a caller, whatever its token allows. */
+export interface WithheldData {
+  /** Equal for callers from which the same regions withhold the same data. */
+  readonly id: string;
+  /** The refusal of a right on withheld data. Undefined for other rights. */
+  refusalOf(demand: AclDemand): string | undefined;
+  /** The refusal of a request for the whole state. */
+  readonly refusalOfAll: string;
 }
 
 /** The caller's rights on data that all datacenters share. */
@@ -168,8 +182,16 @@ export function listOf<Item>(
 /** The error text for requests about access control while it is off. */
 export const ACL_DISABLED = 'ACL support disabled';
 
+/** The beginning of each refusal by a region. */
+export const REGION_REFUSAL = 'Permission denied by region';
+
 /** The error for a caller whom an access rule has refused with this text. */
-export function denial(text: string, { bearer }: AclPermissions): RequestError {
+export function denial(
+  text: string,
+  { bearer }: Pick<AclPermissions, 'bearer'> = {},
+): RequestError {
+  if (text.startsWith(REGION_REFUSAL))
+    return new RequestError('DENIED', text, { reason: 'REGION' });
   if (text === ACL_DISABLED) return new RequestError('DENIED', text, { reason: 'DISABLED' });
   const reason = bearer?.unknownBecause === undefined ? 'DENIED' : 'RIGHTS_UNKNOWN';
   return new RequestError('DENIED', text, { reason });
@@ -193,6 +215,8 @@ export function refusalFor(demands: readonly AclDemand[], may: AclPermissions): 
 }
 
 function refusalOf(missing: AclDemand, may: AclPermissions): string {
+  const byRegion = may.withheld?.refusalOf(missing);
+  if (byRegion !== undefined) return byRegion;
   const reason = may.reasonAgainst?.(missing);
   return `${lackOf(missing, may)}${reason === undefined ? '' : `. ${reason}`}`;
 }

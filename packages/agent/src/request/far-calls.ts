@@ -1,6 +1,7 @@
 import { isRouterError, type RouterServer } from '@konsul/federation-router';
 import { isRpcError } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
+import { denial } from './access-rule.js';
 import { Answer, type Call, isRepeatable } from './call.js';
 import { outcomeOf, routeFailureTypeOf } from './call-outcome.js';
 import type { FarCallMetrics } from './far-call-metrics.js';
@@ -33,6 +34,8 @@ export interface FarCallsOptions {
   ) => Promise<Answer>;
   /** Returns the advice that is appended to the error if no route can deliver a call. */
   readonly advise?: ((datacenter: string, error: unknown) => string) | undefined;
+  /** Returns why a region forbids sending a call to or through a datacenter. */
+  readonly exitRefusal?: ((call: Call, datacenter: string) => string | undefined) | undefined;
   readonly metrics?: FarCallMetrics | undefined;
   readonly clock: Clock;
 }
@@ -61,6 +64,8 @@ export class FarCalls {
 
   /** Rejects with a RequestError. */
   async send(call: Call, datacenter: string): Promise<Answer> {
+    const refusal = this.#options.exitRefusal?.(call, datacenter);
+    if (refusal !== undefined) throw denial(refusal);
     const startedAtMs = this.#options.clock.nowMs();
     // Do not count relayed requests: the datacenter where they began counts them.
     const metrics = passedBy(call).length === 0 ? this.#options.metrics : undefined;
@@ -99,7 +104,14 @@ export class FarCalls {
   }
 
   #noRoute(call: Call, datacenter: string, found: readonly FailedRoute[]): RequestError {
-    const { advise, relays } = this.#options;
+    const { advise, relays, exitRefusal } = this.#options;
+    // A region is the cause only if no route inside of it exists. One that has failed may return.
+    const [refusal] = found.every(({ failure }) => failure.type === 'no-link')
+      ? (relays?.relaysTo(datacenter, passedBy(call)) ?? []).flatMap(
+          (relay) => exitRefusal?.(call, relay.datacenter) ?? [],
+        )
+      : [];
+    if (refusal !== undefined) return denial(refusal);
     // Only the datacenter where the call began appends advice to the error; relaying datacenters do
     // not.
     const isFirst = passedBy(call).length === 0;
@@ -112,7 +124,7 @@ export class FarCalls {
 
   /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
   async #byAnyRoute(call: Call, datacenter: string): Promise<Answer | readonly FailedRoute[]> {
-    const { relays, toServers } = this.#options;
+    const { relays, toServers, exitRefusal } = this.#options;
     const failed: FailedRoute[] = [];
     const tried = new Set<string>();
     for (let relay: Relay | undefined; ; ) {
@@ -128,7 +140,7 @@ export class FarCalls {
       }
       relay = relays
         ?.relaysTo(datacenter, passedBy(call))
-        .find((one) => !tried.has(one.datacenter));
+        .find((one) => !tried.has(one.datacenter) && !exitRefusal?.(call, one.datacenter));
       if (relay === undefined) return failed;
     }
   }

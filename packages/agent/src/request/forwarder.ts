@@ -14,7 +14,7 @@ import { Answer, type Call, isRepeatable } from './call.js';
 import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { FarCallMetrics } from './far-call-metrics.js';
-import { FarCalls } from './far-calls.js';
+import { FarCalls, type FarCallsOptions } from './far-calls.js';
 import { cancelled } from './local-read.js';
 import { askForParts } from './long-call.js';
 import type { Relays } from './relays.js';
@@ -65,6 +65,7 @@ export interface ForwarderOptions {
    * request.
    */
   readonly advise?: (datacenter: string, error: unknown) => string;
+  readonly exitRefusal?: FarCallsOptions['exitRefusal'];
   /** Counts the requests to other datacenters. If absent, they are not counted. */
   readonly metrics?: Metrics;
   readonly tracer?: Tracer | undefined;

@@ -29,12 +29,13 @@ import type {
   RequestOptions,
   ServeOptions,
 } from './requester.js';
+import { residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
 import { Turns } from './turns.js';
 import { WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
-export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns'> {
+export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'exitRefusal'> {
   /** Every endpoint that this release knows, by name. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** Only servers have a role. */
@@ -68,7 +69,8 @@ type Asked = Pick<Call, 'endpoint' | 'options'>;
  *
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
- *    Rights are not checked here, since the state of this datacenter does not matter.
+ *    Rights are not checked here, since the state of this datacenter does not matter. Only a
+ *    request for the data of a region is kept from leaving it.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. Everything else: answered by the leader, which may be this server.
@@ -102,7 +104,9 @@ export class RequestPath implements Requester {
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
-    this.#forwarder = new Forwarder({ ...options, turns });
+    const exitRefusal = (call: Call, to: string): string | undefined =>
+      role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
+    this.#forwarder = new Forwarder({ ...options, turns, exitRefusal });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });

@@ -36,7 +36,7 @@ export async function showAnswer(
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
   // Report hidden items without regard to the caller's `?filter=`. If only hidden items that match
   // the filter were reported, a caller could find out their contents by trying filters.
-  const isReported = ({ isTrimmed }: Visible<unknown>): boolean => isTrimmed && isNamed(may);
+  const isReported = ({ isTrimmed }: Visible<unknown>): boolean => isTrimmed && isTold(may);
   const marked = (isTrimmed: boolean): AnswerMetadata =>
     isTrimmed ? { ...metadata, isTrimmed } : metadata;
   if (!isList(value)) {
@@ -57,7 +57,7 @@ export async function showAnswer(
       isReported(show(part)),
     );
   };
-  const isMarked = isTrimmed || (isNamed(may) && (await hidesAny()));
+  const isMarked = isTrimmed || (isTold(may) && (await hidesAny()));
   const list = ownLongList({
     codec: endpoint.response,
     first,
@@ -68,8 +68,9 @@ export async function showAnswer(
   return Answer.ofParts(endpoint, list, marked(isMarked));
 }
 
-function isNamed({ bearer }: AclPermissions): boolean {
-  return bearer !== undefined && !bearer.isAnonymous;
+/** Whether the caller may know that items are hidden. Without tokens, only regions hide any. */
+function isTold({ bearer, withheld }: AclPermissions): boolean {
+  return bearer === undefined ? withheld !== undefined : !bearer.isAnonymous;
 }
 
 async function isAnyPart(

@@ -102,6 +102,27 @@ export interface DefaultsConfigEntry extends ConfigEntryBase {
   readonly [field: string]: unknown;
 }
 
+/** Datacenters, and the keys and services that stay among them. */
+export interface RegionConfigEntry extends Pick<ConfigEntryBase, 'Name' | 'Meta'> {
+  readonly Kind: 'region';
+  /** Names, or patterns with one `*`, such as `eu-*`. */
+  readonly Datacenters: readonly string[];
+  /** None may be below `global/`. */
+  readonly KeyPrefixes?: readonly string[] | null;
+  /** Names, or patterns with one `*`. The proxies of a service belong to its region. */
+  readonly Services?: readonly string[] | null;
+}
+
+/** A region as one datacenter enforces it. */
+export interface EnforcedRegion {
+  readonly Name: string;
+  readonly Datacenters: readonly string[];
+  readonly KeyPrefixes: readonly string[];
+  readonly Services: readonly string[];
+  /** False if the config entry was loosened or deleted, and no call from inside has confirmed that. */
+  readonly MatchesEntry: boolean;
+}
+
 /** An entry of a kind that Konsul stores and returns, but does not act on. */
 export interface StoredConfigEntry extends ConfigEntryBase {
   Kind:
@@ -126,6 +147,7 @@ export type ConfigEntryDefinition =
   | ServiceResolverConfigEntry
   | ServiceSplitterConfigEntry
   | DefaultsConfigEntry
+  | RegionConfigEntry
   | StoredConfigEntry;
 
 /** A stored config entry. It has the fields that its writer gave, and no defaults for the others. */
@@ -142,6 +164,7 @@ export interface ConfigEntryRoutes {
   'GET /v1/config/:kind': { query: ReadQuery & FilterQuery; response: readonly ConfigEntry[] };
   /** Answers 404 if there is no such entry. */
   'GET /v1/config/:kind/:name': { query: ReadQuery; response: ConfigEntry };
+  'GET /v1/operator/regions': { response: readonly EnforcedRegion[] };
   /** With `cas`, answers whether its condition held; otherwise with an empty object. */
   'DELETE /v1/config/:kind/:name': {
     query: { readonly cas?: Uint64 };

@@ -13,6 +13,8 @@ export type ResponseErrorCode =
   | 'RIGHTS_UNKNOWN'
   /** The agent refuses the endpoint, or the caller's address, site or datacenter, with any token. */
   | 'BLOCKED'
+  /** The request would take a key or a service out of its region, or loosen the region from outside. */
+  | 'REGION'
   /** Only an agent of the datacenter that the request concerns may take it. */
   | 'LOCAL_ONLY'
   /** The feature, such as access control or the mesh, is off in the configuration. */

@@ -15,7 +15,7 @@ import {
 
 const everything: readonly AclDemand[] = [
   { resource: 'node', name: '', access: 'read', isPrefix: true },
-  { resource: 'service', name: '', access: 'read', isPrefix: true },
+  { resource: 'service', name: '', access: 'read', isPrefix: true, ignoresRegions: true },
 ];
 
 /**

@@ -31,7 +31,7 @@ export interface SummaryEntry {
 export interface SummaryRequest {
   /** The datacenter that asks. */
   readonly from: string;
-  /** The id of the cluster that issued the cursor `after`. */
+  /** The `clusterId` of the page that had the cursor `after`. */
   readonly clusterId: string;
   readonly after: SummaryPlace;
   /**
@@ -45,6 +45,7 @@ export interface SummaryRequest {
 export interface SummaryPage {
   /** The datacenter that the summary is about. */
   readonly datacenter: string;
+  /** Identifies the cluster, and the regions that withhold services from the caller. */
   readonly clusterId: string;
   /**
    * Whether this page starts a full listing. Services that appear on none of that listing's pages

@@ -55,10 +55,12 @@ export class SummaryLog {
    * have missed removals, starts a full listing instead (`isFirst`).
    *
    * @param index the log index up to which all changes were stored.
+   * @param isShown selects the services that the caller gets.
    */
   pageAfter(
     place: SummaryPlace,
     index: number,
+    isShown: (service: string) => boolean = () => true,
   ): Pick<SummaryPage, 'isFirst' | 'isLast' | 'upTo' | 'entries'> {
     const isFirst = place.goneUpTo < this.#floor || place.goneUpTo === 0;
     const after = isFirst ? { index: 0, key: '' } : place;
@@ -68,6 +70,7 @@ export class SummaryLog {
     let byteCount = 0;
     for (const entry of this.#entries.values()) {
       if (!isBehind(entry, after) || (isFirst && entry.body.length === 0)) continue;
+      if (!isShown(entry.key)) continue;
       const last = entries.at(-1);
       byteCount += entry.key.length + entry.body.length + ENTRY_BYTES;
       if (last !== undefined && byteCount > this.#pageBytesMax) {

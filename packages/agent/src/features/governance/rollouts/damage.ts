@@ -8,6 +8,7 @@ import type { LocalStatus } from './model.js';
 import { shorten } from './shorten.js';
 
 const OUTPUT_LENGTH_MAX = 120;
+const CONFINED = 'a service of a region';
 
 /** How a datacenter's health has worsened since a rollout reached it. */
 export interface Damage {
@@ -41,14 +42,19 @@ const criticalLists = new WeakMap<object, readonly (readonly [ByteString, Health
 
 /**
  * Compares this datacenter's current health with its health at the moment when a rollout reached
- * it.
+ * it. The descriptions reach all datacenters, so they say nothing about services that `isConfined`
+ * to a region.
  */
-export function damageOf(state: State, localStatus: LocalStatus): Damage {
+export function damageOf(
+  state: State,
+  localStatus: LocalStatus,
+  isConfined: (service: string) => boolean = () => false,
+): Damage {
   const [checks, services] = [treeOf(state, checkTable), treeOf(state, serviceTable)];
   const last = looks.get(localStatus);
   if (last?.checks === checks && last.services === services) return last.damage;
   const known = last?.known ?? new Set(localStatus.criticalChecks);
-  const damage = compare(state, localStatus, known);
+  const damage = compare(state, { localStatus, known }, isConfined);
   looks.set(localStatus, { known, checks, services, damage });
   return damage;
 }
@@ -65,18 +71,25 @@ function criticalIn(state: State): readonly (readonly [ByteString, HealthCheck])
   return list;
 }
 
-function compare(state: State, localStatus: LocalStatus, known: ReadonlySet<ByteString>): Damage {
+function compare(
+  state: State,
+  { localStatus, known }: { localStatus: LocalStatus; known: ReadonlySet<ByteString> },
+  isConfined: (service: string) => boolean,
+): Damage {
   const suspects = new Map<ByteString, string>();
   for (const [key, check] of criticalIn(state)) {
     if (known.has(key) || !isWatched(check.serviceName) || isInMaintenance(state, check)) continue;
     const isBeginning = check.createIndex > localStatus.atIndex || check.output === '';
-    if (!isBeginning) return { certain: describeCheck(check), suspects };
-    suspects.set(key, describeCheck(check));
+    const isSecret = check.serviceName !== '' && isConfined(check.serviceName);
+    const text = isSecret ? `a check of ${CONFINED} became critical` : describeCheck(check);
+    if (!isBeginning) return { certain: text, suspects };
+    suspects.set(key, text);
   }
   const lost = localStatus.healthyServices.find(
     (name) => isWatched(name) && isLost(state, name, { localStatus, known }),
   );
-  return { certain: lost && `service "${lost}" has no healthy instance left`, suspects };
+  const subject = lost && (isConfined(lost) ? CONFINED : `service "${lost}"`);
+  return { certain: subject && `${subject} has no healthy instance left`, suspects };
 }
 
 /**

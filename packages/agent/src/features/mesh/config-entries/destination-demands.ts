@@ -10,5 +10,10 @@ import type { EntryDefinition } from './table.js';
 export function destinationDemands({ kind, name, content }: EntryDefinition): readonly AclDemand[] {
   return destinationsOf({ kind, name, content: canonicalContent(kind, content) })
     .filter(({ service }) => service !== name)
-    .map(({ service }) => ({ resource: 'service', name: service, access: 'read' }));
+    .map(({ service }) => ({
+      resource: 'service',
+      name: service,
+      access: 'read',
+      ignoresRegions: true,
+    }));
 }

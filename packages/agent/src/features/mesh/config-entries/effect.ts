@@ -16,6 +16,7 @@ const FOREIGN_DESTINATIONS =
  * effect. They may be nested at any depth.
  */
 const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['region', []],
   ['service-intentions', ['JWT']],
   ['service-resolver', ['LoadBalancer', 'Policy', 'PrioritizeByLocality', 'RequestTimeout']],
   ['service-splitter', ['RequestHeaders', 'ResponseHeaders']],

@@ -135,7 +135,8 @@ export const configDelete: GlobalWriteEndpoint<EntryRemoval, boolean> = {
   global: entryRule(({ kind, name }) => entryKey(kind, name), applyRemoval),
 };
 
-function entryRule<Request extends Condition>(
+/** The global rule of an endpoint that changes one entry. */
+export function entryRule<Request extends Condition>(
   keyOf: (request: Request) => string,
   run: GlobalRule<Request, boolean>['run'],
 ): GlobalRule<Request, boolean> {

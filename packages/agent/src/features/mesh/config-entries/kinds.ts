@@ -22,7 +22,9 @@ const mesh = (access: 'read' | 'write'): readonly AclDemand[] => [
 ];
 const service =
   (access: 'read' | 'write') =>
-  (name: string): readonly AclDemand[] => [{ resource: 'service', name, access }];
+  (name: string): readonly AclDemand[] => [
+    { resource: 'service', name, access, ignoresRegions: true },
+  ];
 
 /**
  * The right needed to read or write the intentions of a destination service. Intentions for `*`
@@ -42,7 +44,12 @@ const ofService: EntryRights = { read: service('read'), write: service('write') 
 const ofGateway: EntryRights = { read: service('read'), write: () => mesh('write') };
 const ofMesh: EntryRights = { read: () => mesh('read'), write: () => mesh('write') };
 
-/** Every kind of config entry in Consul's free edition. */
+const ofOperator: EntryRights = {
+  read: () => [{ resource: 'operator', name: '', access: 'read' }],
+  write: () => [{ resource: 'operator', name: '', access: 'write' }],
+};
+
+/** Every kind of config entry in Consul's free edition, and `region`. */
 const entryKinds: Readonly<Record<string, EntryKind>> = {
   'api-gateway': { ...ofGateway, fields: gateways.apiGateway },
   'bound-api-gateway': { ...ofGateway, fields: gateways.boundApiGateway },
@@ -59,6 +66,7 @@ const entryKinds: Readonly<Record<string, EntryKind>> = {
     fields: services.proxyDefaults,
     onlyName: 'global',
   },
+  region: { ...ofOperator, fields: services.region },
   'service-defaults': { ...ofService, fields: services.serviceDefaults },
   'service-intentions': {
     read: (name) => [intentionDemand(name, 'read')],

@@ -2,6 +2,7 @@ import { type CommandFailure, commandFailure } from '../../../store/command-fail
 import { canonical, FREE, fieldsOf, valueProblem, withoutBlocks } from './fields/shape.js';
 import { intentionsProblem, withoutKnownSources } from './intentions-problem.js';
 import { kindNamed } from './kinds.js';
+import { REGION_KIND, REGIONS_CHANGE_ALONE } from './region-entry.js';
 import { resolverProblem } from './resolver-problem.js';
 import type { EntryDefinition, JsonObject } from './table.js';
 
@@ -46,10 +47,19 @@ export function canonicalContent(kind: string, content: JsonObject): JsonObject 
   return fields === undefined ? content : (canonical(fields, content) as JsonObject);
 }
 
-/** The error for an unknown kind of entries; undefined: the kind exists. */
+/** The error for a kind whose entries an ordinary write cannot change; undefined: it can. */
 export function kindProblem(kind: string): CommandFailure | undefined {
+  if (kind === REGION_KIND) return commandFailure('ENTRY_INVALID', REGIONS_CHANGE_ALONE);
   if (kindNamed(kind) !== undefined) return undefined;
   return commandFailure('ENTRY_INVALID', `invalid config entry kind: ${kind}`);
+}
+
+/** Why an ordinary write of an entry is refused; undefined: it is not. */
+export function entryProblem(
+  entry: EntryDefinition,
+  present?: EntryDefinition,
+): CommandFailure | undefined {
+  return kindProblem(entry.kind) ?? shapeProblem(entry, present);
 }
 
 /**
@@ -58,7 +68,7 @@ export function kindProblem(kind: string): CommandFailure | undefined {
  *
  * @param present the entry that is replaced.
  */
-export function entryProblem(
+export function shapeProblem(
   { kind, name, content }: EntryDefinition,
   present?: EntryDefinition,
 ): CommandFailure | undefined {

@@ -11,6 +11,7 @@ import { noEffectNotice } from './effect.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
 import { entryBody } from './entry-body.js';
 import { kindNamed } from './kinds.js';
+import { REGION_KIND, regionWrite } from './region-entry.js';
 import { configEntrySchema, entryView } from './view.js';
 
 /** The routes of config entries. */
@@ -24,7 +25,9 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
         PUT: async (request) => {
           const entry = await request.json(entryBody);
           const change = { entry, ...conditionOf(request) };
-          const isDone = await requester.write(configApply, change, request.options);
+          const isDone = await (entry.kind === REGION_KIND
+            ? requester.serve(regionWrite, { ...change, isDeleted: false }, request.options)
+            : requester.write(configApply, change, request.options));
           const notice = noEffectNotice(entry);
           return json(isDone, notice === undefined ? {} : { 'X-Konsul-No-Effect': notice });
         },
@@ -43,14 +46,13 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         GET: (request) => readEntry(context, request),
         DELETE: async (request) => {
-          const { isConditional, expectedIndex } = conditionOf(request);
-          const removal = { kind: kindOf(request), name: request.parameter('name') };
-          const isDone = await requester.write(
-            configDelete,
-            { ...removal, isConditional, expectedIndex },
-            request.options,
-          );
-          return json(isConditional ? isDone : {});
+          const condition = conditionOf(request);
+          const named = { kind: kindOf(request), name: request.parameter('name') };
+          const change = { entry: { ...named, content: {} }, ...condition, isDeleted: true };
+          const isDone = await (named.kind === REGION_KIND
+            ? requester.serve(regionWrite, change, request.options)
+            : requester.write(configDelete, { ...named, ...condition }, request.options));
+          return json(condition.isConditional ? isDone : {});
         },
       },
     },

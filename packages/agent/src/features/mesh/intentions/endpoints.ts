@@ -173,7 +173,9 @@ export const intentionCheck: ReadEndpoint<CheckRequest, readonly Intention[]> = 
     const known = treeOf(state, configTable).get(entryKey(INTENTIONS_KIND, destination));
     const access = isAuthorization ? 'write' : 'read';
     const names = [destination, known?.name ?? destination];
-    return names.map((name): AclDemand => ({ resource: 'service', name, access }));
+    return names.map(
+      (name): AclDemand => ({ resource: 'service', name, access, ignoresRegions: true }),
+    );
   }),
   request: messageCodec<CheckRequest>({
     source: text(1),

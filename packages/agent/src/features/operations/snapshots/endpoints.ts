@@ -1,5 +1,5 @@
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { demandGlobally } from '../../../request/access-rule.js';
+import { type AccessRule, demandGlobally } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import { count, listCodec, messageCodec, nested, text } from '../../../store/message.js';
@@ -57,7 +57,14 @@ export const restorePieceCodec: Codec<RestorePiece> = messageCodec({
  * The state contains all tokens, including those that are valid in all datacenters. So saving or
  * restoring it needs the right to manage access control everywhere.
  */
-const everything = demandGlobally(() => [{ resource: 'acl', name: '', access: 'write' }]);
+const manager = demandGlobally(() => [{ resource: 'acl', name: '', access: 'write' }]);
+
+/** An image cannot be filtered, so a region refuses it to callers outside. */
+const everything: AccessRule<unknown, never> = {
+  ...manager,
+  authorise: (request, state, may) =>
+    manager.authorise(request, state, may) ?? may.withheld?.refusalOfAll,
+};
 
 /**
  * Saves an image of the replicated state. With `?stale`, a server that is not the leader may

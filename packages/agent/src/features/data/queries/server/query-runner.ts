@@ -2,6 +2,7 @@ import { type Clock, type Logger, type Rng, shuffle } from '@konsul/runtime';
 import { answerWithin } from '../../../../cluster/promises.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Consistency, ReadOptions, Requester } from '../../../../request/requester.js';
+import { residencyOf } from '../../../../request/residency.js';
 import type { State } from '../../../../store/state.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
 import type { ServiceHealth } from '../../catalog/service-health.js';
@@ -119,8 +120,10 @@ export class QueryRunner {
     const { failover } = query.service;
     const nowhere = { datacenter: own, instances: [] };
     const known = await this.#reach().serve(catalogDatacenters, {});
+    const residency = residencyOf(this.#options.state(), own);
     const isOpen = (other: string): boolean =>
-      neighbour === undefined || mayLearn(neighbour, other);
+      (neighbour === undefined || mayLearn(neighbour, other)) &&
+      !residency?.confines(query.service.service, other);
     const order = failoverOrder(failover, { own, known: known.filter(isOpen) }).filter(isOpen);
     const anywhere = { ...wanted, near: '', nearAddress: '', ownNode: '' };
     for (const [at, datacenter] of order.entries()) {

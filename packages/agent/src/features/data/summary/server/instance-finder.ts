@@ -2,6 +2,7 @@ import { paceOf } from '@konsul/runtime';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { residencyOf } from '../../../../request/residency.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
@@ -121,10 +122,13 @@ export class InstanceFinder {
     });
   }
 
-  /** Decodes a summary. Returns nothing if it is malformed, or hidden from the caller. */
+  /** Decodes a summary. Returns nothing if it is malformed, hidden from the caller, or from outside of the service's region. */
   #placeOf(known: HeardSummary, lookup: Wanted, neighbour: string | undefined): readonly Place[] {
     const { datacenter } = known;
-    if (!this.#options.server.use(reachServer).mayLearn(neighbour, datacenter)) return [];
+    const { use, holder, context } = this.#options.server;
+    if (!use(reachServer).mayLearn(neighbour, datacenter)) return [];
+    const residency = residencyOf(holder.state, context.config.datacenter);
+    if (residency?.confines(lookup.service, datacenter)) return [];
     const summary = serviceSummaryCodec.decode(known.body ?? NOTHING);
     if (isMalformed(summary)) return [];
     const instances = summary.instances

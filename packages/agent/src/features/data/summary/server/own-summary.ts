@@ -54,9 +54,10 @@ export class OwnSummary {
 
   async pageAfter(
     place: SummaryPlace,
+    isShown?: (service: string) => boolean,
   ): Promise<Pick<SummaryPage, 'isFirst' | 'isLast' | 'upTo' | 'entries'>> {
     const log = await this.#upToDate();
-    return log.pageAfter(place, this.#index);
+    return log.pageAfter(place, this.#index, isShown);
   }
 
   stop(): void {

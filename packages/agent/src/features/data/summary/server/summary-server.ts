@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { isByMember } from '../../../global/federation/server/member-proof.js';
 import { summaryInstances, summaryServices } from '../../catalog/lookup-endpoints.js';
 import { statusSummary, summaryPlaces } from '../endpoints.js';
@@ -27,15 +29,25 @@ export function summaryServer(server: ServerParts): SummaryModule {
   const fetcher = new SummaryFetcher(server);
   const returns = new GradualReturn(failoverReturnMs);
   const finder = new InstanceFinder({ server, fetcher, returns });
-  const summaryFor = async (request: SummaryRequest): Promise<SummaryPage> => {
+  const summaryFor = async (
+    request: SummaryRequest,
+    { may }: RequestCaller,
+  ): Promise<SummaryPage> => {
     const { from, seals, after } = request;
     const proof = { from, to: datacenter, subject: SUMMARY_SUBJECT };
     if (acl.isEnabled === true && seals.length > 0 && !isByMember(holder.state, proof, seals)) {
       const text = `Permission denied: "${from}" does not belong to the federation of "${datacenter}"`;
       throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
     }
-    const id = clusterId() ?? '';
-    const page = await own.pageAfter(id === request.clusterId ? after : START);
+    const { withheld } = may;
+    // A cursor is valid only while the same services are withheld. Another id starts a full listing,
+    // from which callers of any release learn which services to drop or to add.
+    const view = withheld ? `/${createHash('sha256').update(withheld.id).digest('base64url')}` : '';
+    const id = `${clusterId() ?? ''}${view}`;
+    const page = await own.pageAfter(
+      id === request.clusterId ? after : START,
+      (name) => withheld?.refusalOf({ resource: 'service', name, access: 'read' }) === undefined,
+    );
     return { datacenter, clusterId: id, ...page };
   };
   return {

@@ -60,6 +60,7 @@ test('the primary knows every request that a log can name', () => {
       "Intention.Edit",
       "KVS.Apply",
       "PreparedQuery.Apply",
+      "Region.Apply",
       "Txn.Apply",
       "acl-bootstrap",
       "acl-built-ins",

@@ -10,6 +10,8 @@ import { tokensOf } from '../../../access/acl/lookup.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import type { Author } from '../../../global/federation/server/write-gate.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
+import { REGION_KIND, REGIONS_CHANGE_ALONE } from '../../../mesh/config-entries/region-entry.js';
+import { entryKey } from '../../../mesh/config-entries/table.js';
 import { historyUndo } from '../endpoints.js';
 import { cannotUndo, EntryHistory } from '../entry-history.js';
 import { globalHistoryHead } from '../global-kinds.js';
@@ -40,8 +42,12 @@ async function undo(
       cannotUndo('this datacenter belongs to no federation').message,
     );
   }
+  const history = new EntryHistory(holder.state, request.entry);
+  if (history.key.startsWith(entryKey(REGION_KIND))) {
+    throw new RequestError('INVALID', cannotUndo(REGIONS_CHANGE_ALONE).message);
+  }
   // The last change is the one that this datacenter shows. Nobody here has seen a later one.
-  const shown = new EntryHistory(holder.state, request.entry).presentNumber;
+  const shown = history.presentNumber;
   const expected = request.expected ?? (request.to === undefined ? shown : undefined);
   const checkAgain = (): void => {
     const refusal = historyUndo.rule.authorise(request, holder.state, may);

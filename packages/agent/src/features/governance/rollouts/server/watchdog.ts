@@ -1,5 +1,6 @@
 import { isPrimary } from '@konsul/replicator';
 import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { residencyOf } from '../../../../request/residency.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { checkTable, serviceTable } from '../../../data/catalog/table.js';
@@ -73,9 +74,15 @@ export class Watchdog {
   #look(): void {
     const { context, holder } = this.#parts;
     const { state } = holder;
+    const residency = residencyOf(state, context.config.datacenter);
+    const isConfined = (service: string): boolean => residency?.confines(service) === true;
     const shown = Array.from(treeOf(state, localStatusTable).entries(), ({ value }) => value)
       .filter(({ reason }) => reason === '')
-      .map((one) => ({ id: one.id, startedAtMs: one.startedAtMs, damage: damageOf(state, one) }));
+      .map((one) => ({
+        id: one.id,
+        startedAtMs: one.startedAtMs,
+        damage: damageOf(state, one, isConfined),
+      }));
     const effects = this.#core.step({ shown, lagMs: this.#lagMs() }, context.clock.nowMs());
     this.#alarm.at(this.#core.nextDeadlineMs());
     for (const effect of effects) void this.#takeBack(effect);

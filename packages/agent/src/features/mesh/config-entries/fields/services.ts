@@ -219,3 +219,6 @@ export const mesh: ObjectShape = entryShape('AllowEnablingPermissiveMutualTLS Va
   TLS: fieldsOf('', { Incoming: tlsDirection, Outgoing: tlsDirection }),
   TransparentProxy: fieldsOf('MeshDestinationsOnly'),
 });
+
+/** The fields of a `region`. */
+export const region: ObjectShape = fieldsOf('Datacenters KeyPrefixes Services', { Meta: FREE });

@@ -317,7 +317,11 @@ export class Explainer {
 function hiddenName(name: string, { may }: RequestCaller): readonly Diagnosis[] {
   const evidence = (['service', 'node'] as const)
     .filter((resource) => !may({ resource, name, access: 'read' }))
-    .map((resource) => `the token lacks ${resource}:read for this name`);
+    .map(
+      (resource) =>
+        may.withheld?.refusalOf({ resource, name, access: 'read' }) ??
+        `the token lacks ${resource}:read for this name`,
+    );
   if (evidence.length === 0) return [];
   return [{ isWorking: false, causes: [{ cause: 'name-hidden', subject: name, evidence }] }];
 }

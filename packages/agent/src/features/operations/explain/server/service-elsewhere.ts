@@ -42,8 +42,9 @@ export async function serviceElsewhere(
 export async function placesOf(
   { use, requester }: ServerParts,
   name: string,
-  { token, neighbour }: RequestCaller,
+  { token, neighbour, may }: RequestCaller,
 ): Promise<readonly CoveredDatacenter[]> {
+  if (may.withheld?.refusalOf({ resource: 'service', name, access: 'read' })) return [];
   // The endpoint checks the token. It takes this server for the caller, so it hides no datacenter.
   const readable = await requester().serve(summaryPlaces, { service: name }, { token });
   return readable.filter((one) => use(reachServer).mayLearn(neighbour, one.datacenter));

@@ -2,6 +2,7 @@ import { isRaftError } from '@konsul/raft';
 import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { residencyOf } from '../../../../request/residency.js';
 import { autopilotServer } from '../../autopilot/server/autopilot-server.js';
 import {
   operatorRaftConfiguration,
@@ -14,13 +15,13 @@ import {
   statusPing,
   statusReady,
 } from '../endpoints.js';
-import type { RaftPeerRequest, RaftServers } from '../messages.js';
+import type { FarServer, RaftPeerRequest, RaftServers } from '../messages.js';
 import { farServers } from './far-servers.js';
 import { whyNotReady } from './readiness-rule.js';
 
 /** Answers operators' requests to see and change the Raft group. */
 export function operatorServer(server: ServerParts): ServerModule {
-  const { context, group, router, segments } = server;
+  const { context, group, segments } = server;
   const { raft } = group;
   return {
     answers: [
@@ -35,7 +36,7 @@ export function operatorServer(server: ServerParts): ServerModule {
       }),
       bind(statusLeader, () => raft.status().leader?.address ?? ''),
       bind(statusFarServers, (_, { neighbour }) =>
-        neighbour === undefined ? farServers(router, context.config.datacenter) : [],
+        neighbour === undefined ? detourServers(server) : [],
       ),
       bind(statusPeers, () => raftServers(server).servers.map(({ address }) => address)),
       bind(operatorRaftConfiguration, () => raftServers(server)),
@@ -97,4 +98,11 @@ async function refusedAsError(change: Promise<unknown>): Promise<void> {
       cause: error,
     });
   }
+}
+
+/** A client agent does not know the regions, so it gets no servers outside of them to call directly. */
+function detourServers({ router, holder, context }: ServerParts): readonly FarServer[] {
+  const own = context.config.datacenter;
+  const residency = residencyOf(holder.state, own);
+  return farServers(router, own).filter(({ datacenter }) => !residency?.isOutside(datacenter));
 }

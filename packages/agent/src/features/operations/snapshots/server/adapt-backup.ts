@@ -5,6 +5,7 @@ import type { StateTransaction } from '../../../../store/state-transaction.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { federationRoleTable, otherPrimary, roleOf } from '../../../global/federation/table.js';
 import { type Area, areaTable } from '../../../links/areas/table.js';
+import { pinnedVersions, pinTable, strictest } from '../../regions/table.js';
 
 /**
  * Moves the nodes of a backup from another datacenter into this one. DNS builds the names of nodes
@@ -47,6 +48,17 @@ export function keepAreas(
       retryJoin: area.retryJoin.length > 0 ? area.retryJoin : (saved?.retryJoin ?? []),
       ...(saved?.relayTo === undefined ? {} : { relayTo: saved.relayTo }),
     });
+  }
+}
+
+/** Keeps the running regions, since a backup from before a region would open it. */
+export function keepRegions(
+  transaction: StateTransaction,
+  { backup, running }: { readonly backup: State; readonly running: State },
+): void {
+  for (const { value } of treeOf(running, pinTable).entries()) {
+    const versions = strictest([...value.versions, ...pinnedVersions(backup, value.name)]);
+    transaction.table(pinTable).put({ ...value, versions });
   }
 }
 

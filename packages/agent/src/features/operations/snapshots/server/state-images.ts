@@ -19,7 +19,7 @@ import { globalKindsOf } from '../../../global/federation/kinds.js';
 import { reduceFederation } from '../../../global/federation/reduce.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
-import { dropForeignRuns, keepAreas, moveNodes } from './adapt-backup.js';
+import { dropForeignRuns, keepAreas, keepRegions, moveNodes } from './adapt-backup.js';
 
 /** If no further part of an image arrives within this time, the restore is cancelled. */
 const PIECE_TIMEOUT_MS = 60_000;
@@ -186,6 +186,7 @@ export class StateImages {
     noteFormat(transaction, writtenFormat(holder.state));
     const states = { backup: restored, running: holder.state };
     keepAreas(transaction, states, datacenter);
+    keepRegions(transaction, states);
     dropForeignRuns(transaction, states, datacenter);
     if (record === undefined && roleOf(restored).record === undefined) {
       return transaction.commit().state;

@@ -1,0 +1,190 @@
+import {
+  type AclDemand,
+  type AclPermissions,
+  globalPermissions,
+} from '../../../request/access-rule.js';
+import type { Residency, RoutedRequest } from '../../../request/residency.js';
+import { tableKey } from '../../../store/byte-string.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { connectNameOf } from '../../data/catalog/mesh.js';
+import { serviceTable } from '../../data/catalog/table.js';
+import { destinationsOf } from '../../mesh/config-entries/destinations.js';
+import { configTable, entryKey } from '../../mesh/config-entries/table.js';
+import {
+  hasKey,
+  hasKeyBelow,
+  hasService,
+  isInside,
+  keyText,
+  outsiderOf,
+  type Region,
+  refusalBy,
+} from './region.js';
+import { subjectsOf } from './subjects.js';
+import { enforcedRegions, pinTable } from './table.js';
+
+const SIDECAR_SUFFIX = /-sidecar-proxy$/i;
+const ROUTING_KINDS = ['service-resolver', 'service-splitter'];
+
+/** The results that depend only on the config entries and the pins, which rarely change. */
+interface Known {
+  readonly pins: object;
+  readonly datacenter: string;
+  readonly regions: readonly Region[];
+  readonly standIns: Map<Region, ReadonlySet<string>>;
+}
+
+const knownByEntries = new WeakMap<object, Known>();
+
+/** The border of the regions that a datacenter enforces. Undefined if there are none. */
+export function borderOf(state: State, datacenter: string): Residency | undefined {
+  const [entries, pins] = [treeOf(state, configTable), treeOf(state, pinTable)];
+  let known = knownByEntries.get(entries);
+  if (known?.pins !== pins || known.datacenter !== datacenter) {
+    known = { pins, datacenter, regions: enforcedRegions(state, datacenter), standIns: new Map() };
+    knownByEntries.set(entries, known);
+  }
+  return known.regions.length === 0 ? undefined : new Border(state, known);
+}
+
+class Border implements Residency {
+  readonly #state: State;
+  readonly #known: Known;
+  readonly #servedNames = new Map<string, readonly string[]>();
+
+  constructor(state: State, known: Known) {
+    this.#state = state;
+    this.#known = known;
+  }
+
+  restrict(may: AclPermissions, route: readonly string[]): AclPermissions {
+    const left = this.#known.regions.filter((region) => outsiderOf(region, route) !== undefined);
+    const [first] = left;
+    if (first === undefined) return may;
+    const regionOf = (demand: AclDemand): Region | undefined =>
+      left.find((region) => this.#has(region, demand));
+    const refusal = (what: string, region: Region): string => {
+      const outsider = outsiderOf(region, route);
+      const way = outsider === route[0] ? 'comes from' : 'passed through';
+      return refusalText(what, region, `this call ${way} "${outsider}"`);
+    };
+    const restricted = (demand: AclDemand): boolean => !regionOf(demand) && may(demand);
+    return Object.assign(restricted, may, {
+      // Global data is in every datacenter, so regions take no right on it.
+      globally: () => globalPermissions(may),
+      withheld: {
+        id: JSON.stringify(left),
+        refusalOf(demand: AclDemand): string | undefined {
+          const region = regionOf(demand);
+          return region && refusal(subjectText(demand), region);
+        },
+        refusalOfAll: refusal('a part of the state', first),
+      },
+    });
+  }
+
+  entryRefusal(asked: RoutedRequest, { withheld }: AclPermissions): string | undefined {
+    if (withheld === undefined) return undefined;
+    for (const subject of subjectsOf(asked, this.#state)) {
+      const refusal = withheld.refusalOf(subject);
+      if (refusal !== undefined) return refusal;
+    }
+    return undefined;
+  }
+
+  exitRefusal(asked: RoutedRequest, datacenter: string): string | undefined {
+    const { route = [] } = asked.options;
+    for (const region of this.#known.regions) {
+      // A call that comes from outside carries no data of the region, so a hub passes it on.
+      if (isInside(region, datacenter) || outsiderOf(region, route) !== undefined) continue;
+      const subject = subjectsOf(asked, this.#state).find(
+        (one) =>
+          this.#has(region, one) ||
+          (one.resource === 'service' && this.#standInsOf(region).has(one.name.toLowerCase())),
+      );
+      if (subject === undefined) continue;
+      const what = this.#has(region, subject)
+        ? subjectText(subject)
+        : `a service whose callers are sent to "${subject.name}"`;
+      return refusalText(what, region, `this call would go to "${datacenter}"`);
+    }
+    return undefined;
+  }
+
+  confines(service: string, datacenter?: string): boolean {
+    return this.#known.regions.some(
+      (region) =>
+        (datacenter === undefined || !isInside(region, datacenter)) &&
+        this.#hasService(region, service),
+    );
+  }
+
+  isOutside(datacenter: string): boolean {
+    return this.#known.regions.some((region) => !isInside(region, datacenter));
+  }
+
+  #has(region: Region, { resource, name, isPrefix, ignoresRegions }: AclDemand): boolean {
+    if (ignoresRegions === true) return false;
+    if (resource === 'key') return isPrefix ? hasKeyBelow(region, name) : hasKey(region, name);
+    if (resource !== 'service' || region.services.length === 0) return false;
+    return isPrefix === true || this.#hasService(region, name);
+  }
+
+  /** A proxy has the address and the health of its service, so it belongs to the same region. */
+  #hasService(region: Region, name: string): boolean {
+    let served = this.#servedNames.get(name);
+    if (served === undefined) {
+      served = [name, name.replace(SIDECAR_SUFFIX, ''), ...destinationsOfProxy(this.#state, name)];
+      this.#servedNames.set(name, served);
+    }
+    return served.some((one) => hasService(region, one));
+  }
+
+  #standInsOf(region: Region): ReadonlySet<string> {
+    const standIns = this.#known.standIns.get(region) ?? standInsOf(this.#state, region);
+    this.#known.standIns.set(region, standIns);
+    return standIns;
+  }
+}
+
+/** The services behind the proxies of a name. Only the first instance of other services is read. */
+function destinationsOfProxy(state: State, name: string): ReadonlySet<string> {
+  const destinations = new Set<string>();
+  for (const { value } of treeOf(state, serviceTable, 'service').entries(tableKey(name))) {
+    const destination = value.kind === '' ? undefined : connectNameOf(value);
+    if (destination === undefined) break;
+    destinations.add(destination);
+  }
+  return destinations;
+}
+
+/**
+ * The services to which config entries send the callers of a region's services, in any number of
+ * steps. A lookup does not say for which service it is made, so none of these may leave the region.
+ */
+function standInsOf(state: State, region: Region): ReadonlySet<string> {
+  const entries = treeOf(state, configTable);
+  const found = new Set<string>();
+  for (const kind of ROUTING_KINDS) {
+    for (const { value } of entries.entries(entryKey(kind))) {
+      if (hasService(region, value.name)) found.add(value.name.toLowerCase());
+    }
+  }
+  // The loop also visits the names that it adds.
+  for (const name of found) {
+    for (const entry of ROUTING_KINDS.flatMap((kind) => entries.get(entryKey(kind, name)) ?? [])) {
+      for (const { service } of destinationsOf(entry)) found.add(service.toLowerCase());
+    }
+  }
+  return found;
+}
+
+function subjectText({ resource, name, isPrefix }: AclDemand): string {
+  if (resource === 'key')
+    return isPrefix ? `a part of the tree of ${keyText(name)}` : keyText(name);
+  return isPrefix ? 'a part of the catalogue' : `service ${JSON.stringify(name)}`;
+}
+
+function refusalText(what: string, region: Region, call: string): string {
+  return refusalBy(region, `${what} stays inside, and ${call}`);
+}

@@ -1,0 +1,131 @@
+import {
+  type NoRequest,
+  noRequestCodec,
+  outcomeCodec,
+  textCodec,
+} from '../../../kit/plain-codecs.js';
+import { outcomeOf } from '../../../kit/write-outcome.js';
+import { demandAll } from '../../../request/access-rule.js';
+import type { GlobalWriteEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
+import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import { entryOf } from '../../../store/command-set.js';
+import {
+  flag,
+  listCodec,
+  maybeNested,
+  messageCodec,
+  nested,
+  text,
+  texts,
+} from '../../../store/message.js';
+import {
+  applyChange,
+  applyRemoval,
+  deleteEntry,
+  type EntryRemoval,
+  setEntry,
+} from '../../mesh/config-entries/commands.js';
+import { entryRule } from '../../mesh/config-entries/endpoints.js';
+import { shapeProblem } from '../../mesh/config-entries/read-entry.js';
+import {
+  REGION_KIND,
+  type RegionChange,
+  regionChangeCodec,
+  regionManager,
+} from '../../mesh/config-entries/region-entry.js';
+import { entryKey } from '../../mesh/config-entries/table.js';
+import { type Region, regionProblem } from './region.js';
+import { regionCodec } from './table.js';
+
+/** Why a change of a region is invalid in any state; undefined: it is valid. */
+export function changeProblem({ entry, isDeleted }: RegionChange): CommandFailure | undefined {
+  if (entry.kind !== REGION_KIND) {
+    return commandFailure('ENTRY_INVALID', `an entry of the kind "${entry.kind}" is no region`);
+  }
+  if (isDeleted) return undefined;
+  const problem = shapeProblem(entry)?.message ?? regionProblem(entry);
+  return problem === undefined ? undefined : commandFailure('ENTRY_INVALID', problem);
+}
+
+function removalOf({ entry, isConditional, expectedIndex }: RegionChange): EntryRemoval {
+  return { kind: entry.kind, name: entry.name, isConditional, expectedIndex };
+}
+
+/** Writes or deletes the config entry of a region. It releases no pinned region. */
+export const regionApply: GlobalWriteEndpoint<RegionChange, boolean> = {
+  name: 'Region.Apply',
+  kind: 'write',
+  rule: regionManager,
+  request: regionChangeCodec,
+  response: outcomeCodec,
+  command: (change) =>
+    changeProblem(change) ??
+    (change.isDeleted ? entryOf(deleteEntry, removalOf(change)) : entryOf(setEntry, change)),
+  answer: outcomeOf,
+  global: entryRule(
+    ({ entry }) => entryKey(entry.kind, entry.name),
+    (transaction, change) =>
+      change.isDeleted
+        ? applyRemoval(transaction, removalOf(change))
+        : applyChange(transaction, change),
+  ),
+};
+
+/** Answers why some server of the datacenter cannot enforce regions; empty: all can. */
+export const regionCheck: ServerEndpoint<NoRequest, string> = {
+  name: 'Region.Check',
+  kind: 'server',
+  rule: regionManager,
+  request: noRequestCodec,
+  response: textCodec,
+  isLeaderOnly: true,
+  isRepeatable: true,
+};
+
+/** The request to enforce a region as it has just been written. */
+export interface PinRequest {
+  readonly name: string;
+  /** Undefined: the region was deleted. */
+  readonly wanted: Region | undefined;
+  /**
+   * The route of the call that changed the region. It counts in addition to the route of this
+   * request, so a sender cannot gain by it, and an outsider cannot borrow the sender's place.
+   */
+  readonly origin: readonly string[];
+}
+
+/** Pins a region. Answers why the datacenter still enforces more than is wanted; empty: it does not. */
+export const regionPin: ServerEndpoint<PinRequest, string> = {
+  name: 'Region.Pin',
+  kind: 'server',
+  rule: regionManager,
+  request: messageCodec<PinRequest>({
+    name: text(1),
+    wanted: maybeNested(2, regionCodec),
+    origin: texts(3),
+  }),
+  response: textCodec,
+  isLeaderOnly: true,
+  isRepeatable: true,
+};
+
+/** A region that a datacenter enforces. */
+export interface EnforcedRegion {
+  readonly region: Region;
+  /** Whether the region's config entry says the same. */
+  readonly isDeclared: boolean;
+}
+
+/** The regions that a datacenter enforces. */
+export const regionList: ServerEndpoint<NoRequest, readonly EnforcedRegion[]> = {
+  name: 'Region.List',
+  kind: 'server',
+  rule: demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]),
+  request: noRequestCodec,
+  response: listCodec(
+    messageCodec<EnforcedRegion>({ region: nested(1, regionCodec), isDeclared: flag(2) }),
+  ),
+  isLeaderOnly: true,
+  standsIn: 'no-leader',
+  isRepeatable: true,
+};

@@ -1,0 +1,21 @@
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { regionWrite } from '../../../mesh/config-entries/region-entry.js';
+import { regionCheck, regionList, regionPin } from '../endpoints.js';
+import { REGION_FORMAT } from '../table.js';
+import { Pins } from './pins.js';
+import { writeRegion } from './write-region.js';
+
+/** The part of regions that runs only on servers: changes them, and keeps this datacenter's copy. */
+export function regionServer(server: ServerParts): ServerModule {
+  const pins = new Pins(server);
+  return {
+    answers: [
+      bind(regionWrite, (change, caller) => writeRegion(server, change, caller)),
+      bind(regionCheck, () => server.formatBlocker(REGION_FORMAT) ?? ''),
+      bind(regionPin, (request, { route = [] }) => pins.replace(request, route)),
+      bind(regionList, () => pins.enforced),
+    ],
+    begin: () => pins.begin(),
+    stop: () => pins.stop(),
+  };
+}

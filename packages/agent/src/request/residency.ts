@@ -1,0 +1,34 @@
+import { defineHook, type Hook } from '../store/hooks.js';
+import type { State } from '../store/state.js';
+import type { AclPermissions } from './access-rule.js';
+
+/** A request, as far as regions judge it. */
+export interface RoutedRequest {
+  readonly endpoint: { readonly name: string };
+  readonly request: unknown;
+  /** `route` has the other datacenters that the request came through, see `routeTo`. */
+  readonly options: { readonly route?: readonly string[] };
+}
+
+/** The regions that one datacenter enforces, in one state. */
+export interface Residency {
+  /** Takes from a caller the rights on the data of each region that its route has left. */
+  restrict(may: AclPermissions, route: readonly string[]): AclPermissions;
+  /** The refusal of a request that asks by name for data which `may` withholds. */
+  entryRefusal(asked: RoutedRequest, may: AclPermissions): string | undefined;
+  /** The refusal to send a request to or through a datacenter. */
+  exitRefusal(asked: RoutedRequest, datacenter: string): string | undefined;
+  /** Whether a service belongs to a region. With `datacenter`: to one that this is outside of. */
+  confines(service: string, datacenter?: string): boolean;
+  /** Whether a datacenter is outside of one of the regions. */
+  isOutside(datacenter: string): boolean;
+}
+
+/** Finds the regions of a datacenter; see {@link residencyOf}. */
+export const residencyHook: Hook<(state: State, datacenter: string) => Residency | undefined> =
+  defineHook('residency');
+
+/** The regions that a datacenter enforces. Undefined if it belongs to none. */
+export function residencyOf(state: State, datacenter: string): Residency | undefined {
+  return state.hooks.only(residencyHook)?.(state, datacenter);
+}
