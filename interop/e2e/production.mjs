@@ -1,5 +1,5 @@
 // Tries every route, command, round trip and runbook in a federation that is closed and full:
-//   npm run e2e -- production [--only reads,writes,round-trips,runbooks] [--keep]
+//   npm run e2e -- production [--only reads,writes,round-trips,regions,runbooks] [--keep]
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +12,7 @@ import { Coverage } from '../production/coverage.mjs';
 import { fill } from '../production/data.mjs';
 import { Fleet } from '../production/fleet.mjs';
 import { dnsCases, readCases } from '../production/reads.mjs';
+import { regionCases } from '../production/regions.mjs';
 import { copyCases, rotationCases } from '../production/round-trips.mjs';
 import { runbookCases } from '../production/runbooks.mjs';
 import { writeCases } from '../production/writes.mjs';
@@ -22,6 +23,7 @@ const PARTS = {
   reads: [readCases, dnsCases, commandCases],
   writes: [accessCases, writeCases],
   'round-trips': [copyCases, rotationCases],
+  regions: [regionCases],
   runbooks: [runbookCases],
 };
 
@@ -86,7 +88,9 @@ async function main() {
       !(await check('two closed datacenters federate over an area', () => startFederation(fleet)))
     )
       return;
-    if (!(await check('the datacenters are filled', () => fill(fleet)))) return;
+    // The cases of regions write their own data.
+    if (only !== 'regions' && !(await check('the datacenters are filled', () => fill(fleet))))
+      return;
     for (const cases of parts.flatMap((part) => PARTS[part])) {
       await check(cases.name, () => cases(fleet, check));
     }

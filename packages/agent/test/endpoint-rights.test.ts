@@ -271,6 +271,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Reach.List': operatorRead,
   'Region.Apply': operatorWrite,
   'Region.Check': operatorWrite,
+  'Region.Exit': anybody,
   'Region.List': operatorRead,
   'Region.Pin': operatorWrite,
   'Region.Write': operatorWrite,

@@ -53,6 +53,21 @@ test('the gateway mode chooses the gateways that a call passes, also from config
   expect(await passedBy(remote)).toEqual([0, 1]);
 });
 
+test('a proxy fails over through no gateway to a datacenter that a region forbids', async () => {
+  const near = await FakeMesh.create('dc1');
+  for (const name of ['dc2', 'dc3']) {
+    const far = await FakeMesh.create(name, near.authority);
+    far.list('health/connect/db', [(await startBehindProxy(far, 'db', name)).port]);
+    near.list(`health/service/mesh-gateway?dc=${name}`, [(await startGateway(far)).port]);
+  }
+  const check = 'connect/region/db?target=dc2&stale=';
+  near.agent.set(check, { Allowed: false, Reason: 'dc2 is outside' });
+  const port = await startCaller(near, { datacenters: ['dc2', 'dc3'], gatewayMode: 'remote' });
+  expect(await callOnce(port)).toBe('dc3:hello');
+  near.agent.set(check, { Allowed: true, Reason: '' });
+  await expect.poll(() => callOnce(port)).toBe('dc2:hello');
+});
+
 test('a service-resolver moves new connections to a subset and to another datacenter', async () => {
   const near = await FakeMesh.create('dc1');
   const far = await FakeMesh.create('dc2', near.authority);

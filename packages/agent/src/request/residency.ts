@@ -1,5 +1,6 @@
 import { defineHook, type Hook } from '../store/hooks.js';
 import type { State } from '../store/state.js';
+import type { WatchSet } from '../store/watch-set.js';
 import type { AclPermissions } from './access-rule.js';
 
 /** A request, as far as regions judge it. */
@@ -18,6 +19,8 @@ export interface Residency {
   entryRefusal(asked: RoutedRequest, may: AclPermissions): string | undefined;
   /** The refusal to send a request to or through a datacenter. */
   exitRefusal(asked: RoutedRequest, datacenter: string): string | undefined;
+  /** The refusal of a connection to a service from a caller in this datacenter. */
+  callerRefusal(service: string, datacenter: string): string | undefined;
   /** Whether a service belongs to a region. With `datacenter`: to one that this is outside of. */
   confines(service: string, datacenter?: string): boolean;
   /** Whether a datacenter is outside of one of the regions. */
@@ -32,3 +35,7 @@ export const residencyHook: Hook<(state: State, datacenter: string) => Residency
 export function residencyOf(state: State, datacenter: string): Residency | undefined {
   return state.hooks.only(residencyHook)?.(state, datacenter);
 }
+
+/** Adds the regions to a watch set, and returns the index of their last change. */
+export const watchRegionsHook: Hook<(state: State, watch: WatchSet) => number> =
+  defineHook('watchRegions');

@@ -26,6 +26,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   overwrite: 'Also replace values that were written after the item was set aside.',
   plan: 'Only report what would happen to each item.',
   pem: 'Return the certificates as a PEM file.',
+  target: 'The datacenter in which the service would be called.',
   to: 'The number of the revision to restore.',
   rotate: 'Also make a new root certificate.',
   acquire:

@@ -162,6 +162,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'PUT /v1/operator/raft/transfer-leader': operatorWrite,
   'GET /v1/operator/segment': operatorRead,
   'GET /v1/operator/reach': operatorRead,
+  'GET /v1/connect/region/*': open,
   'GET /v1/operator/regions': operatorRead,
   'GET /v1/operator/usage': operatorRead,
   'GET /v1/query': less('query:read'),

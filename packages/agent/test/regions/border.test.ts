@@ -150,6 +150,21 @@ describe.each([
     expect(await us.ok('GET kv/data/?keys')).toEqual(['data/eu/own', 'data/open']);
   });
 
+  step('proxies neither take calls from outside nor make them', async ({ eu1 }) => {
+    const authorize = (Target: string, datacenter: string): Promise<unknown> => {
+      const ClientCertURI = `spiffe://x.consul/ns/default/dc/${datacenter}/svc/shop`;
+      return eu1.ok('POST agent/connect/authorize', { Target, ClientCertURI });
+    };
+    const refused = expect.stringContaining('region "eu"');
+    expect(await authorize('payments', 'us-1')).toEqual({ Authorized: false, Reason: refused });
+    expect(await authorize('payments', 'eu-2')).toMatchObject({ Authorized: true });
+    expect(await authorize('web', 'us-1')).toMatchObject({ Authorized: true });
+    const check = (path: string): Promise<unknown> => eu1.ok(`GET connect/region/${path}`);
+    expect(await check('payments?target=us-1')).toEqual({ Allowed: false, Reason: refused });
+    expect(await check('payments?target=eu-2')).toMatchObject({ Allowed: true });
+    expect(await check('web?target=us-1')).toMatchObject({ Allowed: true });
+  });
+
   step('the reason of a halted rollout tells nothing', async ({ us, eu1, until }) => {
     const Changes = [{ Key: 'global/flag', Value: btoa('on') }];
     await us.ok('PUT rollout', { ID: 'flag', Changes, Waves: [['eu-1']], Hold: '1m' });
@@ -186,13 +201,21 @@ describe.each([
 });
 
 test('a blocking query that began before the region gets no later change', () =>
-  inRegionScene({}, async ({ us, eu1 }) => {
+  inRegionScene({}, async ({ us, eu1, federation }) => {
     await eu1.ok('PUT kv/data/eu/customer', 'x');
     const index = (await eu1.key('data/eu/customer'))?.index;
     const waiting = ['data/eu/customer?', 'data/?recurse&'].map((path) =>
       us.ask(`GET kv/${path}dc=eu-1&index=${index}&wait=10s`),
     );
+    const startMs = federation.world.clock.nowMs();
+    const match = 'GET connect/intentions/match?by=destination&name=payments';
+    const seen = (await eu1.ask(match)).headers['x-consul-index'];
+    const proxy = eu1
+      .ask(`${match}&index=${seen}&wait=5m`)
+      .then(() => federation.world.clock.nowMs());
     await eu1.ok('PUT config', EU);
+    // A proxy is woken, so that it authorises its connected callers again.
+    expect(await proxy).toBeLessThan(startMs + 5000);
     await eu1.ok('PUT kv/data/eu/customer', SECRET);
     expect((await Promise.all(waiting)).map(({ status }) => status)).toEqual([403, 404]);
   }));

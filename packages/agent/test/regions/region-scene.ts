@@ -16,7 +16,7 @@ export const EU = {
   Datacenters: ['eu-*'],
   KeyPrefixes: ['data/eu/'],
   Services: ['payments'],
-};
+} as const;
 
 type SceneOptions = Partial<FederationOptions> & { readonly path?: WritePath };
 

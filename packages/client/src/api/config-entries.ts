@@ -165,6 +165,11 @@ export interface ConfigEntryRoutes {
   /** Answers 404 if there is no such entry. */
   'GET /v1/config/:kind/:name': { query: ReadQuery; response: ConfigEntry };
   'GET /v1/operator/regions': { response: readonly EnforcedRegion[] };
+  'GET /v1/connect/region/*name': {
+    query: ReadQuery & { readonly target: string };
+    /** `Reason` is empty if the call is allowed. */
+    response: { readonly Allowed: boolean; readonly Reason: string };
+  };
   /** With `cas`, answers whether its condition held; otherwise with an empty object. */
   'DELETE /v1/config/:kind/:name': {
     query: { readonly cas?: Uint64 };

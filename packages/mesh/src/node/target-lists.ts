@@ -4,6 +4,7 @@ import { type GatewayMode, resolveTargets, type Target, type Wanted } from '../c
 import { placeOf } from './addressed-entry.js';
 import { followAgent } from './agent-call.js';
 import type { CallingService } from './calling-service.js';
+import { RegionCheck } from './region-check.js';
 import { keyOf, type PlaceSource, type TargetPlace, targetPlace } from './target-place.js';
 
 /**
@@ -29,6 +30,8 @@ export interface WantedTargets extends Wanted {
 
 interface List {
   readonly followed: FollowedValue;
+  /** Whether it lists the target's own instances, which the servers refuse if a region says so. */
+  readonly isDirect: boolean;
   places: readonly TargetPlace[];
   /**
    * The error that has prevented the first read of this list; undefined once a read has succeeded.
@@ -40,6 +43,8 @@ interface List {
 interface Route {
   readonly target: Target;
   readonly lists: readonly List[];
+  /** Only a target in another datacenter has one. */
+  readonly check: RegionCheck | undefined;
   /** Resolves when each list was read, or has failed once. */
   readonly started: Promise<unknown>;
 }
@@ -111,7 +116,10 @@ export class TargetLists implements PlaceSource {
         'its service-resolver redirects to a peer, or to another namespace or partition',
       );
     }
-    const problems = this.#inUse.flatMap(({ lists }) => lists.map(({ problem }) => problem));
+    const problems = this.#inUse.flatMap(({ lists, check }) => [
+      check?.problem,
+      ...lists.map(({ problem }) => problem),
+    ]);
     const places = [...new Set(this.#inUse.map(({ target }) => this.#describe(target)))].join(', ');
     const mode = this.#mode;
     const needsGateway =
@@ -173,6 +181,7 @@ export class TargetLists implements PlaceSource {
     for (const [key, route] of this.#routes) {
       if (routes.includes(route)) continue;
       for (const { followed } of route.lists) followed.stop();
+      route.check?.stop();
       this.#routes.delete(key);
     }
   }
@@ -183,7 +192,14 @@ export class TargetLists implements PlaceSource {
     const known = this.#routes.get(key);
     if (known !== undefined) return known;
     const lists = this.#pathsTo(target, mode).map((path) => this.#listOf(path, target));
-    const route = { target, lists, started: Promise.all(lists.map((list) => this.#start(list))) };
+    const onCheck = (): void => {
+      if (this.#inUse.includes(route)) this.#notify();
+    };
+    const check = this.#isFar(target)
+      ? new RegionCheck(this.#caller.world, target, onCheck)
+      : undefined;
+    const started = Promise.all([check?.start(), ...lists.map((list) => this.#start(list))]);
+    const route: Route = { target, lists, check, started };
     this.#routes.set(key, route);
     return route;
   }
@@ -195,7 +211,8 @@ export class TargetLists implements PlaceSource {
       if (this.#inUse.some(({ lists }) => lists.includes(list))) this.#notify();
     };
     const call = { params: { name }, query: { passing: true, ...query }, onValue };
-    const list: List = { places: [], followed: followAgent(this.#caller.world, read, call) };
+    const followed = followAgent(this.#caller.world, read, call);
+    const list: List = { places: [], followed, isDirect: read === 'GET /v1/health/connect/*name' };
     return list;
   }
 
@@ -232,7 +249,10 @@ export class TargetLists implements PlaceSource {
   #notify(): void {
     this.#onChange(
       this.#inUse.flatMap(
-        ({ lists }) => lists.find(({ places }) => places.length > 0)?.places ?? [],
+        ({ lists, check }) =>
+          lists.find(
+            ({ places, isDirect }) => places.length > 0 && (check?.allows(isDirect) ?? true),
+          )?.places ?? [],
       ),
     );
   }

@@ -1,8 +1,10 @@
 import { outcomeCodec, textCodec } from '../../../kit/plain-codecs.js';
 import { plainRecord } from '../../../kit/plain-records.js';
+import { storedPart } from '../../../kit/plain-views.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import { type AclDemand, demandAll, listOf } from '../../../request/access-rule.js';
 import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
+import { residencyOf, watchRegionsHook } from '../../../request/residency.js';
 import type { Codec } from '../../../store/codec.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
@@ -13,6 +15,7 @@ import {
   flag,
   listCodec,
   mappedCodec,
+  maybe,
   messageCodec,
   nested,
   passingBytes,
@@ -115,7 +118,10 @@ function intentionsTo(
   const entries = [...keys].flatMap(
     (key) => treeOf(state, configTable).getWatched(key, watch) ?? [],
   );
-  return { index: tablesIndex(state, configTable), value: inOrder(entries.flatMap(intentionsOf)) };
+  // A proxy authorises its callers again when this index rises, which a region must cause, too.
+  const regionsIndex = state.hooks.only(watchRegionsHook)?.(state, watch) ?? 0;
+  const index = Math.max(tablesIndex(state, configTable), regionsIndex);
+  return { index, value: inOrder(entries.flatMap(intentionsOf)) };
 }
 
 /** Every intention that the caller may see, in order of precedence. */
@@ -160,6 +166,8 @@ export interface CheckRequest {
   readonly destination: string;
   /** Whether the caller is the destination service, which is authorising an incoming connection. */
   readonly isAuthorization: boolean;
+  /** For an authorisation: the datacenter in the caller's certificate, and that of the destination. */
+  readonly datacenters?: readonly string[];
 }
 
 /**
@@ -181,14 +189,37 @@ export const intentionCheck: ReadEndpoint<CheckRequest, readonly Intention[]> = 
     source: text(1),
     destination: text(2),
     isAuthorization: flag(3),
+    datacenters: maybe(texts(4)),
   }),
   response: intentionsCodec,
-  read(state, { source, destination }, watch) {
+  read(state, { source, destination, datacenters: [from, own] = [] }, watch) {
     const { index, value } = intentionsTo(state, [destination], watch);
+    const refusal =
+      from && own && from !== own && residencyOf(state, own)?.callerRefusal(destination, from);
+    if (refusal) return { index, value: [regionDenial({ source, destination }, refusal)] };
     const first = value.find((one) => concerns(one, 'source', source));
     return { index, value: first === undefined ? [] : [first] };
   },
 };
+
+/** A region's refusal in the form of an intention, so that agents of any release deny the caller. */
+function regionDenial(
+  ends: Pick<Intention, 'source' | 'destination'>,
+  description: string,
+): Intention {
+  return {
+    ...ends,
+    ...storedPart(intentionFields, {}),
+    action: 'deny',
+    description,
+    permissions: [],
+    sourceType: 'consul',
+    id: '',
+    meta: {},
+    createIndex: 0,
+    modifyIndex: 0,
+  };
+}
 
 const commandCodec: Codec<IntentionCommand> = entryCodec(setIntention, deleteIntention);
 

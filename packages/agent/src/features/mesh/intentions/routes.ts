@@ -12,6 +12,7 @@ import {
   text as textField,
 } from '../../../kit/http/json-decode.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
+import { REGION_REFUSAL } from '../../../request/access-rule.js';
 import { foldCase } from '../../../store/byte-string.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import type { RouteContext } from '../../route-context.js';
@@ -228,12 +229,16 @@ async function authorize(
     source: identity.service,
     destination: serviceName(target),
     isAuthorization: true,
+    datacenters: [identity.datacenter, context.config.datacenter],
   };
   const { value } = await context.requester.read(intentionCheck, query, request.options);
   const [first] = value;
   const { isAllowed, reason } = defaultDecision(context.config);
   if (first === undefined) return json({ Authorized: isAllowed, Reason: reason });
-  const { action, permissions } = first;
+  const { action, permissions, description } = first;
+  if (action === 'deny' && description.startsWith(REGION_REFUSAL)) {
+    return json({ Authorized: false, Reason: description });
+  }
   // If the intention has per-request rules, include them, so that an HTTP-aware proxy can apply
   // them. Other callers read only `Authorized`, which is false in this case.
   const rules =

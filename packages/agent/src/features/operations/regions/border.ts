@@ -24,7 +24,8 @@ import { subjectsOf } from './subjects.js';
 import { enforcedRegions, pinTable } from './table.js';
 
 const SIDECAR_SUFFIX = /-sidecar-proxy$/i;
-const ROUTING_KINDS = ['service-resolver', 'service-splitter'];
+/** The kinds of config entries that send the callers of a service to other services. */
+export const ROUTING_KINDS: readonly string[] = ['service-resolver', 'service-splitter'];
 
 /** The results that depend only on the config entries and the pins, which rarely change. */
 interface Known {
@@ -109,6 +110,11 @@ class Border implements Residency {
       return refusalText(what, region, `this call would go to "${datacenter}"`);
     }
     return undefined;
+  }
+
+  callerRefusal(service: string, datacenter: string): string | undefined {
+    const { withheld } = this.restrict(() => true, [datacenter]);
+    return withheld?.refusalOf({ resource: 'service', name: service, access: 'read' });
   }
 
   confines(service: string, datacenter?: string): boolean {

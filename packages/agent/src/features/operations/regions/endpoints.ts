@@ -6,7 +6,11 @@ import {
 } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import { demandAll } from '../../../request/access-rule.js';
-import type { GlobalWriteEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
+import type {
+  GlobalWriteEndpoint,
+  ReadEndpoint,
+  ServerEndpoint,
+} from '../../../request/endpoint.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { entryOf } from '../../../store/command-set.js';
 import {
@@ -18,6 +22,7 @@ import {
   text,
   texts,
 } from '../../../store/message.js';
+import { summaryPlaces } from '../../data/summary/endpoints.js';
 import {
   applyChange,
   applyRemoval,
@@ -33,9 +38,10 @@ import {
   regionChangeCodec,
   regionManager,
 } from '../../mesh/config-entries/region-entry.js';
-import { entryKey } from '../../mesh/config-entries/table.js';
+import { configTable, entryKey } from '../../mesh/config-entries/table.js';
+import { borderOf, ROUTING_KINDS } from './border.js';
 import { type Region, regionProblem } from './region.js';
-import { regionCodec } from './table.js';
+import { regionCodec, watchRegions } from './table.js';
 
 /** Why a change of a region is invalid in any state; undefined: it is valid. */
 export function changeProblem({ entry, isDeleted }: RegionChange): CommandFailure | undefined {
@@ -128,4 +134,30 @@ export const regionList: ServerEndpoint<NoRequest, readonly EnforcedRegion[]> = 
   isLeaderOnly: true,
   standsIn: 'no-leader',
   isRepeatable: true,
+};
+
+/** The question whether callers in the datacenter `from` may call a service in `target`. */
+export interface ExitQuestion {
+  readonly service: string;
+  readonly from: string;
+  readonly target: string;
+}
+
+/**
+ * Answers with a region's refusal, or with an empty text. A proxy asks, since it calls through
+ * gateways without a lookup of the service that a server could refuse. Such a proxy needs no right
+ * on the service, so this needs none.
+ */
+export const regionExit: ReadEndpoint<ExitQuestion, string> = {
+  name: 'Region.Exit',
+  kind: 'read',
+  rule: demandAll(() => []),
+  request: messageCodec<ExitQuestion>({ service: text(1), from: text(2), target: text(3) }),
+  response: textCodec,
+  read(state, { service, from, target }, watch) {
+    for (const kind of ROUTING_KINDS) watch.addPrefix(configTable.name, entryKey(kind));
+    const lookup = { endpoint: summaryPlaces, request: { service }, options: {} };
+    const refusal = borderOf(state, from)?.exitRefusal(lookup, target);
+    return { index: watchRegions(state, watch), value: refusal ?? '' };
+  },
 };

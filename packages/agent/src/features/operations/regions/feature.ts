@@ -1,19 +1,19 @@
-import { residencyHook } from '../../../request/residency.js';
+import { residencyHook, watchRegionsHook } from '../../../request/residency.js';
 import { defineFeature, type Feature } from '../../feature.js';
 import { regionWrite } from '../../mesh/config-entries/region-entry.js';
 import { borderOf } from './border.js';
 import { pinRegion } from './commands.js';
-import { regionApply, regionCheck, regionList, regionPin } from './endpoints.js';
+import { regionApply, regionCheck, regionExit, regionList, regionPin } from './endpoints.js';
 import { regionRoutes } from './routes.js';
 import { regionServer } from './server/region-server.js';
-import { pinTable } from './table.js';
+import { pinTable, watchRegions } from './table.js';
 
 /** Regions: keys and services that stay among some datacenters. */
 export const regions: Feature = defineFeature({
   tables: [pinTable],
   commands: [pinRegion],
-  endpoints: [regionWrite, regionApply, regionCheck, regionPin, regionList],
-  hooks: [residencyHook.handle(borderOf)],
+  endpoints: [regionWrite, regionApply, regionCheck, regionPin, regionList, regionExit],
+  hooks: [residencyHook.handle(borderOf), watchRegionsHook.handle(watchRegions)],
   routes: regionRoutes,
   server: regionServer,
 });

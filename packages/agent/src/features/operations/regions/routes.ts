@@ -1,11 +1,14 @@
 import type * as api from '@konsul/client/api';
+import { answerRead } from '../../../kit/http/answer-read.js';
 import { json } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
-import { type EnforcedRegion, regionList } from './endpoints.js';
+import { type EnforcedRegion, regionExit, regionList } from './endpoints.js';
 
-/** The route that shows the regions of a datacenter. They are written as config entries. */
-export function regionRoutes({ requester }: RouteContext): readonly TypedRoute[] {
+/** The routes that show the regions of a datacenter. They are written as config entries. */
+export function regionRoutes(context: RouteContext): readonly TypedRoute[] {
+  const { requester } = context;
   return [
     {
       path: '/v1/operator/regions',
@@ -13,6 +16,22 @@ export function regionRoutes({ requester }: RouteContext): readonly TypedRoute[]
       methods: {
         GET: async ({ options }) =>
           json((await requester.serve(regionList, {}, options)).map(regionView)),
+      },
+    },
+    {
+      path: '/v1/connect/region/*',
+      summary: 'Whether regions let callers in this datacenter call a service in another one.',
+      methods: {
+        GET(request) {
+          const target = request.text('target');
+          if (target === '') throw new HttpError(400, 'Missing target: the datacenter to call');
+          const from = request.datacenter || context.config.datacenter;
+          return answerRead(context, request, {
+            endpoint: regionExit,
+            query: { service: request.requiredTail('Missing service name'), from, target },
+            answer: (refusal) => json({ Allowed: refusal === '', Reason: refusal }),
+          });
+        },
       },
     },
   ];

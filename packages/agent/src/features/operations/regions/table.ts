@@ -1,8 +1,9 @@
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { many, messageCodec, text, texts } from '../../../store/message.js';
-import { type State, treeOf } from '../../../store/state.js';
+import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import { defineTable, type Table } from '../../../store/table.js';
+import type { WatchSet } from '../../../store/watch-set.js';
 import { REGION_KIND } from '../../mesh/config-entries/region-entry.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
 import { isInside, loosens, type Region, regionOf } from './region.js';
@@ -64,6 +65,13 @@ export function pinnedRegions(state: State): readonly Region[] {
 /** The regions that a datacenter enforces. An entry counts before its leader has pinned it. */
 export function enforcedRegions(state: State, datacenter: string): readonly Region[] {
   return strictest([...pinnedRegions(state), ...declaredRegions(state, datacenter)]);
+}
+
+/** Watches the enforced regions. @returns an index that rises with each change of them. */
+export function watchRegions(state: State, watch: WatchSet): number {
+  watch.addPrefix(pinTable.name, '');
+  watch.addPrefix(configTable.name, entryKey(REGION_KIND));
+  return tablesIndex(state, pinTable, configTable);
 }
 
 /** Drops the versions that another version of the same region includes. */
