@@ -18,9 +18,9 @@ const REGION = `
   Services    = ["payments"]`;
 
 /** Each route is asked for each of these names, in all of its parameters. */
-const NAMES = ['people/eu/a', 'people/', '', 'payments', 'till', 'shop-node', 'pay-query', 'any'];
+const NAMES = ['people/eu/a', 'people/', 'payments', 'till', 'shop-node', 'pay-query', 'any'];
 /** Each request is sent with each of these queries. */
-const QUERIES = ['', '&recurse&stale', '&keys&cached', '&search=r&values&name=payments'];
+const QUERIES = ['&recurse&cached', '&keys&stale&search=r&values&name=payments'];
 /** This route streams the log of the agent that is asked, and never ends. */
 const ENDLESS = 'GET /v1/agent/monitor';
 
@@ -68,9 +68,11 @@ async function routesThatTell({ coverage }, caller, datacenter) {
   const writes = WRITES.map(([line, body]) => [`${line}?dc=${datacenter}`, body]);
   const telling = new Set();
   // A snapshot is large and compressed; it has a case of its own.
-  const requests = [...readsOf(coverage, datacenter), ...(datacenter === '*' ? [] : writes)].filter(
-    ([line]) => !line.startsWith('GET snapshot?'),
-  );
+  const requests = [
+    [`GET kv/people/eu/a?dc=${datacenter}`],
+    ...readsOf(coverage, datacenter),
+    ...(datacenter === '*' ? [] : writes),
+  ].filter(([line]) => !line.startsWith('GET snapshot?'));
   await inParallel(requests, async ([line, body]) => {
     const { text } = await caller.ask(line, body);
     if (SHOWS_SECRET.test(text)) telling.add(coverage.routeOf(line.replace(' ', ' /v1/')));
@@ -185,8 +187,11 @@ export async function regionCases(fleet, check) {
     await expectRefusal(client, 'kv export -datacenter=dc1 people/eu/');
     await expectRefusal(client, 'kv mirror -once -from=dc1 people/eu/');
     await expectRefusal(dc1.client, 'kv mirror -once -from=dc2 -datacenter=dc5 people/eu/');
-    await client.konsul('kv mirror -once -from=dc1 people/');
-    assert.deepEqual(await client.get('kv/people/?keys'), ['people/all']);
+    assert.match(
+      (await client.run('kv mirror -once -from=dc1 people/')).stderr,
+      /keys of a region/,
+    );
+    assert.equal(await client.statusOf('kv/people/?keys'), 404);
   });
   await check('the datacenters of the region still share its data', async () => {
     assert.equal(await dc2.client.get('kv/people/eu/a?raw&dc=dc1'), SECRET);

@@ -60,7 +60,7 @@ test('a proxy fails over through no gateway to a datacenter that a region forbid
     far.list('health/connect/db', [(await startBehindProxy(far, 'db', name)).port]);
     near.list(`health/service/mesh-gateway?dc=${name}`, [(await startGateway(far)).port]);
   }
-  const check = 'connect/region/db?target=dc2&stale=';
+  const check = 'connect/region/db?target=dc2&stale=true';
   near.agent.set(check, { Allowed: false, Reason: 'dc2 is outside' });
   const port = await startCaller(near, { datacenters: ['dc2', 'dc3'], gatewayMode: 'remote' });
   expect(await callOnce(port)).toBe('dc3:hello');

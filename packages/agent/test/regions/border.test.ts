@@ -220,6 +220,21 @@ test('a blocking query that began before the region gets no later change', () =>
     expect((await Promise.all(waiting)).map(({ status }) => status)).toEqual([403, 404]);
   }));
 
+test('the cache of an agent outside follows a region', () =>
+  inRegionScene({}, async ({ us, eu1, until }) => {
+    await fill(eu1);
+    const cached = async (): Promise<boolean[]> => {
+      const paths = ['health/service/payments', 'catalog/services'];
+      const answers = await Promise.all(paths.map((path) => us.ask(`GET ${path}?cached&dc=eu-1`)));
+      return answers.map(({ text }) => text.includes(SECRET));
+    };
+    expect(await cached()).toEqual([true, true]);
+    await eu1.ok('PUT config', EU);
+    await until(async () => !(await cached()).includes(true));
+    await eu1.ok('DELETE config/region/eu');
+    await until(async () => !(await cached()).includes(false));
+  }));
+
 test('nothing of a region passes through a hub outside', () =>
   inRegionScene({ topology: 'hub' }, async ({ eu1, eu2, until }) => {
     await fill(eu1);

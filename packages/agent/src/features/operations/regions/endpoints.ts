@@ -22,6 +22,7 @@ import {
   text,
   texts,
 } from '../../../store/message.js';
+import { tablesIndex } from '../../../store/state.js';
 import { summaryPlaces } from '../../data/summary/endpoints.js';
 import {
   applyChange,
@@ -158,6 +159,7 @@ export const regionExit: ReadEndpoint<ExitQuestion, string> = {
     for (const kind of ROUTING_KINDS) watch.addPrefix(configTable.name, entryKey(kind));
     const lookup = { endpoint: summaryPlaces, request: { service }, options: {} };
     const refusal = borderOf(state, from)?.exitRefusal(lookup, target);
-    return { index: watchRegions(state, watch), value: refusal ?? '' };
+    const index = Math.max(watchRegions(state, watch), tablesIndex(state, configTable));
+    return { index, value: refusal ?? '' };
   },
 };

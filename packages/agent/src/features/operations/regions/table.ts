@@ -67,11 +67,11 @@ export function enforcedRegions(state: State, datacenter: string): readonly Regi
   return strictest([...pinnedRegions(state), ...declaredRegions(state, datacenter)]);
 }
 
-/** Watches the enforced regions. @returns an index that rises with each change of them. */
+/** Watches the enforced regions. @returns the index of the last change of the pins. */
 export function watchRegions(state: State, watch: WatchSet): number {
   watch.addPrefix(pinTable.name, '');
   watch.addPrefix(configTable.name, entryKey(REGION_KIND));
-  return tablesIndex(state, pinTable, configTable);
+  return tablesIndex(state, pinTable);
 }
 
 /** Drops the versions that another version of the same region includes. */

@@ -70,7 +70,7 @@ function createSite(datacenter: string): Site {
       const site = siteOf(to);
       if (site.isDead) return await NEVER;
       site.callCount += 1;
-      const asker = { token: '', neighbour: datacenter };
+      const asker = { token: '', neighbour: datacenter, may: () => true };
       const page = (await answerOf(site, name)(request, asker)) as { datacenter: string };
       return to === 'dc3' ? { ...page, datacenter: mask } : page;
     },
