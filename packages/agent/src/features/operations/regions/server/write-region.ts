@@ -46,13 +46,14 @@ export async function writeRegion(
 ): Promise<boolean> {
   const problem = changeProblem(change);
   if (problem !== undefined) throw commandError(problem);
-  const { token, may, route = [], onPending } = caller;
+  const { token, may, route = [], onPending, isDurable = false } = caller;
   const plan = planOf(server, change);
   const { name, wanted, declared, pinned, known } = plan;
   const refusal = refusalOf(plan, route, server.context.config.datacenter);
   if (refusal !== undefined) throw denial(refusal, may);
   if (wanted !== undefined) await requireEnforcement(server, { ...plan, wanted }, token);
-  if (!(await server.requester().write(regionApply, change, { token, onPending }))) return false;
+  const options = { token, onPending, isDurable, onDurable: () => caller.onDurable?.() };
+  if (!(await server.requester().write(regionApply, change, options))) return false;
   const versions = [wanted ?? [], declared ?? [], pinned].flat();
   const datacenters = known.filter(
     (one) => one === server.context.config.datacenter || versions.some((of) => isInside(of, one)),
