@@ -32,6 +32,9 @@ jobs:
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
       - run: npm run e2e -- election
+      - run: npm run e2e -- failover
+      - run: npm run e2e -- failover --witness
+      - run: npm run e2e -- failover --calm
       - run: npx vitest run test/rollouts/thirteen
         env: { ALL_TRIES: 1 }
       - run: npm run e2e -- rollout

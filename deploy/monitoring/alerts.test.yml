@@ -183,6 +183,57 @@ tests:
               summary: "Global data in dc2 is more than 60 seconds behind dc1."
               description: "Run `konsul datacenter list`, and `konsul explain` with the name of the datacenter."
 
+  - name: KonsulNoElectedPrimary
+    interval: 1m
+    input_series:
+      - series: 'konsul_federation_has_majority{dc="dc1"}'
+        values: "1 0x9"
+      - series: 'konsul_federation_has_majority{dc="dc2"}'
+        values: "1 0 1x8"
+    alert_rule_test:
+      - { alertname: KonsulNoElectedPrimary, eval_time: 1m }
+      - alertname: KonsulNoElectedPrimary
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, dc: dc1 }
+            exp_annotations:
+              summary: "dc1 reaches no majority of the voting datacenters, and cannot write global data."
+              description: "Run `konsul datacenter list`, and repair the datacenters that do not answer."
+
+  - name: KonsulNoSpareDatacenter
+    interval: 1m
+    input_series:
+      - series: 'konsul_federation_failure_tolerance{dc="dc1"}'
+        values: "1 0x9"
+    alert_rule_test:
+      - { alertname: KonsulNoSpareDatacenter, eval_time: 5m }
+      - alertname: KonsulNoSpareDatacenter
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: warning, dc: dc1 }
+            exp_annotations:
+              summary: "The primary dc1 may stop global writes if one more voting datacenter is lost."
+              description: "Run `konsul datacenter list`, and repair the datacenters that do not answer."
+
+  - name: KonsulMajorityBehind
+    interval: 1m
+    input_series:
+      - series: 'konsul_federation_unheld_seconds{dc="dc1"}'
+        values: "0+60x9"
+      - series: 'konsul_federation_voters{dc="dc1"}'
+        values: "3x9"
+      - series: 'konsul_federation_unheld_seconds{dc="manual"}'
+        values: "0+60x9"
+    alert_rule_test:
+      - { alertname: KonsulMajorityBehind, eval_time: 1m }
+      - alertname: KonsulMajorityBehind
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, dc: dc1 }
+            exp_annotations:
+              summary: "A majority of the voting datacenters lacks global writes of dc1."
+              description: "Run `konsul datacenter list`: it shows the writes, and the datacenters that lack them."
+
   - name: KonsulDatacenterDisconnected
     interval: 1m
     input_series:

@@ -82,6 +82,30 @@ groups:
           summary: "Global data in {{ $labels.target_dc }} is more than 60 seconds behind {{ $labels.source_dc }}."
           description: "Run `konsul datacenter list`, and `konsul explain` with the name of the datacenter."
 
+      - alert: KonsulNoElectedPrimary
+        expr: max by (dc) (konsul_federation_has_majority) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.dc }} reaches no majority of the voting datacenters, and cannot write global data."
+          description: "Run `konsul datacenter list`, and repair the datacenters that do not answer."
+
+      - alert: KonsulNoSpareDatacenter
+        expr: max by (dc) (konsul_federation_failure_tolerance) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The primary {{ $labels.dc }} may stop global writes if one more voting datacenter is lost."
+          description: "Run `konsul datacenter list`, and repair the datacenters that do not answer."
+
+      - alert: KonsulMajorityBehind
+        expr: max by (dc) (konsul_federation_unheld_seconds) > 30 and on (dc) max by (dc) (konsul_federation_voters) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A majority of the voting datacenters lacks global writes of {{ $labels.dc }}."
+          description: "Run `konsul datacenter list`: it shows the writes, and the datacenters that lack them."
+
       - alert: KonsulDatacenterDisconnected
         expr: max by (dc, datacenter) (konsul_reach_hops) == 0
         for: 5m

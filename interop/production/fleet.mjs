@@ -128,14 +128,19 @@ class Datacenter {
   #fleet;
   #primary;
 
-  constructor(fleet, number, { serverCount, primary }) {
+  constructor(fleet, number, { serverCount, primary, serverConfig, serverEntry }) {
     this.#fleet = fleet;
     this.#primary = primary;
     this.name = `dc${number}`;
     this.hostOf = (at) => `127.0.${200 + number}.${at}`;
     this.serverHosts = Array.from({ length: serverCount }, (_, at) => this.hostOf(at + 1));
     this.servers = this.serverHosts.map((_, at) =>
-      this.newAgent('server', at + 1, { bootstrap_expect: serverCount }),
+      this.newAgent(
+        'server',
+        at + 1,
+        { bootstrap_expect: serverCount, ...serverConfig },
+        serverEntry,
+      ),
     );
     this.clientAgent = this.newAgent('client', 10);
     /** The manager at the client agent, and at the first server. */
@@ -143,11 +148,11 @@ class Datacenter {
     this.server = fleet.callerAt(this.servers[0]);
   }
 
-  /** Prepares an agent. `more` has keys of its configuration. */
-  newAgent(role, at, more = {}) {
+  /** Prepares an agent. `more` has keys of its configuration, and `entry` is a command that runs it. */
+  newAgent(role, at, more = {}, entry = undefined) {
     const { directory } = this.#fleet;
     const agent = new AgentProcess({
-      ...{ directory, name: `${this.name}-${role}-${at}`, host: this.hostOf(at) },
+      ...{ directory, name: `${this.name}-${role}-${at}`, host: this.hostOf(at), entry },
       flags: [`-datacenter=${this.name}`, ...(role === 'server' ? ['-server'] : [])],
       config: {
         security_file: join(directory, `konsul-${role}-security.json`),
@@ -229,8 +234,8 @@ export class Fleet {
     this.connections = new Agent({ ca, keepAlive: true });
   }
 
-  datacenter(number, { serverCount = 1, primary = 'dc1' } = {}) {
-    const datacenter = new Datacenter(this, number, { serverCount, primary });
+  datacenter(number, { serverCount = 1, primary = 'dc1', ...more } = {}) {
+    const datacenter = new Datacenter(this, number, { serverCount, primary, ...more });
     this[datacenter.name] = datacenter;
     return datacenter;
   }

@@ -149,10 +149,23 @@ function Global({
   if (data === undefined || data.Primary === '') return null;
   const isWell = isGlobalDataWell(data);
   return (
-    <p>
-      <Mark tone={isWell ? 'good' : 'warning'}>{globalSentence(own, data)}</Mark>{' '}
-      {!isWell && <span class="small">{data.Reason}</span>}
-    </p>
+    <>
+      <p>
+        <Mark tone={isWell ? 'good' : 'warning'}>{globalSentence(own, data)}</Mark>{' '}
+        {!isWell && <span class="small">{data.Reason}</span>}
+      </p>
+      {data.Failover !== undefined && (
+        <p>
+          {data.FailureTolerance === undefined ? (
+            data.Failover.join(' ')
+          ) : (
+            <Mark tone={data.FailureTolerance > 0 ? 'good' : 'warning'}>
+              {data.Failover.join(' ')}
+            </Mark>
+          )}
+        </p>
+      )}
+    </>
   );
 }
 

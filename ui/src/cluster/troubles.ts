@@ -155,6 +155,10 @@ function ofServers({ Raft, Leader, Opinions }: api.UiNow): readonly Trouble[] {
 }
 
 function ofGlobalData({ Datacenter, GlobalData: { Value: data } }: api.UiNow): readonly Trouble[] {
+  if (data?.FailureTolerance === 0 && isGlobalDataWell(data)) {
+    const text = data.Failover?.join(' ') ?? '';
+    return [{ tone: 'warning', title: 'No voting datacenter is spare', href: linkTo('map'), text }];
+  }
   if (data === null || data.State === 'leaderless' || isGlobalDataWell(data)) return [];
   const text = globalSentence(Datacenter, data);
   const title = 'Global data is not current';

@@ -22,3 +22,11 @@ export const serverFlags: readonly FlagSpec[] = [
     ...booleanFlags({ stale: 'Let any server answer, even if its data is stale.' }),
   ].map((flag) => ({ ...flag, section: 'Datacenter options' })),
 ];
+
+/** The flag that makes all writes of a command durable. */
+export const durableFlags: readonly FlagSpec[] = booleanFlags({
+  durable: 'Wait until a majority of the datacenters holds the change. Only for global data.',
+});
+
+/** The flags of commands that can write global data. */
+export const writeFlags: readonly FlagSpec[] = [...serverFlags, ...durableFlags];

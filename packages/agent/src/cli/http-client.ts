@@ -78,12 +78,15 @@ export class CommandClient extends ApiClient {
     name: string,
     options: UntypedOptions,
   ): Promise<Answer<Body>> {
+    const durable = this.#flags.isOn('durable');
     try {
-      return new CommandAnswer(await super.send<Body>(name, options));
+      return new CommandAnswer(await super.send<Body>(name, { durable, ...options }));
     } catch (cause) {
       if (!isApiError(cause)) throw cause;
-      if (cause.status === undefined)
-        throw new AgentError('INVALID_USAGE', cause.detail, { cause });
+      if (cause.status === undefined) {
+        const code = cause.code === 'NOT_DURABLE' ? 'UNEXPECTED_RESPONSE' : 'INVALID_USAGE';
+        throw new AgentError(code, cause.detail, { cause });
+      }
       const isPasted = cause.status === 403 && PASTED_ALONG.test(this.#sentToken ?? '');
       const hint = isPasted ? '; the token has quotes or spaces in it' : '';
       const detail = `Unexpected response code: ${cause.status} (${cause.detail})${hint}`;

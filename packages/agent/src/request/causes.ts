@@ -48,6 +48,9 @@ export type CauseName =
   | 'no-leader'
   | 'no-tokens'
   | 'primary-unreachable'
+  | 'no-elected-primary'
+  | 'majority-behind'
+  | 'no-spare-datacenter'
   | 'server-unhealthy'
   | 'no-spare-server'
   | 'frequent-elections'
@@ -226,7 +229,19 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'primary-unreachable': {
     text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',
-    cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, make another datacenter the primary: konsul datacenter promote.',
+    cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, and automatic failover is off, make another datacenter the primary: konsul datacenter promote.',
+  },
+  'no-elected-primary': {
+    text: 'has no elected primary as seen from here, so global data cannot be written here',
+    cure: 'An election takes some seconds. If this lasts, repair datacenters or links until most voters reach each other: konsul datacenter list. Only if they are lost for good: konsul datacenter promote -without=majority.',
+  },
+  'majority-behind': {
+    text: 'has global writes that most voting datacenters lack, and delays further ones',
+    cure: 'Read the last error of the datacenters that lack them: konsul datacenter list.',
+  },
+  'no-spare-datacenter': {
+    text: 'may stop global writes if one more voting datacenter is lost',
+    cure: 'Repair the silent voters. Remove one that is lost for good, and let another datacenter vote: konsul datacenter remove.',
   },
   'server-unhealthy': {
     text: 'does not keep up with the leader',

@@ -78,3 +78,15 @@ describe('a durable write', () => {
       expect((await deletion).headers['x-konsul-error']).toBe('NOT_DURABLE');
     }));
 });
+
+test('the client’s option rejects unless the agent confirms that the write is durable', () =>
+  inFederation({}, async ({ federation }) => {
+    const konsul = federation.agent('dc2').createClient({ token: federation.token });
+    expect(await konsul.kv.put('global/a', 'x', { durable: true })).toBe(true);
+    expect((await konsul.kv.get('global/a', { durable: true }))?.text).toBe('x');
+    const registration = konsul.call('PUT /v1/agent/service/register', {
+      body: { Name: 'web' },
+      durable: true,
+    });
+    await expect(registration).rejects.toMatchObject({ code: 'NOT_DURABLE' });
+  }));

@@ -173,3 +173,28 @@ describe('automatic failover', () => {
       },
     ));
 });
+
+test('explain, the map and the metrics say who votes and how many datacenters may be lost', () =>
+  withElections({}, async ({ dc1, dc2, crash, status, until }) => {
+    const explained = await dc2.ok<api.Explanation>('GET internal/explain/');
+    const whole = 'Voters: dc1, dc2, dc3. Global writes survive the loss of 1 datacenter.';
+    expect([explained.Verdicts[0]?.Detail, explained.Causes]).toEqual([
+      expect.stringContaining(whole),
+      [],
+    ]);
+    crash('dc3');
+    await until(async () => (await status('dc1'))?.Election?.FailureTolerance === 0);
+    const { Causes } = await dc2.ok<api.Explanation>('GET internal/explain/');
+    expect(Causes).toMatchObject([
+      { Cause: 'no-spare-datacenter', Evidence: [expect.anything(), 'silent: dc3'] },
+    ]);
+    const all = await dc1.ok<api.UiDatacenter[]>('GET internal/ui/datacenters');
+    const { GlobalData } = all.find(({ Datacenter }) => Datacenter === 'dc1') ?? expect.fail();
+    expect(GlobalData.Value?.Failover?.[0]).toContain('dc3 (silent)');
+    await until(
+      async () =>
+        (await dc1.ask('GET agent/metrics?format=prometheus')).text.match(
+          /^konsul_federation_failure_tolerance\S* 0$/m,
+        ) !== null,
+    );
+  }));

@@ -235,6 +235,10 @@ export interface UiGlobalData {
   readonly State: string;
   readonly Reason: string;
   readonly LagSeconds: number | null;
+  /** Sentences about automatic failover: who votes, and which writes a majority lacks. */
+  readonly Failover?: readonly string[];
+  /** How many more datacenters may be lost. Only an elected primary reports it. */
+  readonly FailureTolerance?: number;
 }
 
 /** A datacenter, and how it reaches the others. */

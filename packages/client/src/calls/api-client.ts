@@ -1,6 +1,7 @@
 import type { ResponseOf, RouteName } from '../api/routes.js';
+import { ApiError } from '../errors.js';
 import { Answer } from './answer.js';
-import { buildRequest } from './build-request.js';
+import { buildRequest, isDurableWrite } from './build-request.js';
 import type {
   AnswerOptions,
   CallOptions,
@@ -60,6 +61,17 @@ export class ApiClient {
   protected async send<Body>(name: string, options: UntypedOptions): Promise<Answer<Body>> {
     options.signal?.throwIfAborted();
     const answer = new Answer<Body>(await this.#transport(buildRequest(name, options)));
+    // Consul and older releases ignore the parameter.
+    if (
+      answer.status === 200 &&
+      isDurableWrite(name, options) &&
+      answer.header('X-Konsul-Durable') !== 'true'
+    ) {
+      throw new ApiError(
+        'NOT_DURABLE',
+        'the write has taken effect, but the agent does not confirm that it is durable',
+      );
+    }
     if (answer.status === 200 || options.accepts?.includes(answer.status) === true) return answer;
     throw answer.toError();
   }

@@ -21,7 +21,10 @@ export function buildRequest(name: string, options: UntypedOptions): HttpRequest
     );
   }
   const { body, signal, timeoutMs, onData, token, headers = {} } = options;
-  const query = queryText(fixed, options.query);
+  const query = queryText(
+    fixed,
+    isDurableWrite(name, options) ? { ...options.query, durable: true } : options.query,
+  );
   return {
     method: method as HttpRequest['method'],
     target: filledPath(path, options.params) + (query === '' ? '' : `?${query}`),
@@ -33,6 +36,10 @@ export function buildRequest(name: string, options: UntypedOptions): HttpRequest
     isBackground: options.isBackground === true,
     onData,
   };
+}
+
+export function isDurableWrite(name: string, { durable }: UntypedOptions): boolean {
+  return durable === true && !name.startsWith('GET ');
 }
 
 /** @returns a delay that timers accept, or undefined for no limit. */

@@ -11,6 +11,11 @@ export interface RequestOptions {
   readonly timeoutMs?: number | undefined;
   /** The call does not keep the process running, and waits for no free connection. */
   readonly isBackground?: boolean | undefined;
+  /**
+   * A write of global data resolves only once a majority of the datacenters holds it. It rejects
+   * with `NOT_DURABLE` if it has taken effect without that. Reads ignore the option.
+   */
+  readonly durable?: boolean | undefined;
   /** Further headers, such as `Cache-Control`. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }

@@ -1,3 +1,4 @@
+import { encodeConfiguration, type RaftMessage } from '@konsul/raft/core';
 import type { Item, Message, RoleAction, RoleState, TakeOver } from '../../src/index.js';
 
 // One sample of every kind of value that is ever encoded; together the samples set every field.
@@ -63,6 +64,53 @@ const answer = {
   digest: Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8),
 } as const;
 
+const elected = { ...record, group: { generation: 3, id: 'ab' } };
+const configuration = {
+  voters: [{ id: 'dc1/a', address: 'dc1/a' }],
+  votersOutgoing: [],
+  learners: [],
+};
+const snapshot = {
+  id: '2-4',
+  index: 4,
+  term: 2,
+  configuration,
+  configurationIndex: 1,
+  sizeBytes: 0,
+};
+const entries = [
+  { index: 5, term: 3, kind: 'no-op', data: new Uint8Array() },
+  { index: 6, term: 3, kind: 'configuration', data: encodeConfiguration(configuration) },
+] as const;
+const log = { hardState: { term: 3, votedFor: 'dc1/a', commitIndex: 5 }, snapshot, entries };
+const envelope = { from: 'dc1/a', to: 'dc2/b', term: 3 };
+const contact = { ...envelope, session: 2, round: 9 };
+const raftMessages: readonly RaftMessage[] = [
+  {
+    type: 'vote-request',
+    ...envelope,
+    isPreVote: true,
+    isTransfer: true,
+    lastIndex: 6,
+    lastTerm: 2,
+  },
+  { type: 'vote-response', ...envelope, isPreVote: false, isGranted: true },
+  {
+    type: 'append-request',
+    ...contact,
+    previousIndex: 4,
+    previousTerm: 2,
+    commitIndex: 4,
+    entries,
+  },
+  { type: 'append-response', ...contact, isAccepted: true, index: 6, hintIndex: 5, hintTerm: 1 },
+  { type: 'heartbeat', ...contact, commitIndex: 0 },
+  { type: 'heartbeat-response', ...contact },
+  { type: 'snapshot-offer', ...contact, snapshot },
+  { type: 'snapshot-response', ...envelope, session: 2, isInstalled: true, index: 4 },
+  { type: 'timeout-now', ...envelope },
+];
+
 export const messages: Readonly<Record<string, Message>> = {
   beat: { type: 'beat', record, last: run, seen, question: 'abc' },
   'beat-of-a-newcomer': { type: 'beat', record, last: undefined, seen: [], question: undefined },
@@ -118,6 +166,18 @@ export const messages: Readonly<Record<string, Message>> = {
   },
   prove: { type: 'prove', federation: 'ff00', claim, token: 'abc' },
   proof: { type: 'proof', claim, token: 'abc', level: version },
+  group: { type: 'group', group: 'ab', messages: raftMessages },
+  'beat-of-a-voter': {
+    type: 'beat',
+    record: elected,
+    last: run,
+    seen,
+    question: 'q',
+    voter: { id: 'dc1/a', term: 3 },
+    offer: 'witness',
+    groupMembers: ['dc1/a'],
+  },
+  'pull-of-a-voter': { ...pull, wish: { type: 'changes', nodes: undefined }, voterId: 'dc1/a' },
 };
 
 const value = Uint8Array.of(1);
@@ -156,6 +216,14 @@ export const actions: Readonly<Record<string, RoleAction>> = {
   'restore-of-a-stranger': { type: 'restore', record: undefined, revision: 0 },
   reap: { type: 'reap', keys: ['a', 'b'] },
   settle: { type: 'settle', revision: 12, keys: ['a', 'b'], isLast: true },
+  'start-elections': { type: 'start-elections' },
+  'stop-elections': { type: 'stop-elections' },
+  'join-group': { type: 'join-group' },
+  'leave-group': { type: 'leave-group', id: 'dc1/a' },
+  'save-voter': { type: 'save-voter', id: 'dc1/a', saveCount: 7, log },
+  lead: { type: 'lead', term: 3, rival: record, isPlanned: true },
+  skip: { type: 'skip', datacenter: 'dc3' },
+  'promote-without-majority': { type: 'promote-without-majority', epoch: 7 },
 };
 
 export const states: Readonly<Record<string, RoleState>> = {
@@ -213,5 +281,23 @@ export const states: Readonly<Record<string, RoleState>> = {
     freeze: undefined,
     closed: undefined,
     revision: 0,
+  },
+  'state-of-a-voter': {
+    record: elected,
+    line: [run],
+    catchUp: undefined,
+    horizon: undefined,
+    freeze: undefined,
+    revision: 2,
+    closed: {
+      question: 'q',
+      reason: 'election',
+      line: [run],
+      heard: [],
+      without: 'nobody',
+      hasMerged: false,
+      isSettled: false,
+    },
+    voter: { id: 'dc1/a', saveCount: 7, claimTerm: 3, log },
   },
 };

@@ -1,6 +1,6 @@
 import type { FlagSpec } from '@konsul/runtime/command-line';
 import { attempt, refuseMore } from '../../attempt.js';
-import { serverFlags } from '../../client-flags.js';
+import { serverFlags, writeFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
 import { checkFormat, outputFlags, type Render, show } from './output.js';
@@ -42,6 +42,8 @@ interface ShownCommand<Value> extends Omit<CliCommand, 'run'> {
    * @throws AgentError
    */
   callOf(context: CommandContext): Promise<() => Promise<Value>>;
+  /** Whether the call creates or changes the object. Default false. */
+  readonly isWrite?: boolean;
 }
 
 /** Makes a command that shows one object. Adds the common output and server flags to it. */
@@ -50,11 +52,12 @@ export function shownCommand<Value>({
   render,
   callOf,
   flags = [],
+  isWrite = false,
   ...texts
 }: ShownCommand<Value>): CliCommand {
   return {
     ...texts,
-    flags: [...flags, ...outputFlags, ...serverFlags],
+    flags: [...flags, ...outputFlags, ...(isWrite ? writeFlags : serverFlags)],
     async run(context) {
       refuseMore(context.positionals, 0);
       checkFormat(context);
@@ -92,7 +95,7 @@ export function deleteCommand<Value, Listed>(
   return {
     usage: objects.usage,
     help,
-    flags: [...objects.flags, ...serverFlags],
+    flags: [...objects.flags, ...writeFlags],
     async run(context) {
       refuseMore(context.positionals, 0);
       const name = await objects.find(context);

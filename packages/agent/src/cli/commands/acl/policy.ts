@@ -57,6 +57,7 @@ function warnOfUnknown({ complain }: CommandContext, rules: string): void {
 
 /** `acl policy create`. Source: Consul's command of that name. */
 export const policyCreate: CliCommand = shownCommand({
+  isWrite: true,
   usage: '-name NAME [options]',
   help: 'Creates a policy: a named set of access rules that can be attached to tokens and roles.',
   flags: [...valueFlags({ name: 'Its name.' }), ...content],
@@ -78,6 +79,7 @@ export const policyCreate: CliCommand = shownCommand({
 
 /** `acl policy update`. Source: Consul's command of that name. */
 export const policyUpdate: CliCommand = shownCommand({
+  isWrite: true,
   usage: '[options]',
   help: 'Changes a policy. Settings without a flag stay as they are.',
   flags: [

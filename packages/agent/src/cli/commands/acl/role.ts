@@ -34,6 +34,7 @@ const content: readonly FlagSpec[] = [
 
 /** `acl role create`. Source: Consul's command of that name. */
 export const roleCreate: CliCommand = shownCommand({
+  isWrite: true,
   usage: '-name NAME [options]',
   help: 'Creates a role: a named set of policies and identities that can be attached to several tokens.',
   flags: [...valueFlags({ name: 'Its name.' }), ...content],
@@ -58,6 +59,7 @@ export const roleCreate: CliCommand = shownCommand({
 
 /** `acl role update`. Source: Consul's command of that name. */
 export const roleUpdate: CliCommand = shownCommand({
+  isWrite: true,
   usage: '-id ID [options]',
   help: 'Changes a role. Policies and identities given as flags are added to its existing ones.',
   flags: [

@@ -28,6 +28,7 @@ const MERGING: Readonly<Record<string, string>> = {
 
 /** `acl token update`. Source: Consul's command of that name. */
 export const tokenUpdate: CliCommand = shownCommand({
+  isWrite: true,
   usage: '-accessor-id ID [options]',
   help: 'Changes a token. Policies, roles or identities given as flags replace all existing ones of the same kind; the -append-... flags add to them instead. All other settings stay.',
   flags: [

@@ -26,6 +26,7 @@ export async function accessorOf(context: CommandContext): Promise<string> {
 
 /** `acl token create`. Source: Consul's command of that name. */
 export const tokenCreate: CliCommand = shownCommand({
+  isWrite: true,
   usage: '[options]',
   help: 'Creates a token.',
   flags: [
@@ -93,6 +94,7 @@ export const tokenRead: CliCommand = {
 
 /** `acl token clone`. Source: Consul's command of that name. */
 export const tokenClone: CliCommand = shownCommand({
+  isWrite: true,
   usage: '[options]',
   help: 'Creates a token with the rights of another.',
   flags: [

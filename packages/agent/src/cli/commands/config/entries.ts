@@ -3,7 +3,7 @@ import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/comma
 import { AgentError } from '../../../errors.js';
 import { kindNamed, kindNames } from '../../../features/mesh/config-entries/kinds.js';
 import { attempt, refuseMore, unchecked } from '../../attempt.js';
-import { serverFlags } from '../../client-flags.js';
+import { serverFlags, writeFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { formatFlag, jsonText, sayJson, wantsJson } from '../../json-output.js';
 import { entryNames } from '../../name-lists.js';
@@ -65,7 +65,7 @@ export const configWrite: CliCommand = {
   usage: '[options] FILE',
   help: 'Writes a config entry from a file in HCL or JSON, or from standard input for "-".',
   flags: [
-    ...serverFlags,
+    ...writeFlags,
     ...booleanFlags({ cas: 'Write it only if it was not changed since -modify-index.' }),
     ...valueFlags({
       'modify-index': 'Index that -cas compares with; 0: the entry must not exist.',
@@ -105,7 +105,7 @@ export const configDelete: CliCommand = {
   usage: '-kind=KIND -name=NAME [options] | -filename=FILE [options]',
   help: 'Deletes a config entry.',
   flags: [
-    ...serverFlags,
+    ...writeFlags,
     ...kindFlag,
     ...nameFlag,
     ...booleanFlags({ cas: 'Delete it only if it was not changed since -modify-index.' }),

@@ -1,6 +1,10 @@
 import type * as api from '@konsul/client/api';
 import { formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
+import {
+  electionOf,
+  failoverSentences,
+} from '../../../features/global/federation/failover-text.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
@@ -14,7 +18,7 @@ const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last 
 /** `datacenter list`. */
 export const datacenterList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary.',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also says who votes and how many datacenters may be lost.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
@@ -29,14 +33,32 @@ export const datacenterList: CliCommand = {
     const unions = unionsOf(statuses.map(memberOf));
     const rows = answers.map((answer) => rowOf(answer, federation, unions));
     if (flags.text('format') === 'json') {
-      const objects = rows.map((row) =>
-        Object.fromEntries(COLUMNS.map((column, at) => [column.replaceAll(' ', ''), row[at]])),
-      );
+      const objects = rows.map((row) => ({
+        ...Object.fromEntries(COLUMNS.map((column, at) => [column.replaceAll(' ', ''), row[at]])),
+        ...failoverFields(statuses, row[0] ?? ''),
+      }));
       say(JSON.stringify(objects, undefined, 2));
-    } else say(formatTable([COLUMNS, ...rows]));
+    } else {
+      const lines = failoverSentences(statuses);
+      say(
+        [formatTable([COLUMNS, ...rows]), ...(lines.length === 0 ? [] : ['', ...lines])].join('\n'),
+      );
+    }
     return 0;
   },
 };
+
+/** The facts about automatic failover, as fields of a datacenter's row in JSON. */
+function failoverFields(statuses: readonly api.FederationStatus[], datacenter: string): object {
+  const election = electionOf(statuses);
+  const voter = election?.Voters.find(({ Datacenter }) => Datacenter === datacenter);
+  const own = statuses.find(({ Datacenter }) => Datacenter === datacenter);
+  const vote = voter === undefined ? 'none' : voter.Witness ? 'witness' : 'voter';
+  return {
+    ...(election && { Vote: vote, FailureTolerance: own?.Election?.FailureTolerance }),
+    Unheld: own?.Unheld,
+  };
+}
 
 interface Federation {
   readonly primary: string;

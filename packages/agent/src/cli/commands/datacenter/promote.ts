@@ -29,12 +29,12 @@ type Without = api.FederationActionQuery['without'];
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
   usage: '[options] [DATACENTER]',
-  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing.',
+  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing. With automatic failover, it waits for the election and takes the role from the winner without loss.',
   flags: [
     ...changeFlags,
     ...valueFlags({
       without:
-        'Datacenters not to wait for: silent (those that do not answer; default), unmerged (also those that cannot send their data) or nobody.',
+        'Datacenters not to wait for: silent (those that do not answer; default), unmerged (also those that cannot send their data), nobody, or majority (with automatic failover, if most voters are gone for good).',
     }),
   ],
   async run(context) {
@@ -51,7 +51,7 @@ export const datacenterPromote: CliCommand = {
     }
     const without = unchecked<Without>(flags.text('without') ?? 'silent');
     await checkChange(client, 'promote', { dc, epoch: before.Epoch, without });
-    if (!(await isConfirmed(context, await planOfPromotion(context, before)))) return 2;
+    if (!(await isConfirmed(context, await planOfPromotion(context, before, without)))) return 2;
     const status = await promote(context, before, { dc, without });
     report(context, status);
     return isOpen(status) ? 0 : 1;
@@ -83,8 +83,12 @@ export async function promote(
   { dc, without }: { readonly dc: string | undefined; readonly without: Without },
 ): Promise<api.FederationStatus> {
   const { client } = context;
-  const epoch = before.Epoch;
-  let status = await change(client, 'promote', { dc, epoch, without: 'nobody' });
+  const isElected = before.Election !== undefined;
+  if (isElected) context.host.progress?.describe('Waiting for the election of a primary');
+  const first = isElected ? without : 'nobody';
+  let status = await change(client, 'promote', { dc, epoch: before.Epoch, without: first });
+  // A promotion without a majority has raised the epoch.
+  const epoch = isElected ? status.Epoch : before.Epoch;
   status = await untilOpen(context, { dc, status }, ANSWER_WAIT_MS);
   if (isOpen(status) || without === 'nobody') return status;
   status = await change(client, 'promote', { dc, epoch, without });
@@ -95,9 +99,11 @@ export async function promote(
 export async function planOfPromotion(
   { client }: Pick<CommandContext, 'client'>,
   status: api.FederationStatus,
+  without: Without = 'silent',
 ): Promise<readonly string[]> {
   const own = status.Datacenter;
   const primary = status.Primary;
+  if (status.Election !== undefined) return planWithElections(own, without);
   if (primary === own) {
     return [
       `${own} is the primary already, but takes no global writes: it goes on without datacenters that are silent.`,
@@ -124,6 +130,16 @@ export async function planOfPromotion(
     ...(isThere
       ? [`${primary} answers: "datacenter switch ${own}" moves the primary without any loss.`]
       : []),
+  ];
+}
+
+function planWithElections(own: string, without: Without): readonly string[] {
+  const plan = `${own} becomes the primary once a majority of the voting datacenters agrees. No durable write is lost.`;
+  if (without !== 'majority') return [plan];
+  return [
+    plan,
+    `If no majority answers within 15 s, ${own} goes on alone, and automatic failover is off until three datacenters can vote.`,
+    'Durable writes may then be missing. If the other voters are only cut off, there are two primaries, and the writes of the other one are set aside.',
   ];
 }
 

@@ -139,6 +139,7 @@ export function agentArguments(
     '-ui',
     ...joins,
     ...segmentSettings(node, site).map((setting) => `-hcl=${setting}`),
+    ...(node.setting === undefined ? [] : [`-hcl=${node.setting}`]),
     // An agent need not announce to its gossip pools that it leaves, since the demo stops all
     // agents at once.
     '-hcl=leave_on_terminate = false',

@@ -8,6 +8,8 @@ export interface DemoNode {
   readonly isServer: boolean;
   /** The network segment of a client agent; empty for the default one. */
   readonly segment: string;
+  /** Further configuration, in HCL. */
+  readonly setting?: string;
 }
 
 /** The agents of a demo and the gossip pools that they can use. */

@@ -1,12 +1,20 @@
 import { type DemoNode, type DemoTopology, datacenter, SERVER_COUNT } from './topology.js';
 
-/** A datacenter of the tour. */
+/** A datacenter of the tour that runs services. */
 export type DemoDatacenter = 'dc1' | 'dc2';
 
-/** Two datacenters of three servers and a client agent each. */
-export const demoNodes: readonly DemoNode[] = (['dc1', 'dc2'] as const).flatMap((name) =>
-  datacenter(name, SERVER_COUNT, { 'client-1': '' }),
-);
+/** The third datacenter of the tour, which only votes and holds the global data. */
+export const WITNESS = 'dc3';
+
+/** Two datacenters of three servers and a client agent each, and a witness of one server. */
+export const demoNodes: readonly DemoNode[] = [
+  ...(['dc1', 'dc2'] as const)
+    .flatMap((name) => datacenter(name, SERVER_COUNT, { 'client-1': '' }))
+    .map((node) =>
+      node.isServer ? { ...node, setting: 'global_data { automatic_failover = true }' } : node,
+    ),
+  ...datacenter(WITNESS, 1).map((node) => ({ ...node, setting: 'global_data { witness = true }' })),
+];
 
 /**
  * The WAN pool is off: it would connect the datacenters automatically, but the tour demonstrates
@@ -15,7 +23,7 @@ export const demoNodes: readonly DemoNode[] = (['dc1', 'dc2'] as const).flatMap(
 export const tourTopology: DemoTopology = { nodes: demoNodes, hasWanPool: false, segments: [] };
 
 /** The servers of a datacenter. */
-export function serversOf(name: DemoDatacenter): readonly DemoNode[] {
+export function serversOf(name: DemoDatacenter | typeof WITNESS): readonly DemoNode[] {
   return demoNodes.filter((node) => node.datacenter === name && node.isServer);
 }
 

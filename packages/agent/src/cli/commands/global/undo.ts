@@ -2,7 +2,7 @@ import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
-import { clientFlags } from '../../client-flags.js';
+import { clientFlags, durableFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
 import {
@@ -22,6 +22,7 @@ export const globalUndo: CliCommand = {
   flags: [
     ...clientFlags,
     ...confirmFlags,
+    ...durableFlags,
     ...valueFlags({
       cas: 'Change nothing unless this is the current revision. Default: the one that the command shows.',
       datacenter: 'Datacenter to ask.',

@@ -7,7 +7,7 @@ import {
 } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
-import { serverFlags } from '../../client-flags.js';
+import { serverFlags, writeFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
@@ -61,7 +61,7 @@ export const intentionCreate: CliCommand = {
   usage: '[options] SRC DST | -file FILE...',
   help: 'Creates an intention, which allows or denies connections from one service to another; "*" stands for all services.',
   flags: [
-    ...serverFlags,
+    ...writeFlags,
     ...booleanFlags({
       allow: 'Allow the connections. Default.',
       deny: 'Deny the connections.',
@@ -138,7 +138,7 @@ async function exists(client: CommandClient, query: api.IntentionQuery): Promise
 export const intentionDelete: CliCommand = {
   usage: '[options] SRC DST | ID',
   help: 'Deletes the intention for two services.',
-  flags: serverFlags,
+  flags: writeFlags,
   async run({ client, positionals, suggestions, say }) {
     const place = placeOf(positionals);
     if (!('id' in place)) suggestions.ifFailed(intentionEnds, ...positionals);

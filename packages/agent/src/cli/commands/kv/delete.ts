@@ -1,7 +1,7 @@
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt, unchecked } from '../../attempt.js';
-import { serverFlags } from '../../client-flags.js';
+import { writeFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { readKey, requireKey, rolloutNote } from './pair.js';
 
@@ -10,7 +10,7 @@ export const kvDelete: CliCommand = {
   usage: '[options] KEY_OR_PREFIX',
   help: 'Removes a key or, with -recurse, all keys that begin with a prefix.',
   flags: [
-    ...serverFlags,
+    ...writeFlags,
     ...booleanFlags({
       cas: 'Remove only if the key is still at -modify-index.',
       recurse: 'Remove everything below the prefix.',

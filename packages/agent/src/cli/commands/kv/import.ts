@@ -3,7 +3,7 @@ import { valueFlags } from '@konsul/runtime/command-line';
 import { parseJsonDocument } from '../../../config/json-document.js';
 import { AgentError, isAgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
-import { serverFlags } from '../../client-flags.js';
+import { writeFlags } from '../../client-flags.js';
 import type { CliCommand, CliHost } from '../../command.js';
 import { decodeBase64, readData, textOf } from '../../given-data.js';
 import { type KeyWrite, KeyWriter } from './key-writer.js';
@@ -13,7 +13,7 @@ import { letterCaseWarning } from './pair.js';
 export const kvImport: CliCommand = {
   usage: '[options] DATA',
   help: 'Writes the keys in the JSON that `kv export` prints. DATA is the JSON itself, @FILE to read it from a file, or - to read it from standard input. The keys are written in their order, in transactions of up to 128 keys. If a key cannot be written, the import stops, and the keys written before it stay.',
-  flags: [...serverFlags, ...valueFlags({ prefix: 'Directory that the keys are put into.' })],
+  flags: [...writeFlags, ...valueFlags({ prefix: 'Directory that the keys are put into.' })],
   async run({ client, flags, host, positionals, say, complain }) {
     refuseMore(positionals, 1);
     const [data] = positionals;

@@ -1,7 +1,7 @@
 import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
-import { serverFlags } from '../../client-flags.js';
+import { writeFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { decodeBase64, readData, refuseReplaced, textOf } from '../../given-data.js';
 import { globalKey, letterCaseWarning, readKey, requireKey, rolloutNote } from './pair.js';
@@ -12,7 +12,7 @@ export const kvPut: CliCommand = {
   dataAt: 1,
   help: 'Writes a value. Give the value itself, @FILE to read it from a file, or - to read it from standard input.',
   flags: [
-    ...serverFlags,
+    ...writeFlags,
     ...booleanFlags({
       acquire: 'Take the lock of the key; needs -session.',
       base64: 'The data is given in base64.',

@@ -1,6 +1,8 @@
 import type * as api from '@konsul/client/api';
 import { fromByteString } from '../../../store/byte-string.js';
+import { failoverSentences } from '../../global/federation/failover-text.js';
 import type { FederationReport } from '../../global/federation/messages.js';
+import { federationView } from '../../global/federation/views.js';
 import type { ReachedDatacenter } from '../../links/reach/messages.js';
 import { reachedDatacenterView } from '../../links/reach/views.js';
 import { type AutopilotReport, warningsOf } from '../autopilot/endpoints.js';
@@ -139,11 +141,18 @@ export function opinionView({ observer, error, leader, others }: Opinion): api.U
 
 /** The state of the data that all datacenters share. */
 export function globalDataView(report: FederationReport): api.UiGlobalData {
+  const status = federationView(report);
+  // The primary speaks for all datacenters, unless this one knows of no elected primary.
+  const sentences =
+    status.Role === 'primary' || status.Election?.Leader === '' ? failoverSentences([status]) : [];
+  const tolerance = status.Election?.FailureTolerance;
   return {
     Primary: report.primary,
     State: report.state,
     Reason: report.reason || report.lastError,
     LagSeconds: report.lagSeconds ?? null,
+    ...(sentences.length === 0 ? {} : { Failover: sentences }),
+    ...(tolerance === undefined ? {} : { FailureTolerance: tolerance }),
   };
 }
 

@@ -11,10 +11,11 @@ import { clientOf, tourTopology } from '../tour-topology.js';
 /** The default demo: two datacenters survive a series of failures, and end up healthy. */
 export const tour: DemoModel = {
   topology: tourTopology,
-  opening: 'Two datacenters start on this machine',
+  opening: 'Two datacenters and a witness start on this machine',
   explanation: [
-    'Each has four agents: three servers, which store its data and elect a leader, and a client,',
+    'dc1 and dc2 each have three servers, which store their data and elect a leader, and a client,',
     'which runs beside your services. "(dc1) $" marks a command that is sent to the client of dc1.',
+    'The witness dc3 is one server: it gives a third vote on which datacenter is the primary.',
   ],
   steps: [
     federateStep,

@@ -1,50 +1,60 @@
+import type * as api from '@konsul/client/api';
 import type { DemoStep } from '../demo-model.js';
 import { formatSeconds } from '../screen.js';
 import { CURRENCY_KEY } from '../shop.js';
 import type { DemoStage } from '../stage.js';
 import { parseTable } from '../table-text.js';
 import type { DemoNode } from '../topology.js';
-import { clientOf, type DemoDatacenter, demoNodes, serversOf } from '../tour-topology.js';
+import { clientOf, type DemoDatacenter, demoNodes, serversOf, WITNESS } from '../tour-topology.js';
 
 const FEDERATE = ['datacenter', 'federate', '-primary=dc1', '-yes'];
 
-/** Links the datacenters by a network area, and federates them. */
+/** Links the datacenters by network areas, and federates them. */
 export const federateStep: DemoStep<DemoStage> = {
   title: 'The datacenters form a federation',
   explanation: [
     'An area links two datacenters. In a federation, every datacenter has a copy of the keys below',
     'global/. One of them, the primary, puts all writes to these keys in order.',
   ],
-  expectation: 'dc1 is the primary, and dc2 has the same global data',
+  expectation: 'dc1 is the primary, the others have the same global data, and all three vote',
   agents: demoNodes,
   async run(stage) {
-    const [target] = serversOf('dc2').map((server) => stage.cluster.places(server));
-    const join = `-retry-join=${target?.address}:${target?.ports.server}`;
-    await stage.prepare('dc2', 'operator', 'area', 'create', '-peer-datacenter=dc1');
-    await untilAllSee(stage, serversOf('dc2'));
-    await stage.prepare('dc1', 'operator', 'area', 'create', '-peer-datacenter=dc2', join);
-    await untilAllSee(stage, [...serversOf('dc1'), ...serversOf('dc2')]);
-    await stage.prepare('dc1', ...FEDERATE);
-    await stage.prepare('dc2', ...FEDERATE);
-    return { holds: await untilLevel(stage, 'dc2'), saw: 'dc2 has not caught up' };
+    await link(stage, 'dc1', 'dc2', stage.prepare.bind(stage));
+    // The other two areas take the same commands, so they are not shown.
+    const quietly: Run = async (agent, ...argv) => {
+      const { exitCode, text } = await stage.ask(stage.nodeOf(agent), ...argv);
+      if (exitCode !== 0) throw new Error(text);
+    };
+    await Promise.all((['dc1', 'dc2'] as const).map((name) => link(stage, name, WITNESS, quietly)));
+    stage.screen.line(`The same commands link dc1 and dc2 with ${WITNESS}.`);
+    for (const name of ['dc1', 'dc2', WITNESS]) await stage.prepare(name, ...FEDERATE);
+    const isVoting = await stage.until(async () => {
+      const { text } = await stage.ask(clientOf('dc1'), 'datacenter', 'list');
+      return text.includes('survive the loss of 1 datacenter') || undefined;
+    });
+    const holds = isVoting === true && (await untilLevel(stage, 'dc2'));
+    return { holds, saw: 'dc2 has not caught up, or not all datacenters vote' };
   },
 };
 
-/** Kills the primary datacenter, promotes the other one, and starts the first again. */
+/** Kills the primary datacenter, writes at the elected one, and starts the first again. */
 export const promotionStep: DemoStep<DemoStage> = {
   title: 'Global data survives the loss of its primary',
-  explanation: ['All servers of dc1 are killed. One command promotes dc2: it becomes the primary.'],
-  expectation: 'dc2 kept the key and took a write; dc1 caught up by itself when it returned',
+  explanation: [
+    'All servers of dc1 are killed. Nobody steps in: dc2 and the witness elect a new primary.',
+  ],
+  expectation: 'dc2 kept the key and became the primary; dc1 caught up by itself when it returned',
   agents: demoNodes,
   async run(stage) {
     const { clock, screen } = stage;
-    await stage.konsul('dc1', 'kv', 'put', CURRENCY_KEY, 'USD');
-    // Replication is asynchronous, so a write in the last moment before the loss could be missing.
-    await stage.untilPrinted('dc2', ['kv', 'get', CURRENCY_KEY], 'USD');
+    await stage.konsul('dc1', 'kv', 'put', '-durable', CURRENCY_KEY, 'USD');
     await stage.kill(serversOf('dc1'), 'every server of dc1');
     const killedAtMs = clock.nowMs();
+    await stage.until(async () => {
+      const { text } = await stage.http(clientOf('dc2'), '/v1/operator/federation');
+      return (JSON.parse(text) as api.FederationStatus).State === 'open' || undefined;
+    });
     const kept = await stage.konsul('dc2', 'kv', 'get', CURRENCY_KEY);
-    await stage.prepare('dc2', 'datacenter', 'promote', '-yes');
     const put = await stage.konsul('dc2', 'kv', 'put', CURRENCY_KEY, 'EUR');
     const took = formatSeconds(clock.nowMs() - killedAtMs);
     if (put.exitCode !== 0) return { holds: false, saw: put.text };
@@ -58,11 +68,29 @@ export const promotionStep: DemoStep<DemoStage> = {
   },
 };
 
-/** Waits until each of the servers sees all of them alive in the area. Rejects if one does not. */
-async function untilAllSee(stage: DemoStage, servers: readonly DemoNode[]): Promise<void> {
+type Run = DemoStage['prepare'];
+type Linked = Parameters<typeof serversOf>[0];
+
+/** Creates an area in two datacenters, and waits until all their servers see each other in it. */
+async function link(stage: DemoStage, near: Linked, far: Linked, run: Run): Promise<void> {
+  const [target] = serversOf(far).map((server) => stage.cluster.places(server));
+  const join = `-retry-join=${target?.address}:${target?.ports.server}`;
+  await run(far, 'operator', 'area', 'create', `-peer-datacenter=${near}`);
+  await untilAllSee(stage, serversOf(far), [near]);
+  await run(near, 'operator', 'area', 'create', `-peer-datacenter=${far}`, join);
+  await untilAllSee(stage, [...serversOf(near), ...serversOf(far)], [near, far]);
+}
+
+/** Waits until each of the servers sees all of them alive in their area. Rejects if one does not. */
+async function untilAllSee(
+  stage: DemoStage,
+  servers: readonly DemoNode[],
+  ends: readonly string[],
+): Promise<void> {
   for (const server of servers) {
+    const peer = `-peer-datacenter=${ends.find((name) => name !== server.datacenter)}`;
     const isComplete = await stage.until(async () => {
-      const { text } = await stage.ask(server, 'operator', 'area', 'members');
+      const { text } = await stage.ask(server, 'operator', 'area', 'members', peer);
       const alive = parseTable(text).filter((member) => member['Status'] === 'alive');
       return alive.length === servers.length || undefined;
     });

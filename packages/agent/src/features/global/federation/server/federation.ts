@@ -303,10 +303,10 @@ export class Federation {
   async #compareAnew(): Promise<void> {
     const { context, consensus } = this.#options;
     if (isPrimary(this.#store.state, context.config.datacenter)) return;
-    this.#leading().stop();
+    this.end();
     // The next replicator must find every vote that this one has proposed.
     await consensus.raft.barrier().catch(() => undefined);
-    this.#renew();
+    if (consensus.isReadyLeader && this.#replicator === undefined) this.begin();
   }
 
   /** Forecasts what joining another datacenter would do to the global data of this one. */

@@ -20,6 +20,7 @@ import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
 import type { DatacenterFindings, ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
+import { askAboutFailover } from './failover-inquiry.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
 import { linkFailure } from './link-cause.js';
 import { nearestName } from './nearest-name.js';
@@ -64,6 +65,15 @@ async function probeRelayed(
   return { datacenter, servers: [finding], joins: [], isRelayed: true };
 }
 
+function withSentences(diagnosis: Diagnosis, sentences: readonly string[]): Diagnosis {
+  const { verdict } = diagnosis;
+  if (verdict === undefined) return diagnosis;
+  return {
+    ...diagnosis,
+    verdict: { ...verdict, detail: [verdict.detail, ...sentences].join(' ') },
+  };
+}
+
 /** Finds out whether a name is a datacenter, a service or a node, and what is wrong with it. */
 export class Explainer {
   readonly #server: ServerParts;
@@ -93,13 +103,15 @@ export class Explainer {
     const datacenter = name.toLowerCase();
     const local = explainService(holder.state, name, asker.may);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
-    const [service, node, place, ofPrimary, ofLeader] = await Promise.all([
+    const [service, node, known, ofPrimary, ofLeader, failover] = await Promise.all([
       local && withFailover(this.#server, name, asker, local),
       this.#nodes.explain(name, asker),
       this.#mayLearn(asker, datacenter) ? this.#knownOrMoved(datacenter, asker) : undefined,
       needsPrimary ? this.#primaryCauses(asker) : [],
       local === undefined ? [] : this.#leaderCauses(asker),
+      needsPrimary ? askAboutFailover(this.#server, asker) : undefined,
     ]);
+    const place = known && withSentences(known, failover?.sentences ?? []);
     const found = { datacenter: place, service, node };
     const kinds = Object.entries(found).filter(([, diagnosis]) => diagnosis !== undefined);
     if (kinds.length === 0 && ofPrimary.length === 0) return await this.#notHere(name, asker);
@@ -109,7 +121,11 @@ export class Explainer {
     return explanationOf(
       name,
       kinds.map(([kind]) => kind),
-      [...diagnoses, primary, { isWorking: true, causes: ofLeader }],
+      [
+        ...diagnoses,
+        primary,
+        { isWorking: true, causes: [...ofLeader, ...(failover?.causes ?? [])] },
+      ],
     );
   }
 

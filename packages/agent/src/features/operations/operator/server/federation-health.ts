@@ -63,6 +63,9 @@ export function federationHealth(report: FederationReport): TtlReport {
   const warnings = [
     isPrimarySilent ? silentPrimaryText(primary) : undefined,
     isolationOf(report),
+    isPrimary && report.election?.failureTolerance === 0
+      ? 'no voting datacenter is spare'
+      : undefined,
     setAsideCount === 0 ? undefined : `items set aside: ${setAsideCount}`,
   ].filter((warning) => warning !== undefined);
   // Leave out the state while the primary does not answer: a state of `level` (in sync) may be out

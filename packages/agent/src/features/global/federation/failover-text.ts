@@ -1,0 +1,62 @@
+import type * as api from '@konsul/client/api';
+
+/** The part of a datacenter's status that concerns failover. */
+export type FailoverStatus = Pick<
+  api.FederationStatus,
+  'Datacenter' | 'Election' | 'Offering' | 'Unheld'
+>;
+
+/** Every write lacks a majority for a round trip, so younger ones are no news. */
+const BELOW_A_SECOND = /^(0s|[\d.]+ms)$/;
+
+/**
+ * Says who votes, how many datacenters may be lost, and which writes a majority lacks. The command
+ * line, `explain` and the web interface all show these sentences.
+ */
+export function failoverSentences(statuses: readonly FailoverStatus[]): readonly string[] {
+  const election = electionOf(statuses);
+  const unheld = statuses.flatMap((status) => unheldSentence(status) ?? []);
+  if (election !== undefined) return [...electionSentences(election), ...unheld];
+  const offering = [...new Set(statuses.flatMap(({ Offering = [] }) => Offering))].sort();
+  if (offering.length === 0) return unheld;
+  const need = 'it needs automatic_failover in the primary, and two more voters';
+  return [`Automatic failover is off: ${need}. Ready to vote: ${offering.join(', ')}.`, ...unheld];
+}
+
+/** The view of the group's leader if it is among the statuses, or else the newest view. */
+export function electionOf(
+  statuses: readonly FailoverStatus[],
+): api.FederationElection | undefined {
+  const all = statuses.flatMap(({ Election }) => Election ?? []).sort((a, b) => b.Term - a.Term);
+  return all.find(({ FailureTolerance }) => FailureTolerance !== undefined) ?? all[0];
+}
+
+/** Describes the writes that a majority has lacked for a second or more. */
+export function unheldSentence({ Datacenter, Unheld }: FailoverStatus): string | undefined {
+  if (Unheld === undefined || BELOW_A_SECOND.test(Unheld.Age ?? '')) return undefined;
+  const { AfterIndex, UpToIndex, Items, Age, Lacking } = Unheld;
+  const after = AfterIndex === undefined ? '' : ` after index ${AfterIndex}`;
+  const count = Items === undefined ? '' : ` (changed items: ${Items})`;
+  return `A majority has lacked the writes of ${Datacenter}${after} up to index ${UpToIndex}${count} for ${Age}. They are missing in ${Lacking.join(', ')}.`;
+}
+
+function electionSentences({
+  Voters,
+  Leader,
+  FailureTolerance,
+}: api.FederationElection): readonly string[] {
+  const names = Voters.map(({ Datacenter, Witness, Reachable }) => {
+    const notes = [...(Witness ? ['witness'] : []), ...(Reachable === false ? ['silent'] : [])];
+    return notes.length === 0 ? Datacenter : `${Datacenter} (${notes.join(', ')})`;
+  });
+  if (names.length === 0) return ['Automatic failover is on. Only the voters know who votes.'];
+  const voters = `Automatic failover is on. Voters: ${names.join(', ')}.`;
+  if (Leader === '') {
+    return [voters, 'No primary is elected: an election is running, or most voters are missing.'];
+  }
+  if (FailureTolerance === undefined) return [voters];
+  if (FailureTolerance === 0)
+    return [voters, 'The loss of one more datacenter can stop global writes.'];
+  const noun = FailureTolerance === 1 ? 'datacenter' : 'datacenters';
+  return [voters, `Global writes survive the loss of ${FailureTolerance} ${noun}.`];
+}

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { type Candidate, planVoters, type VoterFacts } from './plan-voters.js';
+
+const members = [1, 2, 3, 4, 5, 6, 7, 8].map((number) => `dc${number}`);
+const offers = (...ids: string[]): [string, Candidate][] =>
+  ids.map((id) => [id.slice(0, 3), { offer: 'voter', id }]);
+
+function plan(
+  voters: string[],
+  learners: string[],
+  heard: [string, Candidate][],
+  more: Partial<VoterFacts> = {},
+) {
+  const servers = (ids: string[]) => ids.map((id) => ({ id, address: id }));
+  return planVoters({
+    ownId: 'dc1/a',
+    isWanted: true,
+    configuration: {
+      voters: servers(['dc1/a', ...voters]),
+      votersOutgoing: [],
+      learners: servers(learners),
+    },
+    members,
+    candidates: new Map(heard),
+    isLevel: () => true,
+    ...more,
+  });
+}
+
+test('a datacenter joins as a learner, and votes once it is level', () => {
+  const heard = offers('dc2/a', 'dc3/a');
+  expect(plan([], [], heard)).toMatchObject({ type: 'add-learner', id: 'dc2/a' });
+  expect(plan([], ['dc2/a', 'dc3/a'], heard)).toEqual({ type: 'promote', id: 'dc2/a' });
+  expect(plan(['dc2/a'], ['dc3/a'], heard, { isLevel: () => false })).toBeUndefined();
+});
+
+test('a second voter is added only when a third can follow, since two tolerate no loss', () => {
+  const isLevel = (id: string) => id === 'dc2/a';
+  expect(plan([], ['dc2/a', 'dc3/a'], offers('dc2/a', 'dc3/a'), { isLevel })).toBeUndefined();
+});
+
+test('a silent voter keeps its vote, and a silent learner is removed', () => {
+  expect(plan(['dc2/a', 'dc3/a'], [], offers('dc2/a'))).toBeUndefined();
+  expect(plan(['dc2/a', 'dc3/a'], ['dc4/a'], offers('dc2/a'))).toEqual({
+    type: 'remove',
+    id: 'dc4/a',
+  });
+});
+
+test('a voter that has lost its data is removed before its new id is added', () => {
+  const heard = offers('dc2/a', 'dc3/b');
+  expect(plan(['dc2/a', 'dc3/a'], [], heard)).toEqual({ type: 'remove', id: 'dc3/a' });
+  expect(plan(['dc2/a'], [], heard)).toMatchObject({ type: 'add-learner', id: 'dc3/b' });
+});
+
+test('elections end by removing the silent voters first', () => {
+  const off = { isWanted: false };
+  expect(plan(['dc2/a', 'dc3/a'], [], offers('dc2/a'), off)).toEqual({
+    type: 'remove',
+    id: 'dc3/a',
+  });
+  expect(plan([], [], offers('dc2/a', 'dc3/a'), off)).toBe('stop');
+  expect(plan([], [], offers('dc2/a'))).toBe('stop');
+});
+
+test('at most seven datacenters vote', () => {
+  const ids = members.slice(1).map((name) => `${name}/a`);
+  expect(plan(ids.slice(0, 6), [], offers(...ids))).toBeUndefined();
+});
