@@ -153,10 +153,6 @@ const federation: readonly MetricDescription[] = [
       'How many more datacenters may be lost before global writes stop. Only an elected primary reports it.',
     ],
     [
-      'federation.unheld_seconds',
-      'Age of the oldest global write that a majority of the datacenters lacks; 0: there is none. Only the primary reports it.',
-    ],
-    [
       'reach.hops',
       'Number of datacenters on the route to a datacenter, including the destination; 0: there is no route.',
       'datacenter',
@@ -169,6 +165,10 @@ const federation: readonly MetricDescription[] = [
     ],
   ]),
   ...metrics('gauge', 's', [
+    [
+      'federation.unheld_seconds',
+      'Age of the oldest global write that a majority of the datacenters lacks; 0: there is none. Only the primary reports it.',
+    ],
     [
       'federation.replication_lag_seconds',
       'How far global data is behind the primary. The primary reports it for each secondary.',

@@ -175,10 +175,10 @@ describe('automatic failover', () => {
 });
 
 test('explain, the map and the metrics say who votes and how many datacenters may be lost', () =>
-  withElections({}, async ({ dc1, dc2, crash, status, until }) => {
+  withElections({}, async ({ federation, dc1, dc2, crash, status, until }) => {
     const explained = await dc2.ok<api.Explanation>('GET internal/explain/');
     const whole = 'Voters: dc1, dc2, dc3. Global writes survive the loss of 1 datacenter.';
-    expect([explained.Verdicts[0]?.Detail, explained.Causes]).toEqual([
+    expect([explained.Verdicts?.[0]?.Detail, explained.Causes]).toEqual([
       expect.stringContaining(whole),
       [],
     ]);
@@ -191,10 +191,10 @@ test('explain, the map and the metrics say who votes and how many datacenters ma
     const all = await dc1.ok<api.UiDatacenter[]>('GET internal/ui/datacenters');
     const { GlobalData } = all.find(({ Datacenter }) => Datacenter === 'dc1') ?? expect.fail();
     expect(GlobalData.Value?.Failover?.[0]).toContain('dc3 (silent)');
-    await until(
-      async () =>
-        (await dc1.ask('GET agent/metrics?format=prometheus')).text.match(
-          /^konsul_federation_failure_tolerance\S* 0$/m,
-        ) !== null,
+    await federation.sleep(11_000);
+    const { Gauges } = await dc1.ok<{ Gauges: { Name: string; Value: number }[] }>(
+      'GET agent/metrics',
     );
+    const gauge = (name: string) => Gauges.find(({ Name }) => Name.endsWith(name))?.Value;
+    expect(['federation.voters', 'federation.failure_tolerance'].map(gauge)).toEqual([3, 0]);
   }));

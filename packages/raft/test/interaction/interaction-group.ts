@@ -36,6 +36,7 @@ export interface InteractionOptions {
   readonly others?: readonly string[];
   readonly config?: Partial<RaftCoreConfig>;
   readonly plantedBug?: PlantedBug;
+  readonly electionRetryMs?: number;
 }
 
 /**
@@ -50,12 +51,14 @@ export class InteractionGroup {
   nowMs = 0;
   readonly #config: RaftCoreConfig;
   readonly #plantedBug: PlantedBug | undefined;
+  readonly #electionRetryMs: number | undefined;
   readonly #cuts = new Set<string>();
   #seed = 1;
 
   constructor(options: InteractionOptions) {
     this.#config = { ...defaultCoreConfig, ...options.config };
     this.#plantedBug = options.plantedBug;
+    this.#electionRetryMs = options.electionRetryMs;
     const address = (id: string): { id: string; address: string } => ({ id, address: id });
     const configuration: Configuration = {
       voters: options.voters.map(address),
@@ -83,6 +86,7 @@ export class InteractionGroup {
       rng: seededRng(this.#seed),
       nowMs: this.nowMs,
       plantedBug: this.#plantedBug,
+      electionRetryMs: this.#electionRetryMs,
     });
   }
 
