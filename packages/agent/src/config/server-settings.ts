@@ -36,7 +36,7 @@ export const autopilotFields = {
   ],
   minQuorum: [
     'count',
-    "Smallest number of voters that the removal of dead servers may leave. With 0, it is the servers' `bootstrap_expect`.",
+    "Smallest number of voters that the removal of dead servers may leave. With 0, it is the servers' `bootstrap_expect`, or 3 with redundancy zones. Standbys get votes up to this number.",
     { max: 255 },
   ],
   serverStabilizationTimeMs: [
@@ -44,6 +44,17 @@ export const autopilotFields = {
     'How long a new server must be healthy before it votes.',
     { default: '10s' },
   ],
+  redundancyZoneTag: [
+    'text',
+    "The key of `node_meta` that names a server's zone. One server in each zone votes, and the others are standbys.",
+    { default: '' },
+  ],
+  upgradeVersionTag: [
+    'text',
+    "The key of `node_meta` that holds a server's version. Servers of a newer version take over the votes once there are enough of them.",
+    { default: '' },
+  ],
+  disableUpgradeMigration: ['flag', 'Let servers vote whatever their `upgrade_version_tag` says.'],
 } as const;
 
 export type AutopilotSettings = SettingsOf<typeof autopilotFields>;
@@ -65,7 +76,7 @@ export const backupFields = {
 
 export type BackupSettings = SettingsOf<typeof backupFields>;
 
-/** `global_data`: the quota, the history and the write path of global data. The primary's leader applies them. */
+/** `global_data`: the quota, the history, the write path and the failover of global data. */
 export const globalDataFields = {
   maxBytes: [
     'count',
@@ -91,6 +102,21 @@ export const globalDataFields = {
     'text',
     'Whether the primary executes global writes in its log. `auto` does so in a new federation, and leaves an upgraded one as it is. `on` makes every datacenter write log format 4, so that its servers cannot be downgraded.',
     { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
+  ],
+  automaticFailover: [
+    'flag',
+    'Whether this datacenter votes in elections of the primary. They are held while the primary and at least two other datacenters vote. They make every datacenter write log format 4.',
+    { isReloaded: true },
+  ],
+  witness: [
+    'flag',
+    'Whether this datacenter votes and holds the global data, but is never elected. It needs no `automatic_failover`.',
+    { isReloaded: true },
+  ],
+  durableWrites: [
+    'flag',
+    'Whether every global write is answered only once a majority of the datacenters holds it. In the primary it applies to the writes of all datacenters.',
+    { isReloaded: true },
   ],
   historyBytes: [
     'count',

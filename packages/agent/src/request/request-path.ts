@@ -16,7 +16,12 @@ import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { LocalService } from './local-service.js';
 import type { LongAnswer } from './long-answer.js';
 import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
-import { RequestError, type RequestErrorCode, unknownEndpoint } from './request-error.js';
+import {
+  notDurable,
+  RequestError,
+  type RequestErrorCode,
+  unknownEndpoint,
+} from './request-error.js';
 import type {
   ReadAnswer,
   ReadOptions,
@@ -24,12 +29,13 @@ import type {
   RequestOptions,
   ServeOptions,
 } from './requester.js';
+import { residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
 import { Turns } from './turns.js';
 import { WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
-export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns'> {
+export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'exitRefusal'> {
   /** Every endpoint that this release knows, by name. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** Only servers have a role. */
@@ -63,7 +69,8 @@ type Asked = Pick<Call, 'endpoint' | 'options'>;
  *
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
- *    Rights are not checked here, since the state of this datacenter does not matter.
+ *    Rights are not checked here, since the state of this datacenter does not matter. Only a
+ *    request for the data of a region is kept from leaving it.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. Everything else: answered by the leader, which may be this server.
@@ -97,7 +104,9 @@ export class RequestPath implements Requester {
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
-    this.#forwarder = new Forwarder({ ...options, turns });
+    const exitRefusal = (call: Call, to: string): string | undefined =>
+      role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
+    this.#forwarder = new Forwarder({ ...options, turns, exitRefusal });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
@@ -143,6 +152,9 @@ export class RequestPath implements Requester {
     const answer = await this.#route(call);
     reportRoute(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
+    if (answer.metadata.isDurable === true) options.onDurable?.();
+    else if (options.isDurable === true)
+      throw notDurable('a server of an older release ignored "durable"');
     if (answer.metadata.rolloutId !== undefined) options.onRollout?.(answer.metadata.rolloutId);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;
@@ -157,6 +169,7 @@ export class RequestPath implements Requester {
     const answer = await this.#route(call);
     reportRoute(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
+    if (answer.metadata.isDurable === true) options.onDurable?.();
     if (endpoint.standsIn !== undefined) options.onFreshness?.(answer.metadata);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;

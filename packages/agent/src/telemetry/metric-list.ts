@@ -116,6 +116,14 @@ const machine: readonly MetricDescription[] = [
     ['state.connect_instances', 'Instances in the service mesh.', 'datacenter', 'kind'],
     ['state.kv_entries', 'Keys in the store.', 'datacenter'],
     ['state.config_entries', 'Config entries.', 'datacenter', 'kind'],
+    [
+      'autopilot.optimistic_failure_tolerance',
+      'Servers that may fail one after the other, while standbys replace them.',
+    ],
+    [
+      'autopilot.placement_warnings',
+      'Warnings about zones and versions, such as a zone whose loss stops writes.',
+    ],
     ['server.has_leader', '1 while this server leads or knows the leader, else 0.'],
     ['server.isLeader', '1 while this server leads, else 0.'],
     ['session_ttl.active', 'Sessions with a TTL, as the leader counts them.'],
@@ -162,6 +170,18 @@ const federation: readonly MetricDescription[] = [
     ['rollouts.active', 'Rollouts of global data that are running or paused.'],
     ['federation.connected_datacenters', 'Datacenters of the federation that answer.'],
     [
+      'federation.voters',
+      'Datacenters that vote in the elections of the primary. Only voters report it.',
+    ],
+    [
+      'federation.has_majority',
+      '1 while a majority of the voting datacenters has a leader that this one follows or is, and 0 otherwise. Only voters report it.',
+    ],
+    [
+      'federation.failure_tolerance',
+      'How many more datacenters may be lost before global writes stop. Only an elected primary reports it.',
+    ],
+    [
       'reach.hops',
       'Number of datacenters on the route to a datacenter, including the destination; 0: there is no route.',
       'datacenter',
@@ -174,6 +194,10 @@ const federation: readonly MetricDescription[] = [
     ],
   ]),
   ...metrics('gauge', 's', [
+    [
+      'federation.unheld_seconds',
+      'Age of the oldest global write that a majority of the datacenters lacks; 0: there is none. Only the primary reports it.',
+    ],
     [
       'federation.replication_lag_seconds',
       'How far global data is behind the primary. The primary reports it for each secondary.',

@@ -13,6 +13,8 @@ export type ResponseErrorCode =
   | 'RIGHTS_UNKNOWN'
   /** The agent refuses the endpoint, or the caller's address, site or datacenter, with any token. */
   | 'BLOCKED'
+  /** The request would take a key or a service out of its region, or loosen the region from outside. */
+  | 'REGION'
   /** Only an agent of the datacenter that the request concerns may take it. */
   | 'LOCAL_ONLY'
   /** The feature, such as access control or the mesh, is off in the configuration. */
@@ -43,6 +45,8 @@ export type ResponseErrorCode =
   | 'DATACENTER_UNREACHABLE'
   /** A connection or the leadership was lost meanwhile. A write may or may not have happened. */
   | 'UNKNOWN_OUTCOME'
+  /** A durable write has taken effect, but a majority of the datacenters was not seen to hold it. */
+  | 'NOT_DURABLE'
   /** The agent gave up the request, for example because it shuts down. */
   | 'CANCELLED'
   /** An agent on the route does not have this request, for example because of its older release. */

@@ -176,6 +176,12 @@ export interface UiServer {
   readonly Status: string;
   readonly Leader: boolean;
   readonly Voter: boolean;
+  /** Whether the server has no vote, and can replace a voter that fails. */
+  readonly Standby: boolean;
+  /** The redundancy zone; empty if the server has none. */
+  readonly Zone: string;
+  /** The version for automated upgrades; empty if the server has none. */
+  readonly UpgradeVersion: string;
   readonly Healthy: boolean;
   readonly LastContactMs: number | null;
   readonly LastIndex: number;
@@ -229,6 +235,10 @@ export interface UiGlobalData {
   readonly State: string;
   readonly Reason: string;
   readonly LagSeconds: number | null;
+  /** Sentences about automatic failover: who votes, and which writes a majority lacks. */
+  readonly Failover?: readonly string[];
+  /** How many more datacenters may be lost. Only an elected primary reports it. */
+  readonly FailureTolerance?: number;
 }
 
 /** A datacenter, and how it reaches the others. */

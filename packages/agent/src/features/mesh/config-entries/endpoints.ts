@@ -135,13 +135,15 @@ export const configDelete: GlobalWriteEndpoint<EntryRemoval, boolean> = {
   global: entryRule(({ kind, name }) => entryKey(kind, name), applyRemoval),
 };
 
-function entryRule<Request extends Condition>(
+/** The global rule of an endpoint that changes one entry. */
+export function entryRule<Request extends Condition>(
   keyOf: (request: Request) => string,
   run: GlobalRule<Request, boolean>['run'],
 ): GlobalRule<Request, boolean> {
   return {
     subjects: (request) => [{ type: 'change', key: keyOf(request) }],
     run,
+    mayRevoke: (request) => keyOf(request).startsWith(entryKey('service-intentions')),
     isMet: (isMet) => isMet,
     mapIndexes: (request, map) => ({
       ...request,

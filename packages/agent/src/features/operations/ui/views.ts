@@ -1,9 +1,11 @@
 import type * as api from '@konsul/client/api';
 import { fromByteString } from '../../../store/byte-string.js';
+import { failoverSentences } from '../../global/federation/failover-text.js';
 import type { FederationReport } from '../../global/federation/messages.js';
+import { federationView } from '../../global/federation/views.js';
 import type { ReachedDatacenter } from '../../links/reach/messages.js';
 import { reachedDatacenterView } from '../../links/reach/views.js';
-import type { AutopilotReport } from '../autopilot/endpoints.js';
+import { type AutopilotReport, warningsOf } from '../autopilot/endpoints.js';
 import { datacenterVerdict } from '../explain/datacenter-verdict.js';
 import { nodeVerdict } from '../explain/explain-node.js';
 import { verdictView } from '../explain/explanation.js';
@@ -139,11 +141,18 @@ export function opinionView({ observer, error, leader, others }: Opinion): api.U
 
 /** The state of the data that all datacenters share. */
 export function globalDataView(report: FederationReport): api.UiGlobalData {
+  const status = federationView(report);
+  // The primary speaks for all datacenters, unless this one knows of no elected primary.
+  const sentences =
+    status.Role === 'primary' || status.Election?.Leader === '' ? failoverSentences([status]) : [];
+  const tolerance = status.Election?.FailureTolerance;
   return {
     Primary: report.primary,
     State: report.state,
     Reason: report.reason || report.lastError,
     LagSeconds: report.lagSeconds ?? null,
+    ...(sentences.length === 0 ? {} : { Failover: sentences }),
+    ...(tolerance === undefined ? {} : { FailureTolerance: tolerance }),
   };
 }
 
@@ -191,16 +200,19 @@ export function causeView(cause: CriticalCause, changes: readonly Change[]): api
 }
 
 /** The servers as their leader sees them, or as one of them does if there is no leader. */
-export function serversView({ servers, warnings }: AutopilotReport): api.UiRaft {
+export function serversView(report: AutopilotReport): api.UiRaft {
   return {
-    Warnings: warnings,
-    Servers: servers.map((server) => ({
+    Warnings: warningsOf(report),
+    Servers: report.servers.map((server) => ({
       Name: server.name,
       Address: server.address,
       Version: server.version,
       Status: server.status,
       Leader: server.isLeader,
       Voter: server.isVoter,
+      Standby: server.isStandby,
+      Zone: server.zone,
+      UpgradeVersion: server.upgradeVersion,
       Healthy: server.isHealthy,
       LastContactMs: server.lastContactMs === undefined ? null : Math.round(server.lastContactMs),
       LastIndex: server.lastIndex,
