@@ -47,7 +47,7 @@ export const identityFields = {
   ],
   dataDirectory: [
     'text',
-    'Directory that keeps the state across restarts; required, except with `-dev`.',
+    'Directory that keeps the state across restarts; required, except with `-dev`. In the data directory of Consul, the agent takes over its files and uses the folder `konsul`.',
     { key: 'data_dir' },
   ],
 } as const;
