@@ -165,7 +165,8 @@ await kubernetesTest({ name: 'sync', programs: [] }, async (machine) => {
     await eventually('the first round ends', () => assert.match(log(), /^Instances: /m));
     assert.equal(log(), `Instances: ${line}\n`);
   };
-  const registered = async () => (await dc2.server.get('/v1/operator/usage')).Usage.dc2;
+  const registeredCount = async () =>
+    (await dc2.server.get('/v1/catalog/node-services/k8s-sync')).Services.length;
 
   await step(`${instanceCount} instances are registered`, () =>
     start('first', `${instanceCount} written, 0 removed`),
@@ -175,7 +176,7 @@ await kubernetesTest({ name: 'sync', programs: [] }, async (machine) => {
     await api.killServer();
     await eventually('the sync reports it', () => assert.match(log(), /ECONNREFUSED/));
     await delay(12_000);
-    assert.equal((await registered()).BillableServiceInstances, instanceCount);
+    assert.equal(await registeredCount(), instanceCount);
   });
   await step('the sync catches up with an API server that has forgotten its versions', async () => {
     sync.kill('SIGSTOP');
@@ -185,7 +186,9 @@ await kubernetesTest({ name: 'sync', programs: [] }, async (machine) => {
     await api.startServer();
     sync.kill('SIGCONT');
     await untilInDns(dc1);
-    assert.equal((await registered()).BillableServiceInstances, instanceCount);
+    await eventually('the replaced pod is gone', async () => {
+      assert.equal(await registeredCount(), instanceCount);
+    });
     const [, kilobytes] = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${sync.pid}/status`, 'utf8'));
     return `it has used at most ${Math.round(kilobytes / 1024)} MiB`;
   });

@@ -32,7 +32,8 @@ test('the setup keeps keys and valid tokens, and replaces a deleted token by a n
   expect(security('client')).toMatchObject({ gossip_key: server.gossip_key, roots: server.roots });
 
   const isDnsLocal = async () =>
-    (await tokens()).find(({ SecretID }) => file('dns-token', 'dns.hcl').includes(SecretID))?.Local;
+    (await tokens()).find(({ SecretID }) => file('dns-token', 'dns.hcl').includes(`${SecretID}`))
+      ?.Local;
   expect(await isDnsLocal()).toBe(true);
   expect((await start('datacenter federate -primary=dc1 -yes').ended).code).toBe(0);
   await run();

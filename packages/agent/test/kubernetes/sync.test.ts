@@ -120,6 +120,12 @@ test('a Service that the catalogue refuses holds up no other, and keeps no old i
   expect([code, stdout]).toEqual([1, 'Instances: 1 written, 1 removed, 2 refused\n']);
   expect(stderr).toContain('Service default/web: the catalogue refuses it: Permission denied');
   expect(await catalogue(world)).toEqual(['db 10.0.0.2']);
+
+  const { host, skipPause } = start(`${SYNC} -token=${token.SecretID}`);
+  await expect.poll(() => host.out).toContain('2 refused');
+  await call(`PUT acl/token/${token.AccessorID}`, { Policies: [{ Name: 'global-management' }] });
+  await expect.poll(skipPause).toBe(true);
+  await expect.poll(() => catalogue(world)).toEqual(['db 10.0.0.2', 'vault 10.0.0.1']);
 });
 
 test("only the named namespaces are read, and an agent's node is refused", async () => {

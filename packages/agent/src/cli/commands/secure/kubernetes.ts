@@ -32,7 +32,7 @@ export const secureKubernetes: CliCommand = {
       name: 'Name of the installation, with which the names of its Secrets begin. Default konsul.',
     }),
     ...listFlags({
-      'token-for': `Part that gets a token in the Secret NAME-PART-token: ${Object.keys(PARTS).join(', ')}. Repeatable.`,
+      'token-for': `Part that gets a token in the Secret NAME-PART-token: ${Object.keys(PARTS).join(', ')}.`,
     }),
   ],
   async run(context) {

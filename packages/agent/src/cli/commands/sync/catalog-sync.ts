@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   batchesOf,
   type CatalogNode,
@@ -62,7 +63,7 @@ export class CatalogSync {
   async write(cluster: ClusterView): Promise<Round> {
     const round = { writtenCount: 0, removedCount: 0, refusedCount: 0 };
     if (!cluster.isComplete) return round;
-    this.#takeRead(cluster);
+    this.#takeRead();
     const registered = this.#registered;
     if (registered === undefined) return round;
     const owners = this.#changed;
@@ -99,12 +100,17 @@ export class CatalogSync {
     return round;
   }
 
-  #takeRead(cluster: ClusterView): void {
+  /** Marks the Services whose instances others have changed, and those with refused instances. */
+  #takeRead(): void {
     const read = this.#lastRead;
     if (read === undefined) return;
     for (const owner of this.#written) read.set(owner, this.#registered?.get(owner) ?? new Map());
+    const before: Registered = this.#registered ?? new Map();
     [this.#registered, this.#lastRead] = [read, undefined];
-    for (const owner of [...read.keys(), ...cluster.owners()]) this.#changed.add(owner);
+    for (const owner of new Set([...read.keys(), ...before.keys()])) {
+      if (!isDeepStrictEqual(read.get(owner), before.get(owner))) this.#changed.add(owner);
+    }
+    for (const owner of this.#reported.keys()) this.#changed.add(owner);
   }
 
   /** @returns the number of changes that took effect. */

@@ -98,11 +98,6 @@ export class ClusterView {
     return [...this.#services, ...this.#slices].every(({ isListed }) => isListed);
   }
 
-  /** The keys of all Services. */
-  owners(): readonly string[] {
-    return this.#services.flatMap(({ byOwner }) => [...byOwner.keys()]);
-  }
-
   wanted(owner: string): Wanted {
     const itemsIn = <Item extends KubernetesObject>(all: readonly Collection<Item>[]): Item[] =>
       all.flatMap(({ byOwner }) => [...(byOwner.get(owner)?.values() ?? [])]);

@@ -32,8 +32,8 @@ export const syncKubernetes: CliCommand = {
       node: 'Node of the catalogue that holds the instances. Each cluster needs its own. Default: k8s-sync.',
     }),
     ...listFlags({
-      'k8s-namespace': 'Read only this namespace of Kubernetes. Repeatable. Default: all.',
-      'exclude-k8s-namespace': 'Register nothing from this namespace of Kubernetes. Repeatable.',
+      'k8s-namespace': 'Read only this namespace of Kubernetes. Default: all.',
+      'exclude-k8s-namespace': 'Register nothing from this namespace of Kubernetes.',
     }),
     ...booleanFlags({
       all: 'Also register Services without the annotation.',
