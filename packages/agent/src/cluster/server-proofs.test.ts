@@ -14,6 +14,7 @@ const dialled: Peer[] = [];
 const warnings: string[] = [];
 let clock: VirtualClock;
 let provenCount: number;
+let retryCount: number;
 
 const connections: Pick<ConnectionPool, 'open'> = {
   open(peer) {
@@ -41,6 +42,9 @@ function proofsWith(isClosed: boolean): ServerProofs {
     onProven: () => {
       provenCount += 1;
     },
+    onRetryDue: () => {
+      retryCount += 1;
+    },
     clock,
     logger: {
       debug: () => undefined,
@@ -60,6 +64,7 @@ beforeEach(() => {
   warnings.length = 0;
   clock = new VirtualClock();
   provenCount = 0;
+  retryCount = 0;
 });
 
 describe('a member that claims to be a server of this datacenter', () => {
@@ -90,7 +95,7 @@ describe('a member that claims to be a server of this datacenter', () => {
     expect(dialled).toHaveLength(1);
     clock.advanceBy(30_000);
     expect(proofs.isCredible(member)).toBe(false);
-    expect([dialled.length, provenCount]).toEqual([2, 0]);
+    expect([dialled.length, provenCount, retryCount]).toEqual([2, 0, 1]);
   });
 
   test('cannot make this server dial addresses without limit', () => {

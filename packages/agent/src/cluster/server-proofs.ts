@@ -23,6 +23,8 @@ export interface ServerProofsOptions {
   readonly connections: Pick<ConnectionPool, 'open'>;
   /** Called when a server that was not trusted before has proven its identity. */
   readonly onProven: () => void;
+  /** Called when a server that has failed may be tested again. Nothing else may ask for a minute. */
+  readonly onRetryDue: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -39,11 +41,8 @@ export class ServerProofs {
   readonly #log: OccasionalLog;
   readonly #proven = new Set<string>();
   readonly #asked = new Set<string>();
-  /**
-   * Servers that failed to prove their identity, with the time before which they are not tested
-   * again.
-   */
-  readonly #failed = new Map<string, number>();
+  /** Servers that failed to prove their identity, and are not tested again yet. */
+  readonly #failed = new Set<string>();
 
   constructor(options: ServerProofsOptions) {
     this.#options = options;
@@ -71,8 +70,6 @@ export class ServerProofs {
   }
 
   #mayAsk(key: string): boolean {
-    const nowMs = this.#options.clock.nowMs();
-    for (const [failed, untilMs] of this.#failed) if (untilMs <= nowMs) this.#failed.delete(failed);
     return !this.#asked.has(key) && !this.#failed.has(key) && this.#asked.size < DIAL_COUNT_MAX;
   }
 
@@ -81,7 +78,7 @@ export class ServerProofs {
     peer: Parameters<ConnectionPool['open']>[0],
     said: { readonly id: string; readonly name: string },
   ): Promise<void> {
-    const { connections, clock, onProven } = this.#options;
+    const { connections, clock, onProven, onRetryDue } = this.#options;
     this.#asked.add(key);
     try {
       const options = { dialTimeoutMs: DIAL_TIMEOUT_MS };
@@ -93,7 +90,11 @@ export class ServerProofs {
       }
       this.#proven.add(key);
     } catch (error) {
-      this.#failed.set(key, clock.nowMs() + RETRY_MS);
+      this.#failed.add(key);
+      clock.schedule(clock.nowMs() + RETRY_MS, () => {
+        this.#failed.delete(key);
+        onRetryDue();
+      });
       const text = 'a member says that it is a server of this datacenter, and does not prove it';
       this.#log.warn(key, text, { name: said.name, address: peer.host, error });
     } finally {
@@ -105,13 +106,18 @@ export class ServerProofs {
 
 /**
  * Makes a function that says whether a member's claim to be a server is trusted; it returns true
- * for a client. `onProven` is called each time that a member has proven to be a server.
+ * for a client. `judgeAgain` is called when a member has proven to be a server, or may try again.
  */
 export function askingServers(
-  context: Omit<ServerProofsOptions, 'connections' | 'onProven'>,
+  context: Omit<ServerProofsOptions, 'connections' | 'onProven' | 'onRetryDue'>,
   connections: ServerProofsOptions['connections'],
-  onProven: () => void,
+  judgeAgain: () => void,
 ): (member: PoolMember) => boolean {
-  const proofs = new ServerProofs({ ...context, connections, onProven });
+  const proofs = new ServerProofs({
+    ...context,
+    connections,
+    onProven: judgeAgain,
+    onRetryDue: judgeAgain,
+  });
   return (member) => proofs.isCredible(member);
 }

@@ -75,6 +75,7 @@ export class Server {
   #formats: ServerFormats;
   #requests: RequestPath | undefined;
   #calls: RpcServer | undefined;
+  #isStopped = false;
 
   constructor(options: ServerOptions) {
     this.#options = options;
@@ -135,7 +136,9 @@ export class Server {
 
   #createParts(): ServerParts {
     const { context, connections, router, dataDirectory } = this.#options;
-    const isCredible = askingServers(context, connections, () => this.#judgeServers());
+    const isCredible = askingServers(context, connections, () => {
+      if (!this.#isStopped) this.#judgeServers();
+    });
     return {
       context,
       dataDirectory,
@@ -290,6 +293,7 @@ export class Server {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     for (const repeater of this.#repeaters) repeater.stop();
     this.#members.stop();
     this.#fullDisks.stop();
