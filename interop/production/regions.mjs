@@ -20,7 +20,7 @@ const REGION = `
 /** Each route is asked for each of these names, in all of its parameters. */
 const NAMES = ['people/eu/a', 'people/', 'payments', 'till', 'shop-node', 'pay-query', 'any'];
 /** Each request is sent with each of these queries. */
-const QUERIES = ['&recurse&cached', '&keys&stale&search=r&values&name=payments'];
+const QUERIES = ['&recurse&cached', '&keys&stale&search=people&values&name=payments'];
 /** This route streams the log of the agent that is asked, and never ends. */
 const ENDLESS = 'GET /v1/agent/monitor';
 
