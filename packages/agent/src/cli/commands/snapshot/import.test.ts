@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
 import { inFederation, type Scenario } from '../../../../test/federation/simulated-calls.js';
+import { withElections } from '../../../../test/promotion/elected-federation.js';
 import { hostAt } from '../../../../test/support/agent-commands.js';
 import {
   type ConsulValue,
@@ -11,8 +12,10 @@ import {
   consulSnapshot,
   packConsul,
 } from '../../../../test/support/consul-snapshot.js';
+import { configTable } from '../../../features/mesh/config-entries/table.js';
 import { consulRecords } from '../../../features/operations/snapshots/consul/consul-records.js';
 import { convertSnapshot } from '../../../features/operations/snapshots/consul/convert-snapshot.js';
+import { importBatchCodec } from '../../../features/operations/snapshots/import/batch.js';
 import { FakeHost } from '../../testing/fake-host.js';
 
 type Json = Record<string, unknown>;
@@ -421,4 +424,43 @@ it('snapshot inspect can read a snapshot of Consul', async () => {
   expect(stdout).toMatch(/^Program {2}Consul\nID {7}2-42-1700000000000\nIndex {4}42\n/);
   expect(stdout).toMatch(/\nRegister +6 +/);
   expect(stdout).toMatch(/\ntype 99 +1 +/);
+});
+
+describe('a batch that no command has converted', () => {
+  const batchOf = (content: Json, kind = 'service-intentions'): Uint8Array => {
+    const bytes = configTable.record.encode({
+      kind,
+      name: 'db',
+      content,
+      createIndex: 0,
+      modifyIndex: 0,
+    });
+    return importBatchCodec.encode({
+      ...{ id: 'x', datacenter: '', indexFloor: 0, nowMs: 0, waitMs: 0 },
+      ...{ replacesAuthority: false, isRestart: true, isLast: true },
+      rows: [{ position: 1, table: configTable.number, bytes, nodeId: '', isEphemeral: false }],
+    });
+  };
+
+  it('is refused if a row is invalid, and the servers keep running', () =>
+    inFederation(ALONE, async ({ dc1 }) => {
+      await dc1.ok('PUT connect/intentions/exact?source=web&destination=db', { Action: 'deny' });
+      for (const batch of [
+        batchOf({ Sources: [null] }),
+        batchOf({ Datacenters: ['dc1'] }, 'region'),
+      ]) {
+        expect((await dc1.ask('PUT snapshot/import', batch)).text).toMatch(
+          /^row 1: |cannot be stored/,
+        );
+      }
+      expect(await dc1.intentions('db')).toEqual({ web: 'deny' });
+    }));
+
+  it('is refused by an elected primary that has lost its majority', () =>
+    withElections({}, async ({ dc1, cutOff, primaryOf }) => {
+      cutOff('dc1');
+      await primaryOf('dc2', 'dc3');
+      const batch = batchOf({ Sources: [{ Name: 'web', Action: 'deny' }] });
+      expect((await dc1.ask('PUT snapshot/import', batch)).text).toContain('needs a majority');
+    }));
 });

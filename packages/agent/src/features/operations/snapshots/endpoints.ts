@@ -6,6 +6,7 @@ import type { Codec } from '../../../store/codec.js';
 import { count, listCodec, messageCodec, nested, text } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { type ImportBatch, type ImportResult, importResultCodec } from './import/batch.js';
+import { batchProblem } from './import/batch-problem.js';
 import { importCommand } from './import/command.js';
 
 /**
@@ -115,5 +116,9 @@ const importBatch = writeEndpoint<ImportBatch, ImportResult>(importCommand, {
 /** Merges rows from a snapshot of Consul into the state. */
 export const snapshotImport: WriteEndpoint<ImportBatch, ImportResult> = {
   ...importBatch,
-  command: (batch, facts) => importBatch.command({ ...batch, datacenter: facts?.datacenter ?? '' }),
+  mayWriteGlobal: true,
+  command(sent, facts, state) {
+    const batch = { ...sent, datacenter: facts?.datacenter ?? '' };
+    return (state && batchProblem(batch, state)) ?? importBatch.command(batch);
+  },
 };
