@@ -134,6 +134,8 @@ export class ChartRelease {
     await eventually('the parts are in the catalogue', async () => {
       const servers = await this.json('health/service/consul?passing');
       assert.deepEqual(servers.map(({ Node }) => Node.Meta.zone).sort(), ZONES);
+      const { RedundancyZones } = await this.json('operator/autopilot/state');
+      assert.deepEqual(Object.keys(RedundancyZones).sort(), ZONES);
       const [gateway] = await this.json('health/service/mesh-gateway?passing');
       assert.equal(gateway?.Service.TaggedAddresses.wan.Address, 'east.example.com');
     });
