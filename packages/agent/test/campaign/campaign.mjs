@@ -13,6 +13,7 @@ const COMMAND = 'npm run sim:federation --';
 const USAGE = `${COMMAND} [options]
   --seeds 20 --from 1   how many seeds, and the first
   --shape small|large   three datacenters of one server, or of three servers and a client agent
+  --shape elections     three to five datacenters that elect their primary
   --workloads a,b       choose among these workloads only
   --script FILE         run a script instead of seeds
   --jobs N              processes; default: one for each core
@@ -66,7 +67,9 @@ const [seedCount, firstSeed, jobCount] = ['seeds', 'from', 'jobs'].map((name) =>
     : refuse(`--${name} must be a whole number above 0, not ${values[name]}`),
 );
 const { shape } = values;
-if (shape !== 'small' && shape !== 'large') refuse(`--shape must be small or large, not ${shape}`);
+if (!['small', 'large', 'elections'].includes(shape))
+  refuse(`--shape must be small, large or elections, not ${shape}`);
+if (shape === 'elections' && values.workloads) refuse('--shape elections has one workload only');
 
 if (values['check-mistakes']) {
   await Promise.all(mistakes.map(plantedSources));
@@ -83,7 +86,10 @@ async function bundle(planted) {
   const outfile = `${folder}/worker.mjs`;
   const load = ({ path }) =>
     planted.has(path) ? { contents: planted.get(path), loader: 'ts' } : undefined;
-  const plugin = { name: 'plant', setup: ({ onLoad }) => onLoad({ filter: /agent.src/ }, load) };
+  const plugin = {
+    name: 'plant',
+    setup: ({ onLoad }) => onLoad({ filter: /(agent|replicator).src/ }, load),
+  };
   await build({
     entryPoints: [pathOf('worker.ts')],
     outfile,
@@ -188,6 +194,13 @@ async function runCampaign() {
   return failures.length === 0;
 }
 
+async function searchFor({ script, scene, workloads, needs, shape: ownShape = shape }) {
+  if (script !== undefined) return [{ script: await readFile(pathOf(script), 'utf8') }];
+  if (scene !== undefined) return [{ scene }];
+  const jobs = seedJobs(needs === undefined ? SEARCHED_SEEDS : RARE_SEEDS, workloads);
+  return jobs.map((job) => ({ ...job, shape: ownShape, needs }));
+}
+
 /** Searches for each mistake with the workloads that use the code in which it is planted. */
 async function findMistakes() {
   const chosen = mistakes.filter(({ name }) => name.includes(values.mistake ?? ''));
@@ -196,17 +209,11 @@ async function findMistakes() {
   for (const mistake of chosen) {
     const program = await bundle(await plantedSources(mistake));
     let found;
-    const { workloads, needs } = mistake;
-    const jobs = seedJobs(needs === undefined ? SEARCHED_SEEDS : RARE_SEEDS, workloads);
-    await runAll(
-      program,
-      jobs.map((job) => ({ ...job, needs })),
-      (result, { seed }) => {
-        if (result.broken.some((promise) => promise.startsWith(mistake.breaks)))
-          found ??= `seed ${seed}\n${result.report}`;
-        return found !== undefined;
-      },
-    );
+    await runAll(program, await searchFor(mistake), (result, { seed }) => {
+      if (result.broken.some((promise) => promise.startsWith(mistake.breaks)))
+        found ??= `${mistake.script ?? mistake.scene ?? `seed ${seed}`}\n${result.report}`;
+      return found !== undefined;
+    });
     if (found !== undefined) foundCount += 1;
     console.log(
       found === undefined ? `NOT FOUND: ${mistake.name}` : `found: ${mistake.name}: ${found}`,

@@ -15,7 +15,7 @@ const FURTHER_WORKLOAD_COUNTS = [0, 1, 1, 2];
 const DELAYS_MS = [2, 10, 30, 80];
 
 /** The choices that one script is made from. */
-class Draft {
+export class Draft {
   readonly shape: Omit<Shape, 'isFallback'>;
   /** The datacenter that is the primary if all actions so far succeed. */
   primary = 'dc1';
@@ -72,7 +72,7 @@ function faultOf(make: (draft: Draft) => Fault): Incident {
   return (draft, atMs) => [faultStep(atMs, draft.between(200, 6000), make(draft))];
 }
 
-function faultStep(atMs: number, durationMs: number, fault: Fault): Step {
+export function faultStep(atMs: number, durationMs: number, fault: Fault): Step {
   return { atMs, durationMs, action: { type: 'fault', fault } };
 }
 

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { electionMistakes } from './elections/mistakes.mjs';
 import { rolloutMistakes } from './rollouts/mistakes.mjs';
 
 /**
@@ -7,7 +8,8 @@ import { rolloutMistakes } from './rollouts/mistakes.mjs';
  * `text`, which must occur exactly once in `file` below `src/`, while the sources are bundled; `also`
  * lists such edits of further files. Seeds with its `workloads` must then break a promise that
  * begins with `breaks`. `needs` is a regular expression for the step of a script without which the
- * mistake cannot show.
+ * mistake cannot show. A mistake that seeds rarely or never show names the `script` or the `scene`
+ * that must find it.
  */
 export const mistakes = [
   {
@@ -66,6 +68,7 @@ export const mistakes = [
     breaks: 'local keys, sessions and locks are linearizable',
   },
   ...rolloutMistakes,
+  ...electionMistakes,
 ];
 
 /** The contents of a mistake's files with the mistake, by their paths. */

@@ -1,12 +1,13 @@
-import { pick, randomBetween, unreachable } from '@konsul/runtime';
+import { pick, randomBetween } from '@konsul/runtime';
 import { SimulationError } from '@konsul/simulation';
 import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
 import { simulateFederation } from '../../src/testing/index.js';
 import { Client } from './client.js';
+import { Elections, settingOf } from './elections/elections.js';
 import { inflict } from './faults.js';
 import { backUpAndRestore, promote, switchTo } from './operator.js';
 import { awaitEnding, awaitRecovery } from './recovery.js';
-import { DATACENTERS, formatStep, type Script, type Step } from './script.js';
+import { datacentersOf, formatStep, type Script, type Shape, type Step } from './script.js';
 import { Timeline } from './timeline.js';
 import type { Check, Violation, WorkloadContext } from './workload.js';
 import { workloadNamed } from './workloads/all.js';
@@ -31,19 +32,22 @@ export interface RunOptions {
 
 /** Runs a script against whole simulated agents, and checks the promises of its workloads. */
 export async function runScript(script: Script, { onLine }: RunOptions = {}): Promise<RunResult> {
-  const { delayMs, isFallback, ...shape } = script.shape;
+  const { delayMs, isFallback, parts, ...shape } = script.shape;
   const federation = await simulateFederation({
     seed: script.seed,
-    datacenters: DATACENTERS,
+    datacenters: datacentersOf(script.shape),
     ...shape,
-    config: ({ isServer }) => (isServer && isFallback ? FALLBACK : ''),
+    config: ({ isServer, datacenter }) =>
+      isServer
+        ? [isFallback ? FALLBACK : '', settingOf(script.shape, datacenter)].join('\n').trim()
+        : '',
     // The times of the calls and of the agents' log lines tell runs apart, and cost much less.
     world: { tracesNetwork: false },
     latency: { type: 'uniform', minMs: delayMs * 0.8, maxMs: delayMs * 1.2 },
     ...(onLine && { onLog: (agent, line) => onLine(`${agent.name}: ${line}`) }),
   });
   const { world } = federation;
-  const run = new Run(federation, onLine);
+  const run = new Run(federation, script.shape, onLine);
   try {
     await federation.run(() => run.play(script.steps), RUN_MS_MAX);
   } catch (error) {
@@ -71,24 +75,31 @@ class Run {
   readonly #onLine: RunOptions['onLine'];
   readonly timeline = new Timeline();
   readonly #recovered: Promise<void>;
+  readonly #elections: Elections | undefined;
   #setRecovered = (): void => {};
 
-  constructor(federation: SimulatedFederation, onLine: RunOptions['onLine']) {
+  constructor(federation: SimulatedFederation, shape: Shape, onLine: RunOptions['onLine']) {
     this.#federation = federation;
     this.#onLine = onLine;
     this.#recovered = new Promise((resolve) => {
       this.#setRecovered = resolve;
     });
+    this.#elections =
+      shape.parts && new Elections(this.#contextOf('observer', 'elections', 0), shape);
   }
 
   async play(steps: readonly Step[]): Promise<void> {
     const context = this.#contextOf('end', 'at the end', 0);
+    const elections = this.#elections;
+    const unready = await elections?.begin();
+    if (unready !== undefined) return void this.violations.push(unready);
     const played = steps.map((step) => this.#play(step));
     const trouble = played.filter((_, at) => steps[at]?.action.type !== 'workload');
     // Wait for all steps in a race, so that an error in a workload ends the run at once.
     const work = Promise.all(played);
     await Promise.race([Promise.all(trouble), work]);
-    const relapse = await awaitRecovery(context);
+    const relapse = (await elections?.awaitVotes()) ?? (await awaitRecovery(context));
+    this.violations.push(...(elections?.violations ?? []));
     if (relapse !== undefined) return void this.violations.push(relapse);
     for (const one of this.timeline.disturbances)
       one.untilMs = Math.min(one.untilMs, context.nowMs());
@@ -97,7 +108,7 @@ class Run {
     const end = await awaitEnding(context);
     if ('promise' in end) return void this.violations.push(end);
     context.count('items set aside', end.setAside.length);
-    if (end.setAside.length > 0 && this.timeline.of('promote').length === 0) {
+    if (end.setAside.length > 0 && this.timeline.of('promote').length === 0 && !elections) {
       const detail = end.setAside
         .map(({ datacenter, key }) => `${key} in ${datacenter}`)
         .join(', ');
@@ -113,15 +124,19 @@ class Run {
     // The duration is left out of the concern, so that a shortened step begins as the long one did.
     const concern = formatStep({ ...step, durationMs: 0 });
     if (action.type === 'workload') {
-      return await workloadNamed(action.name).run(
-        this.#contextOf(concern, action.name, durationMs),
-      );
+      const workload = this.#elections?.workloadNamed(action.name) ?? workloadNamed(action.name);
+      return await workload.run(this.#contextOf(concern, action.name, durationMs));
     }
     const context = this.#contextOf(concern, action.type === 'fault' ? 'faults' : 'operator', 0);
     const note = (result: boolean | Violation): undefined => {
       if (typeof result !== 'boolean') this.violations.push(result);
       else context.count(result ? action.type : `${action.type} that failed`);
     };
+    if (this.#elections !== undefined) {
+      if (action.type !== 'fault')
+        return note(await this.#elections.operate(context, action, durationMs));
+      return void (await this.#elections.inflict(context, action.fault, durationMs));
+    }
     switch (action.type) {
       case 'fault':
         return void (await inflict(context, action.fault, durationMs));
@@ -132,7 +147,7 @@ class Run {
       case 'restore':
         return note(await backUpAndRestore(context, action.datacenter, durationMs));
       default:
-        return unreachable(action);
+        throw new Error(`${action.type} needs a shape with elections`);
     }
   }
 
@@ -143,7 +158,7 @@ class Run {
     const untilMs = clock.nowMs() + durationMs;
     return {
       federation,
-      datacenters: DATACENTERS,
+      datacenters: federation.datacenters,
       rng,
       timeline: this.timeline,
       recovered: this.#recovered,

@@ -2,6 +2,12 @@ import { type Fault, formatFaultPlan, parseFaultPlan } from '@konsul/simulation'
 
 export const DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
 export const TOPOLOGIES = ['wan', 'areas', 'hub'] as const;
+const PARTS = ['voter', 'witness', 'member'] as const;
+const OPERATIONS = ['switch', 'promote', 'restore', 'force', 'remove', 'empty', 'disable'] as const;
+
+/** A datacenter's part in the elections of the primary. A `member` does not vote. */
+export type Part = (typeof PARTS)[number];
+export type Operation = (typeof OPERATIONS)[number];
 
 /** Everything that determines a run. */
 export interface Script {
@@ -21,6 +27,8 @@ export interface Shape {
   readonly delayMs: number;
   /** Whether global writes take the fallback path, as in a federation that was upgraded. */
   readonly isFallback: boolean;
+  /** One for each datacenter. Absent: there are three datacenters, and no elections. */
+  readonly parts?: readonly Part[];
 }
 
 export interface Step {
@@ -32,21 +40,29 @@ export interface Step {
 
 export type Action =
   | { readonly type: 'workload'; readonly name: string }
-  /** In a fault of the network, a datacenter's name stands for all its agents. */
+  /** A datacenter's name stands for all its agents. `elections/names.ts` has further names. */
   | { readonly type: 'fault'; readonly fault: Fault }
-  | { readonly type: 'switch' | 'promote'; readonly datacenter: string }
-  /** Makes a backup at the step's start, and restores it at the step's end. */
-  | { readonly type: 'restore'; readonly datacenter: string };
+  /**
+   * `restore` makes a backup at the step's start, and restores it at the step's end. The operations
+   * after it in the list need elections: see `elections/operations.ts`.
+   */
+  | { readonly type: Operation; readonly datacenter: string };
 
 const SEED_LINE = /^seed (\d+)$/;
-const SHAPE_LINE = /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms( fallback)?$/;
-const ACTION_LINE = /^at (\d+)ms for (\d+)ms (workload|switch|promote|restore) (\S+)$/;
+const SHAPE_LINE =
+  /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms( fallback)?(?: elections=(\S+))?$/;
+const ACTION_LINE = /^at (\d+)ms for (\d+)ms (\w+) (\S+)$/;
+
+export function datacentersOf({ parts }: Pick<Shape, 'parts'>): readonly string[] {
+  return parts?.map((_, at) => `dc${at + 1}`) ?? DATACENTERS;
+}
 
 export function formatScript({ seed, shape, steps }: Script): string {
-  const { topology, serverCount, clientCount, delayMs, isFallback } = shape;
+  const { topology, serverCount, clientCount, delayMs, isFallback, parts } = shape;
+  const elections = parts === undefined ? '' : ` elections=${parts.join(',')}`;
   return [
     `seed ${seed}`,
-    `shape ${topology} servers=${serverCount} clients=${clientCount} delay=${delayMs}ms${isFallback ? ' fallback' : ''}`,
+    `shape ${topology} servers=${serverCount} clients=${clientCount} delay=${delayMs}ms${isFallback ? ' fallback' : ''}${elections}`,
     ...steps.map(formatStep),
     '',
   ].join('\n');
@@ -68,14 +84,16 @@ export function parseScript(text: string): Script {
     .filter((line) => line !== '' && !line.startsWith('#'));
   const seed = SEED_LINE.exec(seedLine)?.[1];
   if (seed === undefined) throw new Error(`expected "seed NUMBER", not "${seedLine}"`);
-  return { seed: Number(seed), shape: parseShape(shapeLine), steps: stepLines.flatMap(parseStep) };
+  const shape = parseShape(shapeLine);
+  return { seed: Number(seed), shape, steps: stepLines.flatMap((line) => parseStep(line, shape)) };
 }
 
 function parseShape(line: string): Shape {
-  const [, name, servers, clients, delay, fallback] = SHAPE_LINE.exec(line) ?? [];
+  const [, name, servers, clients, delay, fallback, elections] = SHAPE_LINE.exec(line) ?? [];
   const topology = TOPOLOGIES.find((one) => one === name);
-  if (topology === undefined) {
-    const form = `shape ${TOPOLOGIES.join('|')} servers=1 clients=0 delay=20ms [fallback]`;
+  const parts = elections?.split(',') as Part[] | undefined;
+  if (topology === undefined || parts?.some((part) => !PARTS.includes(part))) {
+    const form = `shape ${TOPOLOGIES.join('|')} servers=1 clients=0 delay=20ms [fallback] [elections=${PARTS.join(',')}]`;
     throw new Error(`expected "${form}", not "${line}"`);
   }
   const [serverCount, clientCount] = [Number(servers), Number(clients)];
@@ -85,16 +103,21 @@ function parseShape(line: string): Shape {
     clientCount,
     delayMs: Number(delay),
     isFallback: fallback !== undefined,
+    ...(parts && { parts }),
   };
 }
 
-function parseStep(line: string): readonly Step[] {
+function parseStep(line: string, shape: Shape): readonly Step[] {
   const [, at, duration, type, subject = ''] = ACTION_LINE.exec(line) ?? [];
   const times = { atMs: Number(at), durationMs: Number(duration) };
   if (type === 'workload') return [{ ...times, action: { type, name: subject } }];
-  if (type === 'switch' || type === 'promote' || type === 'restore') {
-    if (!DATACENTERS.includes(subject)) throw new Error(`no datacenter ${subject} in "${line}"`);
-    return [{ ...times, action: { type, datacenter: subject } }];
+  const operation = OPERATIONS.find((one) => one === type);
+  if (operation !== undefined) {
+    const isRole = shape.parts !== undefined && /^(primary|secondary\d)$/.test(subject);
+    if (!isRole && !datacentersOf(shape).includes(subject)) {
+      throw new Error(`no datacenter ${subject} in "${line}"`);
+    }
+    return [{ ...times, action: { type: operation, datacenter: subject } }];
   }
   return parseFaultPlan(line).map(({ fault, ...planned }) => ({
     ...planned,

@@ -1,5 +1,6 @@
 import type { Fault, FaultType } from '@konsul/simulation';
 import { type Call, isHeld } from './call.js';
+import type { Operation } from './script.js';
 
 /** The time after a fault in which elections, failure detection and retries may still show it. */
 const AFTERMATH_MS = 15_000;
@@ -8,7 +9,7 @@ const REPLICATION_MS = 1000;
 
 /** A fault or an operator's action, as it really ran. Times are those of the world's clock. */
 export interface Disturbance {
-  readonly type: FaultType | 'switch' | 'promote' | 'restore';
+  readonly type: FaultType | Operation;
   /** The agent of a fault of one machine, or the datacenter of an operator's action. */
   readonly targets: readonly string[];
   /** A fault as the script has it: a datacenter's name stands for all its agents. */

@@ -1,4 +1,6 @@
 // A process of `campaign.mjs`. It runs each job that it is sent, and replies with the result.
+import { generateElections } from './elections/generate-elections.js';
+import { playScene } from './elections/scenes.js';
 import { generateScript, type Size } from './generate-script.js';
 import { describeViolations } from './report.js';
 import { runScript } from './run-script.js';
@@ -10,21 +12,31 @@ interface Job {
   /** The text of a script. Without it, the script is made from the next three fields. */
   readonly script?: string;
   readonly seed: number;
-  readonly shape: Size;
+  readonly shape: Size | 'elections';
   readonly workloads?: readonly string[];
   /** Shrinks the script as long as it breaks this promise. */
   readonly shrinkFor?: string;
   /** A regular expression. A script that does not match it is not run. */
   readonly needs?: string;
+  /** The name of a scene of `elections/scenes.ts`, which is played instead of a script. */
+  readonly scene?: string;
   readonly isVerbose?: boolean;
 }
 
 function scriptOf(job: Job): Script {
   if (job.script !== undefined) return parseScript(job.script);
+  if (job.shape === 'elections') return generateElections(job.seed);
   return generateScript(job.seed, job.shape, job.workloads?.map(workloadNamed) ?? workloads);
 }
 
 async function resultOf(job: Job): Promise<object> {
+  if (job.scene !== undefined) {
+    const violations = await playScene(job.scene);
+    return {
+      broken: violations.map(({ promise }) => promise),
+      report: describeViolations(violations),
+    };
+  }
   if (!new RegExp(job.needs ?? '').test(formatScript(scriptOf(job)))) return { broken: [] };
   const breaks = async (candidate: Script): Promise<boolean> =>
     (await runScript(candidate)).violations.some(({ promise }) => promise === job.shrinkFor);

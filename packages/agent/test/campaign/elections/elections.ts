@@ -1,0 +1,132 @@
+import type * as api from '@konsul/client/api';
+import type { Fault } from '@konsul/simulation';
+import { type Call, jsonOf } from '../call.js';
+import { inflict } from '../faults.js';
+import { backUpAndRestore, FEDERATION, switchTo, within } from '../operator.js';
+import { datacentersOf, type Operation, type Shape } from '../script.js';
+import type { Violation, Workload, WorkloadContext } from '../workload.js';
+import { Names } from './names.js';
+import { Observer } from './observer.js';
+import { disable, empty, promote, remove } from './operations.js';
+import { ALL_VOTE } from './promises.js';
+import { bulkWrites, mixedWrites } from './writes.js';
+
+/** As long as the recovery of a federation without elections may take. */
+const VOTES_MS = 150_000;
+const LOOK_MS = 500;
+/** The primary counts a voter as reachable for four seconds after its last answer. */
+const SILENCE_MS = 5000;
+const SETTINGS = {
+  voter: 'global_data { automatic_failover = true }',
+  witness: 'global_data { witness = true }',
+  member: '',
+};
+
+export function settingOf(shape: Shape, datacenter: string): string {
+  return SETTINGS[shape.parts?.[datacentersOf(shape).indexOf(datacenter)] ?? 'member'];
+}
+
+/** The part of a run that exists only where the datacenters elect their primary. */
+export class Elections {
+  readonly #context: WorkloadContext;
+  readonly #voters: readonly string[];
+  readonly #observer: Observer;
+  readonly #names: Names;
+  /** The end of the last operation that took a vote away; Infinity while one runs. */
+  #voteTakenAtMs: number | undefined;
+
+  constructor(context: WorkloadContext, shape: Shape) {
+    this.#context = context;
+    this.#voters = datacentersOf(shape).filter((_, at) => shape.parts?.[at] !== 'member');
+    this.#observer = new Observer(context);
+    this.#names = new Names(context.federation, this.#observer);
+  }
+
+  get violations(): readonly Violation[] {
+    return this.#observer.violations;
+  }
+
+  async begin(): Promise<Violation | undefined> {
+    const violation = await this.awaitVotes();
+    void this.#observer.watch();
+    await this.#context.sleep(1);
+    const { federation, count } = this.#context;
+    const serverCount = federation.namesIn('dc1').length;
+    count(
+      `runs with ${this.#voters.length} voters of ${federation.datacenters.length} datacenters`,
+    );
+    count(`runs with ${serverCount} agents in each datacenter`);
+    return violation;
+  }
+
+  workloadNamed(name: string): Workload {
+    const all = [mixedWrites(this.#observer), bulkWrites(this.#observer)];
+    const workload = all.find((one) => one.name === name);
+    if (workload !== undefined) return workload;
+    throw new Error(`with elections there is no workload ${name}, only writes and bulk`);
+  }
+
+  async inflict(context: WorkloadContext, fault: Fault, durationMs: number): Promise<void> {
+    await Promise.all(this.#names.faults(fault).map((one) => inflict(context, one, durationMs)));
+  }
+
+  /** @returns whether the operation took effect, or the broken promise. */
+  async operate(
+    context: WorkloadContext,
+    { type, datacenter: name }: { readonly type: Operation; readonly datacenter: string },
+    durationMs: number,
+  ): Promise<boolean | Violation> {
+    const datacenter = this.#names.datacenter(name);
+    const observer = this.#observer;
+    if (type === 'switch') return await switchTo(context, datacenter);
+    if (type === 'promote' || type === 'force') {
+      return await promote(context, observer, datacenter, type === 'force');
+    }
+    // "Restore one voter at a time": no design survives a majority that loses its data at once.
+    if (!(await this.#takeVote())) return false;
+    const operations = { remove, empty, disable };
+    const result = await (type === 'restore'
+      ? backUpAndRestore(context, datacenter, durationMs)
+      : operations[type](context, observer, datacenter, durationMs));
+    this.#voteTakenAtMs = context.nowMs();
+    return result;
+  }
+
+  /** Waits until a primary is open, and all datacenters that offer a vote follow it. */
+  async awaitVotes(): Promise<Violation | undefined> {
+    const { sleep, nowMs } = this.#context;
+    await sleep(Math.max(0, (this.#voteTakenAtMs ?? -SILENCE_MS) + SILENCE_MS - nowMs()));
+    if (await within(this.#context, VOTES_MS, () => this.#hasAllVotes(), LOOK_MS)) return undefined;
+    const calls = await Promise.all(this.#context.datacenters.map((name) => this.#ask(name)));
+    const states = calls.map((call) => {
+      const { Primary, Epoch, State, Reason, Election, LastError } =
+        jsonOf<api.FederationStatus>(call) ?? {};
+      return `\n  ${call.datacenter}: ${JSON.stringify([Primary, Epoch, State, Reason, Election, LastError])}`;
+    });
+    const detail = `not within ${VOTES_MS / 1000} s${states.join('')}`;
+    return { promise: ALL_VOTE, detail, calls: calls.filter(({ status }) => status !== 200) };
+  }
+
+  async #takeVote(): Promise<boolean> {
+    const lastMs = this.#voteTakenAtMs;
+    if (lastMs !== undefined) {
+      if (this.#context.nowMs() < lastMs + SILENCE_MS || !(await this.#hasAllVotes())) return false;
+      if (this.#voteTakenAtMs !== lastMs) return false;
+    }
+    this.#voteTakenAtMs = Number.POSITIVE_INFINITY;
+    return true;
+  }
+
+  async #hasAllVotes(): Promise<boolean> {
+    const status = jsonOf<api.FederationStatus>(await this.#ask(this.#observer.primary));
+    const reached = status?.Election?.Voters.filter(({ Reachable }) => Reachable) ?? [];
+    return (
+      status?.State === 'open' &&
+      reached.map(({ Datacenter }) => Datacenter).join() === this.#voters.join()
+    );
+  }
+
+  #ask(datacenter: string): Promise<Call> {
+    return this.#context.client('votes', datacenter).get(FEDERATION, { timeoutMs: 1000 });
+  }
+}

@@ -1,0 +1,156 @@
+import { seededRng } from '@konsul/runtime';
+import type { Fault } from '@konsul/simulation';
+import { Draft, faultStep } from '../generate-script.js';
+import { datacentersOf, type Operation, type Part, type Script, type Step } from '../script.js';
+import { RATE_ERROR_MAX } from './observer.js';
+
+const WORK_MS = 12_000;
+/** Most runs are small, because a run's cost grows with the square of its servers. */
+const THREE: readonly Part[] = ['voter', 'voter', 'voter'];
+const WITNESSED: readonly Part[] = ['voter', 'voter', 'witness'];
+const LAYOUTS: readonly (readonly [parts: readonly Part[], serverCount: number])[] = [
+  ...Array.from({ length: 9 }, () => [THREE, 1] as const),
+  ...Array.from({ length: 4 }, () => [WITNESSED, 1] as const),
+  [['voter', 'voter', 'voter', 'member'], 1],
+  [['voter', 'member', 'witness', 'voter'], 1],
+  [['voter', 'voter', 'voter', 'voter'], 1],
+  [['voter', 'voter', 'voter', 'voter', 'voter'], 1],
+  [['voter', 'voter', 'witness', 'voter', 'voter'], 1],
+  [THREE, 3],
+  [WITNESSED, 3],
+];
+
+/** The choices of one incident, which begins at `atMs`. */
+interface Choices {
+  readonly draft: Draft;
+  readonly atMs: number;
+  readonly all: readonly string[];
+  /** A random datacenter, which is the primary every second time. */
+  readonly victim: string;
+  readonly secondary: string;
+  /** Half of these times outlast a lease and an election. */
+  readonly durationMs: number;
+}
+
+type Incident = (choices: Choices) => readonly Step[];
+
+const faultsOf =
+  (make: (choices: Choices) => Fault | readonly Fault[]): Incident =>
+  (choices) =>
+    [make(choices)].flat().map((fault) => faultStep(choices.atMs, choices.durationMs, fault));
+
+const isolation = (name: string, all: readonly string[]): Fault => ({
+  type: 'partition',
+  groups: [[name], all],
+});
+
+const loss = (node: string): Fault => ({ type: 'crash', node, how: 'power' });
+
+const operation = (type: Operation, datacenter: string, atMs: number, durationMs = 0): Step => ({
+  atMs,
+  durationMs,
+  action: { type, datacenter },
+});
+
+const faults: Readonly<Record<string, Incident>> = {
+  lost: faultsOf(({ victim }) => loss(victim)),
+  cutOff: faultsOf(({ victim, all }) => isolation(victim, all)),
+  paused: faultsOf(({ victim }) => ({ type: 'pause', node: victim })),
+  cutLink: faultsOf(({ secondary }) => ({ type: 'partition', groups: [['primary'], [secondary]] })),
+  split: faultsOf(({ secondary, all }) => ({
+    type: 'partition',
+    groups: [['primary', secondary], all],
+  })),
+  oneWay: faultsOf(({ draft, secondary }) => {
+    const [from = [], to = []] = draft.someOf(
+      [['primary'], [draft.oneOf([secondary, 'secondaries'])]],
+      2,
+    );
+    return { type: 'block', from, to };
+  }),
+  lossyLinks: faultsOf(({ draft }) => ({
+    type: 'links',
+    from: 'primary',
+    to: 'secondaries',
+    link: { lossRatio: draft.oneOf([0.1, 0.3]) },
+  })),
+  leader: faultsOf(({ draft, victim, all }) => {
+    const node = `${victim}-leader`;
+    return draft.oneOf<Fault>([
+      { type: 'crash', node, how: 'process' },
+      { type: 'pause', node },
+      isolation(node, all),
+      { type: 'partition', groups: [[node], [victim]] },
+    ]);
+  }),
+  slowDisk: faultsOf(({ victim }) => ({ type: 'slow-disk', node: victim })),
+  powerCut: ({ draft, atMs, all }) =>
+    all.map((name) => faultStep(atMs, draft.between(200, 5000), loss(name))),
+  /** The primary's lease lasts as long as it can, and that of the voters as short. */
+  clockRates: faultsOf(({ all }) => [
+    { type: 'clock-rate', node: 'primary', rate: 1 - RATE_ERROR_MAX },
+    { type: 'clock-rate', node: 'secondaries', rate: 1 + RATE_ERROR_MAX },
+    isolation('primary', all),
+  ]),
+  /** The primary is cut off, or its machine suspended, while its clock almost stands still. */
+  stoppedClock({ draft, atMs, all }) {
+    const durationMs = draft.between(6000, 9000);
+    const pause: Fault = { type: 'pause', node: 'primary' };
+    return [
+      faultStep(atMs, durationMs, { type: 'clock-rate', node: 'primary', rate: 0.01 }),
+      faultStep(atMs, durationMs + 1500, isolation('primary', all)),
+      ...(draft.between(0, 1) === 0 ? [] : [faultStep(atMs, durationMs, pause)]),
+    ];
+  },
+  /** One voter misses much data, and is needed for an election as soon as it is back. */
+  largeCatchUp: ({ draft, atMs, secondary, all }) => [
+    faultStep(atMs, 2500, isolation(secondary, all)),
+    { atMs: atMs + 100, durationMs: 0, action: { type: 'workload', name: 'bulk' } },
+    faultStep(atMs + draft.between(2000, 3200), 8000, loss('primary')),
+  ],
+};
+
+const operations: Readonly<Record<string, Incident>> = {
+  switch: ({ atMs, secondary }) => [operation('switch', secondary, atMs)],
+  promote: ({ atMs, secondary }) => [operation('promote', secondary, atMs)],
+  restore: ({ atMs, victim, durationMs }) => [operation('restore', victim, atMs, durationMs >> 1)],
+  remove: ({ atMs, secondary, durationMs }) => [
+    operation('remove', secondary, atMs, durationMs >> 1),
+  ],
+  disable: ({ atMs, victim, durationMs }) => [operation('disable', victim, atMs, durationMs)],
+  /** Only the WAN pool finds a datacenter that has lost its areas. */
+  empty: ({ draft, atMs, victim, durationMs }) => [
+    operation(draft.shape.topology === 'wan' ? 'empty' : 'restore', victim, atMs, durationMs >> 1),
+  ],
+};
+
+const force: Incident = ({ atMs, all }) => [
+  faultStep(atMs, 22_000, isolation('dc2', all)),
+  operation('force', 'dc2', atMs + 500),
+];
+
+/** The script of a seed, for datacenters that elect their primary. Like `generateScript`, a swarm. */
+export function generateElections(seed: number): Script {
+  const draft = new Draft(seededRng(seed), 'small');
+  const [parts, serverCount] = draft.oneOf(LAYOUTS);
+  const all = datacentersOf({ parts });
+  const kinds = [
+    ...draft.someOf(Object.values(faults), 3),
+    ...draft.someOf(Object.values(operations), 2),
+  ];
+  const incidents = Array.from({ length: draft.between(2, 5) }, () => draft.oneOf(kinds));
+  // A promotion without a majority voids most promises, so few runs have one.
+  if (draft.between(0, 29) === 0) incidents.push(force);
+  const trouble = incidents.flatMap((incident) => {
+    const secondary = `secondary${draft.between(1, all.length - 1)}`;
+    const victim = draft.oneOf(['primary', secondary]);
+    const [atMs, durationMs] = [draft.between(300, WORK_MS - 4000), draft.between(1000, 9000)];
+    return incident({ draft, atMs, all, victim, secondary, durationMs });
+  });
+  const work: Step = { atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name: 'writes' } };
+  return {
+    seed,
+    shape: { ...draft.shape, serverCount, isFallback: false, parts },
+    steps: [work, ...trouble.sort((left, right) => left.atMs - right.atMs)],
+  };
+}

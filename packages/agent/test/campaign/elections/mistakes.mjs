@@ -1,0 +1,59 @@
+const CORE = '../../replicator/src/core';
+const DURABLE = 'no durable write is lost';
+
+/** One mistake for each rule of ADR 28, in the order of its table. */
+export const electionMistakes = [
+  {
+    name: 'elections: a message leaves without a confirmed leader',
+    file: 'features/global/federation/server/federation-server.ts',
+    text: 'server.consensus.verifyLeadership()',
+    replacement: 'Promise.resolve()',
+    script: 'elections/scripts/deposed-leader.txt',
+    breaks: 'two primaries are never open',
+  },
+  {
+    name: 'elections: the elected primary opens without merging',
+    file: `${CORE}/role/opening.ts`,
+    text: "if (without !== 'unmerged' && nextToMerge(closed) !== undefined) return;",
+    replacement: "if (!isElected && without !== 'unmerged' && nextToMerge(closed)) return;",
+    shape: 'elections',
+    breaks: DURABLE,
+  },
+  {
+    name: 'elections: a voter answers a claim, and goes on copying from the former primary',
+    file: `${CORE}/role/hearing.ts`,
+    text: '  adoptClaim(change, ask.record, undefined);\n',
+    replacement: `  if (hasElections(ask.record)) {
+      const beat = beatOf(change.state, ask.question);
+      change.reply = beat && { ...beat, record: ask.record };
+      return;
+    }
+    adoptClaim(change, ask.record, undefined);\n`,
+    scene: 'a voter reaches the former primary again',
+    breaks: DURABLE,
+  },
+  {
+    name: 'elections: the voters change before a majority holds the data',
+    file: `${CORE}/election/election.ts`,
+    text: ' || !this.#durability.isHeldByMajority(version)',
+    replacement: '',
+    scene: 'the holders of a write give up their votes',
+    breaks: DURABLE,
+  },
+  {
+    name: 'elections: the primary does not check its lease before the answer',
+    file: 'features/global/federation/server/primary-checks.ts',
+    text: 'if (replicator.hasLease()) return {};',
+    replacement: 'return {};',
+    script: 'elections/scripts/write-outlasts-the-lease.txt',
+    breaks: 'a primary acknowledges no write after',
+  },
+  {
+    name: 'elections: a restored datacenter keeps its id',
+    file: `${CORE}/role/membership.ts`,
+    text: 'if (change.state.voter !== undefined) change.update({ voter: undefined });',
+    replacement: '',
+    script: 'elections/scripts/restored-voter.txt',
+    breaks: DURABLE,
+  },
+];

@@ -1,0 +1,158 @@
+import {
+  createReplicator,
+  type ElectionPart,
+  isOpen,
+  MemoryStore,
+  type Replicator,
+} from '@konsul/replicator';
+import { World } from '@konsul/simulation';
+import type { Violation } from '../workload.js';
+import { STAYS_DURABLE } from './promises.js';
+
+const LINK_MS = 10;
+const WAIT_MS = 60_000;
+const KEY = 'global/durable';
+
+/**
+ * Replicators on virtual time, for scenes that whole agents cannot stage: here one datacenter's calls
+ * to another can fail, while calls in the other direction get their answers.
+ */
+class Stage {
+  readonly world: World = new World({ seed: 1 });
+  readonly parts: Map<string, ElectionPart> = new Map();
+  readonly #sites = new Map<string, { store: MemoryStore; replicator: Replicator }>();
+  readonly #blocked = new Set<string>();
+
+  async start(parts: readonly ElectionPart[]): Promise<void> {
+    const names = parts.map((_, at) => `dc${at + 1}`);
+    for (const [at, datacenter] of names.entries()) {
+      this.parts.set(datacenter, parts[at] as ElectionPart);
+      const store = new MemoryStore(datacenter);
+      const replicator = createReplicator({
+        ...{ datacenter, store, clock: this.world.clock, rng: this.world.rng(datacenter) },
+        peers: { datacenters: () => names, call: (to, bytes) => this.#call(datacenter, to, bytes) },
+        elections: {
+          part: () => this.parts.get(datacenter) as ElectionPart,
+          confirmLeadership: async () => undefined,
+        },
+      });
+      this.#sites.set(datacenter, { store, replicator });
+      await (at === 0 ? replicator.found() : replicator.join('dc1'));
+    }
+    const voters = () => this.site('dc1').replicator.status().election?.voters ?? [];
+    await this.until(() => voters().length === names.length);
+    await this.sleep(2000);
+  }
+
+  site(name: string): { store: MemoryStore; replicator: Replicator } {
+    const site = this.#sites.get(name);
+    if (site === undefined) throw new Error(`there is no ${name}`);
+    return site;
+  }
+
+  /** Lets only these calls pass, each written as `dc1>dc2`. `dc1-dc2` stands for both directions. */
+  allowOnly(links: string): void {
+    const allowed = links.split(' ');
+    this.#blocked.clear();
+    for (const from of this.#sites.keys()) {
+      for (const to of this.#sites.keys()) {
+        const forms = [`${from}>${to}`, `${from}-${to}`, `${to}-${from}`];
+        if (!forms.some((form) => allowed.includes(form))) this.#blocked.add(`${from}>${to}`);
+      }
+    }
+  }
+
+  /** Writes at dc1. @returns whether dc1 comes to call the write durable. */
+  async writeDurably(): Promise<boolean> {
+    const { replicator } = this.site('dc1');
+    const version = await replicator.write([
+      { type: 'set', key: KEY, kind: 0, value: Uint8Array.of(1) },
+    ]);
+    return await replicator.whenDurable(version, WAIT_MS);
+  }
+
+  isOpen(name: string): boolean {
+    return isOpen(this.site(name).store.state, name);
+  }
+
+  /** Ends all faults, and checks that every datacenter has the write if it was called durable. */
+  async verdict(isDurable: boolean): Promise<readonly Violation[]> {
+    this.#blocked.clear();
+    await this.sleep(20_000);
+    const lacking = [...this.#sites].filter(([, { store }]) => !store.values().has(KEY));
+    if (!isDurable || lacking.length === 0) return [];
+    const detail = `${KEY} is missing in ${lacking.map(([name]) => name).join(', ')}`;
+    return [{ promise: STAYS_DURABLE, detail, calls: [] }];
+  }
+
+  /** @throws Error if the scene does not come to this point. */
+  async until(holds: () => boolean): Promise<void> {
+    for (let waitedMs = 0; !holds(); waitedMs += LINK_MS / 2) {
+      if (waitedMs > WAIT_MS) throw new Error(`the scene never gets to ${holds}`);
+      await this.sleep(LINK_MS / 2);
+    }
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    const { clock } = this.world;
+    return new Promise((resolve) => void clock.schedule(clock.nowMs() + durationMs, resolve));
+  }
+
+  stop(): void {
+    for (const { replicator } of this.#sites.values()) replicator.stop();
+  }
+
+  async #call(from: string, to: string, bytes: Uint8Array): Promise<Uint8Array> {
+    const travel = async (): Promise<void> => {
+      await this.sleep(LINK_MS);
+      if (this.#blocked.has(`${from}>${to}`)) throw new Error(`there is no way to ${to}`);
+    };
+    await travel();
+    const answer = await this.site(to).replicator.handle(from, bytes);
+    await travel();
+    return answer;
+  }
+}
+
+export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly Violation[]>>> = {
+  /**
+   * The group confirms dc1's leadership for a write that nobody can pull. dc2 then helps to elect
+   * dc3, loses sight of it, and reaches dc1 again, which still waits for a majority.
+   */
+  async 'a voter reaches the former primary again'(stage) {
+    await stage.start(['voter', 'witness', 'voter']);
+    stage.allowOnly('dc1>dc2 dc2-dc3');
+    const write = stage.writeDurably();
+    await stage.sleep(1000);
+    stage.allowOnly('dc2-dc3');
+    await stage.until(() => stage.isOpen('dc3'));
+    stage.allowOnly('dc2>dc1');
+    return await stage.verdict(await write);
+  },
+
+  /**
+   * dc4 and dc5 answer the group's calls, but cannot pull. The two other holders of a durable write
+   * give up their votes, and then the primary is lost.
+   */
+  async 'the holders of a write give up their votes'(stage) {
+    await stage.start(['voter', 'voter', 'voter', 'voter', 'voter']);
+    stage.allowOnly('dc1-dc2 dc1-dc3 dc1>dc4 dc1>dc5');
+    if (!(await stage.writeDurably())) throw new Error('three of five voters are no majority');
+    stage.parts.set('dc2', 'non-voter').set('dc3', 'non-voter');
+    await stage.sleep(5000);
+    stage.allowOnly('dc4-dc5');
+    await stage.sleep(20_000);
+    return await stage.verdict(true);
+  },
+};
+
+export async function playScene(name: string): Promise<readonly Violation[]> {
+  const scene = scenes[name];
+  if (scene === undefined) throw new Error(`there is no scene "${name}"`);
+  const stage = new Stage();
+  try {
+    return await stage.world.complete(scene(stage), 5 * WAIT_MS);
+  } finally {
+    stage.stop();
+  }
+}
