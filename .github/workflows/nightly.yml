@@ -24,6 +24,7 @@ jobs:
       - run: npm run sim:deep -w packages/raft
       - run: npm run sim:federation -- --seeds 300
       - run: npm run sim:federation -- --seeds 30 --shape large
+      - run: npm run sim:federation -- --seeds 300 --shape elections
       - run: npm run sim:federation -- --mistakes
       - run: npm run fuzz
       - run: npm run raft-kv:faults

@@ -194,11 +194,11 @@ async function runCampaign() {
   return failures.length === 0;
 }
 
-async function searchFor({ script, scene, workloads, needs, shape: ownShape = shape }) {
+async function searchFor({ script, scene, workloads, needs }) {
   if (script !== undefined) return [{ script: await readFile(pathOf(script), 'utf8') }];
   if (scene !== undefined) return [{ scene }];
   const jobs = seedJobs(needs === undefined ? SEARCHED_SEEDS : RARE_SEEDS, workloads);
-  return jobs.map((job) => ({ ...job, shape: ownShape, needs }));
+  return jobs.map((job) => ({ ...job, needs }));
 }
 
 /** Searches for each mistake with the workloads that use the code in which it is planted. */

@@ -16,7 +16,7 @@ export const electionMistakes = [
     file: `${CORE}/role/opening.ts`,
     text: "if (without !== 'unmerged' && nextToMerge(closed) !== undefined) return;",
     replacement: "if (!isElected && without !== 'unmerged' && nextToMerge(closed)) return;",
-    shape: 'elections',
+    script: 'elections/scripts/winner-is-behind.txt',
     breaks: DURABLE,
   },
   {

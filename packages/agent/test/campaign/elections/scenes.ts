@@ -1,6 +1,7 @@
 import {
   createReplicator,
   type ElectionPart,
+  hasElections,
   isOpen,
   MemoryStore,
   type Replicator,
@@ -40,7 +41,8 @@ class Stage {
       await (at === 0 ? replicator.found() : replicator.join('dc1'));
     }
     const voters = () => this.site('dc1').replicator.status().election?.voters ?? [];
-    await this.until(() => voters().length === names.length);
+    const voterCount = parts.filter((part) => part !== 'non-voter').length;
+    await this.until(() => voters().length === voterCount);
     await this.sleep(2000);
   }
 
@@ -143,6 +145,17 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
     stage.allowOnly('dc4-dc5');
     await stage.sleep(20_000);
     return await stage.verdict(true);
+  },
+
+  /** The group begins with the primary as its only voter, which is cut off at that moment. */
+  async 'the primary is the only voter'(stage) {
+    await stage.start(['non-voter', 'non-voter', 'non-voter']);
+    for (const name of stage.parts.keys()) stage.parts.set(name, 'voter');
+    await stage.until(() => hasElections(stage.site('dc1').store.state.record));
+    stage.allowOnly('dc2-dc3');
+    await stage.until(() => stage.site('dc1').replicator.hasLease());
+    if (!(await stage.writeDurably())) return [];
+    return [{ promise: STAYS_DURABLE, detail: 'only the primary holds the write', calls: [] }];
   },
 };
 

@@ -1,0 +1,48 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { describeViolations } from '../report.js';
+import { runScript } from '../run-script.js';
+import { formatScript, parseScript } from '../script.js';
+import { generateElections } from './generate-elections.js';
+import { playScene, scenes } from './scenes.js';
+
+const SCRIPTS = new URL('scripts/', import.meta.url);
+
+test.each(readdirSync(SCRIPTS))('the script %s keeps all promises', async (name) => {
+  const { violations } = await runScript(parseScript(readFileSync(new URL(name, SCRIPTS), 'utf8')));
+  expect(describeViolations(violations)).toBe('');
+});
+
+test.each(Object.keys(scenes))('the scene "%s" keeps all promises', async (name) => {
+  expect(describeViolations(await playScene(name))).toBe('');
+});
+
+test('a primary whose clock stands still loses default writes, but no durable ones', async () => {
+  const { violations, counts } = await runScript(
+    parseScript(`
+      seed 1
+      shape wan servers=1 clients=0 delay=10ms elections=voter,voter,voter
+      at 0ms for 7000ms clock-rate primary 0.01
+      at 0ms for 7000ms partition primary | secondaries
+      at 4000ms for 2000ms workload writes`),
+  );
+  expect(describeViolations(violations)).toBe('');
+  expect(Object.keys(counts)).toEqual(
+    expect.arrayContaining([
+      'elections: looks at two open primaries that the guide excuses',
+      'writes: default writes lost, listed',
+      'writes: durable writes done',
+    ]),
+  );
+});
+
+test('the seeds use all kinds of faults and operations, and are read back from their text', () => {
+  const scripts = Array.from({ length: 300 }, (_, at) => generateElections(at + 1));
+  for (const script of scripts) expect(parseScript(formatScript(script))).toEqual(script);
+  const kinds = scripts.flatMap(({ steps }) =>
+    steps.map(({ action }) => (action.type === 'fault' ? action.fault.type : action.type)),
+  );
+  expect([...new Set(kinds)].sort().join(' ')).toBe(
+    'block clock-rate crash disable empty force links partition pause promote remove restore slow-disk switch workload',
+  );
+});
