@@ -125,8 +125,9 @@ export class Durability {
     }
   }
 
+  /** Whether a majority of the voters holds a version, even if the primary is the only voter. */
   isHeldByMajority(version: Version): boolean {
-    return this.#isHeld(this.#holders(), version);
+    return this.#isPrimary && this.#isHeld(this.#voters(), version);
   }
 
   /** The version up to which a datacenter has reported holding this primary's writes. */
@@ -174,11 +175,17 @@ export class Durability {
     return isPrimary(state, datacenter) && state.closed === undefined;
   }
 
+  /** The primary is the only voter while elections begin or end. Its copy alone is not durable. */
   #holders(): readonly Holder[] {
-    const { record, voter } = this.#parts.state;
+    const { record } = this.#parts.state;
     if (!this.#isPrimary || record === undefined) return [];
-    if (!hasElections(record)) return record.members.map((datacenter) => ({ datacenter }));
-    return configurationOf(voter).voters.map(({ id }) => ({ datacenter: datacenterOf(id), id }));
+    const voters = hasElections(record) ? this.#voters() : [];
+    return voters.length > 1 ? voters : record.members.map((datacenter) => ({ datacenter }));
+  }
+
+  #voters(): readonly Holder[] {
+    const { voters } = configurationOf(this.#parts.state.voter);
+    return voters.map(({ id }) => ({ datacenter: datacenterOf(id), id }));
   }
 
   #isHeld(holders: readonly Holder[], version: Version): boolean {

@@ -125,8 +125,8 @@ const operations: Readonly<Record<string, Incident>> = {
 };
 
 const force: Incident = ({ atMs, all }) => [
-  faultStep(atMs, 22_000, isolation('dc2', all)),
-  operation('force', 'dc2', atMs + 500),
+  faultStep(atMs, 22_000, isolation('secondary1', all)),
+  operation('force', 'secondary1', atMs + 500),
 ];
 
 /** The script of a seed, for datacenters that elect their primary. Like `generateScript`, a swarm. */
