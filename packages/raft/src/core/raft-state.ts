@@ -81,8 +81,8 @@ export class RaftState {
   electionTimeoutMs: number;
   readonly electionRetryMs: number | undefined;
   /**
-   * True once the election has been postponed because its timer fired late: the process may have
-   * been paused.
+   * True once the election has been postponed: because its timer fired late, so that the process
+   * may have been paused, or because the leader has restarted.
    */
   isElectionPutOff = false;
   /** When a leader was last heard; undefined before the first time. */
@@ -231,6 +231,18 @@ export class RaftState {
     const { electionRetryMs: retryMs } = this;
     if (retryMs === undefined) return;
     this.electionDeadlineMs = this.nowMs + randomBetween(this.rng, retryMs / 2, retryMs);
+  }
+
+  /**
+   * Gives a leader that has restarted time to write its new term and ask for votes. It works once
+   * in each silence, so a leader that can send but not receive is still replaced. Only groups with
+   * `electionRetryMs` need it: in others, no restart is faster than an election.
+   */
+  waitForRestartedLeader(): void {
+    if (this.electionRetryMs === undefined || this.isElectionPutOff) return;
+    this.isElectionPutOff = true;
+    const untilMs = this.nowMs + this.config.electionTimeoutMinMs / 2;
+    this.electionDeadlineMs = Math.max(this.electionDeadlineMs, untilMs);
   }
 
   nextLoadId(): number {

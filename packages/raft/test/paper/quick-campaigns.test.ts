@@ -23,6 +23,19 @@ describe('the input campaign', () => {
     expect(group.status('a')).toMatchObject({ role: 'leader', term: term + 1 });
   });
 
+  it('postpones the followers’ elections, but only once', () => {
+    const group = ledByA(20);
+    const { core } = group.member('b');
+    const deadlines = [1, 2].map(() => {
+      group.nowMs = (core.nextDeadlineMs() ?? 0) - 1;
+      restartAndCampaign(group, 'a');
+      group.deliver('a', 'b');
+      group.drop();
+      return (core.nextDeadlineMs() ?? 0) - group.nowMs;
+    });
+    expect(deadlines.map(Math.round)).toEqual([125, 1]);
+  });
+
   it('does not depose a live leader', () => {
     const group = ledByA();
     const { term } = group.status('a');

@@ -31,6 +31,7 @@ export function onVoteRequest(state: RaftState, request: VoteRequest): void {
 function onPreVoteRequest(state: RaftState, request: VoteRequest): void {
   const isGranted =
     request.term > state.term && !isProtectedFrom(state, request) && isUpToDate(state, request);
+  if (isGranted && state.leader === request.from) state.waitForRestartedLeader();
   answer(state, request, { isGranted, term: isGranted ? request.term : state.term });
 }
 

@@ -1,4 +1,4 @@
-import type { Replicator } from '@konsul/replicator';
+import { hasElections, type Replicator } from '@konsul/replicator';
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
@@ -134,7 +134,8 @@ export class ConfiguredPrimary {
         this.#log.warn(step.type, step.hint);
         return;
       case 'mend-file':
-        this.#sayUnnamed(configured, step.primary);
+        // No file can follow an elected primary.
+        if (!hasElections(roleOf(holder.state).record)) this.#sayUnnamed(configured, step.primary);
         return;
     }
   }
