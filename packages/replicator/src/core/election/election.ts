@@ -50,6 +50,8 @@ export class Election {
   #rival: FederationRecord | undefined;
   /** The token of the planned switch whose target has proven that it holds all writes. */
   #provenToken: string | undefined;
+  /** The term in which the primary last asked this datacenter to prove that it holds all writes. */
+  #askedTerm: number | undefined;
   /** The term that a planned switch to this datacenter begins. */
   #plannedTerm: number | undefined;
   /** The newest version when the last change of the group was committed. */
@@ -140,7 +142,7 @@ export class Election {
 
   /** Notes that the primary is about to hand its role to this datacenter. */
   onAskedToProve(): void {
-    this.#plannedTerm = (this.#parts.state.voter?.log.hardState.term ?? 0) + 1;
+    this.#askedTerm = this.#parts.state.voter?.log.hardState.term;
   }
 
   onCall({ from, requestId, message }: GroupCall, nowMs: number): void {
@@ -183,8 +185,11 @@ export class Election {
   #receive(from: string, { group, messages }: GroupMessages): boolean {
     if (this.#group === undefined || group !== this.#parts.state.record?.group?.id) return false;
     for (const message of messages) {
-      if (datacenterOf(message.from) === from)
-        this.#group.member.input({ type: 'message', message });
+      if (datacenterOf(message.from) !== from) continue;
+      // A switch can be cancelled or interrupted until the primary has handed the leadership over.
+      const isSwitch = message.type === 'timeout-now' && message.term === this.#askedTerm;
+      if (isSwitch) this.#plannedTerm = message.term + 1;
+      this.#group.member.input({ type: 'message', message });
     }
     return true;
   }

@@ -11,7 +11,7 @@ import {
 } from './commands.js';
 import { kvApply, kvGet, kvKeys, kvList } from './endpoints.js';
 import { globalKeys } from './global-keys.js';
-import { delayLocksAfterFailover } from './global-locks.js';
+import { delayLocksAfterFailover, endGlobalLocksCommand } from './global-locks.js';
 import { acquireKvCommand, loseLocks, releaseKvCommand } from './locks.js';
 import { kvRoutes } from './routes.js';
 import { kvServer } from './server/kv-server.js';
@@ -32,6 +32,7 @@ export const kv: Feature = defineFeature({
     acquireKvCommand,
     releaseKvCommand,
     forgetUnlockedCommand,
+    endGlobalLocksCommand,
   ],
   endpoints: [kvApply, kvGet, kvKeys, kvList, kvDeleteUnlocked],
   globalKinds: [globalKeys],

@@ -1,13 +1,15 @@
-import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { hasElections, itemKinds, type WriteOperation } from '@konsul/replicator/core';
 import type { ByteString } from '../../../store/byte-string.js';
+import { type Command, defineCommand } from '../../../store/command.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import { messageCodec } from '../../../store/message.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { AppliedChange } from '../../global/federation/hooks.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';
 import { reduceFederation } from '../../global/federation/reduce.js';
 import { currentRole } from '../../global/federation/table.js';
 import { LOCK_DELAY_MAX_MS, lockDelayTable } from '../sessions/lock-delays.js';
-import { GLOBAL_PREFIX, globalValue } from './global-keys.js';
+import { GLOBAL_PREFIX, globalKeys, globalValue } from './global-keys.js';
 import type { KvWrite } from './pairs.js';
 
 /** The name of the lock delay that covers all global keys. No key is empty. */
@@ -15,14 +17,22 @@ export const ALL_GLOBAL_KEYS: ByteString = '';
 
 /**
  * Delays all locks on global keys after a failover. The new primary does not know the locks of the
- * old one, so it gives their holders the longest lock delay to notice the loss.
+ * old one, so it gives their holders the longest lock delay to notice the loss. Secondaries begin
+ * the delay too, since a switch may make them the primary before it is over. They cannot tell a
+ * failover from a switch between two other datacenters.
  */
 export function delayLocksAfterFailover(
   transaction: StateTransaction,
-  { action, before, datacenter }: AppliedChange,
+  { action, before }: AppliedChange,
 ): void {
-  if (action.type !== 'lead' || action.isPlanned || before.record?.primary === datacenter) return;
-  if (currentRole(transaction).record?.primary !== datacenter) return;
+  const { record } = currentRole(transaction);
+  if (!hasElections(record) || before.record?.primary === record?.primary) return;
+  const isSwitch =
+    action.type === 'lead' ? action.isPlanned : before.freeze?.to === record?.primary;
+  if (!isSwitch) delayGlobalLocks(transaction);
+}
+
+function delayGlobalLocks(transaction: StateTransaction): void {
   const delay = {
     key: ALL_GLOBAL_KEYS,
     delayMs: LOCK_DELAY_MAX_MS,
@@ -30,6 +40,22 @@ export function delayLocksAfterFailover(
   };
   transaction.table(lockDelayTable).put(delay);
 }
+
+/** Ends the locks on global keys in a primary that may have been replaced without hearing of it. */
+export const endGlobalLocksCommand: Command<
+  'end-global-locks',
+  Record<string, never>
+> = defineCommand({
+  type: 'end-global-locks',
+  number: 66,
+  format: () => 4,
+  body: messageCodec<Record<string, never>>({}),
+  reduce(transaction) {
+    globalKeys.follow?.(transaction);
+    delayGlobalLocks(transaction);
+    return undefined;
+  },
+});
 
 /** Whether a key belongs to the federation, and not to this datacenter alone. */
 export function isGlobal(transaction: StateTransaction, key: ByteString): boolean {

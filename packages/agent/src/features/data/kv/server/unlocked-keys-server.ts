@@ -19,18 +19,24 @@ import {
   type KeyVersion,
   unlockedKeyTable,
 } from '../unlocked-keys.js';
+import { LeaseWatch } from './lease-watch.js';
 
 /** Time between two searches for unlocked keys whose sessions have ended. */
 const INTERVAL_MS = 1000;
 
-/** Deletes the global keys of `Behavior=delete` sessions that had lost their locks before. */
+/**
+ * Ends the locks of a primary without a lease, and deletes the global keys of `Behavior=delete`
+ * sessions that had lost their locks before.
+ */
 export function unlockedKeysServer(server: ServerParts): ServerModule {
   const { context, consensus } = server;
   const log = createOccasionalLog(context);
+  const leaseWatch = new LeaseWatch(server);
   const repeater = createRepeater({
     ...context,
     intervalMs: INTERVAL_MS,
     task: async () => {
+      await leaseWatch.check();
       if (consensus.isReadyLeader) await deleteDue(server);
     },
     onError: (error) =>
