@@ -43,6 +43,7 @@ const undoRule: GlobalRule<UndoRequest, UndoOutcome> = {
   run: (transaction, request, nowMs) =>
     new EntryHistory(transaction.base, request.entry).undo(transaction, request, nowMs),
   isMet: ({ isDone }) => isDone,
+  mayRevoke: () => true,
 };
 
 /** Restores an earlier revision by an ordinary global write. */

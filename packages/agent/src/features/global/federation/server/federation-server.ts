@@ -17,6 +17,7 @@ import { federationExecute } from '../requests/endpoint.js';
 import { fallbackReason, followExecutionSetting } from './execution-setting.js';
 import { Federation } from './federation.js';
 import type { GlobalLog } from './write-everywhere.js';
+import { writeItemsBack } from './write-items-back.js';
 
 /**
  * The part of the federation feature that runs only on servers. Other features use its {@link
@@ -68,7 +69,17 @@ export function federationServer(server: ServerParts): FederationModule {
         throw new RequestError('DENIED', `Permission denied: ${text}`, { reason: 'BLOCKED' });
       }),
       bind(federationAct, (request, { token }) => federation.act(request, token)),
-      bind(federationWriteBack, (request, { token }) => federation.writeBack(request, token)),
+      bind(federationWriteBack, async (request, { token, isDurable, onDurable }) => {
+        const fates = await writeItemsBack(request, {
+          datacenter: context.config.datacenter,
+          state: () => server.holder.state,
+          write: (operations) =>
+            federation.write(operations, token, { isWriteBack: true, isDurable }),
+        });
+        // A write that a majority lacks has rejected.
+        if (isDurable === true) onDurable?.();
+        return fates;
+      }),
       bind(federationTrial, (request) => federation.tryOut(request)),
     ],
     connect: (requester) => federation.connect(requester),

@@ -12,6 +12,7 @@ import {
 import type { Cancel } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
+import type { GlobalCaller } from '../../../../request/global-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
@@ -27,7 +28,6 @@ import type {
 } from '../messages.js';
 import { isUsersItem, problemOf } from '../replace-items.js';
 import { heldIndexOf } from '../table.js';
-import type { WriteBackFate, WriteBackRequest } from '../write-back.js';
 import { coldStart } from './cold-start.js';
 import { ConfiguredPrimary } from './configured-primary.js';
 import { leaderlessReport, type Reporter, reportOf } from './federation-report.js';
@@ -41,13 +41,15 @@ import { RequestSender } from './request-sender.js';
 import { type DatacenterSources, seenDatacenters } from './seen-datacenters.js';
 import { WriteExchange } from './write-exchange.js';
 import type { Author, WriteGate } from './write-gate.js';
-import { writeItemsBack } from './write-items-back.js';
 
 /** Maximum size of an answer: about a thousand keys, which are read in a short time. */
 const ANSWER_BYTES_MAX = 262_144;
 /** The least time between two pulls. A durable write may wait this long for the next one. */
 const PULL_INTERVAL_MS = 20;
 const NAME_LENGTH_SHOWN = 64;
+
+type WriteOptions = Pick<GlobalWriteOptions, 'isWriteBack'> &
+  Pick<GlobalCaller, 'isDurable'> & { readonly mayRevoke?: boolean };
 
 export interface FederationOptions extends DatacenterSources {
   readonly context: AgentContext;
@@ -290,15 +292,6 @@ export class Federation {
     return { ...this.#options, replicator: this.#leading(), requester: () => this.#reach() };
   }
 
-  /** Restores set-aside items of this datacenter by sending them to the primary as new writes. */
-  writeBack(request: WriteBackRequest, token: string): Promise<readonly WriteBackFate[]> {
-    return writeItemsBack(request, {
-      datacenter: this.#options.context.config.datacenter,
-      state: () => this.#options.holder.state,
-      write: (operations) => this.write(operations, token, { isWriteBack: true }),
-    });
-  }
-
   /** Makes a secondary compare all data with the primary at once. */
   async #compareAnew(): Promise<void> {
     const { context, consensus } = this.#options;
@@ -327,12 +320,10 @@ export class Federation {
   async write(
     operations: readonly WriteOperation[],
     token: string = '',
-    options: Pick<GlobalWriteOptions, 'isWriteBack'> & {
-      readonly isDurable?: boolean | undefined;
-    } = {},
+    options: WriteOptions = {},
   ): Promise<GlobalWriteReceipt> {
     for (const gate of this.#gates) gate.beforeSend?.({ operations, token });
-    const durability = this.#checks.durabilityOf(options);
+    const durability = this.#checks.durabilityOf(options, options.mayRevoke);
     return await this.#writer.write(operations, token, { ...options, durability });
   }
 
@@ -350,7 +341,16 @@ export class Federation {
 
   async #proposeInRun(action: RoleAction): Promise<CommitResult> {
     await this.#runBegun;
-    return await this.#leading().propose(action);
+    const replicator = this.#leading();
+    if (replicator.refusalOf(action) !== 'majority-behind') return await replicator.propose(action);
+    // Only callers' writes wait for a lagging majority, in `PrimaryChecks`. A voter that brings a
+    // revocation cannot catch up before the primary has written it.
+    return await this.#store.commit({ action, random: '', pool: [] });
+  }
+
+  /** False on a leader whose datacenter holds elections, unless it is the primary with a lease. */
+  get hasLease(): boolean {
+    return this.#replicator?.hasLease() ?? true;
   }
 
   /** The time since this secondary was last in sync with the primary. Undefined if unknown. */

@@ -26,7 +26,9 @@ export async function writeFor(
   operations: readonly WriteOperation[],
   { token, onPending, isDurable, onDurable }: Writer,
 ): Promise<boolean> {
-  const { isDone, isHeld, ...receipt } = await federation.write(operations, token, { isDurable });
+  // A rollout can deny a call, and so can its abort. A lost abort would also let the rollout go on.
+  const options = { isDurable, mayRevoke: true };
+  const { isDone, isHeld, ...receipt } = await federation.write(operations, token, options);
   if (isDone && receipt.isDurable === true) onDurable?.();
   if (isDone && !isHeld) onPending();
   return isDone;

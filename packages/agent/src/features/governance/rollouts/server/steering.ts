@@ -1,5 +1,6 @@
 import type { WriteOperation } from '@konsul/replicator';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
+import type { RequestOptions } from '../../../../request/requester.js';
 import type { State } from '../../../../store/state.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { rolloutSteer } from '../endpoints.js';
@@ -53,8 +54,11 @@ export async function steer(
   await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + RETRY_INTERVAL_MS, resolve));
   // Send a new request, so that the rights are checked again: the rollout may be done by now, and
   // aborting it then needs the rights to write its items.
-  const { token, onPending } = writer;
-  return await requester().serve(rolloutSteer, again, { token, onPending });
+  return await requester().serve(rolloutSteer, again, optionsOf(writer));
+}
+
+function optionsOf({ token, onPending, isDurable = false, onDurable }: Writer): RequestOptions {
+  return { token, onPending, isDurable, onDurable: () => onDurable?.() };
 }
 
 /** Steers a rollout that may have started, but has not been replicated to this datacenter yet. */
@@ -66,7 +70,7 @@ async function steerAtPrimary(
   const datacenter = roleOf(holder.state).record?.primary ?? context.config.datacenter;
   try {
     const rollout = await requester().serve(rolloutSteer, request, {
-      token: writer.token,
+      ...optionsOf(writer),
       datacenter,
     });
     writer.onPending();

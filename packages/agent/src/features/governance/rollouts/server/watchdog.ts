@@ -68,7 +68,8 @@ export class Watchdog {
     const { context, holder, federation } = this.#parts;
     const role = roleOf(holder.state);
     const isWriter = isPrimary(role, context.config.datacenter) && role.closed === undefined;
-    return isWriter ? 0 : federation.lagMs;
+    // A primary without its lease may have a successor, whose decisions it does not hear.
+    return isWriter && federation.hasLease ? 0 : federation.lagMs;
   }
 
   #look(): void {
