@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { describe, expect, test } from 'vitest';
 import { inFederation, kvOperation, WRITE_PATHS } from '../federation/simulated-calls.js';
-import { electedOf, withElections } from './elected-federation.js';
+import { electedOf, VOTER, WITNESS, withElections } from './elected-federation.js';
 
 const datacenters = ['dc1', 'dc2', 'dc3'];
 
@@ -69,6 +70,7 @@ describe('a durable write', () => {
       expect(await durability(`DELETE ${intention('a')}`)).toBe('true');
       expect(await durability(`PUT ${intention('b')}`, { Action: 'deny' })).toBe('true');
       expect(await durability('PUT config', entry)).toBe('true');
+      expect(await durability('PUT acl/policy', { Name: 'p' })).toBe('true');
 
       const token = await dc1.ok<{ AccessorID: string; SecretID: string }>('PUT acl/token', {});
       cutOff('dc1');
@@ -90,3 +92,41 @@ test('the client’s option rejects unless the agent confirms that the write is 
     });
     await expect(registration).rejects.toMatchObject({ code: 'NOT_DURABLE' });
   }));
+
+test.each([
+  ['a voter', VOTER, 'dc3'],
+  ['the former primary', WITNESS, 'dc1'],
+])('lost writes do not return over durable ones when %s wins the next election', (_, third, last) =>
+  withElections(
+    { config: ({ datacenter }) => (datacenter === 'dc3' ? third : VOTER) },
+    async ({ federation, dc1, at, crash, cutOff, primaryOf, until }) => {
+      await dc1.ok('PUT kv/global/flag?durable', 'on');
+      await dc1.ok('PUT kv/global/kept?durable', 'x');
+      const heal = cutOff('dc1');
+      await dc1.ok('PUT kv/global/flag', 'off');
+      await dc1.ok('PUT kv/global/app/a', 'x');
+      await dc1.ok('DELETE kv/global/kept');
+      await dc1.ask('PUT acl/policy', { Name: 'ops' });
+      const second = at(await primaryOf('dc2', 'dc3'));
+      await second.ok('PUT kv/global/flag?durable', 'on');
+      await second.ok('DELETE kv/global/app/?recurse&durable');
+      const { ID } = await second.ok<api.AclPolicy>('PUT acl/policy?durable', { Name: 'ops' });
+      crash(second.name);
+      heal();
+      await federation.sleep(1_000);
+      expect(await primaryOf('dc1', 'dc2', 'dc3')).toBe(last);
+      await at(last).ok('PUT kv/global/later?durable', 'x');
+      await until(async () => (await dc1.key('global/later')) !== undefined);
+      for (const datacenter of [at(last), dc1]) {
+        const keys = await datacenter.ok('GET kv/global/?keys');
+        expect(keys).toEqual(['global/flag', 'global/kept', 'global/later']);
+        expect((await datacenter.key('global/flag'))?.value).toBe('on');
+        expect(await datacenter.ok('GET acl/policy/name/ops')).toMatchObject({ ID });
+      }
+      const listed = await dc1.ok<api.SetAsideItem[]>('GET operator/federation/set-aside');
+      expect(listed.map(({ Key }) => Key)).toEqual(
+        expect.arrayContaining(['global/app/a', 'global/flag', 'global/kept']),
+      );
+    },
+  ),
+);

@@ -97,7 +97,14 @@ export type {
   Removal,
   RoleState,
 } from './role-state.js';
-export { emptyRoleState, holdsVersion, isOpen, isPrimary, seenBy } from './role-state.js';
+export {
+  emptyRoleState,
+  holdsVersion,
+  isOpen,
+  isPrimary,
+  mergeModeOf,
+  seenBy,
+} from './role-state.js';
 export type {
   Membership,
   /** @deprecated Use `Membership`. */

@@ -9,7 +9,7 @@ import { isMarked } from './known-items.js';
 import { withLostDeletions } from './lost-deletions.js';
 import type { Answer, AnswerContent, NodeDigests, Pull } from './messages.js';
 import type { TakeOver } from './role-command.js';
-import type { CatchUp } from './role-state.js';
+import { type CatchUp, mergeModeOf } from './role-state.js';
 import { isSameVersion } from './version.js';
 
 /** The next step after an answer. */
@@ -64,14 +64,14 @@ export function readAnswer(view: CommittedData, { pull, todo }: SentPull, answer
   const rest = isDone ? undefined : { ...begun, ...remaining(todo, content) };
   const news = answer.items.filter((item) => !hasItem(view.items, item));
   const own = { line: view.state.line, items: view.items };
+  const keepsDeletions = pull.isRecovery && mergeModeOf(view.state, answer.line) !== 'replace';
   const takeOver: TakeOver = {
     revision: view.state.revision,
     claim: answer.claim,
     line: answer.line,
     members: answer.members,
     gone: answer.gone,
-    // A merge keeps this datacenter's deletions, so none of them is lost.
-    items: pull.isRecovery ? news : withLostDeletions(news, answer.line, own),
+    items: keepsDeletions ? news : withLostDeletions(news, answer.line, own),
     absent:
       content.type === 'buckets' ? missingKeys(view, pull, { items: answer.items, content }) : [],
     isCompared: content.type !== 'changes',

@@ -201,3 +201,20 @@ export function nextToMerge(closed: Closed): string | undefined {
     ({ seen, isMerged }) => !isMerged && seen.some((version) => !covers(closed.line, version)),
   )?.datacenter;
 }
+
+/**
+ * How a future primary treats the data of a source with this history. An elected one keeps only the
+ * data of the later claim, as Paxos does. That includes all durable writes of earlier claims. Their
+ * other writes must not return, since a later durable write may have left no version that outranks
+ * them: it deleted a prefix, or wrote the present value again.
+ */
+export function mergeModeOf(
+  { closed, line }: RoleState,
+  source: RunHistory,
+): 'combine' | 'replace' | 'ignore' {
+  const [own, theirs] = [line, source].map((runs) => runs.filter(({ end }) => end > 0).at(-1));
+  if (closed?.reason !== 'election' || own === undefined || theirs === undefined) return 'combine';
+  const order = compareClaims(theirs, own);
+  if (order === 0) return 'combine';
+  return order > 0 ? 'replace' : 'ignore';
+}

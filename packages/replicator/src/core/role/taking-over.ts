@@ -12,7 +12,7 @@ import { type Item, isSameItem, isSameValue } from '../item.js';
 import { hasItem } from '../item-head.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleAction, RoleRefusal, TakeOver } from '../role-command.js';
-import { type Closed, isPrimary } from '../role-state.js';
+import { type Closed, isPrimary, mergeModeOf } from '../role-state.js';
 import { proceed } from './opening.js';
 import { setForeignAside } from './settling.js';
 
@@ -27,15 +27,7 @@ export function applyAnswer(change: RoleChange, action: Action<'apply'>): RoleRe
     closed === undefined &&
     !isPrimary(change.state, change.context.datacenter);
   if (!isWanted) return 'outdated';
-  for (const item of action.items) replace(change, item, action.line);
-  for (const key of action.absent) {
-    const held = change.head(key);
-    if (held !== undefined && !covers(action.line, held.version)) {
-      const mine = change.get(key);
-      if (mine?.value !== undefined) change.giveUp(mine, 'missing');
-    }
-    change.drop(key);
-  }
+  replaceAll(change, action);
   const { members, gone, rest } = action;
   change.update({
     record: { ...record, members, gone },
@@ -50,6 +42,18 @@ export function applyAnswer(change: RoleChange, action: Action<'apply'>): RoleRe
     change.update({ horizon: { run: top.run, index: top.end } });
   }
   return undefined;
+}
+
+function replaceAll(change: RoleChange, action: TakeOver): void {
+  for (const item of action.items) replace(change, item, action.line);
+  for (const key of action.absent) {
+    const held = change.head(key);
+    if (held !== undefined && !covers(action.line, held.version)) {
+      const mine = change.get(key);
+      if (mine?.value !== undefined) change.giveUp(mine, 'missing');
+    }
+    change.drop(key);
+  }
 }
 
 function isCurrent(change: RoleChange, { revision, claim }: TakeOver): boolean {
@@ -82,6 +86,25 @@ export function mergeAnswer(change: RoleChange, action: Action<'merge'>): RoleRe
   const { closed, line } = change.state;
   if (change.state.record === undefined) return 'not-federated';
   if (closed === undefined || !isCurrent(change, action)) return 'outdated';
+  const mode = mergeModeOf(change.state, action.line);
+  if (mode === 'combine') mergeAll(change, closed, action);
+  if (mode === 'replace') replaceAll(change, action);
+  const lines = { combine: mergeHistories(line, action.line), replace: action.line, ignore: line };
+  const isDone = action.rest === undefined;
+  change.update({
+    line: isDone ? lines[mode] : line,
+    closed: {
+      ...closed,
+      hasMerged: closed.hasMerged || mode !== 'ignore',
+      heard: isDone ? markMerged(closed, action.from) : closed.heard,
+    },
+    revision: change.state.revision + 1,
+  });
+  if (isDone) proceed(change);
+  return undefined;
+}
+
+function mergeAll(change: RoleChange, closed: Closed, action: TakeOver): void {
   if (!closed.hasMerged && !isSettled(change, closed)) {
     for (const { key } of change.heads()) setForeignAside(change, key);
   }
@@ -90,18 +113,6 @@ export function mergeAnswer(change: RoleChange, action: Action<'merge'>): RoleRe
     const mine = change.head(key);
     if (mine !== undefined && covers(action.line, mine.version)) change.drop(key);
   }
-  const isDone = action.rest === undefined;
-  change.update({
-    line: isDone ? mergeHistories(line, action.line) : line,
-    closed: {
-      ...closed,
-      hasMerged: true,
-      heard: isDone ? markMerged(closed, action.from) : closed.heard,
-    },
-    revision: change.state.revision + 1,
-  });
-  if (isDone) proceed(change);
-  return undefined;
 }
 
 function markMerged(closed: Closed, from: string): Closed['heard'] {

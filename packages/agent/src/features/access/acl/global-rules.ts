@@ -37,16 +37,21 @@ export const tokenRow: (row: AclToken, map: MapRow) => AclToken = rowAt(({ acces
   globalTokenKey(accessorId),
 );
 
+/** Any change of a policy, role or token can take rights away. */
+const mayRevoke = (): boolean => true;
+
 /** Creates or replaces a policy. */
 export const policyRule: AclRule<PolicyDefinition, AclPolicy> = {
   subjects: ({ id }) => changing(policyKey(id)),
   mapRows: rowAt(({ id }) => policyKey(id)),
   queueName: ({ name }) => tableKey('policy', name),
+  mayRevoke,
 };
 
 /** Deletes a policy. */
 export const policyDeletionRule: AclRule<IdInput, boolean> = {
   subjects: ({ id }) => changing(policyKey(id)),
+  mayRevoke,
 };
 
 /** Creates or replaces a role. */
@@ -54,6 +59,7 @@ export const roleRule: AclRule<RoleDefinition, AclRole> = {
   subjects: ({ id }) => changing(roleKey(id)),
   mapRows: rowAt(({ id }) => roleKey(id)),
   queueName: ({ name }) => tableKey('role', name),
+  mayRevoke,
   localProblem: ({ id, policies }, state) =>
     droppedLink(state, {
       kind: 'policy',
@@ -65,6 +71,7 @@ export const roleRule: AclRule<RoleDefinition, AclRole> = {
 /** Deletes a role. */
 export const roleDeletionRule: AclRule<IdInput, boolean> = {
   subjects: ({ id }) => changing(roleKey(id)),
+  mayRevoke,
 };
 
 /** Creates a token. */
@@ -96,6 +103,7 @@ export const tokenUpdateRule: AclRule<TokenUpdate, AclToken> = {
   isGlobal: ({ token }, state) => isGlobalOrUnknown(token, state),
   subjects: ({ token }) => changing(globalTokenKey(token.accessorId)),
   mapRows: tokenRow,
+  mayRevoke,
   localProblem({ token }, state) {
     const held = tokensOf(state).byAccessor(token.accessorId);
     return (
@@ -109,7 +117,7 @@ export const tokenUpdateRule: AclRule<TokenUpdate, AclToken> = {
 export const tokenDeletionRule: AclRule<AccessorInput, boolean> = {
   isGlobal: isGlobalOrUnknown,
   subjects: ({ accessorId }) => changing(globalTokenKey(accessorId)),
-  mayRevoke: () => true,
+  mayRevoke,
 };
 
 function isGlobalOrUnknown({ accessorId }: AccessorInput, state: State): boolean {

@@ -5,6 +5,7 @@ import {
   isSameValue,
   isSameVersion,
   itemKinds,
+  mergeModeOf,
   type RoleAction,
   type RoleOutcome,
   type WriteOperation,
@@ -15,6 +16,7 @@ import { writtenFormatIn } from '../../../store/log-format.js';
 import { demand } from '../../../store/message.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { Table } from '../../../store/table.js';
+import { currentRole } from '../../global/federation/table.js';
 import {
   policyDefinitionCodec,
   policyTable,
@@ -90,6 +92,7 @@ export function withoutMergedDuplicates(
 ): RoleOutcome {
   if (action.type !== 'merge' || writtenFormatIn(transaction) < FORMAT) return outcome;
   if (outcome.refusal !== undefined) return outcome;
+  if (mergeModeOf(currentRole(transaction), action.line) !== 'combine') return outcome;
   const changes = new Map(outcome.changes);
   // The new name comes without a new version, so the merge of versions alone would miss it.
   for (const item of action.items) {
