@@ -29,6 +29,16 @@ test('a server with the mesh settings of common tutorials starts, and names the 
   ]);
 });
 
+test('a region in the entries of a file is refused, since a server would write it unchecked', async () => {
+  const text = `
+    server = true   data_dir = "/srv/state"   advertise_addr = "10.0.0.1"
+    config_entries { bootstrap { kind = "region" name = "eu" datacenters = ["eu-*"] services = ["pay"] } }`;
+  expect(await said('/etc/consul.d/server.hcl', text)).toEqual([
+    'refused',
+    expect.stringMatching(/bootstrap\[0\].*a region changes only by "konsul config write"/),
+  ]);
+});
+
 test('a client with a service, made by a template that left values empty, starts without warnings', async () => {
   const file = {
     data_dir: '/srv/state',

@@ -27,6 +27,18 @@ test.each([
   expect(whole.stderr).not.toMatch(/complete/);
 });
 
+test('an export that a region has filtered fails, and names that cause', async () => {
+  const filtered = answer({
+    'x-consul-results-filtered-by-acls': 'true',
+    'x-konsul-filtered-by-region': 'true',
+  });
+  const host = new FakeHost({ 'GET /v1/kv/?recurse=true': filtered });
+  expect(await host.run('kv', 'export')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('not complete: a region hides'),
+  });
+});
+
 /** A host whose token file is a pipe, as with `-token-file <(command)`: a second read gets nothing. */
 function withPipedToken(token: string, exported: object): FakeHost {
   const host = new FakeHost({ 'GET /v1/kv/?recurse=true': exported });

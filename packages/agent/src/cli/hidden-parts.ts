@@ -1,9 +1,10 @@
 import type { HttpResponse } from './http-transport.js';
 
 /**
- * Whether access control has removed something from an answer. `unknown`: the agent does not say.
+ * Whether access control (`some`) or a `region` has removed something from an answer. `unknown`:
+ * the agent does not say.
  */
-export type HiddenParts = 'none' | 'some' | 'unknown';
+export type HiddenParts = 'none' | 'some' | 'region' | 'unknown';
 
 /**
  * Determines from the headers of an answer whether access control has removed something. The agent
@@ -15,6 +16,7 @@ export function hiddenParts(
   token: string | undefined,
 ): HiddenParts {
   const header = (name: string): string => String(headers[name] ?? '').toLowerCase();
+  if (header('x-konsul-filtered-by-region') === 'true') return 'region';
   if (header('x-consul-results-filtered-by-acls') === 'true') return 'some';
   const isAnonymous = token === undefined || token === '' || token === 'anonymous';
   return isAnonymous && header('x-consul-default-acl-policy') === 'deny' ? 'unknown' : 'none';
@@ -36,6 +38,9 @@ export function asksForList(path: string, query: Readonly<Record<string, unknown
  */
 export function hiddenPartsWarning(hidden: HiddenParts): string | undefined {
   if (hidden === 'none') return undefined;
+  if (hidden === 'region') {
+    return 'Warning: the answer is not complete: a region hides a part of it from callers outside.';
+  }
   return hidden === 'some'
     ? 'Warning: the answer is not complete: access control hides a part of it from this token.'
     : 'Warning: the answer may not be complete: access control is on, and no token was given.';

@@ -82,6 +82,8 @@ export interface WithheldData {
   refusalOf(demand: AclDemand): string | undefined;
   /** The refusal of a request for the whole state. */
   readonly refusalOfAll: string;
+  /** The rights that the caller would have inside. */
+  readonly granted: AclPermissions;
 }
 
 /** The caller's rights on data that all datacenters share. */

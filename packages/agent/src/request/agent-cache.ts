@@ -119,7 +119,7 @@ export class AgentCache {
     entry: Entry,
     { ageMs, options }: { readonly ageMs: number; readonly options: ReadOptions },
   ): CachedAnswer<Response> {
-    if (entry.answer.isTrimmed === true) options.onTrimmed?.();
+    if (entry.answer.isTrimmed === true) options.onTrimmed?.(entry.answer.isByRegion === true);
     entry.usedAtMs = this.#clock.nowMs();
     if (this.#entries.delete(key)) this.#entries.set(key, entry);
     // The cast is safe: the cache key contains the name of the endpoint, whose answers all have

@@ -55,6 +55,7 @@ export const answerEnvelopeCodec: Codec<AnswerEnvelope> = messageCodec<AnswerEnv
   isPending: maybe(flag(7)),
   isDurable: maybe(flag(20)),
   isTrimmed: maybe(flag(8)),
+  isByRegion: maybe(flag(21)),
   route: maybe(texts(9)),
   rolloutId: maybe(text(12)),
   session: maybe(text(16)),

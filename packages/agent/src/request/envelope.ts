@@ -53,6 +53,8 @@ export interface AnswerMetadata {
    * allowed to know that.
    */
   readonly isTrimmed?: boolean;
+  /** A region hides items that the token may see. Every caller is allowed to know that. */
+  readonly isByRegion?: boolean;
   /** The other datacenters that the answer came through; the last one answered. Absent: none. */
   readonly route?: readonly string[];
   /**

@@ -121,10 +121,10 @@ export class RequestPath implements Requester {
     const answer = await (options.isAdmitted === true
       ? this.#sendAdmitted(call)
       : this.#route(call));
-    const { index, lastContactMs, isLeaderKnown, consistency, isTrimmed } = answer.metadata;
-    reportRoute(answer, options);
+    const { index, lastContactMs, isLeaderKnown, consistency, isTrimmed, isByRegion } =
+      answer.metadata;
+    report(answer, options);
     const { inParts = false } = options;
-    if (isTrimmed === true) options.onTrimmed?.();
     const { value, rest } =
       inParts && answer.long !== undefined
         ? await firstPart(answer.long)
@@ -137,6 +137,7 @@ export class RequestPath implements Requester {
       isLeaderKnown,
       consistency: consistency === 'default' ? 'leader' : consistency,
       ...(isTrimmed === true ? { isTrimmed } : {}),
+      ...(isByRegion === true ? { isByRegion } : {}),
     };
   }
 
@@ -150,13 +151,12 @@ export class RequestPath implements Requester {
     const datacenter = endpoint.datacenter?.(request) ?? options.datacenter ?? '';
     const call = Call.ofRequest(endpoint as Endpoint, request, { ...options, datacenter });
     const answer = await this.#route(call);
-    reportRoute(answer, options);
+    report(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
     if (answer.metadata.isDurable === true) options.onDurable?.();
     else if (options.isDurable === true)
       throw notDurable('a server of an older release ignored "durable"');
     if (answer.metadata.rolloutId !== undefined) options.onRollout?.(answer.metadata.rolloutId);
-    if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;
   }
 
@@ -167,11 +167,10 @@ export class RequestPath implements Requester {
   ): Promise<Response> {
     const call = Call.ofRequest(endpoint as Endpoint, request, options);
     const answer = await this.#route(call);
-    reportRoute(answer, options);
+    report(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
     if (answer.metadata.isDurable === true) options.onDurable?.();
     if (endpoint.standsIn !== undefined) options.onFreshness?.(answer.metadata);
-    if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;
   }
 
@@ -350,8 +349,9 @@ export class RequestPath implements Requester {
   }
 }
 
-function reportRoute({ metadata }: Answer, { onRoute }: RequestOptions): void {
+function report({ metadata }: Answer, { onRoute, onTrimmed }: RequestOptions): void {
   if (metadata.route !== undefined) onRoute?.(metadata.route);
+  if (metadata.isTrimmed === true) onTrimmed?.(metadata.isByRegion === true);
 }
 
 /** Whether a server may answer this call locally if the leader cannot be asked. */

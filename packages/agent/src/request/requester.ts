@@ -29,10 +29,10 @@ export interface RequestOptions {
   /** Called if a global write was turned into a rollout, with the rollout's id. */
   readonly onRollout?: (id: string) => void;
   /**
-   * Called if the answer lacks items that the caller may not see. It is not called for callers
-   * without a token.
+   * Called if the answer lacks items that the caller may not see. It is called for callers
+   * without a token only if a region is the cause.
    */
-  readonly onTrimmed?: () => void;
+  readonly onTrimmed?: (isByRegion: boolean) => void;
   /** Called with the other datacenters that the answer came through; the last one answered. */
   readonly onRoute?: (route: readonly string[]) => void;
 }
@@ -95,6 +95,7 @@ export interface ReadAnswer<T> extends Freshness {
   readonly consistency: 'leader' | 'consistent' | 'stale';
   /** Whether `onTrimmed` was called. */
   readonly isTrimmed?: boolean;
+  readonly isByRegion?: boolean;
 }
 
 /**

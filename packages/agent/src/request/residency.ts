@@ -22,8 +22,10 @@ export interface Residency {
   exitRefusal(asked: RoutedRequest, datacenter: string): string | undefined;
   /** The refusal of a connection to a service from a caller in this datacenter. */
   callerRefusal(service: string, datacenter: string): string | undefined;
-  /** Whether a service belongs to a region. With `datacenter`: to one that this is outside of. */
-  confines(service: string, datacenter?: string): boolean;
+  /** Whether a service belongs to a region. */
+  confines(service: string): boolean;
+  /** Whether a region forbids sending the callers of a service to a datacenter. */
+  forbidsFailover(service: string, datacenter: string): boolean;
   /** Whether a datacenter is outside of one of the regions. */
   isOutside(datacenter: string): boolean;
 }

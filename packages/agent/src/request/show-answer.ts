@@ -22,6 +22,9 @@ export interface Found {
   readonly metadata: AnswerMetadata;
 }
 
+/** The report of hidden items. */
+type Mark = Pick<AnswerMetadata, 'isTrimmed' | 'isByRegion'>;
+
 /**
  * Builds the answer, with only those items that the caller may see. A list that is too large for
  * one turn of the event loop is sent in parts. The header that reports hidden items precedes the
@@ -36,28 +39,35 @@ export async function showAnswer(
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
   // Report hidden items without regard to the caller's `?filter=`. If only hidden items that match
   // the filter were reported, a caller could find out their contents by trying filters.
-  const isReported = ({ isTrimmed }: Visible<unknown>): boolean => isTrimmed && isTold(may);
-  const marked = (isTrimmed: boolean): AnswerMetadata =>
-    isTrimmed ? { ...metadata, isTrimmed } : metadata;
+  const markOf = (part: unknown, { isTrimmed }: Visible<unknown>): Mark | undefined => {
+    if (!isTrimmed) return undefined;
+    const granted = may.withheld?.granted;
+    const isByRegion = granted !== undefined && !endpoint.rule.show(part, granted).isTrimmed;
+    if (isByRegion) return { isTrimmed, isByRegion };
+    return isTold(may) ? { isTrimmed } : undefined;
+  };
+  const marked = (mark: Mark | undefined): AnswerMetadata =>
+    mark === undefined ? metadata : { ...metadata, ...mark };
   if (!isList(value)) {
     const shown = show(value);
-    return Answer.ofValue(endpoint, shown.value, marked(isReported(shown)));
+    return Answer.ofValue(endpoint, shown.value, marked(markOf(value, shown)));
   }
   const { turns, partWeightMax } = parts;
   const rest = new ListParts(value, partWeightMax);
   const first = rest.take();
   const shown = show(first);
-  const isTrimmed = isReported(shown);
-  if (rest.isDone) return Answer.ofValue(endpoint, shown.value, marked(isTrimmed));
-  const hidesAny = async (): Promise<boolean> => {
+  const firstMark = markOf(first, shown);
+  if (rest.isDone) return Answer.ofValue(endpoint, shown.value, marked(firstMark));
+  const laterMark = async (): Promise<Mark | undefined> => {
+    if (!isTold(may) && may.withheld === undefined) return undefined;
     // Never search `value` itself unless it is an array: that would use up the answer.
     const copy = Array.isArray(value) ? value : again?.();
-    if (!isList(copy)) return false;
-    return await isAnyPart(new ListParts(copy, partWeightMax), turns, (part) =>
-      isReported(show(part)),
+    if (!isList(copy)) return undefined;
+    return await findMark(new ListParts(copy, partWeightMax), turns, (part) =>
+      markOf(part, show(part)),
     );
   };
-  const isMarked = isTrimmed || (isTold(may) && (await hidesAny()));
+  const mark = firstMark ?? (await laterMark());
   const list = ownLongList({
     codec: endpoint.response,
     first,
@@ -65,22 +75,22 @@ export async function showAnswer(
     show: (part) => show(part).value as readonly unknown[],
     turns,
   });
-  return Answer.ofParts(endpoint, list, marked(isMarked));
+  return Answer.ofParts(endpoint, list, marked(mark));
 }
 
-/** Whether the caller may know that items are hidden. Without tokens, only regions hide any. */
+/** Whether the caller may know that its token lacks the right on some items. */
 function isTold({ bearer, withheld }: AclPermissions): boolean {
   return bearer === undefined ? withheld !== undefined : !bearer.isAnonymous;
 }
 
-async function isAnyPart(
+async function findMark(
   list: ListParts,
   turns: Turns,
-  test: (part: readonly unknown[]) => boolean,
-): Promise<boolean> {
+  markOf: (part: readonly unknown[]) => Mark | undefined,
+): Promise<Mark | undefined> {
   for (;;) {
-    if (test(list.take())) return true;
-    if (list.isDone) return false;
+    const mark = markOf(list.take());
+    if (mark !== undefined || list.isDone) return mark;
     await turns.next();
   }
 }

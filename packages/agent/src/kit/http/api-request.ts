@@ -56,6 +56,7 @@ export class ApiRequest {
   #isDurable = false;
   #rolloutId: string | undefined;
   #isTrimmed = false;
+  #isByRegion = false;
   #freshness: Freshness | undefined;
   #route: readonly string[] = [];
 
@@ -196,8 +197,9 @@ export class ApiRequest {
     const onRollout = (id: string): void => {
       this.#rolloutId = id;
     };
-    const onTrimmed = (): void => {
+    const onTrimmed = (isByRegion: boolean): void => {
       this.#isTrimmed = true;
+      this.#isByRegion ||= isByRegion;
     };
     const onRoute = (route: readonly string[]): void => {
       this.#route = route;
@@ -254,6 +256,7 @@ export class ApiRequest {
       ...(this.#rolloutId === undefined ? {} : { 'X-Konsul-Rollout': this.#rolloutId }),
       ...(this.#route.length > 0 ? { 'X-Konsul-Route': this.#route.join(' ') } : {}),
       ...(this.#isTrimmed ? { 'X-Consul-Results-Filtered-By-ACLs': 'true' } : {}),
+      ...(this.#isByRegion ? { 'X-Konsul-Filtered-By-Region': 'true' } : {}),
     };
   }
 

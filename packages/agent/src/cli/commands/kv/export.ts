@@ -30,7 +30,7 @@ export const kvExport: CliCommand = {
     const hidden = client.hiddenPartsOf(response);
     // The client has printed the reason as a warning.
     if (hidden === 'unknown') return (await mayRead(client, prefix)) ? 0 : 1;
-    return hidden === 'some' ? 1 : 0;
+    return hidden === 'none' ? 0 : 1;
   },
 };
 

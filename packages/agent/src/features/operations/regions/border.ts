@@ -80,6 +80,7 @@ class Border implements Residency {
           return region && refusal(subjectText(demand), region);
         },
         refusalOfAll: refusal('a part of the state', first),
+        granted: may,
       },
     });
   }
@@ -98,11 +99,7 @@ class Border implements Residency {
     for (const region of this.#known.regions) {
       // A call that comes from outside carries no data of the region, so a hub passes it on.
       if (isInside(region, datacenter) || outsiderOf(region, route) !== undefined) continue;
-      const subject = subjectsOf(asked, this.#state).find(
-        (one) =>
-          this.#has(region, one) ||
-          (one.resource === 'service' && this.#standInsOf(region).has(one.name.toLowerCase())),
-      );
+      const subject = subjectsOf(asked, this.#state).find((one) => this.#keepsIn(region, one));
       if (subject === undefined) continue;
       const what = this.#has(region, subject)
         ? subjectText(subject)
@@ -117,16 +114,27 @@ class Border implements Residency {
     return withheld?.refusalOf({ resource: 'service', name: service, access: 'read' });
   }
 
-  confines(service: string, datacenter?: string): boolean {
+  confines(service: string): boolean {
+    return this.#known.regions.some((region) => this.#hasService(region, service));
+  }
+
+  forbidsFailover(name: string, datacenter: string): boolean {
+    const service = { resource: 'service', name, access: 'read' } as const;
     return this.#known.regions.some(
-      (region) =>
-        (datacenter === undefined || !isInside(region, datacenter)) &&
-        this.#hasService(region, service),
+      (region) => !isInside(region, datacenter) && this.#keepsIn(region, service),
     );
   }
 
   isOutside(datacenter: string): boolean {
     return this.#known.regions.some((region) => !isInside(region, datacenter));
+  }
+
+  /** Whether callers inside must not look for a key or a service outside. */
+  #keepsIn(region: Region, subject: AclDemand): boolean {
+    return (
+      this.#has(region, subject) ||
+      (subject.resource === 'service' && this.#standInsOf(region).has(subject.name.toLowerCase()))
+    );
   }
 
   #has(region: Region, { resource, name, isPrefix, ignoresRegions }: AclDemand): boolean {

@@ -2,11 +2,16 @@ import type { AclDemand } from '../../../request/access-rule.js';
 import type { RoutedRequest } from '../../../request/residency.js';
 import type { Codec } from '../../../store/codec.js';
 import type { State } from '../../../store/state.js';
-import { catalogRegister, catalogServiceNodes } from '../../data/catalog/endpoints.js';
+import {
+  catalogDeregister,
+  catalogRegister,
+  catalogServiceNodes,
+} from '../../data/catalog/endpoints.js';
 import { summaryInstances } from '../../data/catalog/lookup-endpoints.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import { catalogConnectNodes, healthConnectNodes } from '../../data/catalog/mesh-endpoints.js';
 import type { ServiceDefinition } from '../../data/catalog/model.js';
+import { deregistrationDemands } from '../../data/catalog/write-rights.js';
 import { healthServiceChecks, healthServiceNodes } from '../../data/health/endpoints.js';
 import { kvApply, kvGet, kvKeys, kvList } from '../../data/kv/endpoints.js';
 import { queryExecute, queryInstances } from '../../data/queries/endpoints.js';
@@ -54,6 +59,8 @@ const NAMINGS: ReadonlyMap<string, Naming> = new Map([
   names(txnRead, ofTransaction),
   names(txnApply, ofTransaction),
   names(catalogRegister, ({ service }) => ofInstance(service)),
+  // The right on the node would otherwise be enough.
+  names(catalogDeregister, (request, state) => deregistrationDemands(state, request)),
   names(catalogServiceNodes, ofService),
   names(catalogConnectNodes, ofService),
   names(healthServiceNodes, ofService),

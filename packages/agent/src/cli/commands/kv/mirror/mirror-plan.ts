@@ -32,7 +32,10 @@ export function doubtOf(answer: SourceAnswer, memory: MirrorMemory): string | un
   if (index === 0) return 'the source gives no X-Consul-Index, so it is no Consul-compatible API';
   if (!isLeaderKnown) return 'the source knows no leader';
   if (hidden === 'some') {
-    return 'access control of the source hides some of the keys from the token: give it the right to read all below the prefix, or mirror only prefixes without the keys of a region';
+    return 'access control of the source hides some of the keys from the token: give it the right to read all below the prefix';
+  }
+  if (hidden === 'region') {
+    return 'a region of the source hides some of the keys from callers outside: mirror only prefixes without its keys';
   }
   if (tree.size > 0 || memory.written.size === 0 || index > memory.index) return undefined;
   if (hidden === 'unknown') return doubtOfDeletions(answer);

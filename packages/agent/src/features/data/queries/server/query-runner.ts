@@ -123,7 +123,7 @@ export class QueryRunner {
     const residency = residencyOf(this.#options.state(), own);
     const isOpen = (other: string): boolean =>
       (neighbour === undefined || mayLearn(neighbour, other)) &&
-      !residency?.confines(query.service.service, other);
+      !residency?.forbidsFailover(query.service.service, other);
     const order = failoverOrder(failover, { own, known: known.filter(isOpen) }).filter(isOpen);
     const anywhere = { ...wanted, near: '', nearAddress: '', ownNode: '' };
     for (const [at, datacenter] of order.entries()) {

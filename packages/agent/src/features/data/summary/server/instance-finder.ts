@@ -122,13 +122,16 @@ export class InstanceFinder {
     });
   }
 
-  /** Decodes a summary. Returns nothing if it is malformed, hidden from the caller, or from outside of the service's region. */
+  /**
+   * Decodes a summary. Returns nothing if it is malformed, hidden from the caller, or from outside
+   * of the service's region.
+   */
   #placeOf(known: HeardSummary, lookup: Wanted, neighbour: string | undefined): readonly Place[] {
     const { datacenter } = known;
     const { use, holder, context } = this.#options.server;
     if (!use(reachServer).mayLearn(neighbour, datacenter)) return [];
     const residency = residencyOf(holder.state, context.config.datacenter);
-    if (residency?.confines(lookup.service, datacenter)) return [];
+    if (residency?.forbidsFailover(lookup.service, datacenter)) return [];
     const summary = serviceSummaryCodec.decode(known.body ?? NOTHING);
     if (isMalformed(summary)) return [];
     const instances = summary.instances
