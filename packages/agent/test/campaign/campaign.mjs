@@ -16,6 +16,7 @@ const USAGE = `${COMMAND} [options]
   --shape elections     three to five datacenters that elect their primary
   --workloads a,b       choose among these workloads only
   --script FILE         run a script instead of seeds
+  --seconds N           begin no further seed after this time
   --jobs N              processes; default: one for each core
   --verbose             print the agents' logs and the clients' calls
   --no-shrink           do not shrink the script of the first seed that fails
@@ -45,6 +46,7 @@ function readOptions() {
     from: text('1'),
     shape: text('small'),
     jobs: text(String(availableParallelism())),
+    seconds: text('999999999'),
     workloads: text(),
     script: text(),
     verbose: flag,
@@ -61,10 +63,11 @@ function readOptions() {
 }
 
 const values = readOptions();
-const [seedCount, firstSeed, jobCount] = ['seeds', 'from', 'jobs'].map((name) =>
-  /^[1-9]\d{0,8}$/.test(values[name])
-    ? Number(values[name])
-    : refuse(`--${name} must be a whole number above 0, not ${values[name]}`),
+const [seedCount, firstSeed, jobCount, seconds] = ['seeds', 'from', 'jobs', 'seconds'].map(
+  (name) =>
+    /^[1-9]\d{0,8}$/.test(values[name])
+      ? Number(values[name])
+      : refuse(`--${name} must be a whole number above 0, not ${values[name]}`),
 );
 const { shape } = values;
 if (!['small', 'large', 'elections'].includes(shape))
@@ -154,10 +157,12 @@ async function runCampaign() {
   const totals = {};
   const failures = [];
   let cpuSeconds = 0;
+  let runCount = 0;
   const onResult = (result, job) => {
     for (const [name, count] of Object.entries(result.counts))
       totals[name] = (totals[name] ?? 0) + count;
     cpuSeconds += result.cpuSeconds;
+    runCount += 1;
     const name = values.script ?? `seed ${job.seed}`;
     const cost = `${(result.virtualMs / 1000).toFixed(0)} virtual s, ${result.cpuSeconds.toFixed(1)} CPU s`;
     console.log(
@@ -173,13 +178,16 @@ async function runCampaign() {
   await runAll(
     program,
     jobs.map((job) => ({ ...job, isVerbose: values.verbose })),
-    onResult,
+    (result, job) => {
+      onResult(result, job);
+      return process.uptime() > seconds;
+    },
   );
   for (const name of Object.keys(totals).sort())
     console.log(`${String(totals[name]).padStart(7)}  ${name}`);
-  const each = (cpuSeconds / jobs.length).toFixed(1);
+  const each = (cpuSeconds / runCount).toFixed(1);
   console.log(
-    `${jobs.length - failures.length} of ${jobs.length} runs keep all promises; ${each} CPU s each`,
+    `${runCount - failures.length} of ${runCount} runs keep all promises; ${each} CPU s each`,
   );
   const [first] = failures;
   if (first?.script !== undefined && !values['no-shrink']) {

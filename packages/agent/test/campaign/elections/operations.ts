@@ -79,7 +79,9 @@ export async function empty(
   return violation ?? true;
 }
 
+/** Leaves the file that marks a data directory, since a virtual disk cannot remove directories. */
 async function erase(disk: VirtualDisk, path: string): Promise<void> {
+  if (path.endsWith('/konsul.json')) return;
   const names = await disk.list(path);
   for (const name of names) await erase(disk, `${path}/${name}`);
   await (names.length === 0 ? disk.remove(path) : disk.syncDirectory(path));
@@ -120,10 +122,10 @@ export async function disable(
   const servers = federation.namesIn(datacenter).map((name) => federation.agent(name));
   const reloads = servers.map(async ({ running }) => {
     if (running === undefined) return false;
-    const { config } = running;
+    const config = { ...running.config };
     const globalData = { ...config.globalData, automaticFailover: false, witness: false };
     // A reload never ends if its server crashes. The server then starts with the setting.
-    void running.reload({ ...config, globalData });
+    void running.reload({ ...config, globalData, settings: { ...config.settings, globalData } });
     await context.sleep(durationMs);
     if (servers.some((server) => server.running === running)) void running.reload(config);
     return true;
