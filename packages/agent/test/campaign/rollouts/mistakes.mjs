@@ -31,16 +31,12 @@ export const rolloutMistakes = [
   },
   {
     name: 'critical checks are ignored',
-    ...edit(
-      'governance/rollouts/damage.ts',
-      'return { certain: describeCheck(check), suspects };',
-      'continue;',
-    ),
+    ...edit('governance/rollouts/damage.ts', 'return { certain: text, suspects };', 'continue;'),
     breaks: 'rollouts, rule 3:',
   },
   {
     name: 'vanished services are ignored',
-    ...edit('governance/rollouts/damage.ts', 'certain: lost &&', 'certain: undefined &&'),
+    ...edit('governance/rollouts/damage.ts', 'certain: subject &&', 'certain: undefined &&'),
     breaks: 'rollouts, rule 3:',
   },
   {
