@@ -294,7 +294,7 @@ test('one token cannot use up the rollouts of all, or read an entry by another s
   }));
 
 test('a start, an abort and a prefix say when their write has not reached the caller yet', () =>
-  play(async ({ dc2, stallDisk }) => {
+  play(async ({ dc2, sleep, stallDisk }) => {
     const schedule = { Waves: ['dc1'], ...LONG };
     const pendingOf = async (path: string, body?: object): Promise<unknown> => {
       const { status, headers } = await dc2.request('PUT', path, body);
@@ -303,11 +303,12 @@ test('a start, an abort and a prefix say when their write has not reached the ca
     expect(await pendingOf('/v1/rollout', { ID: 'r', Changes: NEW, ...schedule })).toBeUndefined();
     stallDisk(dc2);
     const other = { ID: 'other', Changes: keys({ 'global/b': 'new' }), ...schedule };
-    expect([
-      await pendingOf('/v1/rollout', other),
-      await pendingOf('/v1/rollout/other/abort'),
-      await pendingOf('/v1/rollout-prefix/global/c', schedule),
-    ]).toEqual(['pending', 'pending', 'pending']);
+    // The requests overlap, since a leader whose disk stalls steps down after two seconds.
+    const start = pendingOf('/v1/rollout', other);
+    await sleep(500);
+    const abort = pendingOf('/v1/rollout/other/abort');
+    const prefix = pendingOf('/v1/rollout-prefix/global/c', schedule);
+    expect(await Promise.all([start, abort, prefix])).toEqual(['pending', 'pending', 'pending']);
   }, TWO));
 
 test('an abort without a primary says that the rollout goes back by itself', () =>
