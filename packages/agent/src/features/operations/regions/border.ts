@@ -35,11 +35,16 @@ interface Known {
   readonly standIns: Map<Region, ReadonlySet<string>>;
 }
 
+/** Stands for a table that was never written, for which `treeOf` makes a new tree each time. */
+const NO_TREE = {};
 const knownByEntries = new WeakMap<object, Known>();
 
 /** The border of the regions that a datacenter enforces. Undefined if there are none. */
 export function borderOf(state: State, datacenter: string): Residency | undefined {
-  const [entries, pins] = [treeOf(state, configTable), treeOf(state, pinTable)];
+  const [entries, pins] = [
+    state.trees[configTable.name] ?? NO_TREE,
+    state.trees[pinTable.name] ?? NO_TREE,
+  ];
   let known = knownByEntries.get(entries);
   if (known?.pins !== pins || known.datacenter !== datacenter) {
     known = { pins, datacenter, regions: enforcedRegions(state, datacenter), standIns: new Map() };
