@@ -153,6 +153,35 @@ test('a standby reports no leader once all voters are lost', () =>
     },
   ));
 
+test('the writes that only standbys hold survive a recovery by their snapshot', () =>
+  withServers(
+    (number) =>
+      `autopilot { redundancy_zone_tag = "zone" }\nnode_meta { zone = "${zoneOf(number)}" }`,
+    async (servers, { federation }) => {
+      const { world } = federation;
+      const state = await servers.reachZones(/^abc$/);
+      const [survivor = 0] = numbersOf(state).filter((number) => number !== leaderOf(state));
+      const lost = numbersOf(state).filter((number) => number !== survivor);
+      const standbys = [1, 2, 3, 4, 5, 6].filter((number) => !numbersOf(state).includes(number));
+      world.block(lost.map(nameOf), [nameOf(survivor)]);
+      for (const key of 'abcde') await servers.at(leaderOf(state)).ok(`PUT kv/late/${key}`, 'x');
+      await federation.sleep(500);
+      servers.crash(...lost);
+      await federation.sleep(20_000);
+      const backup = await servers.at(standbys[0] ?? 0).ask('GET snapshot?stale');
+      const plan = await servers.at(survivor).ok<api.RaftRecoveryPlan>('GET operator/raft/recover');
+      expect(plan.AliveWithoutVote?.map(({ Node }) => numberOf(Node))).toEqual(standbys);
+      await servers.at(survivor).ok('PUT operator/raft/recover');
+      await federation.sleep(10_000);
+      expect(await servers.at(survivor).key('late/e')).toBeUndefined();
+      expect((await servers.at(standbys[0] ?? 0).ask('GET status/ready')).text).toMatch(
+        /^Not ready/,
+      );
+      await servers.at(survivor).ok('PUT snapshot', backup.bytes);
+      await servers.at(survivor).ok('GET kv/late/e');
+    },
+  ));
+
 test('zones that are set while the servers run follow a reload, and end with their tag', () =>
   withServers(
     (number) => (number === 6 ? '' : `node_meta { zone = "${zoneOf(number)}" }`),

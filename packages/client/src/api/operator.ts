@@ -34,6 +34,8 @@ export interface RaftRecoveryPlan {
   readonly UncertainEntries: number;
   readonly Lost: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
   readonly Alive: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
+  /** Standbys and read replicas, whose logs may be longer. Older servers leave this field out. */
+  readonly AliveWithoutVote?: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
   /** Why a recovery would be refused; empty if it is possible. */
   readonly Refusal: string;
 }

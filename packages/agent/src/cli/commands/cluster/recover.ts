@@ -48,6 +48,7 @@ function wordsOf(plan: api.RaftRecoveryPlan): readonly string[] {
   const namesOf = (servers: api.RaftRecoveryPlan['Lost']): string =>
     servers.map((server) => `${server.Node} (${server.Address})`).join(', ');
   const alive = namesOf(plan.Alive);
+  const withoutVote = namesOf(plan.AliveWithoutVote ?? []);
   const uncertain = plan.UncertainEntries;
   return [
     `This server goes on alone, from entry ${plan.LastIndex} of its log. It restarts in place; connections to it end.`,
@@ -63,6 +64,11 @@ function wordsOf(plan: api.RaftRecoveryPlan): readonly string[] {
       ? []
       : [
           `Alive too: ${alive}. Recover one server only, the one with the highest last_log_index ("info"); the others join it.`,
+        ]),
+    ...(withoutVote === ''
+      ? []
+      : [
+          `Alive without a vote: ${withoutVote}. One whose commit_index ("info") is above ${plan.LastIndex} has writes that this server lacks, and cannot follow it. Run "snapshot save -stale" there first. After the recovery, restore that file, and start each such server with an empty data directory.`,
         ]),
   ];
 }

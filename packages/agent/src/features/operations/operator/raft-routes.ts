@@ -143,6 +143,7 @@ function recoveryView(plan: RecoveryPlan): api.RaftRecoveryPlan {
     UncertainEntries: plan.uncertainCount,
     Lost: plan.lost.map(serverView),
     Alive: plan.alive.map(serverView),
+    AliveWithoutVote: plan.aliveWithoutVote.map(serverView),
     Refusal: plan.refusal,
   };
 }

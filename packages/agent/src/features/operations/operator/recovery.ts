@@ -1,4 +1,4 @@
-/** A voter of a Raft group that has lost its quorum. */
+/** A server of a Raft group that has lost its quorum. */
 export interface RecoveryServer {
   readonly id: string;
   readonly address: string;
@@ -26,6 +26,8 @@ export interface RecoveryPlan {
    * server.
    */
   readonly alive: readonly RecoveryServer[];
+  /** Live standbys and read replicas. They may hold committed entries that this server lacks. */
+  readonly aliveWithoutVote: readonly RecoveryServer[];
   /** Why the recovery is refused; empty: it is possible. */
   readonly refusal: string;
 }

@@ -28,6 +28,7 @@ test('after the loss of a quorum, a surviving server names the lost servers and 
       { id: 'c', address: 'c:8300', node: '(unknown)', isAlive: false },
     ],
     alive: [],
+    aliveWithoutVote: [],
     refusal: '',
   });
 });

@@ -28,19 +28,25 @@ export function planRecovery(situation: RecoverySituation): RecoveryPlan {
   const byId = new Map(
     withoutFormerNames(members).map((member) => [decodeServerTags(member.tags)?.id, member]),
   );
-  const servers = configuration.voters.map(({ id, address }): RecoveryServer => {
+  const describe = ({ id, address }: ServerAddress): RecoveryServer => {
     const member = byId.get(id);
     const isAlive = id === ownId || member?.status === 'alive';
     return { id, address, node: member?.name ?? '(unknown)', isAlive };
-  });
-  const others = servers
-    .filter(({ id }) => id !== ownId)
-    .sort((one, other) => (one.address < other.address ? -1 : 1));
+  };
+  const othersOf = (all: readonly RecoveryServer[]): readonly RecoveryServer[] =>
+    all
+      .filter(({ id }) => id !== ownId)
+      .sort((one, other) => (one.address < other.address ? -1 : 1));
+  const servers = configuration.voters.map(describe);
+  const others = othersOf(servers);
   return {
     lastIndex,
     uncertainCount: Math.max(0, lastIndex - commitIndex),
     lost: others.filter(({ isAlive }) => !isAlive),
     alive: others.filter(({ isAlive }) => isAlive),
+    aliveWithoutVote: othersOf(configuration.learners.map(describe)).filter(
+      ({ isAlive }) => isAlive,
+    ),
     refusal: refusalOf(situation, servers),
   };
 }
