@@ -12,6 +12,7 @@ const benches = {
   replicator: 'replicator/run.mjs',
   traffic: 'traffic/run.mjs',
   agent: 'agent/speed.mjs',
+  consul: 'agent/consul.mjs',
   calls: 'agent/calls.mjs',
   kv: 'agent/kv.mjs',
   dns: 'agent/dns.mjs',
@@ -33,4 +34,7 @@ if (file === undefined || !isBuilt) {
   );
   process.exit(1);
 }
-await import(new URL(file, import.meta.url).href);
+const url = new URL(file, import.meta.url);
+// A bench may start itself again, in a network of its own.
+process.argv[1] = fileURLToPath(url);
+await import(url.href);

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { useOf } from '../harness/machine.mjs';
+import { nodeCommand } from '../harness/paths.mjs';
 import { requestJson } from './http-connection.mjs';
 
 const HOST = '127.0.0.1';
@@ -12,10 +12,10 @@ const POLL_INTERVAL_MS = 100;
 const PORTS_PER_AGENT = 10;
 const LOG_CHARACTERS_MAX = 2_000;
 
-/** The command that starts our own agent, without arguments. */
-export function ownAgentCommand() {
-  const bin = new URL('../../packages/agent/bin/konsul.mjs', import.meta.url);
-  return `${process.execPath} ${fileURLToPath(bin)}`;
+/** The command that starts our own agent, without arguments. `withProfiles` needs `isProfiled`. */
+export function ownAgentCommand({ isProfiled = false } = {}) {
+  const flags = isProfiled ? ['--import', new URL('speed/profiler.mjs', import.meta.url).href] : [];
+  return nodeCommand('../../packages/agent/bin/konsul.mjs', import.meta.url, flags);
 }
 
 /**
@@ -55,6 +55,10 @@ export class AgentCluster {
 
   dns(number) {
     return { host: HOST, port: this.#ports(number).dns };
+  }
+
+  pid(number) {
+    return this.#children.get(number).pid;
   }
 
   /** Starts all agents. Resolves when they have a leader and accept writes. */
@@ -149,6 +153,7 @@ export class AgentCluster {
       bind_addr: HOST,
       client_addr: HOST,
       log_level: 'ERROR',
+      disable_update_check: true,
       retry_join: this.numbers.map((peer) => `${HOST}:${this.#ports(peer).serf_lan}`),
       performance: { raft_multiplier: 1 },
       limits: { http_max_conns_per_client: 2_000 },

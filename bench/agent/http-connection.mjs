@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 const CRLF = '\r\n';
 const HEAD_END = Buffer.from(CRLF + CRLF);
 const CHUNKS_END = Buffer.from(`0${CRLF}${CRLF}`);
+const CHUNKED = /^transfer-encoding: *chunked/im;
 const EMPTY = Buffer.alloc(0);
 
 /**
@@ -70,16 +71,27 @@ export class HttpConnection {
 function bodyOf(head, bytes) {
   const length = /^content-length: *(\d+)/im.exec(head)?.[1];
   if (length !== undefined) return bytes.length >= Number(length) ? bytes : undefined;
-  if (!/^transfer-encoding: *chunked/im.test(head)) return bytes;
+  if (!CHUNKED.test(head)) return bytes;
   return bytes.subarray(-CHUNKS_END.length).equals(CHUNKS_END) ? bytes : undefined;
+}
+
+function withoutChunkHeaders(body) {
+  const chunks = [];
+  for (let at = 0; at < body.length; ) {
+    const from = body.indexOf(CRLF, at) + CRLF.length;
+    const to = from + Number.parseInt(body.toString('latin1', at, from), 16);
+    chunks.push(body.subarray(from, to));
+    at = to + CRLF.length;
+  }
+  return Buffer.concat(chunks);
 }
 
 /**
  * Sends a request that must succeed.
  *
- * @returns the parsed JSON of the answer.
+ * @returns the text of the answer.
  */
-export async function requestJson(endpoint, method, path, body) {
+export async function requestOk(endpoint, method, path, body) {
   const connection = new HttpConnection(endpoint);
   try {
     const bytes = body === undefined ? EMPTY : Buffer.from(body);
@@ -87,9 +99,14 @@ export async function requestJson(endpoint, method, path, body) {
     if (answer.status !== 200) {
       throw new Error(`${method} ${path}: ${answer.status} ${answer.body}`);
     }
-    const text = answer.body.toString();
-    return text === '' ? undefined : JSON.parse(text);
+    return String(CHUNKED.test(answer.head) ? withoutChunkHeaders(answer.body) : answer.body);
   } finally {
     connection.close();
   }
+}
+
+/** Like `requestOk`, but returns the parsed JSON of the answer. */
+export async function requestJson(endpoint, method, path, body) {
+  const text = await requestOk(endpoint, method, path, body);
+  return text === '' ? undefined : JSON.parse(text);
 }

@@ -24,15 +24,17 @@ const PACKAGES = {
 const INSTALLERS = ['micromamba', 'mamba', 'conda'];
 const INSTALL_MS_MAX = 600_000;
 
-const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'konsul/programs');
+const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'konsul/programs');
 
 /** @returns the reason why the package is missing, or undefined once it is installed. */
 function install(name, folder) {
   const words = ['create', '-q', '-y', '-p', folder, '--override-channels', '-c', 'conda-forge'];
   for (const installer of INSTALLERS) {
-    const options = { encoding: 'utf8', timeout: INSTALL_MS_MAX };
-    const { status, error, stderr } = spawnSync(installer, [...words, name], options);
-    if (error?.code === 'ENOENT') continue;
+    const { status, error, stderr } = spawnSync(installer, [...words, name], {
+      encoding: 'utf8',
+      timeout: INSTALL_MS_MAX,
+    });
+    if (error !== undefined && 'code' in error && error.code === 'ENOENT') continue;
     if (status === 0) return undefined;
     rmSync(folder, { recursive: true, force: true });
     return `${installer} failed: ${error?.message ?? stderr.trim().split('\n').at(-1)}`;

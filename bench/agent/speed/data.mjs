@@ -68,16 +68,20 @@ function* operations() {
   }
 }
 
+export async function writeData(endpoint) {
+  const left = [...operations()];
+  while (left.length > 0) {
+    const body = JSON.stringify(left.splice(0, OPERATIONS_PER_TRANSACTION));
+    await requestJson(endpoint, 'PUT', '/v1/txn', body);
+  }
+}
+
 /** Runs `use` with agents that hold the data. `shape` has further options of the cluster. */
 export function withData({ port }, shape, use) {
   const options = { command: ownAgentCommand(), basePort: port, size: 1, ...shape };
   return withDirectory((directory) =>
     withCluster({ ...options, directory }, async (cluster) => {
-      const left = [...operations()];
-      while (left.length > 0) {
-        const body = JSON.stringify(left.splice(0, OPERATIONS_PER_TRANSACTION));
-        await requestJson(cluster.http(0), 'PUT', '/v1/txn', body);
-      }
+      await writeData(cluster.http(0));
       return await use(cluster, directory);
     }),
   );

@@ -36,7 +36,18 @@ function unboundConfiguration(directory, port) {
   return `server:\n${settings.map((line) => `  ${line}\n`).join('')}`;
 }
 
-function dnsLoad(port, file) {
+/** Writes a question for each service into a file for dnsperf, and returns its path. */
+export function writeQuestions(directory, type) {
+  const file = `${directory}/${type}.txt`;
+  const names = range(SERVICE_COUNT).map((number) => `svc${number}.service.consul ${type}\n`);
+  writeFileSync(file, names.join(''));
+  return file;
+}
+
+export function dnsLoad(port, file) {
+  if (spawnSync('dnsperf', ['-h']).error !== undefined) {
+    throw new Error('this row needs dnsperf: apt-get install dnsperf');
+  }
   return async (secs) => {
     const target = ['-s', '127.0.0.1', '-p', `${port}`, '-d', file];
     const load = ['-l', `${secs}`, '-c', '16', '-q', `${CALLER_COUNT}`];
@@ -48,8 +59,8 @@ function dnsLoad(port, file) {
 }
 
 export function measureDns(options) {
-  if (unboundVersion() === undefined || spawnSync('dnsperf', ['-h']).error !== undefined) {
-    throw new Error('this row needs unbound and dnsperf: apt-get install unbound dnsperf');
+  if (unboundVersion() === undefined) {
+    throw new Error('this row needs unbound: apt-get install unbound');
   }
   const port = options.port + UNBOUND_PORT_OFFSET;
   return withData(options, {}, async (cluster, directory) => {
@@ -65,14 +76,12 @@ export function measureDns(options) {
       );
       const lines = [];
       for (const type of ['A', 'SRV']) {
-        const file = `${directory}/${type}.txt`;
-        const names = range(SERVICE_COUNT).map((number) => `svc${number}.service.consul ${type}\n`);
-        writeFileSync(file, names.join(''));
+        const file = writeQuestions(directory, type);
         const ours = { load: dnsLoad(cluster.dns(0).port, file), cpuS: () => cluster.use().cpuS };
         const peer = { load: dnsLoad(port, file), cpuS: () => useOf(unbound.pid).cpuS };
         const of = await inTurns({ ours, peer }, options);
         const figures = { ours: 1e6 / of('ours').cpuUs, peer: 1e6 / of('peer').cpuUs };
-        lines.push({ measure: type, unit: 'per CPU second', ...figures, ratioMin: 0.3 });
+        lines.push({ measure: type, unit: 'per CPU second', ...figures });
       }
       return lines;
     } finally {

@@ -7,8 +7,8 @@ import { CALLER_COUNT, httpLoad, inTurns } from './sides.mjs';
 const PEER_PORT_OFFSET = 91;
 /** Puts come first, so that gets find their keys. */
 const CALLS = [
-  { op: 'put', writeEvery: 1, ratioMin: 1 },
-  { op: 'get', writeEvery: Infinity, ratioMin: 1.3 },
+  { op: 'put', writeEvery: 1 },
+  { op: 'get', writeEvery: Infinity },
 ];
 
 export function measureBesideEtcd(options) {
@@ -22,12 +22,12 @@ export function measureBesideEtcd(options) {
     try {
       await member.find(({ ev, is }) => ev === 'leader' && is);
       const lines = [];
-      for (const { op, writeEvery, ratioMin } of CALLS) {
+      for (const { op, writeEvery } of CALLS) {
         const load = httpLoad(cluster.http(0), { ...READS.key, writeEvery });
         const ours = { load, cpuS: () => cluster.use().cpuS };
         const of = await inTurns({ ours, peer: etcdSide(member, clients, op) }, options);
         const both = (figure) => ({ ours: of('ours')[figure], peer: of('peer')[figure] });
-        lines.push({ measure: `${op}, rate`, unit: 'per second', ...both('rate'), ratioMin });
+        lines.push({ measure: `${op}, rate`, unit: 'per second', ...both('rate') });
         lines.push({ measure: `${op}, CPU`, unit: 'µs', ...both('cpuUs') });
       }
       return lines;

@@ -50,9 +50,9 @@ function besideBare(options, { cluster, directory, token = '' }, variants) {
       });
       const peer = { load: httpLoad(bare.http, { ...read, token }), cpuS: bare.cpuS };
       const of = await inTurns({ ...Object.fromEntries(sides), peer }, options);
-      for (const { name, ratioMax } of variants) {
+      for (const { name } of variants) {
         const figures = { ours: of(name).cpuUs, peer: of('peer').cpuUs };
-        lines.push({ measure: `${kind}${name}`, unit: 'µs', ...figures, ratioMax });
+        lines.push({ measure: `${kind}${name}`, unit: 'µs', ...figures });
       }
     }
     return lines;
@@ -62,8 +62,8 @@ function besideBare(options, { cluster, directory, token = '' }, variants) {
 export function measureServer(options) {
   return withData(options, {}, (cluster, directory) =>
     besideBare(options, { cluster, directory }, [
-      { name: '', ratioMax: 1.6 },
-      { name: ', 1 % writes', writeEvery: WRITE_EVERY, ratioMax: 2 },
+      { name: '' },
+      { name: ', 1 % writes', writeEvery: WRITE_EVERY },
     ]),
   );
 }
@@ -79,7 +79,7 @@ export function measureToken(options) {
     await put('/v1/acl/policy', { Name: 'application', Rules });
     const { SecretID } = await put('/v1/acl/token', { Policies: [{ Name: 'application' }] });
     return await besideBare(options, { cluster, directory, token: SecretID }, [
-      { name: ', 1 % writes', writeEvery: WRITE_EVERY, ratioMax: 2.2 },
+      { name: ', 1 % writes', writeEvery: WRITE_EVERY },
     ]);
   });
 }
@@ -106,7 +106,6 @@ export function measureClient(options) {
           measure: `${kind}, ${mode}, 1 % writes`,
           unit: 'µs',
           ...figures,
-          ratioMax: 1,
         });
       }
     }

@@ -45,18 +45,26 @@ export function httpLoad(endpoint, { paths, change, writeEvery = Infinity, token
 }
 
 /**
- * Warms up each side, and then runs their loads `rounds` times in turns.
+ * Warms up each side for at most `warm` seconds, and then runs their loads `rounds` times in turns.
+ * `around` gets the function that runs these rounds, and must call it.
  *
  * @param {Record<string, { load: (secs: number) => Promise<number>, cpuS: () => number }>} sides
  * @returns a function that gives the medians of a side: its CPU microseconds per request and its requests per second.
  */
-export async function inTurns(sides, { rounds, secs }) {
-  const samples = [];
+export async function inTurns(sides, options) {
+  const { warm = WARM_UP_S_MAX, around = (run) => run() } = options;
   for (const { load } of Object.values(sides)) {
     let count = 0;
-    for (let left = WARM_UP_S_MAX; left > 0 && count < WARM_UP_COUNT; left -= 1)
-      count += await load(1);
+    for (let left = warm; left > 0 && count < WARM_UP_COUNT; left -= 1) count += await load(1);
   }
+  const samples = await around(() => takeSamples(sides, options));
+  const medianOf = (name, figure) =>
+    median(samples.filter((sample) => sample.name === name).map((sample) => sample[figure]));
+  return (name) => ({ cpuUs: medianOf(name, 'cpuUs'), rate: medianOf(name, 'rate') });
+}
+
+async function takeSamples(sides, { rounds, secs }) {
+  const samples = [];
   for (const round of range(rounds)) {
     const order = Object.entries(sides);
     for (const [name, { load, cpuS }] of round % 2 === 0 ? order : order.reverse()) {
@@ -66,7 +74,5 @@ export async function inTurns(sides, { rounds, secs }) {
       samples.push({ name, rate, cpuUs: ((cpuS() - beforeS) * 1e6) / count });
     }
   }
-  const medianOf = (name, figure) =>
-    median(samples.filter((sample) => sample.name === name).map((sample) => sample[figure]));
-  return (name) => ({ cpuUs: medianOf(name, 'cpuUs'), rate: medianOf(name, 'rate') });
+  return samples;
 }

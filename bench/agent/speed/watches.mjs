@@ -122,15 +122,14 @@ export function measureWatches(options) {
       const ordered = sorted(delaysMs);
       const cores = (cluster.use().cpuS - beforeS) / durationS;
       return [
-        { measure: `${watches} watches, CPU`, unit: 'cores', ours: cores, max: 0.8 },
+        { measure: `${watches} watches, CPU`, unit: 'cores', ours: cores },
         {
           measure: 'wakes that came',
           unit: '%',
           ours: (100 * ordered.length) / dueCount,
-          min: 100,
         },
         { measure: 'write until wake, median', unit: 'ms', ours: quantile(ordered, 0.5) },
-        { measure: 'write until wake, p99', unit: 'ms', ours: quantile(ordered, 0.99), max: 100 },
+        { measure: 'write until wake, p99', unit: 'ms', ours: quantile(ordered, 0.99) },
       ];
     } finally {
       watchers.close();

@@ -1,0 +1,52 @@
+-- The requests of the bench `consul`, and the check of each response, for wrk; see wrk-load.mjs.
+local method, path, body, first, choices, asks, mark, markCount
+local sent = 0
+-- Globals, because `done` runs in another Lua state and reads them through the thread.
+right, wrong, example = 0, 0, ""
+
+-- A repeated question comes this many questions later, when its first answer has arrived.
+local REPEAT_DISTANCE = 200
+
+function init(args)
+  method, path, body, mark = args[1], args[2], args[3], args[4]
+  markCount, first, choices, asks = tonumber(args[5]), tonumber(args[6]), tonumber(args[7]), tonumber(args[8])
+end
+
+local function filled(template, number)
+  return (template:gsub("{(%a+)}", { new = first + number, choice = number % choices }))
+end
+
+function request()
+  local number = math.floor(sent / asks) + (asks - 1 - sent % asks) * REPEAT_DISTANCE
+  sent = sent + 1
+  return wrk.format(method, filled(path, number), {}, body ~= "" and filled(body, number) or nil)
+end
+
+local function countOfMarks(text)
+  local count, at = 0, text:find(mark, 1, true)
+  while at do
+    count, at = count + 1, text:find(mark, at + 1, true)
+  end
+  return count
+end
+
+function response(status, _, text)
+  if status == 200 and countOfMarks(text) == markCount then
+    right = right + 1
+  else
+    wrong, example = wrong + 1, status .. " " .. text:sub(1, 300)
+  end
+end
+
+local loader
+
+function setup(thread)
+  loader = thread
+end
+
+function done(summary)
+  local errors = summary.errors
+  local failed = loader:get("wrong") + errors.connect + errors.read + errors.write + errors.timeout
+  local busy = os.clock() * 1e6 / summary.duration
+  print(string.format("result %d %d %f %s", loader:get("right"), failed, busy, loader:get("example")))
+end

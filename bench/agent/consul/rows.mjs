@@ -1,0 +1,22 @@
+import {
+  measureDns,
+  measureNew,
+  measureNewAtClient,
+  measurePut,
+  measureRegistration,
+  measureRepeated,
+  measureTwice,
+  measureUnfiltered,
+} from './requests.mjs';
+
+/** The rows of the bench `consul`, by the names that `--rows` accepts; see `runRows`. */
+export const ROWS = {
+  uncached: { measure: measureNew },
+  unfiltered: { measure: measureUnfiltered },
+  twice: { measure: measureTwice },
+  repeated: { measure: measureRepeated },
+  client: { measure: measureNewAtClient },
+  put: { measure: measurePut },
+  register: { measure: measureRegistration },
+  dns: { measure: measureDns },
+};
