@@ -63,7 +63,9 @@ test('counting the instances on a node with many failing checks takes linear wor
   const checks = ids.map((id) => checkWith({ checkId: `disk-${id}`, status: 'warning' }));
   log.apply({ ...register, checks });
   const visits = countVisitedRows(() => {
-    expect(countServices(log.state, ignoredWatches).value).toMatchObject([{ warning: COUNT }]);
+    expect(allOf(countServices(log.state, ignoredWatches).value)).toMatchObject([
+      { warning: COUNT },
+    ]);
   });
   expect(visits).toBeLessThan(VISITS_MAX);
 });

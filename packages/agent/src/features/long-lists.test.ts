@@ -3,6 +3,7 @@ import { encodeCommand } from '../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../test/support/definitions.js';
 import { ListParts } from '../request/long-answer.js';
 import type { Filtered } from '../store/filtered.js';
+import type { RadixNode } from '../store/radix-node.js';
 import type { RadixTree } from '../store/radix-tree.js';
 import { emptyState, type State } from '../store/state.js';
 import { ignoredWatches } from '../store/watch-set.js';
@@ -41,7 +42,7 @@ function filledState(): State {
         node: { ...bare, node: 'crowded' },
         skipNodeUpdate: true,
         service: serviceWith({ id: `own-${at}`, service: 'own' }),
-        checks: [checkWith({ checkId: `own-${at}`, serviceId: `own-${at}` })],
+        checks: [checkWith({ checkId: `own-${at}`, serviceId: `own-${at}`, status: 'warning' })],
       },
       { type: 'kv-set', key: `app/${at}`, value: new Uint8Array(1), flags: 0n },
       {
@@ -65,6 +66,15 @@ function filledState(): State {
 
 let lookedAt = 0;
 
+/** A copy of a subtree that counts the visits to its leaves. */
+function countingNode(node: RadixNode<unknown>): RadixNode<unknown> {
+  const get = (): readonly RadixNode<unknown>[] => {
+    if (node.entry !== undefined) lookedAt += 1;
+    return node.children.map(countingNode);
+  };
+  return Object.create(node, { children: { get } }) as RadixNode<unknown>;
+}
+
 /** A copy of a tree that counts the entries that are read. */
 function counting(tree: RadixTree<unknown>): RadixTree<unknown> {
   const count = function* (entries: ReturnType<typeof tree.entries>): typeof entries {
@@ -73,11 +83,12 @@ function counting(tree: RadixTree<unknown>): RadixTree<unknown> {
       yield entry;
     }
   };
-  return Object.assign(Object.create(tree), {
+  return Object.assign(Object.create(tree, { root: { get: () => countingNode(tree.root) } }), {
     get: (key: string) => tree.get(key),
     getWatched: (key: string) => tree.get(key),
     entries: (prefix?: string) => count(tree.entries(prefix)),
     entriesWatched: (prefix: string) => count(tree.entries(prefix)),
+    count: (prefix: string) => tree.count(prefix),
     newestIndex: (prefix?: string) => tree.newestIndex(prefix),
   }) as RadixTree<unknown>;
 }
@@ -114,6 +125,7 @@ test.each([
   ['Health.ChecksInState', { ...none, name: 'passing' }, 0],
   // The node with many services is split into three parts, so it counts three times.
   ['Internal.NodeDump', near, NODE_COUNT + 3],
+  ['Ui.Services', {}, 2],
   ['Coordinate.ListNodes', {}, NODE_COUNT],
 ])('%s %j looks at few entries in a turn of the event loop', (name, request, count) => {
   const { found, entriesMax } = goThrough(name, request);

@@ -33,6 +33,11 @@ export class RadixTree<Value> {
     this.#root = root;
   }
 
+  /** For caches that recognise unchanged subtrees by the identity of their nodes. */
+  get root(): RadixNode<Value> {
+    return this.#root;
+  }
+
   /** Returns the value of a key. */
   get(key: ByteString): Value | undefined {
     return findEntry(this.#root, key)?.value;

@@ -51,7 +51,7 @@ import { portsProblem } from './named-ports.js';
 import { sortByDistance } from './node-order.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
-import { listServices, type ServiceTags, visibleTags } from './service-tags.js';
+import { listServices, type ServiceTags, tagFilterOf } from './service-tags.js';
 import { instancesOfService, type ServiceInstance, servicesOfNode } from './services.js';
 import { deregistrationDemands, registrationDemands } from './write-rights.js';
 
@@ -95,7 +95,7 @@ export const catalogListServices: ReadEndpoint<
     authorise: () => undefined,
     show(services, may) {
       const readable = services.filter(({ service }) => may(serviceRead(service)));
-      const value = readable.map((one) => visibleTags(one, may));
+      const value = readable.map(tagFilterOf(may));
       const isWhole = services.every(({ tags }, at) => value[at]?.tags.length === tags.length);
       return { value, isTrimmed: !isWhole };
     },

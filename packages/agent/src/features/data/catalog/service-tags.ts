@@ -1,97 +1,135 @@
 import type { AclPermissions } from '../../../request/access-rule.js';
-import { tableKey } from '../../../store/byte-string.js';
+import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import { SubtreeDigests } from '../../../store/subtree-digests.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { CatalogNode, NodeService } from './model.js';
 import { nodeTable, serviceTable } from './table.js';
+
+/** The tags of an instance, and the node whose readers may see them. */
+export type TaggedInstance = Pick<NodeService, 'node' | 'tags'>;
 
 /** A service, with the sorted tags of all its instances. */
 export interface ServiceTags {
   readonly service: string;
   readonly tags: readonly string[];
-  /** The nodes whose instances have a tag. Only present on the server that has read the list. */
-  nodesWith?(tag: string): readonly string[];
+  /** The instances that have the tags. Only present on the server that has read the list. */
+  instances?(): Iterable<TaggedInstance>;
 }
 
-/** For each tag of a service, the nodes whose instances have it. */
-type NodesByTag = Map<string, string[]>;
-
-/** Leaves out the tags that only instances on nodes have which the caller may not read. */
-export function visibleTags(found: ServiceTags, may: AclPermissions): ServiceTags {
-  const mayRead = (name: string): boolean => may({ resource: 'node', name, access: 'read' });
-  const tags = found.tags.filter((tag) => found.nodesWith?.(tag).some(mayRead) ?? true);
-  return { service: found.service, tags };
+/**
+ * Returns a function that leaves out the tags of a service which only instances have whose nodes
+ * the caller may not read.
+ */
+export function tagFilterOf(may: AclPermissions): (found: ServiceTags) => ServiceTags {
+  const mayReadAll = may({ resource: 'node', name: '', access: 'read', isPrefix: true });
+  return (found) => {
+    const { service, tags } = found;
+    if (mayReadAll || found.instances === undefined) return { service, tags };
+    const hidden = new Set(tags);
+    for (const { node, tags: own } of found.instances()) {
+      if (hidden.size === 0) break;
+      if (!own.some((tag) => hidden.has(tag))) continue;
+      if (!may({ resource: 'node', name: node, access: 'read' })) continue;
+      for (const tag of own) hidden.delete(tag);
+    }
+    return { service, tags: tags.filter((tag) => !hidden.has(tag)) };
+  };
 }
 
-/** Every service with its tags, by name. */
+/** Every service with its tags, by name. Names that differ in letter case count separately. */
 export function listServices(
   state: State,
   watch: WatchSet,
   nodeFilter?: (node: CatalogNode) => boolean,
 ): QueryAnswer<Filtered<ServiceTags>> {
-  // Only a filter reads nodes. Without one, do not watch them.
-  if (nodeFilter !== undefined) watch.addPrefix(nodeTable.name, '');
-  const entries = treeOf(state, serviceTable, 'service').entriesWatched('', watch);
-  const instances = filterMap(entries, ({ value }) => {
-    if (nodeFilter === undefined) return value;
-    const node = treeOf(state, nodeTable).get(tableKey(value.node));
-    return node !== undefined && nodeFilter(node) ? value : filteredOut;
+  const instances = treeOf(state, serviceTable, 'service');
+  watch.addPrefix(instances.name, '');
+  if (nodeFilter === undefined) {
+    return { index: tablesIndex(state, serviceTable), value: joined(cachedParts.of(instances)) };
+  }
+  watch.addPrefix(nodeTable.name, '');
+  const nodes = treeOf(state, nodeTable);
+  const parts = filterMap(instances.entries(), ({ value }) => {
+    const node = nodes.get(tableKey(value.node));
+    return node !== undefined && nodeFilter(node) ? [partOf(value.service, [value])] : filteredOut;
   });
-  const index =
-    nodeFilter === undefined
-      ? tablesIndex(state, serviceTable)
-      : tablesIndex(state, nodeTable, serviceTable);
-  return { index, value: tagsOfServices(instances) };
+  return { index: tablesIndex(state, nodeTable, serviceTable), value: joined(parts) };
+}
+
+/** Some instances of a service that spell its name alike. */
+interface Part {
+  readonly service: string;
+  /** The same for all spellings. */
+  readonly key: ByteString;
+  /** In any order. */
+  readonly tags: readonly string[];
+  readonly instances: readonly NodeService[];
+}
+
+const cachedParts = new SubtreeDigests<NodeService, readonly Part[]>((instances) => {
+  const bySpelling = new Map<string, NodeService[]>();
+  for (const instance of instances) append(bySpelling, instance.service, instance);
+  return Array.from(bySpelling, ([service, own]) => partOf(service, own));
+});
+
+function partOf(service: string, instances: readonly NodeService[]): Part {
+  return { service, key: tableKey(service), tags: tagsOf(instances), instances };
+}
+
+function tagsOf(tagged: readonly Pick<Part, 'tags'>[]): string[] {
+  const tags = new Set<string>();
+  for (const one of tagged) for (const tag of one.tags) tags.add(tag);
+  return [...tags];
+}
+
+function append<Item>(lists: Map<string, Item[]>, name: string, item: Item): void {
+  const list = lists.get(name);
+  if (list === undefined) lists.set(name, [item]);
+  else list.push(item);
 }
 
 /**
- * Collects the tags of each service from instances that are sorted by service. Names that differ in
- * letter case count as separate services.
+ * Instances count as work even if their tags are cached, because {@link tagFilterOf} may visit
+ * them. This many of them cost as much as one step of a list.
  */
-function* tagsOfServices(
-  instances: Filtered<NodeService>,
-): Generator<ServiceTags | typeof filteredOut> {
+const STEP_INSTANCE_COUNT = 16;
+
+/** Joins parts that are sorted by key into services. */
+function* joined(runs: Filtered<readonly Part[]>): Generator<ServiceTags | typeof filteredOut> {
   let key = '';
-  let spellings = new Map<string, NodesByTag>();
-  for (const instance of instances) {
-    if (instance !== filteredOut) {
-      const { service, tags, node } = instance;
-      if (!spellings.has(service) && tableKey(service) !== key) {
-        yield* listed(spellings);
-        spellings = new Map();
-        key = tableKey(service);
+  let uncounted = 0;
+  const bySpelling = new Map<string, Part[]>();
+  for (const run of runs) {
+    for (const part of run === filteredOut ? [] : run) {
+      if (part.key !== key) {
+        for (const [service, parts] of bySpelling) yield new JoinedParts(service, parts);
+        bySpelling.clear();
+        key = part.key;
       }
-      const known: NodesByTag = spellings.get(service) ?? new Map();
-      spellings.set(service, known);
-      for (const tag of tags) {
-        const nodes = known.get(tag);
-        if (nodes === undefined) known.set(tag, [node]);
-        else if (nodes.at(-1) !== node) nodes.push(node);
-      }
+      append(bySpelling, part.service, part);
+      uncounted += Math.max(part.instances.length, part.tags.length);
+      for (; uncounted >= STEP_INSTANCE_COUNT; uncounted -= STEP_INSTANCE_COUNT) yield filteredOut;
     }
     yield filteredOut;
   }
-  yield* listed(spellings);
+  for (const [service, parts] of bySpelling) yield new JoinedParts(service, parts);
 }
 
-function listed(tagsByService: ReadonlyMap<string, NodesByTag>): readonly ServiceTags[] {
-  return Array.from(tagsByService, ([service, nodes]) => new TagsWithNodes(service, nodes));
-}
-
-/** Keeps the nodes private, so that they count neither for the weight nor the value of an answer. */
-class TagsWithNodes implements ServiceTags {
+/** Keeps the instances private, so that they count neither for the weight nor the value of an answer. */
+class JoinedParts implements ServiceTags {
   readonly service: string;
   readonly tags: readonly string[];
-  readonly #nodes: NodesByTag;
+  readonly #parts: readonly Part[];
 
-  constructor(service: string, nodes: NodesByTag) {
+  constructor(service: string, parts: readonly Part[]) {
     this.service = service;
-    this.tags = [...nodes.keys()].sort();
-    this.#nodes = nodes;
+    this.tags = tagsOf(parts).sort();
+    this.#parts = parts;
   }
 
-  nodesWith(tag: string): readonly string[] {
-    return this.#nodes.get(tag) ?? [];
+  *instances(): Generator<TaggedInstance> {
+    for (const { instances } of this.#parts) yield* instances;
   }
 }

@@ -258,7 +258,7 @@ test('expiring certificates are found in the output of their check, behind many 
 });
 
 test('instances are counted by the worst check of them and of their node', () => {
-  expect(countServices(troubledState().state, ignoredWatches).value).toEqual([
+  expect(allOf(countServices(troubledState().state, ignoredWatches).value)).toEqual([
     { service: 'api', passing: 0, warning: 0, critical: 3 },
     { service: 'web', passing: 1, warning: 1, critical: 1 },
   ]);
@@ -280,7 +280,7 @@ function addProxy(log: StateLog, node: string, status: CheckStatus): void {
 test('the list of services, the page of a service and explain have one verdict', () => {
   const log = troubledState();
   const verdictOfWeb = (): string => {
-    const counted = countServices(log.state, ignoredWatches).value.find(
+    const counted = allOf(countServices(log.state, ignoredWatches).value).find(
       ({ service }) => service === 'web',
     );
     const { verdict } = serviceDetail(log.state, { name: 'web', node: '' }, () => true);

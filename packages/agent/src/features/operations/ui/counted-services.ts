@@ -1,4 +1,6 @@
-import { tableKey } from '../../../store/byte-string.js';
+import { type ByteString, tableKey } from '../../../store/byte-string.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
+import type { RadixTree } from '../../../store/radix-tree.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
@@ -27,64 +29,75 @@ export function verdictOfCounted(counted: CountedService): Verdict {
 export function countServices(
   state: State,
   watch: WatchSet,
-): QueryAnswer<readonly CountedService[]> {
+): QueryAnswer<Filtered<CountedService>> {
   watch.addPrefix(checkTable.name, '');
   watch.addPrefix(serviceTable.name, '');
-  const unwell = [...unwellInstances(state).values()];
-  const countInstances = counterOf(state, 'service', unwell);
-  const countMesh = counterOf(state, 'connect', unwell);
+  return { index: tablesIndex(state, checkTable, serviceTable), value: countedServices(state) };
+}
+
+function* countedServices(state: State): Generator<CountedService | typeof filteredOut> {
+  const plain = new HealthCounter(treeOf(state, serviceTable, 'service'));
+  const inMesh = new HealthCounter(treeOf(state, serviceTable, 'connect'));
+  for (const unwell of unwellInstances(state)) {
+    if (unwell !== filteredOut) {
+      plain.add(unwell.instance.service, unwell.status);
+      inMesh.add(connectNameOf(unwell.instance), unwell.status);
+    }
+    yield filteredOut;
+  }
   const byService = treeOf(state, serviceTable, 'service');
-  const value: CountedService[] = [];
-  for (const { value: known } of treeOf(state, serviceIndexTable).entries()) {
-    const [first] = byService.entries(tableKey(known.service));
+  for (const { key } of treeOf(state, serviceIndexTable).entries()) {
+    const [first] = byService.entries(key);
     if (first === undefined) continue;
     // Take the name from an instance, as it was registered, because the index has it in lower case.
     const { service } = first.value;
-    const mesh = countMesh(service);
+    const { passing, warning, critical } = plain.countsOf(key);
+    const mesh = inMesh.countsOf(key);
     const isInMesh = mesh.passing + mesh.warning + mesh.critical > 0;
-    value.push({ service, ...countInstances(service), ...(isInMesh ? { mesh } : {}) });
+    yield { service, passing, warning, critical, ...(isInMesh ? { mesh } : {}) };
   }
-  return { index: tablesIndex(state, checkTable, serviceTable), value };
 }
 
-/** Returns a function that gives the health of the instances under one name of an index. */
-function counterOf(
-  state: State,
-  index: 'service' | 'connect',
-  unwell: readonly Unwell[],
-): (name: string) => HealthCounts {
-  const counts = new Map<string, { warning: number; critical: number }>();
-  for (const { instance, status } of unwell) {
-    const name = index === 'service' ? instance.service : connectNameOf(instance);
-    if (name === undefined) continue;
-    const known = counts.get(tableKey(name)) ?? { warning: 0, critical: 0 };
+/** Gives the health of the instances under each name of an index. */
+class HealthCounter {
+  readonly #instances: RadixTree<NodeService>;
+  readonly #unwell = new Map<ByteString, Record<Unwell['status'], number>>();
+
+  constructor(instances: RadixTree<NodeService>) {
+    this.#instances = instances;
+  }
+
+  add(name: string | undefined, status: Unwell['status']): void {
+    if (name === undefined) return;
+    const key = tableKey(name);
+    const known = this.#unwell.get(key) ?? { warning: 0, critical: 0 };
     known[status] += 1;
-    counts.set(tableKey(name), known);
+    this.#unwell.set(key, known);
   }
-  const tree = treeOf(state, serviceTable, index);
-  return (name) => {
-    const { warning, critical } = counts.get(tableKey(name)) ?? NO_INSTANCES;
-    return { passing: tree.count(tableKey(name)) - warning - critical, warning, critical };
-  };
+
+  countsOf(key: ByteString): HealthCounts {
+    const { warning, critical } = this.#unwell.get(key) ?? NO_INSTANCES;
+    return { passing: this.#instances.count(key) - warning - critical, warning, critical };
+  }
 }
 
-function unwellInstances(state: State): ReadonlyMap<string, Unwell> {
-  const found = new Map<string, Unwell>();
-  // Process critical checks last, so that they overwrite warnings.
-  for (const status of ['warning', 'critical'] as const) {
-    const visitedNodes = new Set<string>();
+/** Each instance that is not passing, once, with its worst status. */
+function* unwellInstances(state: State): Generator<Unwell | typeof filteredOut> {
+  const instances = treeOf(state, serviceTable);
+  const seen = new Set<NodeService>();
+  const visitedNodes = new Set<string>();
+  for (const status of ['critical', 'warning'] as const) {
+    const once = (instance: NodeService | undefined): Unwell | typeof filteredOut => {
+      if (instance === undefined || seen.has(instance)) return filteredOut;
+      seen.add(instance);
+      return { instance, status };
+    };
     for (const { value } of treeOf(state, checkTable, 'status').entries(tableKey(status))) {
       const { node, serviceId } = value;
-      if (serviceId !== '') {
-        const instance = treeOf(state, serviceTable).get(tableKey(node, serviceId));
-        if (instance !== undefined) found.set(tableKey(node, serviceId), { instance, status });
-        continue;
-      }
-      if (visitedNodes.has(node)) continue;
+      yield serviceId === '' ? filteredOut : once(instances.get(tableKey(node, serviceId)));
+      if (serviceId !== '' || visitedNodes.has(node)) continue;
       visitedNodes.add(node);
-      for (const { value: instance } of treeOf(state, serviceTable).entries(tableKey(node)))
-        found.set(tableKey(node, instance.id), { instance, status });
+      for (const { value: instance } of instances.entries(tableKey(node))) yield once(instance);
     }
   }
-  return found;
 }

@@ -29,7 +29,11 @@ import { shortInstances } from './short-instances.js';
  * Lists every service with the number of its instances in each health status. The size of the
  * answer does not depend on the number of instances.
  */
-export const uiServices: ReadEndpoint<NoRequest, readonly CountedService[]> = {
+export const uiServices: ReadEndpoint<
+  NoRequest,
+  readonly CountedService[],
+  Filtered<CountedService>
+> = {
   name: 'Ui.Services',
   kind: 'read',
   rule: listOf(({ service }, may) => may({ resource: 'service', name: service, access: 'read' })),

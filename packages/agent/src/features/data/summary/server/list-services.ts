@@ -4,7 +4,7 @@ import { isMalformed, type Malformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
-import { listServices, type ServiceTags, visibleTags } from '../../catalog/service-tags.js';
+import { listServices, type ServiceTags, tagFilterOf } from '../../catalog/service-tags.js';
 import type { KnownSummaries } from '../known-summaries.js';
 import { serviceSummaryCodec, summaryTagsCodec } from '../service-summary.js';
 
@@ -21,11 +21,12 @@ export async function listServicesOf(
 ): Promise<readonly ServiceTags[]> {
   const tagsOf = new Map<string, Set<string>>();
   const pace = paceOf(clock);
+  const visible = tagFilterOf(may);
   const add = async (found: ServiceTags | typeof filteredOut): Promise<void> => {
     if (found !== filteredOut) {
       const known = tagsOf.get(found.service) ?? new Set();
       tagsOf.set(found.service, known);
-      for (const tag of visibleTags(found, may).tags) known.add(tag);
+      for (const tag of visible(found).tags) known.add(tag);
     }
     await pace.spend();
   };
@@ -44,9 +45,9 @@ export async function listServicesOf(
 function tagsWithNodes(body: Uint8Array): ServiceTags | Malformed {
   const summary = serviceSummaryCodec.decode(body);
   if (isMalformed(summary)) return summary;
-  const nodesWith = (tag: string): readonly string[] =>
-    summary.instances
-      .filter(({ service }) => service.tags.includes(tag))
-      .map(({ node }) => node.node);
-  return { service: summary.service, tags: summary.tags, nodesWith };
+  const listed = summary.instances.map(({ node, service }) => ({
+    node: node.node,
+    tags: service.tags,
+  }));
+  return { service: summary.service, tags: summary.tags, instances: () => listed };
 }
