@@ -1,5 +1,6 @@
 // Measures the agent beside a real Consul, and writes the figures into docs/measurements.md; see
 // ../README.md.
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +9,6 @@ import { findPrograms } from '../../interop/peers/programs.mjs';
 import { readOptions } from '../harness/options.mjs';
 import { ownAgentCommand } from './agent-cluster.mjs';
 import { ROWS } from './consul/rows.mjs';
-import { versionOf } from './consul/versions.mjs';
 import { runRows } from './speed/run-rows.mjs';
 
 const BUILT_EXECUTABLE = fileURLToPath(new URL('../../dist/konsul', import.meta.url));
@@ -41,6 +41,12 @@ for (const name of Object.keys(process.env)) {
   if (name.startsWith('CONSUL_') || name === 'NODE_EXTRA_CA_CERTS') delete process.env[name];
 }
 process.env['CHECKPOINT_DISABLE'] = '1';
+
+/** The name and release of a program, such as "Consul v1.7.3". */
+function versionOf(command) {
+  const [program, ...words] = command.split(' ');
+  return execFileSync(program, [...words, 'version'], { encoding: 'utf8' }).split('\n')[0];
+}
 
 const peer = options.peer ?? findPrograms('consul')?.['consul'];
 if (peer === undefined) process.exit(1);

@@ -78,7 +78,9 @@ function* operationsOf(number) {
   }
 }
 
-async function fill({ http }, nodeCount) {
+/** Registers instances with a check each: a tenth of them as `web`, the others as `app-N`. */
+export async function fillCatalogue(http, instanceCount) {
+  const nodeCount = instanceCount / INSTANCES_PER_NODE;
   let next = 0;
   const write = async () => {
     while (next < nodeCount) {
@@ -102,7 +104,7 @@ export function measureRestart({ instanceCount = 100_000, port = 27_800 } = {}) 
   return withDirectory(async (directory) => {
     const expected = await withServer(directory, port, async (server) => {
       await server.writable();
-      await fill(server, instanceCount / INSTANCES_PER_NODE);
+      await fillCatalogue(server.http, instanceCount);
       return JSON.stringify(await requestJson(server.http, 'GET', path));
     });
     const restart = async (server) => {

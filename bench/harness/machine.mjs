@@ -86,3 +86,13 @@ export function useOf(pid) {
     return { cpuS: Number.NaN, rssMb: Number.NaN };
   }
 }
+
+/**
+ * The memory of another process in MB. Its private memory leaves out the pages of files, such as
+ * the program itself, which processes share and which the kernel can drop.
+ */
+export function memoryOf(pid) {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  const megabytes = (field) => (Number(status.match(`${field}:\\s+(\\d+)`)?.[1]) * 1_024) / 1e6;
+  return { resident: megabytes('VmRSS'), private: megabytes('RssAnon') };
+}

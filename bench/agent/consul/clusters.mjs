@@ -14,6 +14,12 @@ export const WITH_CLIENT = {
   settings: { performance: { raft_multiplier: 5 } },
 };
 
+/** The options with the single executable as a third side, if there is one. */
+export function withExecutable(options) {
+  const { commands, executable } = options;
+  return executable ? { ...options, commands: { ...commands, executable } } : options;
+}
+
 /** Calls `make` for each side at the same time, and resolves with the results by side. */
 export async function bySide(sides, make) {
   const entries = Object.entries(sides).map(async ([side, one]) => [side, await make(one, side)]);

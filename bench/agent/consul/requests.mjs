@@ -23,6 +23,7 @@ const health = (path) => ({
 
 /** A health read with a filter that was never sent before, and that every instance passes. */
 export const NEW_READ = health(`${HEALTH}&filter=Service.Port%20!%3D%20{new}`);
+export const REPEATED_READ = health(HEALTH);
 export const PUT = {
   method: 'PUT',
   path: '/v1/kv/bench/k{choice}',
@@ -47,7 +48,7 @@ const REGISTRATION = {
 export const entrance = (cluster) => cluster.http(cluster.numbers.length - 1);
 
 /** Runs `use` with clusters that hold the test data. */
-export function withFilledClusters(options, shape, use) {
+function withFilledClusters(options, shape, use) {
   return withClusters(options, shape, async (clusters, directory) => {
     await bySide(clusters, (cluster) => writeData(cluster.http(0)));
     return await use(clusters, directory);
@@ -75,8 +76,8 @@ async function assertSameInstances(clusters, { path }) {
 }
 
 /**
- * Measures a read. The counter of Konsul's cache must show that the read is of the kind that the
- * row claims: nearly all hits if `isCached`, and otherwise none that the row does not expect.
+ * Measures a read. The share of Konsul's responses that came from its cache, warm-up included, must
+ * lie between the two `hitShares`: this proves that the read is of the kind that the row claims.
  */
 async function measureRead(clusters, { measure, request, hitShares: [min, max] }, options) {
   let count = 0;
@@ -102,22 +103,26 @@ const readRow = (shape, read) => (options) =>
 
 export const measureNew = readRow(
   {},
-  { measure: 'new filter', request: NEW_READ, hitShares: NO_HITS },
+  { measure: 'health read, new filter', request: NEW_READ, hitShares: NO_HITS },
 );
 export const measureUnfiltered = readRow(
   {},
-  { measure: 'no filter', request: health(`${HEALTH}&unused={new}`), hitShares: NO_HITS },
+  {
+    measure: 'health read, new URL',
+    request: health(`${HEALTH}&unused={new}`),
+    hitShares: NO_HITS,
+  },
 );
 export const measureTwice = readRow(
   {},
-  { measure: 'asked twice', request: { ...NEW_READ, asks: 2 }, hitShares: [0, 0.01] },
+  { measure: 'health read, asked twice', request: { ...NEW_READ, asks: 2 }, hitShares: [0, 0.01] },
 );
 export const measureRepeated = readRow(
   {},
-  { measure: 'repeated', request: health(HEALTH), hitShares: [0.9, Infinity] },
+  { measure: 'health read, repeated', request: REPEATED_READ, hitShares: [0.9, Infinity] },
 );
 export const measureNewAtClient = readRow(WITH_CLIENT, {
-  measure: 'through a client',
+  measure: 'new filter at a client agent',
   request: NEW_READ,
   hitShares: NO_HITS,
 });
@@ -128,7 +133,7 @@ const writeRow = (shape, measure, request) => (options) =>
     return rateAndCpu(measure, { clusters, loadOf }, options);
   });
 
-export const measurePut = writeRow(WITH_CLIENT, 'put', PUT);
+export const measurePut = writeRow(WITH_CLIENT, 'put at a client agent', PUT);
 export const measureRegistration = writeRow({}, 'registration', REGISTRATION);
 
 export function measureDns(options) {
@@ -137,7 +142,7 @@ export function measureDns(options) {
     for (const type of ['A', 'SRV']) {
       const file = writeQuestions(directory, type);
       const loadOf = (cluster) => dnsLoad(cluster.dns(0).port, file);
-      lines.push(...(await rateAndCpu(type, { clusters, loadOf }, options)));
+      lines.push(...(await rateAndCpu(`DNS ${type}`, { clusters, loadOf }, options)));
     }
     return lines;
   });

@@ -1,3 +1,5 @@
+import { measureCommand, measureFailover, measureServices } from './delays.mjs';
+import { measureMemory } from './memory.mjs';
 import {
   measureDns,
   measureNew,
@@ -19,4 +21,8 @@ export const ROWS = {
   put: { measure: measurePut },
   register: { measure: measureRegistration },
   dns: { measure: measureDns },
+  services: { measure: measureServices },
+  failover: { measure: measureFailover },
+  command: { measure: measureCommand },
+  memory: { measure: measureMemory },
 };
