@@ -2,6 +2,7 @@
 // and metrics. Also tools for authors of protocol packages: validation of options, the driver that
 // runs a protocol's state machine, and implementations for real TCP, UDP and files.
 
+export { Cancellation, type CancelSignal, toAbortSignal } from './cancellation.js';
 export type { OptionRule, OptionRules } from './check-options.js';
 export {
   checkOptions,

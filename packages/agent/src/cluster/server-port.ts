@@ -68,8 +68,9 @@ export function answerCalls(
       ...methods,
       [
         REQUEST_METHOD,
-        async (caller, body) => {
+        async (context, body) => {
           try {
+            const caller = { peer: context.peer, signal: context.cancellation };
             return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
           } catch (error) {
             throw toMethodError(error);

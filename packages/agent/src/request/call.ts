@@ -1,3 +1,4 @@
+import type { CancelSignal } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, AnswerMetadata, RequestEnvelope } from './envelope.js';
@@ -36,7 +37,7 @@ const MESSAGE_BYTES_MAX = 16_777_216;
 export class Call {
   readonly endpoint: Endpoint;
   readonly options: CallOptions;
-  readonly signal: AbortSignal | undefined;
+  readonly signal: CancelSignal | undefined;
   readonly longAnswerUse: LongAnswerUse;
   /** Set if a caller in this process wants to cache the answer. */
   onValidator: CacheOptions['onValidator'];

@@ -7,7 +7,13 @@ import {
   retryDelayMs,
 } from '@konsul/federation-router';
 import { type ConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
-import type { Clock, Metrics, Endpoint as NetworkEndpoint, Rng } from '@konsul/runtime';
+import {
+  Cancellation,
+  type Clock,
+  type Metrics,
+  type Endpoint as NetworkEndpoint,
+  type Rng,
+} from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import type { Admission } from './admission.js';
 import { Answer, type Call, isRepeatable } from './call.js';
@@ -241,15 +247,15 @@ export class Forwarder {
    */
   async toLeaderOnce(call: Call, leader: NetworkEndpoint): Promise<Answer | undefined> {
     const { clock, datacenter } = this.#options;
-    const attempt = new AbortController();
+    const attempt = new Cancellation();
     const giveUp = (): void => attempt.abort();
     const cancelTimer = clock.schedule(clock.nowMs() + LEADER_WAIT_MS, giveUp);
     call.signal?.addEventListener('abort', giveUp, { once: true });
     try {
-      return await this.#send(call, { ...leader, datacenter }, { signal: attempt.signal });
+      return await this.#send(call, { ...leader, datacenter }, { cancellation: attempt });
     } catch (error) {
       if (call.signal?.aborted === true) throw cancelled();
-      if (attempt.signal.aborted || forwardFailureOf(error) !== 'other') return undefined;
+      if (attempt.aborted || forwardFailureOf(error) !== 'other') return undefined;
       throw fromRpcError(error);
     } finally {
       cancelTimer();
@@ -321,7 +327,7 @@ export class Forwarder {
   async #ask(
     call: Call,
     peer: Peer,
-    { signal = call.signal, onSent }: Partial<Attempt>,
+    { cancellation: signal = call.signal, onSent }: Partial<Attempt>,
   ): Promise<Answer> {
     const { connections, callTimeoutMs, holdTimeoutMs, turns } = this.#options;
     const { minIndex, waitMs } = call.options;

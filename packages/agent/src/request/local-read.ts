@@ -1,4 +1,4 @@
-import type { Clock, Rng } from '@konsul/runtime';
+import type { CancelSignal, Clock, Rng } from '@konsul/runtime';
 import type { QueryAnswer, State } from '../store/state.js';
 import type { WaitableWatchSet } from '../store/watch-set.js';
 import type { Crowd } from './crowd.js';
@@ -12,7 +12,7 @@ export interface WaitingRead {
   readonly onWake?: () => void;
   readonly minIndex: number;
   readonly waitMs: number;
-  readonly signal: AbortSignal | undefined;
+  readonly signal: CancelSignal | undefined;
 }
 
 /** The dependencies of a blocking read. */
@@ -70,7 +70,7 @@ export function waitForFire(
   watch: Pick<WaitableWatchSet, 'onFire'>,
   wait: {
     readonly untilMs: number;
-    readonly signal: AbortSignal | undefined;
+    readonly signal: CancelSignal | undefined;
     readonly clock: Clock;
   },
 ): Promise<boolean> {

@@ -1,4 +1,5 @@
 import type { ConnectionPool, Peer } from '@konsul/rpc';
+import { Cancellation, type CancelSignal } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import { cutMessages, joinMessages } from './answer-parts.js';
 import { Answer, type Call } from './call.js';
@@ -24,7 +25,7 @@ export interface LongCall {
   readonly request: Uint8Array;
   readonly turns: Turns;
   /** Cancels the attempt. It has no effect once the answer has begun to arrive. */
-  readonly attempt: AbortSignal | undefined;
+  readonly attempt: CancelSignal | undefined;
   /** Called when the request has been sent. */
   readonly onSent?: (() => void) | undefined;
 }
@@ -38,7 +39,7 @@ export async function askForParts(
   { endpoint, signal }: Call,
   { connections, peer, request, turns, attempt, onSent }: LongCall,
 ): Promise<Answer> {
-  const end = new AbortController();
+  const end = new Cancellation();
   const onAbort = (): void => end.abort();
   if (signal?.aborted === true || attempt?.aborted === true) onAbort();
   signal?.addEventListener('abort', onAbort, { once: true });
@@ -46,7 +47,7 @@ export async function askForParts(
   const isFar = peer.datacenter !== connections.identity.datacenter;
   const options = {
     deadlineMs: 0,
-    signal: end.signal,
+    signal: end,
     ...(isFar ? { windowBytes: FAR_WINDOW_BYTES } : {}),
     ...(onSent === undefined ? {} : { onSent }),
   };

@@ -1,3 +1,4 @@
+import type { CancelSignal } from '@konsul/runtime';
 import type { RequestEnvelope } from './envelope.js';
 
 /**
@@ -7,7 +8,7 @@ import type { RequestEnvelope } from './envelope.js';
 export interface Caller {
   readonly peer: { readonly datacenter: string };
   /** Aborted when the caller no longer waits. */
-  readonly signal: AbortSignal;
+  readonly signal: CancelSignal;
 }
 
 /**

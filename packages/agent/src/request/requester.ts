@@ -1,3 +1,4 @@
+import type { CancelSignal } from '@konsul/runtime';
 import type { CacheValidator, Freshness } from './cache/cache-validator.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 
@@ -19,7 +20,7 @@ export interface RequestOptions {
   /** The caller's token; empty: anonymous. */
   readonly token?: string;
   /** Aborting it ends the wait. A write that is under way may still happen. */
-  readonly signal?: AbortSignal;
+  readonly signal?: CancelSignal;
   /** Called if global data was written, but the datacenter that was asked does not hold it yet. */
   readonly onPending?: () => void;
   /** Whether a write of global data waits for a majority of the datacenters. Other writes are refused. */

@@ -1,4 +1,4 @@
-import type { Clock } from '@konsul/runtime';
+import type { CancelSignal, Clock } from '@konsul/runtime';
 import { cancelled } from './local-read.js';
 
 /**
@@ -40,7 +40,7 @@ export class RetryNews {
    *
    * @returns whether an event ended the wait. Rejects if the caller gives up.
    */
-  wait(durationMs: number, clock: Clock, signal: AbortSignal | undefined): Promise<boolean> {
+  wait(durationMs: number, clock: Clock, signal: CancelSignal | undefined): Promise<boolean> {
     if (signal?.aborted === true) return Promise.reject(cancelled());
     if (this.#hasCome) return Promise.resolve(true);
     this.listen();

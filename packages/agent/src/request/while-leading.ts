@@ -1,5 +1,5 @@
 import type { Attempt } from '@konsul/federation-router';
-import type { Endpoint } from '@konsul/runtime';
+import { Cancellation, type Endpoint } from '@konsul/runtime';
 import { type Call, isRepeatable } from './call.js';
 import { RequestError } from './request-error.js';
 
@@ -25,9 +25,9 @@ export async function whileLeading<Result>(
   leader: Endpoint,
   { address, onChanged }: LeaderWatch,
   { endpoint, signal }: Call,
-  send: (attempt: Attempt) => Promise<Result>,
+  send: (attempt: Omit<Attempt, 'signal'>) => Promise<Result>,
 ): Promise<Result> {
-  const attempt = new AbortController();
+  const attempt = new Cancellation();
   const cancel = (): void => attempt.abort();
   let mayCancel = true;
   const onSent = (): void => {
@@ -41,9 +41,9 @@ export async function whileLeading<Result>(
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel, { once: true });
   try {
-    return await send({ signal: attempt.signal, onSent });
+    return await send({ cancellation: attempt, onSent });
   } catch (cause) {
-    if (!attempt.signal.aborted || !mayCancel || signal?.aborted === true) throw cause;
+    if (!attempt.aborted || !mayCancel || signal?.aborted === true) throw cause;
     throw new RequestError('NO_LEADER', 'No cluster leader', { cause });
   } finally {
     stopListening();

@@ -63,7 +63,8 @@ export async function callOverPool(
     isRepeatable,
     send: (server, attempt) => {
       const leftMs = deadlineMs === 0 ? 0 : Math.max(1, Math.ceil(endMs - clock.nowMs()));
-      return pool.call(peerOf(server), method, body, { ...attempt, deadlineMs: leftMs });
+      const options = { signal: attempt.signal, onSent: attempt.onSent, deadlineMs: leftMs };
+      return pool.call(peerOf(server), method, body, options);
     },
     judge: outcomeOf,
     signal,

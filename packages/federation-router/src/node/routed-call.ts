@@ -1,4 +1,4 @@
-import type { Cancel, Clock } from '@konsul/runtime';
+import { type Cancel, Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import type { Route, RouteFinder } from './route.js';
 import { watchServer } from './server-watch.js';
@@ -17,8 +17,10 @@ export type AttemptOutcome =
 
 /** The part of one attempt that `send` needs. */
 export interface Attempt {
-  /** Aborted when the result of this attempt is no longer needed. */
+  /** Aborted when the result of this attempt is no longer needed. It is made on first use. */
   readonly signal: AbortSignal;
+  /** Like `signal`, and cheaper to make, but not accepted by the APIs of Node. */
+  readonly cancellation: CancelSignal;
   /** Call this when the request is sent: from then on it may run. */
   readonly onSent: () => void;
 }
@@ -33,7 +35,7 @@ export interface RoutedCallOptions<Answer> {
   /** Whether a server can take this call. Default: every server can. */
   readonly canTake?: ((server: RouterServer) => boolean) | undefined;
   /** Abort it to give up the call. */
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: CancelSignal | undefined;
   readonly clock: Clock;
 }
 
@@ -73,7 +75,7 @@ interface Settle<Answer> {
 
 interface OpenAttempt {
   readonly route: Route;
-  readonly controller: AbortController;
+  readonly cancellation: Cancellation;
   isSent: boolean;
   cancelTimer: Cancel;
 }
@@ -84,7 +86,7 @@ class RoutedCall<Answer> {
   readonly #open = new Set<OpenAttempt>();
   readonly #tried = new Set<string>();
   readonly #onAbort = (): void => {
-    for (const { controller } of this.#open) controller.abort();
+    for (const { cancellation } of this.#open) cancellation.abort();
   };
   #lastError: unknown;
   #isSettled = false;
@@ -122,15 +124,26 @@ class RoutedCall<Answer> {
   #attempt(route: Route): void {
     const paceMs = this.#tried.size === 0 ? FIRST_PACE_MS : NEXT_PACE_MS;
     this.#tried.add(placeOf(route.server));
-    const controller = new AbortController();
-    const attempt: OpenAttempt = { route, controller, isSent: false, cancelTimer: () => undefined };
-    const { signal } = controller;
+    const cancellation = new Cancellation();
+    const attempt: OpenAttempt = {
+      route,
+      cancellation,
+      isSent: false,
+      cancelTimer: () => undefined,
+    };
     const onSent = (): void => {
       attempt.isSent = true;
     };
     this.#open.add(attempt);
     this.#after(attempt, paceMs, () => this.#askWhetherAlive(attempt, paceMs));
-    this.#options.send(route.server, { signal, onSent }).then(
+    const given: Attempt = {
+      cancellation,
+      onSent,
+      get signal(): AbortSignal {
+        return cancellation.abortSignal;
+      },
+    };
+    this.#options.send(route.server, given).then(
       (answer) => {
         this.#close(attempt);
         this.#end(() => this.#settle.resolve(answer));
@@ -178,7 +191,7 @@ class RoutedCall<Answer> {
     if (!this.#open.has(attempt)) return;
     if (attempt.isSent && !this.#options.isRepeatable) return;
     this.#close(attempt);
-    attempt.controller.abort();
+    attempt.cancellation.abort();
     this.#tryNext();
   }
 
@@ -207,7 +220,7 @@ class RoutedCall<Answer> {
     this.#options.signal?.removeEventListener('abort', this.#onAbort);
     for (const attempt of this.#open) {
       this.#close(attempt);
-      attempt.controller.abort();
+      attempt.cancellation.abort();
     }
     settle();
   }

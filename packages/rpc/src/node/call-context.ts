@@ -1,4 +1,4 @@
-import type { Endpoint } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
 import type { AbortReason, Hello } from '../core/index.js';
 import type { AcceptedConnection } from './protocol-route.js';
 
@@ -25,6 +25,8 @@ export interface CallContext {
   readonly deadlineMs: number;
   /** Aborted when the answer is no longer needed. It is created only if the handler reads it. */
   readonly signal: AbortSignal;
+  /** Like `signal`, and cheaper to make, but not accepted by the APIs of Node. */
+  readonly cancellation: CancelSignal;
 }
 
 /** The context of a running call, whose connection may abort it. */
@@ -34,8 +36,7 @@ export class RunningCallContext implements CallContext {
   readonly isEncrypted: boolean;
   readonly method: string;
   readonly deadlineMs: number;
-  #controller: AbortController | undefined;
-  #abortReason: AbortReason | undefined;
+  readonly cancellation: Cancellation = new Cancellation();
 
   constructor(options: {
     readonly connection: AcceptedConnection;
@@ -51,13 +52,10 @@ export class RunningCallContext implements CallContext {
   }
 
   get signal(): AbortSignal {
-    this.#controller ??= new AbortController();
-    if (this.#abortReason !== undefined) this.#controller.abort(new Error(this.#abortReason));
-    return this.#controller.signal;
+    return this.cancellation.abortSignal;
   }
 
   abort(reason: AbortReason): void {
-    this.#abortReason = reason;
-    this.#controller?.abort(new Error(reason));
+    this.cancellation.abort(new Error(reason));
   }
 }

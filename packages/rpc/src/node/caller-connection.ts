@@ -1,5 +1,6 @@
 import {
   type ByteStream,
+  type CancelSignal,
   type Clock,
   Driver,
   type Logger,
@@ -28,7 +29,7 @@ export interface CallOptions {
    */
   readonly deadlineMs?: number;
   /** Cancels the call. */
-  readonly signal?: AbortSignal;
+  readonly signal?: CancelSignal;
   /**
    * Called when the peer has been reached and the request is sent: from then on the call may run.
    */
@@ -48,7 +49,7 @@ export interface OutgoingCall {
   readonly method: string;
   readonly body: Uint8Array;
   readonly deadlineMs: number;
-  readonly signal: AbortSignal | undefined;
+  readonly signal: CancelSignal | undefined;
 }
 
 export interface CallerConnectionOptions {

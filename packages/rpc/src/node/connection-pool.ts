@@ -1,4 +1,5 @@
 import {
+  type CancelSignal,
   type Clock,
   checkOptions,
   createOccasionalLog,
@@ -324,7 +325,7 @@ class Pool implements ConnectionPool {
 
   #callConnection(
     to: Peer,
-    wait: { readonly untilMs: number | undefined; readonly signal: AbortSignal | undefined },
+    wait: { readonly untilMs: number | undefined; readonly signal: CancelSignal | undefined },
   ): Promise<CallConnection> {
     this.#assertOpen();
     const slot = this.#callSlot(this.#paths.addressed(to));

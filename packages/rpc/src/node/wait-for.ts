@@ -1,11 +1,11 @@
-import type { Clock } from '@konsul/runtime';
+import type { CancelSignal, Clock } from '@konsul/runtime';
 import { RpcError } from '../errors.js';
 
 export interface WaitOptions<T> {
   readonly clock: Clock;
   /** The monotonic time at which the wait ends; undefined for no limit. */
   readonly untilMs: number | undefined;
-  readonly signal: AbortSignal | undefined;
+  readonly signal: CancelSignal | undefined;
   /** Receives the value if it comes after the caller has given up. */
   readonly onUnwanted: (value: T) => void;
 }

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
+import type { CancelSignal } from '@konsul/runtime';
 import {
   type AclDemand,
   type AclPermissions,
@@ -29,7 +30,7 @@ export interface ApiRequestParts {
   /** The variable parts of the path, still percent-encoded. */
   readonly parameters: Readonly<Record<string, string | undefined>>;
   /** Aborted when the client no longer waits for the answer. */
-  readonly signal: AbortSignal;
+  readonly signal: CancelSignal;
   /** Extra options for this request's read, set if the HTTP listener caches responses. */
   readonly caching?: CacheOptions | undefined;
   /** The token to use if the caller sends none. */
@@ -50,7 +51,7 @@ const JSON_BODY: BodyLimit = {
 /** A request to the API: the variable parts of its path, its query, its body and its caller. */
 export class ApiRequest {
   readonly query: URLSearchParams;
-  readonly signal: AbortSignal;
+  readonly signal: CancelSignal;
   readonly #parts: ApiRequestParts;
   #isPending = false;
   #isDurable = false;

@@ -1,3 +1,4 @@
+import type { CancelSignal } from '@konsul/runtime';
 import { ListParts } from '../../request/long-answer.js';
 import type { Turns } from '../../request/turns.js';
 import { PART_WEIGHT_MAX } from '../../request/weight.js';
@@ -11,7 +12,7 @@ export interface StreamSink {
    */
   write(text: string): boolean;
   /** Aborted when the client has disconnected or the server stops. */
-  readonly signal: AbortSignal;
+  readonly signal: CancelSignal;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { plainAddress } from '@konsul/runtime';
+import { Cancellation, plainAddress } from '@konsul/runtime';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
 import type { Incoming } from './incoming.js';
 
@@ -7,10 +7,9 @@ import type { Incoming } from './incoming.js';
 export class Exchange {
   readonly message: IncomingMessage;
   readonly startedAtMs: number;
-  /** Called when the request is cancelled. It costs less than a listener on the signal. */
-  onCancel: (() => void) | undefined;
+  /** Aborted when the client has disconnected or the listener stops. */
+  readonly signal: Cancellation = new Cancellation();
   #target: UrlTarget | undefined;
-  #abort: AbortController | undefined;
 
   constructor(message: IncomingMessage, startedAtMs: number) {
     this.message = message;
@@ -22,14 +21,8 @@ export class Exchange {
     return this.#target;
   }
 
-  /** Aborted when the client has disconnected or the listener stops. */
-  get signal(): AbortSignal {
-    this.#abort ??= new AbortController();
-    return this.#abort.signal;
-  }
-
   get isCancelled(): boolean {
-    return this.#abort?.signal.aborted === true;
+    return this.signal.aborted;
   }
 
   /** The request in the form that the dispatcher accepts. */
@@ -40,9 +33,7 @@ export class Exchange {
   }
 
   cancel(): void {
-    this.#abort ??= new AbortController();
-    this.#abort.abort();
-    this.onCancel?.();
+    this.signal.abort();
   }
 }
 

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import type { CancelSignal } from '@konsul/runtime';
 import type { UrlTarget } from '../../kit/http/url-path.js';
 import type { CacheOptions } from '../../request/requester.js';
 
@@ -14,7 +15,7 @@ export interface Incoming {
    */
   readonly isOwn?: true;
   /** Aborted when the client no longer waits for the answer. */
-  readonly signal: AbortSignal;
+  readonly signal: CancelSignal;
   /**
    * Caching options for the read that produces the answer. Only set if the listener caches answers.
    */

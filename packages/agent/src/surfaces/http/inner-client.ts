@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import type { Transport } from '@konsul/client/fetch';
+import type { CancelSignal } from '@konsul/runtime';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { allRoutes } from '../../features/registry.js';
 import type { ApiResponse } from '../../kit/http/api-response.js';
@@ -20,7 +21,7 @@ export interface InnerRequest {
   readonly target: string;
   /** The token's secret; empty: the agent's default token. */
   readonly token: string;
-  readonly signal: AbortSignal;
+  readonly signal: CancelSignal;
 }
 
 export interface InnerAnswer {

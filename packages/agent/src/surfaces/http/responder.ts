@@ -1,4 +1,10 @@
-import { type Clock, type Metrics, parseGoDurationMs, type Rng } from '@konsul/runtime';
+import {
+  Cancellation,
+  type Clock,
+  type Metrics,
+  parseGoDurationMs,
+  type Rng,
+} from '@konsul/runtime';
 import { failedRead } from '../../kit/http/answer-read.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';
 import { errorHeader, type HttpHeaders } from '../../kit/http/http-error.js';
@@ -57,7 +63,7 @@ export class Responder {
   readonly #httpCache: HttpCache;
   readonly #waits: SharedWaits;
   /** Cancels the reads that are made for groups of blocking queries. */
-  readonly #sharedReads = new Set<AbortController>();
+  readonly #sharedReads = new Set<Cancellation>();
   #isStopping = false;
 
   constructor(options: ResponderOptions) {
@@ -152,7 +158,8 @@ export class Responder {
     { isAdmitted = false, target = exchange.target } = {},
   ): Promise<RenderedResponse> {
     const { dispatcher, config } = this.#options;
-    const incoming: Incoming = { ...exchange.incoming, target, caching: { isAdmitted } };
+    const { message, callerAddress, signal } = exchange.incoming;
+    const incoming: Incoming = { message, target, callerAddress, signal, caching: { isAdmitted } };
     const isCacheable = key !== undefined && isCacheableQuery(target.query, config.datacenter);
     const form = this.#formOf(exchange);
     const response =
@@ -167,10 +174,10 @@ export class Responder {
   async #wait(exchange: Exchange): Promise<RenderedResponse> {
     const request = this.#waitingRequestOf(exchange);
     if (request === undefined) return await this.#byRoute(exchange, undefined);
-    exchange.onCancel = () => {
+    exchange.signal.addEventListener('abort', () => {
       request.isCancelled = true;
       request.wake?.(undefined);
-    };
+    });
     try {
       const cached = await this.#waits.wait(request);
       if (cached !== undefined) return this.#use(exchange, cached);
@@ -217,12 +224,12 @@ export class Responder {
   #sharedRead(exchange: Exchange, { key, url }: { key: string; url: string }): SharedRead {
     return async (isAdmitted) => {
       if (this.#isStopping) return undefined;
-      const abort = new AbortController();
+      const abort = new Cancellation();
       const incoming: Incoming = {
         message: exchange.message,
         target: splitTarget(url),
         callerAddress: '',
-        signal: abort.signal,
+        signal: abort,
         caching: { isAdmitted },
         isShared: true,
       };

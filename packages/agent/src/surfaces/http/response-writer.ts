@@ -1,4 +1,5 @@
 import type { Writable } from 'node:stream';
+import type { CancelSignal } from '@konsul/runtime';
 import type { StreamSink } from '../../kit/http/api-response.js';
 import type { LongResponse, RenderedResponse, WholeResponse } from './rendered-response.js';
 import { type TextWriteOptions, writeText } from './text-writer.js';
@@ -45,7 +46,7 @@ async function* textOf({ start, rest }: LongResponse): AsyncGenerator<string> {
   }
 }
 
-function sinkOf(target: ResponseTarget, signal: AbortSignal): StreamSink {
+function sinkOf(target: ResponseTarget, signal: CancelSignal): StreamSink {
   return {
     signal,
     write(text) {

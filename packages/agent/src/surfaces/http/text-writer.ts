@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { type CancelSignal, toAbortSignal } from '@konsul/runtime';
 
 /**
  * The lowest compression level, because the client waits for the compression. Higher levels save
@@ -16,7 +17,7 @@ const CHUNK_BYTES = 65_536;
 export interface TextWriteOptions {
   readonly acceptsGzip: boolean;
   /** Aborted when the client has disconnected. */
-  readonly signal: AbortSignal;
+  readonly signal: CancelSignal;
   /**
    * If the client accepts no data for this long, the answer is cancelled. This frees the version of
    * the state that the answer is read from.
@@ -56,13 +57,14 @@ export async function writeText(
 async function writeAll(
   target: Writable,
   pieces: AsyncIterable<string>,
-  signal: AbortSignal,
+  signal: CancelSignal,
 ): Promise<void> {
+  const waiting = { signal: toAbortSignal(signal) };
   let text = '';
   const flush = async (): Promise<void> => {
     const isTaken = target.write(text);
     text = '';
-    if (!isTaken) await once(target, 'drain', { signal });
+    if (!isTaken) await once(target, 'drain', waiting);
   };
   try {
     for await (const piece of pieces) {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type * as api from '@konsul/client/api';
+import type { CancelSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, asMap, json, jsonList } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
@@ -127,7 +128,7 @@ function hashOf(views: readonly unknown[]): number {
   return hash.digest().readUIntBE(0, 6);
 }
 
-function pause(clock: AnswerContext['clock'], ms: number, signal: AbortSignal): Promise<void> {
+function pause(clock: AnswerContext['clock'], ms: number, signal: CancelSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => {
       cancel();

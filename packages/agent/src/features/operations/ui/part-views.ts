@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type * as api from '@konsul/client/api';
-import { type Clock, timeoutSignal } from '@konsul/runtime';
+import { type Clock, timeoutSignal, toAbortSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { toHttpError } from '../../../kit/http/http-error.js';
 import type { RequestOptions } from '../../../request/requester.js';
@@ -35,8 +35,8 @@ export function mapPart<From, To>(given: Part<From>, convert: (value: From) => T
 export function partOptions(
   { options, signal }: Pick<ApiRequest, 'options' | 'signal'>,
   clock: Clock,
-): RequestOptions {
-  const shared = AbortSignal.any([signal, timeoutSignal(clock, PART_TIMEOUT_MS)]);
+): RequestOptions & { readonly signal: AbortSignal } {
+  const shared = AbortSignal.any([toAbortSignal(signal), timeoutSignal(clock, PART_TIMEOUT_MS)]);
   // Each call listens to the signal, and some answers call every datacenter.
   setMaxListeners(0, shared);
   return { ...options, signal: shared };

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { CancelSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { parseWait } from '../../../kit/http/read-options.js';
@@ -49,7 +50,7 @@ function hashOf(view: object): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-function pause({ clock }: AgentRouteContext, signal: AbortSignal): Promise<void> {
+function pause({ clock }: AgentRouteContext, signal: CancelSignal): Promise<void> {
   return new Promise((resolve) => {
     const finish = (): void => {
       cancel();

@@ -1,4 +1,4 @@
-import { type Logger, type Rng, randomBetween } from '@konsul/runtime';
+import { Cancellation, type Logger, type Rng, randomBetween } from '@konsul/runtime';
 import { issuedAtMs as startOf } from '../../../../certificates/certificate-life.js';
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { RequestError } from '../../../../request/request-error.js';
@@ -166,21 +166,22 @@ export class Leaves {
   /** Waits for the given time, or until the caller gives up or the roots change. */
   async #pause(untilMs: number, rootsIndex: number, options: RequestOptions): Promise<void> {
     const { clock } = this.#world;
-    const over = new AbortController();
+    const over = new Cancellation();
     await new Promise<void>((resolve) => {
       const cancel = clock.schedule(untilMs, resolve);
       const finish = (): void => {
         cancel();
         resolve();
       };
-      options.signal?.addEventListener('abort', finish, { signal: over.signal });
+      options.signal?.addEventListener('abort', finish);
+      over.addEventListener('abort', () => options.signal?.removeEventListener('abort', finish));
       if (rootsIndex === 0) return;
       const waiting = {
         token: options.token ?? '',
         consistency: 'stale' as const,
         minIndex: rootsIndex,
         waitMs: Math.max(1, untilMs - clock.nowMs()),
-        signal: over.signal,
+        signal: over,
       };
       // If the read fails, ignore the error and wait until the time is up.
       this.#world.requester.read(caRoots, {}, waiting).then(finish, () => undefined);
