@@ -104,9 +104,11 @@ const fieldsByTable = new WeakMap<PlainTable, readonly PlainField[]>();
 
 /** The fields of a table. */
 export function fieldsOf(table: PlainTable): readonly PlainField[] {
-  const known = fieldsByTable.get(table) ?? describeFields(table);
-  fieldsByTable.set(table, known);
-  return known;
+  const known = fieldsByTable.get(table);
+  if (known !== undefined) return known;
+  const fields = describeFields(table);
+  fieldsByTable.set(table, fields);
+  return fields;
 }
 
 function describeFields(table: PlainTable): readonly PlainField[] {

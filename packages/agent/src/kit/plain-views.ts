@@ -79,11 +79,14 @@ const shownByPrefix = new Map<string, WeakMap<PlainTable, readonly ShownField[]>
  * concatenating the names for every view is slow.
  */
 function shownFields(table: PlainTable, prefix: string): readonly ShownField[] {
+  const known = shownByPrefix.get(prefix)?.get(table);
+  if (known !== undefined) return known;
   const byTable = shownByPrefix.get(prefix) ?? new WeakMap<PlainTable, readonly ShownField[]>();
   shownByPrefix.set(prefix, byTable);
-  const fields =
-    byTable.get(table) ??
-    fieldsOf(table).map((field) => ({ ...field, shownName: `${prefix}${field.json}` }));
+  const fields = fieldsOf(table).map((field) => ({
+    ...field,
+    shownName: `${prefix}${field.json}`,
+  }));
   byTable.set(table, fields);
   return fields;
 }

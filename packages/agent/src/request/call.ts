@@ -103,7 +103,7 @@ export class Call {
 
   /** The same call with other options, to be sent to another agent. */
   with(options: Partial<CallOptions>): Call {
-    const call = new Call(this.endpoint, { ...this.options, ...options }, this);
+    const call = new Call(this.endpoint, Object.assign({}, this.options, options), this);
     call.#request = this.#request;
     call.#body = this.#body;
     return call;
@@ -239,7 +239,7 @@ export class Answer {
     const bytesMax = use === 'whole' ? MESSAGE_BYTES_MAX : WHOLE_BYTES_MAX;
     const body = this.#isNotice ? undefined : await this.#wholeBody(bytesMax);
     if (body !== undefined && (use === 'whole' || body.length <= bytesMax)) {
-      return { ...this.metadata, body };
+      return { body, ...this.metadata };
     }
     if (use !== 'whole') return { ...this.metadata, body: new Uint8Array(0), isLong: true };
     throw new RequestError(

@@ -213,7 +213,7 @@ export class Forwarder {
       datacenter,
       isRepeatable: isRepeatable(call.endpoint),
       send: ({ endpoint, useTls }, attempt) =>
-        this.#send(call, { ...endpoint, datacenter, useTls }, attempt),
+        this.#send(call, { datacenter, useTls, ...endpoint }, attempt),
       judge: outcomeOf,
       canTake,
       signal: call.signal,
@@ -230,7 +230,7 @@ export class Forwarder {
       if ('answer' in found) return await found.answer;
       news.listen();
       if (found.leader === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
-      const server = { ...found.leader, datacenter: this.#options.datacenter };
+      const server = { datacenter: this.#options.datacenter, ...found.leader };
       return await whileLeading(found.leader, source, call, (how) => this.#send(call, server, how));
     };
     try {

@@ -42,7 +42,7 @@ export async function readLocally<Request, Found>(
   const read = (): { result: StateRead<Found>; watch: WaitableWatchSet } => {
     const watch = role.createWatchSet();
     const { state } = role;
-    return { result: { ...endpoint.read(state, request, watch), state }, watch };
+    return { result: { state, ...endpoint.read(state, request, watch) }, watch };
   };
   let { result, watch } = read();
   if (minIndex === 0) return result;

@@ -193,7 +193,7 @@ export class RequestPath implements Requester {
     const sent = requestEnvelopeCodec.decode(bytes);
     if (isMalformed(sent)) throw new RequestError('INVALID', `malformed request: ${sent.reason}`);
     const { datacenter } = this.#options;
-    const envelope = { ...sent, route: routeTo(datacenter, sent, caller) };
+    const envelope = Object.assign(sent, { route: routeTo(datacenter, sent, caller) });
     const problem = routeProblem(envelope.route);
     if (problem !== undefined) this.#refuse('invalid', 'INVALID', `the call came by ${problem}`);
     const isOwn = envelope.endpoint === answerChanges.name;

@@ -19,11 +19,19 @@ export function weightOf(value: unknown, weightMax: number = Number.POSITIVE_INF
   if (typeof value !== 'object' || value === null) return VALUE_WEIGHT;
   if (value instanceof Uint8Array) return VALUE_WEIGHT + value.length;
   let weight = VALUE_WEIGHT;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length && weight <= weightMax; at += 1) {
+      weight += weightOf(value[at], weightMax - weight);
+    }
+    return weight;
+  }
   const members = value as Readonly<Record<string, unknown>>;
-  // This loop also works for arrays, whose property names are their indexes.
   for (const name in members) {
     if (weight > weightMax) break;
-    weight += weightOf(members[name], weightMax - weight);
+    const member = members[name];
+    // Most members are texts and numbers, and a call for each would double the time.
+    if (typeof member === 'object') weight += weightOf(member, weightMax - weight);
+    else weight += VALUE_WEIGHT + (typeof member === 'string' ? member.length : 0);
   }
   return weight;
 }

@@ -211,7 +211,7 @@ export class CallerConnection {
     const onAbort = (): void => this.#driver.input({ type: 'cancel', id });
     signal?.addEventListener('abort', onAbort, { once: true });
     const stopListening = (): void => signal?.removeEventListener('abort', onAbort);
-    this.#calls.set(id, { ...handlers, stopListening });
+    this.#calls.set(id, { stopListening, ...handlers });
     this.#driver.input({ type: 'call', id, method, body, deadlineMs, windowBytes });
     return id;
   }

@@ -1,5 +1,4 @@
 import {
-  type CancelSignal,
   type Clock,
   checkOptions,
   createOccasionalLog,
@@ -30,7 +29,7 @@ import {
 import { type PooledStream, RawConnection } from './pooled-stream.js';
 import type { ReverseConnections } from './reverse-connections.js';
 import { peerKey, SlotMap } from './slot-map.js';
-import { waitFor } from './wait-for.js';
+import { type WaitOptions, waitFor } from './wait-for.js';
 
 /** Selects one of the connections to a peer. */
 export interface ConnectionOptions {
@@ -325,7 +324,7 @@ class Pool implements ConnectionPool {
 
   #callConnection(
     to: Peer,
-    wait: { readonly untilMs: number | undefined; readonly signal: CancelSignal | undefined },
+    wait: Pick<WaitOptions<unknown>, 'untilMs' | 'signal'>,
   ): Promise<CallConnection> {
     this.#assertOpen();
     const slot = this.#callSlot(this.#paths.addressed(to));

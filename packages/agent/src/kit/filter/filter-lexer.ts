@@ -41,10 +41,10 @@ const escapes: Readonly<Record<string, string>> = {
 export function lexFilter(text: string): FilterToken[] {
   const tokens: FilterToken[] = [];
   const end = text.trimEnd().length;
-  const pattern = new RegExp(pieces);
-  while (pattern.lastIndex < end) {
-    const from = pattern.lastIndex;
-    const groups = pattern.exec(text)?.groups;
+  pieces.lastIndex = 0;
+  while (pieces.lastIndex < end) {
+    const from = pieces.lastIndex;
+    const groups = pieces.exec(text)?.groups;
     if (groups === undefined) throw new FilterSyntaxError(`no match found at position ${from + 1}`);
     const at = from + (text.slice(from).search(/\S/) ?? 0);
     const { word, number, quoted, raw, mark } = groups;

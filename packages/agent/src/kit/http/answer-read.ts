@@ -62,15 +62,12 @@ export async function answerRead<Request, Response, Body>(
   request: ApiRequest,
   route: ReadRoute<Request, Response, Body>,
 ): Promise<ApiResponse<Body>> {
-  return await answerWith(context, request, {
-    ...route,
-    async show(read) {
-      const { value, rest } = read;
-      const response = route.answer(value, read);
-      return rest === undefined
-        ? response
-        : { ...listIn(response, route), rest: () => partsOf(rest, route) };
-    },
+  return await answerWith(context, request, route, (read) => {
+    const { value, rest } = read;
+    const response = route.answer(value, read);
+    return rest === undefined
+      ? response
+      : { ...listIn(response, route), rest: () => partsOf(rest, route) };
   });
 }
 
@@ -80,22 +77,18 @@ export async function answerGathered<Request, Response, Body>(
   request: ApiRequest,
   route: GatheringRoute<Request, Response, Body>,
 ): Promise<ApiResponse<Body>> {
-  return await answerWith(context, request, {
-    ...route,
-    async show({ value, rest }) {
-      route.gather(value);
-      if (rest !== undefined) for await (const part of rest) route.gather(part);
-      return route.answer();
-    },
+  return await answerWith(context, request, route, async ({ value, rest }) => {
+    route.gather(value);
+    if (rest !== undefined) for await (const part of rest) route.gather(part);
+    return route.answer();
   });
 }
 
 async function answerWith<Request, Response, Body>(
   context: AnswerContext,
   request: ApiRequest,
-  route: StateRead<Request, Response> & {
-    readonly show: (read: ReadAnswer<Response>) => Promise<ApiResponse<Body>>;
-  },
+  route: StateRead<Request, Response>,
+  show: (read: ReadAnswer<Response>) => ApiResponse<Body> | Promise<ApiResponse<Body>>,
 ): Promise<ApiResponse<Body>> {
   const { endpoint, query, isDiscovery = false } = route;
   if (request.datacenter === '*') {
@@ -104,9 +97,9 @@ async function answerWith<Request, Response, Body>(
   }
   const maxStaleMs = isDiscovery ? context.config.discoveryMaxStaleMs : 0;
   const options = {
-    ...readOptionsOf(request, { ...context.config, maxStaleMs }),
-    ...request.caching,
     inParts: true,
+    ...readOptionsOf(request, context.config, maxStaleMs),
+    ...request.caching,
   };
   const cache = isDiscovery && request.isOn('cached') ? context.agentCache : undefined;
   const isWaiting = (options.minIndex ?? 0) > 0;
@@ -124,8 +117,8 @@ async function answerWith<Request, Response, Body>(
   const read = found.answer;
   const isOfPeer = route.ofPeer !== undefined && request.text('peer') !== '';
   if (isOfPeer) await forgoRest(read);
-  const response = isOfPeer ? json(route.ofPeer as Body) : await route.show(read);
-  return withHeaders(response, { ...readHeaders(read, isDiscovery), ...cacheHeaders(found) });
+  const response = isOfPeer ? json(route.ofPeer as Body) : await show(read);
+  return withHeaders(response, Object.assign(readHeaders(read, isDiscovery), cacheHeaders(found)));
 }
 
 /**

@@ -155,5 +155,5 @@ export function withHeaders<Body>(
   response: ApiResponse<Body>,
   headers: HttpHeaders,
 ): ApiResponse<Body> {
-  return { ...response, headers: { ...headers, ...response.headers } };
+  return Object.assign({}, response, { headers: Object.assign({}, headers, response.headers) });
 }

@@ -309,7 +309,7 @@ export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F
       }
       const result: Record<string, unknown> = { ...zero };
       for (const [given, element] of Object.entries(value)) {
-        const name = nameByFolded.get(foldName(given));
+        const name = Object.hasOwn(fields, given) ? given : nameByFolded.get(foldName(given));
         const reader = name === undefined ? undefined : fields[name];
         if (name === undefined || reader === undefined) {
           throw decodeError(`json: unknown field ${JSON.stringify(given)}`);

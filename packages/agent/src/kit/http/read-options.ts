@@ -7,29 +7,25 @@ import { HttpError } from './http-error.js';
 /** Settings that limit how long a read waits for a change. */
 export type WaitSettings = Pick<AgentConfig, 'defaultQueryTimeMs' | 'maxQueryTimeMs'>;
 
-/** Settings that reads use. */
-export interface ReadDefaults extends WaitSettings {
-  /**
-   * Applies to reads that name no consistency mode. Any server may answer them if it has heard from
-   * the leader within this time. With 0, only the leader may.
-   */
-  readonly maxStaleMs: number;
-}
-
 /**
  * Reads the options of a read: its datacenter and consistency mode, the index to wait for, and the
  * maximum waiting time.
  *
+ * @param defaultMaxStaleMs - see {@link consistencyOf}.
  * @throws HttpError 400 with an error text of Consul's API.
  */
-export function readOptionsOf(request: ApiRequest, defaults: ReadDefaults): ReadOptions {
-  const { consistency, maxStaleMs } = consistencyOf(request, defaults);
+export function readOptionsOf(
+  request: ApiRequest,
+  settings: WaitSettings,
+  defaultMaxStaleMs = 0,
+): ReadOptions {
+  const { consistency, maxStaleMs } = consistencyOf(request, defaultMaxStaleMs);
   return {
-    ...request.options,
     consistency,
     maxStaleMs,
     minIndex: parseIndex(request.text('index')),
-    waitMs: parseWait(request.text('wait'), defaults),
+    waitMs: parseWait(request.text('wait'), settings),
+    ...request.options,
   };
 }
 
@@ -54,11 +50,13 @@ function parseIndex(text: string): number {
 /**
  * The consistency mode that a request demands.
  *
+ * @param defaultMaxStaleMs - applies to reads that name no consistency mode. Any server may answer
+ * them if it has heard from the leader within this time. With 0, only the leader may.
  * @throws HttpError 400 if its parameters contradict each other
  */
 export function consistencyOf(
   request: ApiRequest,
-  defaults: Pick<ReadDefaults, 'maxStaleMs'>,
+  defaultMaxStaleMs = 0,
 ): { readonly consistency: Consistency; readonly maxStaleMs: number } {
   const isConsistent = request.isOn('consistent');
   const maxStale = request.text('max_stale');
@@ -77,8 +75,8 @@ export function consistencyOf(
   }
   if (isConsistent) return { consistency: 'consistent', maxStaleMs: 0 };
   if (isStale) return { consistency: 'stale', maxStaleMs };
-  if (defaults.maxStaleMs > 0 && !request.isOn('leader')) {
-    return { consistency: 'stale', maxStaleMs: defaults.maxStaleMs };
+  if (defaultMaxStaleMs > 0 && !request.isOn('leader')) {
+    return { consistency: 'stale', maxStaleMs: defaultMaxStaleMs };
   }
   return { consistency: 'default', maxStaleMs: 0 };
 }

@@ -11,7 +11,12 @@ import { defaultTokenOf } from '../../config/own-tokens.js';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { ApiRequest, shownToken } from '../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../kit/http/api-response.js';
-import { errorHeader, HttpError, toHttpError } from '../../kit/http/http-error.js';
+import {
+  errorHeader,
+  HttpError,
+  type HttpHeaders,
+  toHttpError,
+} from '../../kit/http/http-error.js';
 import type { HttpMethod, Route } from '../../kit/http/route.js';
 import { percentDecode } from '../../kit/http/url-path.js';
 import { RequestError } from '../../request/request-error.js';
@@ -169,10 +174,9 @@ export class Dispatcher {
   ): Promise<ApiResponse> {
     const { config, clock, local } = this.#context;
     const method = message.method ?? '';
-    const allowed = { Allow: ['OPTIONS', ...Object.keys(route.methods)].join(',') };
-    if (method === 'OPTIONS') return { type: 'empty', headers: allowed };
+    if (method === 'OPTIONS') return { type: 'empty', headers: allowHeader(route) };
     const handler = isApiMethod(method) ? route.methods[method] : undefined;
-    if (handler === undefined) return text(405, `method ${method} not allowed`, allowed);
+    if (handler === undefined) return text(405, `method ${method} not allowed`, allowHeader(route));
     if (method !== 'GET' && isOwn !== true && !this.#writers.allows(callerAddress)) {
       throw new HttpError(403, 'Access is restricted', BLOCKED);
     }
@@ -207,6 +211,10 @@ export class Dispatcher {
     const message = 'tokens in the query end up in logs; send the header X-Consul-Token instead';
     this.#context.logger.warn(message, { path });
   }
+}
+
+function allowHeader({ methods }: Route): HttpHeaders {
+  return { Allow: ['OPTIONS', ...Object.keys(methods)].join(',') };
 }
 
 function isApiMethod(method: string): method is HttpMethod {

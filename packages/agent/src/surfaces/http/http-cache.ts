@@ -56,8 +56,8 @@ export class HttpCache {
     const configVersion = this.#options.configVersion();
     const validators: CacheValidator[] = [];
     const caching = {
-      ...incoming.caching,
       onValidator: (validator: CacheValidator) => validators.push(validator),
+      ...incoming.caching,
     };
     try {
       const answer = await dispatcher.answer({ ...incoming, caching });

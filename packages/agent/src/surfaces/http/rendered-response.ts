@@ -82,7 +82,9 @@ export async function render(
   if (response.type === 'empty') return await wholeOf(new Uint8Array(0), whole);
   if (response.type === 'bytes') return await wholeOf(response.bytes, whole);
   const rest = textOf(response, options);
-  if (typeof rest === 'string') return await wholeOf(Buffer.from(rest), whole);
+  if (typeof rest === 'string') {
+    return await wholeOf(isSentAsText(rest, options) ? rest : Buffer.from(rest), whole);
+  }
   let start = '';
   while (start.length < gatheredBytesMax) {
     const next = await rest.next();
@@ -90,6 +92,12 @@ export async function render(
     start += next.value;
   }
   return { type: 'long', status, head, start, rest };
+}
+
+/** Whether a text is its own body: it is short, will not be compressed, and has only ASCII. */
+function isSentAsText(text: string, { acceptsGzip }: RenderOptions): boolean {
+  const isShort = acceptsGzip ? text.length < COMPRESSED_BYTES_MIN : text.length <= TEXT_BYTES_MAX;
+  return isShort && Buffer.byteLength(text) === text.length;
 }
 
 function headOf(response: ApiResponse, common: HttpHeaders): string[] {
@@ -110,14 +118,16 @@ function headOf(response: ApiResponse, common: HttpHeaders): string[] {
   return head;
 }
 
+/** @param plain - a text only if {@link isSentAsText}. */
 async function wholeOf(
-  plain: Uint8Array,
+  plain: Uint8Array | string,
   { status, head, acceptsGzip }: Pick<WholeResponse, 'status' | 'head'> & { acceptsGzip: boolean },
 ): Promise<WholeResponse> {
   const isCompressed = acceptsGzip && plain.length >= COMPRESSED_BYTES_MIN;
   const bytes = isCompressed ? await compress(plain, { level: COMPRESSION_LEVEL }) : plain;
   if (isCompressed) head.push('Content-Encoding', 'gzip');
   if (!BODILESS_STATUSES.includes(status)) head.push('Content-Length', String(bytes.length));
+  if (typeof bytes === 'string') return { type: 'whole', status, head, body: bytes };
   const { buffer, byteOffset, length } = bytes;
   const body =
     length > TEXT_BYTES_MAX ? bytes : Buffer.from(buffer, byteOffset, length).toString('latin1');

@@ -81,7 +81,7 @@ export const catalogCheckBody: JsonReader<CheckDefinition | undefined> = optiona
 function catalogCheckOf(body: (typeof catalogCheck)['zero']): CheckDefinition {
   const { Definition: given } = body;
   const plain = plainOf(catalogCheckFields, body);
-  const probe = { ...plainOf(probeFields, given), header: given.Header };
+  const probe = { header: given.Header, ...plainOf(probeFields, given) };
   return {
     ...plain,
     node: body.Node,

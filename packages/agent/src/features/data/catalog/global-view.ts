@@ -67,7 +67,7 @@ export async function answerGlobally<View>(
   { scope, service, passingOnly, filter, form, viewOf }: GlobalRoute<View>,
 ): Promise<ApiResponse<readonly View[]>> {
   refuseLocalParameters(request, ['near', 'node-meta']);
-  const options = readOptionsOf(request, { ...config, maxStaleMs: config.discoveryMaxStaleMs });
+  const options = readOptionsOf(request, config, config.discoveryMaxStaleMs);
   const { consistency = 'default', maxStaleMs = 0, minIndex = 0, waitMs = 0 } = options;
   const tags = request.query.getAll('tag');
   const lookup = { ...scope, service, tags, passingOnly, consistency, maxStaleMs };

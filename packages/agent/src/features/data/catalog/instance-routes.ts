@@ -44,10 +44,10 @@ export function listInstances<Instance, View>(
   return answerRead(context, request, {
     endpoint,
     query: {
-      ...nodesRequestOf(request, context.config),
       service,
       tags: request.query.getAll('tag'),
       passingOnly,
+      ...nodesRequestOf(request, context.config),
     },
     answer: (instances) =>
       json(filter.list(instances.map((instance) => viewOf(instance, addresses)))),

@@ -1,4 +1,5 @@
 import type * as api from '@konsul/client/api';
+import { isEmptyValue } from '../../../config/plain-fields.js';
 import { filledView, type PlainIn, plainView } from '../../../kit/plain-views.js';
 import type { Indexed } from '../../../store/indexed.js';
 import {
@@ -47,8 +48,13 @@ export function serviceHealthView(
 
 /** The fields that define what a check does. Most checks in the catalogue have none. */
 function definitionView(probe: CheckProbe): api.HealthCheckDefinition {
+  const plain = filledView(probeFields, probe) satisfies PlainIn<
+    api.CheckProbe,
+    typeof probeFields
+  >;
+  if (probe.settings === undefined && isEmptyValue(probe.header)) return plain;
   return {
-    ...(filledView(probeFields, probe) satisfies PlainIn<api.CheckProbe, typeof probeFields>),
+    ...plain,
     ...said<api.HealthCheckDefinition>({
       Header: probe.header,
       ...(probe.settings === undefined ? {} : (JSON.parse(probe.settings) as object)),

@@ -144,19 +144,18 @@ function isEmpty(map: object): boolean {
   return Object.keys(map).length === 0;
 }
 
-/**
- * The settings of a proxy in the form of the API. A service that is not a proxy gets the empty
- * fields that clients expect.
- */
+/** The empty fields that clients expect, also of a service that is not a proxy. */
+const NO_PROXY: api.ServiceProxy = { Mode: '', MeshGateway: {}, Expose: {} };
+
+/** The settings of a proxy in the form of the API. */
 function proxyView(given: ServiceProxy | undefined): api.ServiceProxy {
+  if (given === undefined) return NO_PROXY;
   return {
     ...said<api.ServiceProxy>({
-      DestinationServiceName: given?.destinationServiceName ?? '',
-      DestinationServiceID: given?.destinationServiceId ?? '',
+      DestinationServiceName: given.destinationServiceName,
+      DestinationServiceID: given.destinationServiceId,
     }),
-    Mode: '',
-    MeshGateway: {},
-    Expose: {},
+    ...NO_PROXY,
     ...proxySettings(given),
   };
 }

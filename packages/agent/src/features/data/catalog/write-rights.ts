@@ -75,7 +75,10 @@ export function checkWriteDemands(
 function isRepeated(node: Registration['node'], known: CatalogNode): boolean {
   const { createIndex, modifyIndex } = known;
   const id = node.id || known.id;
-  return isSame({ ...known, ...node, node: known.node, id, createIndex, modifyIndex }, known);
+  return isSame(
+    Object.assign({}, known, node, { node: known.node, id, createIndex, modifyIndex }),
+    known,
+  );
 }
 
 /**

@@ -28,9 +28,9 @@ export function healthRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         GET: (request) =>
           listInstances(context, request, {
-            ...instances,
             endpoint: healthServiceNodes,
             globalViewOf: serviceHealthView,
+            ...instances,
           }),
       },
     },
@@ -40,8 +40,8 @@ export function healthRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         GET: (request) =>
           listInstances(context, request, {
-            ...instances,
             endpoint: healthConnectNodes,
+            ...instances,
           }),
       },
     },

@@ -125,7 +125,7 @@ async function executeQuery(
       node: config.nodeName,
       datacenter: config.datacenter,
       clientAddress: request.clientAddress,
-      ...consistencyOf(request, { maxStaleMs: config.discoveryMaxStaleMs }),
+      ...consistencyOf(request, config.discoveryMaxStaleMs),
     },
     request.options,
   );

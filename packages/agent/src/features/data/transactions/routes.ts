@@ -48,7 +48,7 @@ async function runTransaction(
     const transaction = { operations, datacenter: '' };
     return await answer({ value: await requester.write(txnApply, transaction, request.options) });
   }
-  const freshness = consistencyOf(request, { maxStaleMs: 0 });
+  const freshness = consistencyOf(request);
   const options = { ...request.options, ...freshness, inParts: true };
   const read = await requester.read(txnRead, { operations }, options);
   const response = await answer(read, readMetadata(read));

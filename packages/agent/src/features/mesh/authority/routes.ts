@@ -92,7 +92,7 @@ async function answerKnownRoots(
   context: AuthorityContext,
   request: ApiRequest,
 ): Promise<RootsAnswer> {
-  const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, { ...context.config, maxStaleMs: 0 });
+  const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, context.config);
   const { options } = request;
   const isPem = request.isOn('pem');
   const known = await knownRoots(context, options);
@@ -123,8 +123,7 @@ async function answerLeaf(
 ): Promise<ApiResponse<api.LeafCert>> {
   const service = request.parameter('service');
   if (service === '') throw new HttpError(400, 'Missing service name');
-  const defaults = { ...context.config, maxStaleMs: 0 };
-  const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, defaults);
+  const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, context.config);
   const { token = '', signal } = request.options;
   const options = { token, ...(signal === undefined ? {} : { signal }) };
   const demand = (): Promise<void> =>
