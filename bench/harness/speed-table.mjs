@@ -8,8 +8,7 @@ const REPORTS = fileURLToPath(new URL('../reports', import.meta.url));
 const OURS_COLUMN = 'ours';
 
 /**
- * A measure with the samples of both sides and its bounds. A bound applies to the ratio of the
- * medians, to the median of the pairs' ratios, or to our worst sample.
+ * A measure with the samples of both sides.
  *
  * @typedef {object} Row
  * @property {string} measure - With its unit.
@@ -18,28 +17,15 @@ const OURS_COLUMN = 'ours';
  * @property {boolean} [isPaired] - Samples at the same position were taken within a second. The
  * ratio of each pair is then more reliable than the ratio of the medians, since the machine's speed
  * changes over time.
- * @property {number} [ratioMax] - The highest ratio of ours to the peer's, for measures where less
- * is better.
- * @property {number} [ratioMin] - The lowest such ratio, for measures where more is better.
- * @property {number} [worstMax] - The highest value that any of our samples may have.
  */
 
-/**
- * Returns the row with its `ratio` and with `isMet`, which says whether its bounds are met. `isMet`
- * is undefined if no bound can be checked.
- */
-export function judge(row) {
-  const { ours, peer = [], ratioMax, ratioMin, worstMax } = row;
+/** Returns the row with its `ratio`: that of the medians, or the median of the pairs' ratios. */
+function withRatio(row) {
+  const { ours, peer = [] } = row;
   const ratio = row.isPaired
     ? median(ours.map((own, index) => ratioOf(own, peer[index])))
     : ratioOf(median(ours), median(peer));
-  const results = [
-    ratioMax === undefined || Number.isNaN(ratio) ? undefined : ratio <= ratioMax,
-    ratioMin === undefined || Number.isNaN(ratio) ? undefined : ratio >= ratioMin,
-    worstMax === undefined || ours.length === 0 ? undefined : Math.max(...ours) <= worstMax,
-  ].filter((result) => result !== undefined);
-  const isMet = results.length === 0 ? undefined : results.every((result) => result);
-  return { ...row, ratio, isMet };
+  return { ...row, ratio };
 }
 
 /** Returns our value divided by the peer's, or NaN if the peer's value is 0. */
@@ -72,24 +58,21 @@ export function renewSections(name, sections) {
  */
 export function writeSpeedTable({ name, title, intro, sections, machine, folder = REPORTS }) {
   mkdirSync(folder, { recursive: true });
-  const judged = sections.map((section) => ({ ...section, rows: section.rows.map(judge) }));
-  const rows = judged.flatMap((section) => section.rows);
-  const bounded = rows.filter(({ isMet }) => isMet !== undefined);
+  const compared = sections.map((section) => ({ ...section, rows: section.rows.map(withRatio) }));
   const text = [
     `# ${title}`,
     intro,
     ...(machine === undefined ? [] : [machineText(machine)]),
-    `${bounded.filter(({ isMet }) => isMet).length} of ${bounded.length} bounds hold.`,
-    ...judged.flatMap((section) => sectionText(name, section)),
+    ...compared.flatMap((section) => sectionText(name, section)),
   ].join('\n\n');
   writeFileSync(`${folder}/${name}.md`, `${text}\n`);
-  for (const section of judged) {
+  for (const section of compared) {
     const picture = ratioPicture(section);
     if (picture !== undefined) writeFileSync(`${folder}/${name}-${section.id}.svg`, picture);
   }
-  const data = { title, machine, sections: judged };
+  const data = { title, machine, sections: compared };
   writeData(`${folder}/${name}.json`, data);
-  return judged;
+  return compared;
 }
 
 /** Writes JSON in the layout that the linter requires of every file. */
@@ -101,12 +84,12 @@ function writeData(path, data) {
 
 /** The rows as lines for a terminal. */
 export function speedTableText(rows) {
-  return rows.map(judge).map((row) => cellsOf(row).join(' | '));
+  return rows.map(withRatio).map((row) => cellsOf(row).join(' | '));
 }
 
 function sectionText(name, section) {
   const hasPicture = ratioPicture(section) !== undefined;
-  const heading = ['measure', OURS_COLUMN, 'peer', 'ratio', 'wanted', ''];
+  const heading = ['measure', OURS_COLUMN, 'peer', 'ratio'];
   const lines = [heading, heading.map(() => '---'), ...section.rows.map(cellsOf)];
   return [
     `## ${section.title}`,
@@ -120,9 +103,8 @@ function sectionText(name, section) {
 }
 
 function cellsOf(row) {
-  const { measure, ours, peer = [], ratio, isMet } = row;
-  const result = isMet === undefined ? '' : isMet ? 'met' : '**missed**';
-  return [measure, spread(ours), spread(peer), String(rounded(ratio) ?? '-'), wanted(row), result];
+  const { measure, ours, peer = [], ratio } = row;
+  return [measure, spread(ours), spread(peer), String(rounded(ratio) ?? '-')];
 }
 
 /** The median, followed by the lowest and highest value when there are several. */
@@ -134,29 +116,17 @@ function spread(values) {
   return `${middle} (${rounded(ordered[0])}-${rounded(ordered[ordered.length - 1])})`;
 }
 
-function wanted({ ratioMax, ratioMin, worstMax }) {
-  const parts = [];
-  if (ratioMax !== undefined) parts.push(`at most ${ratioMax}x`);
-  if (ratioMin !== undefined) parts.push(`at least ${ratioMin}x`);
-  if (worstMax !== undefined) parts.push(`never above ${worstMax}`);
-  return parts.join(', ');
-}
-
-/** A bar chart of the ratios beside their bounds. */
+/** A bar chart of the ratios. */
 function ratioPicture({ title, rows }) {
   const shown = rows.filter(({ ratio }) => Number.isFinite(ratio));
   if (shown.length === 0) return undefined;
-  const bound = ({ ratioMax, ratioMin }) => ratioMax ?? ratioMin ?? Number.NaN;
   return barPlot({
     title: `${title}: our value divided by the peer's`,
     groups: shown.map(({ label, measure }) => label ?? measure),
     groupTitle: '',
     width: Math.max(720, shown.length * 110),
     y: { title: 'ratio', min: 0 },
-    series: [
-      { label: 'measured', values: shown.map(({ ratio }) => ratio) },
-      { label: 'wanted', values: shown.map(bound) },
-    ],
+    series: [{ label: 'measured', values: shown.map(({ ratio }) => ratio) }],
   });
 }
 

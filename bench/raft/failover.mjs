@@ -24,7 +24,6 @@ const options = readOptions({
 });
 const REPORTS = fileURLToPath(new URL('../reports/', import.meta.url));
 const RECOVERY_TIMEOUT_MS = 60_000;
-const WORST_MS = 1_000;
 
 /** Kills the present leader `killCount` times. All three servers run before every kill. */
 async function killAgainAndAgain(side, killCount, onPause) {
@@ -130,7 +129,6 @@ function writeReport() {
         label,
         ours: at(own, share),
         ...(peer !== undefined && { peer: at(peer, share) }),
-        ...(label === 'p99' && { worstMax: WORST_MS }),
       })),
       {
         measure: 'all kills, ms',

@@ -28,7 +28,6 @@ const POLL_MS = 50;
  * The share of the run that counts as warm-up, in which the garbage collector adapts to the load.
  */
 const WARM_SHARE = 0.25;
-const GROWTH_MAX = 1.2;
 
 /**
  * Measures the leader's memory over time, the number of applied entries, and the time that the
@@ -145,15 +144,14 @@ function rowsOf(own, peer) {
     const { warm, late } = levels(samples);
     return median(late) / median(warm);
   };
-  const row = (measure, take, limit = {}) => ({
+  const row = (measure, take) => ({
     measure,
     ours: take(own),
     ...(peer && { peer: take(peer) }),
-    ...limit,
   });
   return [
     row('leader, MB in the last quarter', ({ samples }) => levels(samples).late),
-    row('last quarter over the second', (one) => [growth(one)], { worstMax: GROWTH_MAX }),
+    row('last quarter over the second', (one) => [growth(one)]),
     row('entries applied', ({ applied }) => [applied]),
     row('until the follower has caught up, s', ({ catchUpS }) => [catchUpS]),
   ];

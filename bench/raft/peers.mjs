@@ -11,7 +11,6 @@ import { nodeCommand } from '../harness/paths.mjs';
  * @property {string} name
  * @property {string} command
  * @property {string} store
- * @property {boolean} isJudged - True when our speed has bounds relative to this side.
  */
 
 const RAFT = 'github.com/hashicorp/raft';
@@ -30,21 +29,20 @@ const ownCommand = nodeCommand('raft-node.mjs', import.meta.url);
  */
 export function raftSides(peer) {
   const releases = peer === undefined ? [HASHICORP, HASHICORP_OLD].flatMap(release) : [];
-  const judged = peer === undefined ? releases : [{ name: 'peer', command: peer }];
-  const isJudged = true;
+  const libraries = peer === undefined ? releases : [{ name: 'peer', command: peer }];
   const [present] = releases.filter(({ module }) => module === HASHICORP);
   const etcd = peer === undefined ? goModulePeer('etcd') : undefined;
   return {
     disk: [
       ...side('konsul', ownCommand, 'disk'),
       ...side('konsul, small writes on the loop', ownCommand, 'loop'),
-      ...judged.map(({ name, command }) => ({ name, command, store: 'disk', isJudged })),
+      ...libraries.map(({ name, command }) => ({ name, command, store: 'disk' })),
       ...side(`${present?.name} with raft-wal`, present?.command, 'wal'),
       ...side('etcd', etcd, 'disk'),
     ],
     mem: [
       ...side('konsul', ownCommand, 'mem'),
-      ...judged.map(({ name, command }) => ({ name, command, store: 'mem', isJudged })),
+      ...libraries.map(({ name, command }) => ({ name, command, store: 'mem' })),
     ],
   };
 }
@@ -59,7 +57,7 @@ export function presentSides(peer) {
 }
 
 function side(name, command, store) {
-  return command === undefined ? [] : [{ name, command, store, isJudged: false }];
+  return command === undefined ? [] : [{ name, command, store }];
 }
 
 function release(module) {

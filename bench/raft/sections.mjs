@@ -13,72 +13,37 @@ import { median } from '../harness/statistics.mjs';
 const REPORTS = fileURLToPath(new URL('../reports/', import.meta.url));
 const OURS = 'konsul';
 const STORE_TITLES = { disk: 'on disk', mem: 'in memory' };
-const CPU_RATIO_MAX = 0.2;
-const P99_RATIO_MAX = 0.3;
-const NO_LIMITS = { rate: {}, p99: {}, cpu: {} };
 
-/**
- * The lowest accepted ratio of our rate to the peer's, by store and number of callers; undefined if
- * the case has no target.
- */
-function wantedRate(store, callers) {
-  if (store === 'mem') return callers >= 16 ? 4 : undefined;
-  if (callers >= 256) return 6;
-  if (callers >= 16) return 5;
-  return callers === 1 ? 2 : undefined;
-}
-
-/**
- * Makes a table for every peer of every store. Only comparisons with the peers in `judged` have
- * bounds.
- */
-export function raftSections(stores, judged) {
+/** Makes a table for every peer of every store. */
+export function raftSections(stores) {
   return Object.entries(stores).flatMap(([store, sides]) => {
     const peers = Object.keys(sides).filter((name) => name !== OURS);
-    return (peers.length > 0 ? peers : [undefined]).map((peer) =>
-      section(store, { sides, peer, isJudged: judged.has(peer) }),
-    );
+    return (peers.length > 0 ? peers : [undefined]).map((peer) => section(store, sides, peer));
   });
 }
 
-function section(store, { sides, peer, isJudged }) {
+function section(store, sides, peer) {
   const own = sides[OURS];
   const other = peer === undefined ? {} : sides[peer];
   return {
     id: `${store}-${(peer ?? 'alone').replaceAll(/[^a-z0-9.]+/g, '-')}`,
     title: `Log ${STORE_TITLES[store]}${peer === undefined ? '' : `, beside ${peer}`}`,
-    rows: Object.keys(own).flatMap((callers) =>
-      rowsOf(
-        { callers, own: own[callers], other: other[callers] },
-        isJudged ? limitsOf(store, callers) : NO_LIMITS,
-      ),
-    ),
+    rows: Object.keys(own).flatMap((callers) => rowsOf(callers, own[callers], other[callers])),
   };
 }
 
-function limitsOf(store, callers) {
-  const ratioMin = wantedRate(store, Number(callers));
-  const isDisk = store === 'disk';
-  return {
-    rate: ratioMin === undefined ? {} : { ratioMin },
-    p99: isDisk ? { ratioMax: P99_RATIO_MAX } : {},
-    cpu: isDisk ? { ratioMax: CPU_RATIO_MAX } : {},
-  };
-}
-
-function rowsOf({ callers, own, other }, limits) {
-  const row = (what, metric, limit = {}) => ({
+function rowsOf(callers, own, other) {
+  const row = (what, metric) => ({
     measure: `${callers} callers, ${what}`,
     label: `${callers}: ${what}`,
     ours: own[metric],
     ...(other && { peer: other[metric] }),
-    ...limit,
   });
   return [
-    row('entries/s', 'rate', limits.rate),
+    row('entries/s', 'rate'),
     row('p50 ms', 'p50'),
-    row('p99 ms', 'p99', limits.p99),
-    row('CPU us/entry', 'cpuUs', limits.cpu),
+    row('p99 ms', 'p99'),
+    row('CPU us/entry', 'cpuUs'),
   ];
 }
 

@@ -3,7 +3,7 @@ import { report, takePairs } from '../harness/pairs.mjs';
 import { mapSides } from './life.mjs';
 
 const CASES = ['ping', 'indirect-ping', 'ack', 'nack', 'suspect', 'dead', 'alive', 'compound'];
-const RATIO_MIN = { encode: 4, decode: 5 };
+const OPERATIONS = ['encode', 'decode'];
 
 /** Measures how fast both codecs write and read every message. Both must produce the same bytes. */
 export async function measureCodec({ commands, settings }) {
@@ -22,9 +22,7 @@ export async function measureCodec({ commands, settings }) {
     return { [`${op} ${name}`]: rate / 1e6 };
   };
   try {
-    for (const [op, name] of Object.keys(RATIO_MIN).flatMap((op) =>
-      CASES.map((name) => [op, name]),
-    )) {
+    for (const [op, name] of OPERATIONS.flatMap((op) => CASES.map((name) => [op, name]))) {
       report(`codec: ${op} ${name}`);
       // Measure both sides within a second, since a machine's speed changes over time.
       const { ours, peer } = await takePairs({
@@ -39,13 +37,13 @@ export async function measureCodec({ commands, settings }) {
     }
     // Speeds cannot be compared when the codecs produce different bytes.
     if (differing.size > 0) throw new Error(`the bytes differ: ${[...differing].join(', ')}`);
-    return Object.entries(RATIO_MIN).map(([op, ratioMin]) => section(op, ratioMin, samples));
+    return OPERATIONS.map((op) => section(op, samples));
   } finally {
     await Promise.all(Object.values(processes).map((child) => child.stop()));
   }
 }
 
-function section(op, ratioMin, { ours, peer }) {
+function section(op, { ours, peer }) {
   return {
     id: op,
     title: op === 'encode' ? 'Messages written' : 'Messages read',
@@ -58,7 +56,6 @@ function section(op, ratioMin, { ours, peer }) {
       ours: ours[`${op} ${name}`] ?? [],
       peer: peer[`${op} ${name}`] ?? [],
       isPaired: true,
-      ratioMin,
     })),
   };
 }

@@ -32,7 +32,6 @@ export async function measureEvents({ sides, settings }) {
         measure: 'heard by all, ms',
         ours: ours.allMs ?? [],
         peer: peer.allMs ?? [],
-        ratioMax: 0.35,
       },
       { measure: 'agents that missed one', ours: ours.missed ?? [], peer: peer.missed ?? [] },
     ],

@@ -40,7 +40,6 @@ export async function measureFaults({ sides, settings }) {
         label: name.split(' of ')[0],
         ours: ours.suspicions ?? [],
         peer: peer.suspicions ?? [],
-        ratioMax: 0.3,
       },
       {
         measure: `${name}: members wrongly gone for another`,

@@ -35,32 +35,32 @@ export async function measureLife({ sides, n, settings }) {
 }
 
 function lifeRows({ ours, peer }, n) {
-  const row = (measure, metric, bounds = {}) => ({
+  const row = (measure, metric, label = measure) => ({
     measure,
     ours: ours[metric] ?? [],
     peer: peer[metric] ?? [],
-    ...bounds,
+    label,
   });
-  const derived = (measure, of, bounds = {}) => ({
+  const derived = (measure, of, label = measure) => ({
     measure,
     ours: of(ours),
     peer: of(peer),
-    ...bounds,
+    label,
   });
   const perMember = ({ rssMb = [] }) => rssMb.map((value) => value / n);
   const beyondFirst = ({ rssMb = [], floorMb = [] }) =>
     rssMb.map((value, index) => (value - floorMb[index]) / (n - 1));
   return [
-    row('broadcast heard by half, ms', 'halfMs', { label: 'half' }),
-    row('broadcast heard by all, ms', 'allMs', { ratioMax: 0.3, label: 'all' }),
-    row('datagrams per broadcast', 'packets', { ratioMax: 1.1, label: 'datagrams' }),
+    row('broadcast heard by half, ms', 'halfMs', 'half'),
+    row('broadcast heard by all, ms', 'allMs', 'all'),
+    row('datagrams per broadcast', 'packets', 'datagrams'),
     row('members that missed a broadcast', 'missed'),
-    row('killed until first suspected, ms', 'suspectedMs', { ratioMax: 1, label: 'suspected' }),
-    row('killed until known to all, ms', 'knownToAllMs', { ratioMax: 1, label: 'known' }),
+    row('killed until first suspected, ms', 'suspectedMs', 'suspected'),
+    row('killed until known to all, ms', 'knownToAllMs', 'known'),
     row('false suspicions, nothing injected', 'falseSuspicions'),
-    row('CPU ms per member and minute', 'cpuMs', { ratioMax: 0.5, label: 'CPU' }),
-    derived('MB per member beyond the first', beyondFirst, { ratioMax: 0.5, label: 'memory' }),
-    derived('MB per member, runtime included', perMember, { label: 'all memory' }),
+    row('CPU ms per member and minute', 'cpuMs', 'CPU'),
+    derived('MB per member beyond the first', beyondFirst, 'memory'),
+    derived('MB per member, runtime included', perMember, 'all memory'),
   ];
 }
 

@@ -120,7 +120,7 @@ for (const part of options.parts) {
 // write the results to a temporary folder.
 const isShown = !options.quick && [sides, codecs, agents].every(({ peer }) => peer !== undefined);
 const isWhole = options.parts.length === PARTS.length;
-const judged = writeSpeedTable({
+const compared = writeSpeedTable({
   ...(isShown ? {} : { folder: join(tmpdir(), 'konsul-bench-swim') }),
   name: 'swim',
   title: 'SWIM and Serf beside memberlist and serf',
@@ -131,4 +131,4 @@ const judged = writeSpeedTable({
     "divided by the peer's, unless a section says otherwise.",
   sections: isShown && !isWhole ? renewSections('swim', sections) : sections,
 });
-console.log(JSON.stringify({ bench: 'swim', sections: judged }));
+console.log(JSON.stringify({ bench: 'swim', sections: compared }));

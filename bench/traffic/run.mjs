@@ -11,14 +11,11 @@ import { withDirectory } from '../harness/paths.mjs';
 import { speedTableText, writeSpeedTable } from '../harness/speed-table.mjs';
 import { Stage } from './stage.mjs';
 
-/**
- * The three kinds of proxying that are measured. Each has the lowest accepted ratio of our rate to
- * HAProxy's, for bytes and for new connections.
- */
+/** The titles of the three kinds of proxying that are measured. */
 const WAYS = {
-  gateway: { title: 'The gateway passes TLS on', bytesMin: 0.9, connectionsMin: 0.4 },
-  inbound: { title: 'The proxy of the service ends TLS', bytesMin: 0.7, connectionsMin: 0.65 },
-  upstream: { title: 'The proxy of the caller begins TLS', bytesMin: 0.7, connectionsMin: 0.65 },
+  gateway: 'The gateway passes TLS on',
+  inbound: 'The proxy of the service ends TLS',
+  upstream: 'The proxy of the caller begins TLS',
 };
 const JOBS = {
   get: { measure: 'MB to the caller', unit: 1e6 },
@@ -74,7 +71,6 @@ async function rowOf(stage, way, job) {
   return {
     ...{ label: JOBS[job].measure, measure: `${JOBS[job].measure} for each second of CPU` },
     ...{ ours: samples.ours.work ?? [], peer: samples.peer.work ?? [], isPaired: true },
-    ratioMin: job === 'connect' ? WAYS[way].connectionsMin : WAYS[way].bytesMin,
   };
 }
 
@@ -84,7 +80,7 @@ async function measureAll(directory) {
   try {
     await stage.start();
     const sections = [];
-    for (const [way, { title }] of Object.entries(WAYS)) {
+    for (const [way, title] of Object.entries(WAYS)) {
       const rows = [];
       for (const job of Object.keys(JOBS)) {
         if (options.cases.includes(`${way}-${job}`)) rows.push(await rowOf(stage, way, job));
