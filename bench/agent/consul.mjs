@@ -1,16 +1,18 @@
 // Measures the agent beside a real Consul, and writes the figures into docs/measurements.md; see
 // ../README.md.
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ip, isInOwnNetwork } from '../../interop/federation/separate-network.mjs';
 import { findPrograms } from '../../interop/peers/programs.mjs';
 import { readOptions } from '../harness/options.mjs';
 import { ownAgentCommand } from './agent-cluster.mjs';
+import { chartOf } from './consul/chart.mjs';
 import { ROWS } from './consul/rows.mjs';
 import { runRows } from './speed/run-rows.mjs';
 
+const CHART = new URL('../reports/consul.svg', import.meta.url);
 const BUILT_EXECUTABLE = fileURLToPath(new URL('../../dist/konsul', import.meta.url));
 
 const options = readOptions({
@@ -59,5 +61,6 @@ if (isInOwnNetwork()) {
   const peerName = versionOf(peer);
   // The page shows only the comparison with Consul, and none that a profiler has slowed.
   const dry = options.dry || options.peer !== undefined || profile !== '';
-  await runRows('consul', ROWS, { ...options, commands, peerName, profile, dry });
+  const results = await runRows('consul', ROWS, { ...options, commands, peerName, profile, dry });
+  if (results !== undefined) writeFileSync(CHART, chartOf(results, peerName));
 } else process.exitCode ??= 1;

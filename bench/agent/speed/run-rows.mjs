@@ -11,6 +11,7 @@ import { figuresTable, updatePage } from './page.mjs';
  *
  * @param rows - by name. A row's `measure` resolves with its lines, `{ measure, unit, ours, peer }`.
  * Its `peer` gives the name of the compared program, unless that is `options.peerName` in all rows.
+ * @returns the names and results of all rows on the page; undefined after a dry run.
  */
 export async function runRows(bench, rows, options) {
   const names = Object.keys(rows);
@@ -21,7 +22,7 @@ export async function runRows(bench, rows, options) {
   }
   const measured = await measureRows(rows, options);
   console.log(figuresTable(Object.entries(measured)));
-  if (options.dry) return;
+  if (options.dry) return undefined;
   const file = new URL(`../../reports/${bench}.json`, import.meta.url);
   const known = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
   const results = names.flatMap((name) => {
@@ -30,6 +31,7 @@ export async function runRows(bench, rows, options) {
   });
   writeFileSync(file, `${JSON.stringify(Object.fromEntries(results), null, 2)}\n`);
   updatePage(bench, results);
+  return results;
 }
 
 async function measureRows(rows, options) {
