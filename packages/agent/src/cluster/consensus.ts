@@ -2,6 +2,7 @@ import { isRaftError, type Raft } from '@konsul/raft';
 import { type Clock, type Endpoint, type Logger, parseEndpoint } from '@konsul/runtime';
 import { leaderOverloaded, RequestError } from '../request/request-error.js';
 import type { CommandResult } from '../store/command-failure.js';
+import { EntryPacker } from './entry-packer.js';
 
 /** If a leader could not start its duties, it tries again after this time. */
 const RETRY_DELAY_MS = 1000;
@@ -30,6 +31,7 @@ export class Consensus {
   readonly #clock: Clock;
   readonly #handlers: LeadershipHandlers;
   readonly #blockerOf: (command: Uint8Array) => RequestError | undefined;
+  readonly #packer = new EntryPacker();
   #isLeader = false;
   #isReady = false;
   #leader: Endpoint | undefined;
@@ -93,7 +95,7 @@ export class Consensus {
     const blocker = this.#blockerOf(command);
     if (blocker !== undefined) throw blocker;
     try {
-      return await this.raft.propose(command);
+      return await this.raft.propose(this.#packer.pack(command));
     } catch (error) {
       throw proposalError(error);
     }

@@ -347,6 +347,20 @@ describe('a refused call to the catalogue', () => {
     expect(rig.requester.writes).toEqual([]);
   });
 
+  test('is forgotten after its service was removed', async () => {
+    const reported: unknown[] = [];
+    const logger = { ...silentLogger, warn: (message: string) => void reported.push(message) };
+    const local = await rig.start({ logger });
+    refuse('DENIED');
+    for (let round = 0; round < 2; round += 1) {
+      await local.registerService(registrationOf({ service: 'bad' }));
+      await rig.pass(1);
+      await local.deregisterService('bad');
+      await rig.pass(600_000);
+    }
+    expect(reported).toHaveLength(2);
+  });
+
   test('is logged once, and again after the tokens have changed', async () => {
     const reported: unknown[] = [];
     const logger = { ...silentLogger, warn: (message: string) => void reported.push(message) };

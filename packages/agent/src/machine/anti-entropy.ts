@@ -213,6 +213,7 @@ export class AntiEntropy {
   async #compare(): Promise<void> {
     const { state, clock } = this.#options;
     const remote = await this.#readCatalog();
+    this.#sender.compared();
     if (!state.isCompared) state.resumeChecks(remote.checks, clock.nowMs());
     const local = state.snapshot();
     const steps = compareInSteps(local, remote);

@@ -35,7 +35,9 @@ export class CatalogSender {
   /**
    * The last error of the catalogue for each service and check. The same error is only logged once.
    */
-  readonly #refusals = new Map<string, string>();
+  #refusals = new Map<string, string>();
+  /** The errors from before the last comparison. */
+  #formerRefusals = new Map<string, string>();
 
   constructor(options: CatalogSenderOptions) {
     this.#options = options;
@@ -44,6 +46,16 @@ export class CatalogSender {
   /** Called when the agent's rights have changed. */
   tokensChanged(): void {
     this.#refusals.clear();
+    this.#formerRefusals.clear();
+  }
+
+  /**
+   * Called after each comparison with the catalogue. A comparison repeats all refused operations,
+   * so an error that did not return is about a service or check that is gone.
+   */
+  compared(): void {
+    this.#formerRefusals = this.#refusals;
+    this.#refusals = new Map();
   }
 
   /**
@@ -57,7 +69,9 @@ export class CatalogSender {
   async send(operation: SyncOperation): Promise<'done' | 'denied' | 'refused'> {
     try {
       await this.#try(operation);
-      this.#refusals.delete(subjectOf(operation));
+      const subject = subjectOf(operation);
+      this.#refusals.delete(subject);
+      this.#formerRefusals.delete(subject);
       return 'done';
     } catch (error) {
       if (!(error instanceof RequestError) || !isRefusal(error, operation)) throw error;
@@ -72,8 +86,9 @@ export class CatalogSender {
    */
   #reportRefusal(operation: SyncOperation, error: RequestError): void {
     const subject = subjectOf(operation);
-    if (this.#refusals.get(subject) === error.detail) return;
+    const last = this.#refusals.get(subject) ?? this.#formerRefusals.get(subject);
     this.#refusals.set(subject, error.detail);
+    if (last === error.detail) return;
     const { logger } = this.#options;
     logger.warn('the catalogue refused a registration', { error, ...describe(operation) });
   }

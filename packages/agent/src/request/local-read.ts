@@ -28,6 +28,12 @@ export interface StateRead<Found> extends QueryAnswer<Found> {
   readonly state: State;
 }
 
+/** A read whose index is too low for its caller. */
+interface Unanswered {
+  readonly index: number;
+  readonly watch: WaitableWatchSet;
+}
+
 /**
  * Reads from this server's state. If the caller gives an index, waits until the result's index is
  * greater or the wait times out. A timeout is not an error: the answer then holds the current
@@ -39,28 +45,28 @@ export async function readLocally<Request, Found>(
   options: WaitingRead & { readonly role: ServerRole; readonly world: WaitingWorld },
 ): Promise<StateRead<Found>> {
   const { role, world, minIndex, signal, onWake } = options;
-  const read = (): { result: StateRead<Found>; watch: WaitableWatchSet } => {
+  const { restoredIndex = 0 } = role;
+  /** Drops a result that is no answer yet: it would keep its state in memory during the wait. */
+  const read = (isAnswer: (index: number) => boolean): StateRead<Found> | Unanswered => {
     const watch = role.createWatchSet();
     const { state } = role;
-    return { result: { state, ...endpoint.read(state, request, watch) }, watch };
+    const { index, value } = endpoint.read(state, request, watch);
+    return index > minIndex || isAnswer(index) ? { index, value, state } : { index, watch };
   };
-  let { result, watch } = read();
-  if (minIndex === 0) return result;
-  const { restoredIndex = 0 } = role;
   // Answer at once if the caller got its index before a restore, and the result in the restored
   // state has a lower index. The index that the caller waits for may never be reached.
-  if (result.index < minIndex && minIndex <= restoredIndex) return result;
+  let result = read((index) => minIndex === 0 || (index < minIndex && minIndex <= restoredIndex));
+  if (!('watch' in result)) return result;
   const untilMs = world.clock.nowMs() + jitteredWaitMs(options.waitMs, world.rng);
-  while (result.index <= minIndex) {
-    const isFired = await waitForFire(watch, { untilMs, signal, clock: world.clock });
+  while ('watch' in result) {
+    const isFired = await waitForFire(result.watch, { untilMs, signal, clock: world.clock });
     if (isFired) await world.crowd.enter();
     onWake?.();
-    const { index } = result;
-    ({ result, watch } = read());
     // The index can go back after a restore, and after tombstones were deleted. Answer in these
     // cases, since the caller would otherwise wait for an index that may never come.
+    const formerIndex: number = result.index;
     const isRestored = (role.restoredIndex ?? 0) !== restoredIndex;
-    if (!isFired || isRestored || result.index < index) break;
+    result = read((index) => !isFired || isRestored || index < formerIndex);
   }
   return result;
 }

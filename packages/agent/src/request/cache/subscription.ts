@@ -100,7 +100,7 @@ export class Subscription {
     if (!this.#answers.delete(answerId) || this.#session === undefined) return;
     this.#forgotten.push(answerId);
     if (this.#answers.size === 0) this.#stopWatching();
-    else if (this.#forgotten.length >= FORGOTTEN_COUNT_MAX) void this.confirm();
+    if (this.#forgotten.length >= FORGOTTEN_COUNT_MAX) void this.confirm();
   }
 
   /**

@@ -9,8 +9,8 @@ import { findTemplate, nodeIdentityRules, serviceIdentityRules } from './rules/t
 import { policyTable, roleTable } from './table.js';
 
 /**
- * A cache entry: the rules of a token, and the trees of policies and roles from which they were
- * computed. The entry is valid until one of these trees changes.
+ * A cache entry: the rules of a token, and the stamps of the trees of policies and roles from which
+ * they were computed. The entry is valid until one of these trees changes.
  */
 interface Known {
   readonly policies: unknown;
@@ -22,6 +22,18 @@ interface Known {
 const readPolicies = new WeakMap<AclPolicy, PolicyRules | RulesProblem>();
 /** The rules of each token by datacenter: this datacenter and the primary. */
 const knownTokens = new WeakMap<AclToken, Map<string, Known>>();
+const stamps = new WeakMap<object, object>();
+
+/** Identifies a version of a tree without keeping it in memory, as each idle token otherwise would. */
+function stampOf(tree: object | undefined): object | undefined {
+  if (tree === undefined) return undefined;
+  let stamp = stamps.get(tree);
+  if (stamp === undefined) {
+    stamp = {};
+    stamps.set(tree, stamp);
+  }
+  return stamp;
+}
 
 /**
  * The rules that a token has in a datacenter: those of its policies, roles, identities and
@@ -33,7 +45,8 @@ export function rulesOfToken(
   token: AclToken,
   datacenter: string,
 ): RuleSet | undefined {
-  const { [policyTable.name]: policies, [roleTable.name]: roles } = state.trees;
+  const policies = stampOf(state.trees[policyTable.name]);
+  const roles = stampOf(state.trees[roleTable.name]);
   const byDatacenter = knownTokens.get(token) ?? new Map<string, Known>();
   const known = byDatacenter.get(datacenter);
   if (known !== undefined && known.policies === policies && known.roles === roles) {
