@@ -23,8 +23,8 @@ export const mistakes = [
   {
     name: 'a blocking query sleeps through the very next index',
     file: 'request/local-read.ts',
-    text: 'while (result.index <= minIndex) {',
-    replacement: 'while (result.index <= minIndex + 1) {',
+    text: 'return index > minIndex ||',
+    replacement: 'return index > minIndex + 1 ||',
     workloads: ['watches'],
     breaks: 'no blocking query misses a change',
   },
