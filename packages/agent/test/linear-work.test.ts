@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { instancesOfService, withChecks } from '../src/features/data/catalog/services.js';
 import { sessionTable } from '../src/features/data/sessions/table.js';
-import { intentionMatch } from '../src/features/mesh/intentions/endpoints.js';
+import { SummaryLog } from '../src/features/data/summary/summary-log.js';
+import { entriesIn, removalProblem } from '../src/features/mesh/config-entries/routing-problem.js';
+import { intentionList, intentionMatch } from '../src/features/mesh/intentions/endpoints.js';
+import { inOrder } from '../src/features/mesh/intentions/model.js';
 import { explainService } from '../src/features/operations/explain/explain-service.js';
 import { showCauses, singleCauses } from '../src/features/operations/ui/causes.js';
 import { countServices } from '../src/features/operations/ui/counted-services.js';
@@ -135,8 +138,86 @@ test('the work is linear when the proxy of each service reads its intentions', (
     for (const id of ids) {
       const query = { by: 'destination', names: [id.toUpperCase()] };
       const { value } = intentionMatch.read(log.state, query, ignoredWatches);
-      expect(value.map(({ destination }) => destination)).toEqual([id, '*']);
+      expect(allOf(value).map(({ destination }) => destination)).toEqual([id, '*']);
     }
   });
   expect(visits).toBeLessThan(VISITS_MAX);
+});
+
+function setEntry(
+  log: StateLog,
+  kind: string,
+  name: string,
+  content: Record<string, unknown>,
+): void {
+  const entry = { kind, name, content };
+  log.apply({ type: 'config-set', entry, isConditional: false, expectedIndex: 0 });
+}
+
+test.each(['id', 'destination'])('the work is linear when each intention is read by %s', (by) => {
+  const log = new StateLog();
+  for (const id of ids) {
+    const Sources = [{ Name: 'shop', Action: 'allow', LegacyID: id.toUpperCase() }];
+    setEntry(log, 'service-intentions', id, { Sources });
+  }
+  const visits = countVisitedRows(() => {
+    for (const id of ids) {
+      const { value } = intentionList.read(log.state, { by, names: [id] }, ignoredWatches);
+      expect(allOf(value)).toMatchObject([{ destination: id }]);
+    }
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+});
+
+test('the list of intentions is sorted in steps, and in the order of a single sort', () => {
+  const log = new StateLog();
+  const names = ['web', 'Web', 'web-1', 'we', '*', 'köln', '\u{1f600}', '\uffee', 'Z'];
+  for (const name of names) {
+    const Sources = names.map((Name, at) => ({ Name, Action: at % 2 === 0 ? 'allow' : 'deny' }));
+    setEntry(log, 'service-intentions', name, { Sources });
+  }
+  const steps = [...intentionList.read(log.state, { by: '', names: [] }, ignoredWatches).value];
+  const listed = allOf(steps);
+  expect(listed).toHaveLength(8 * names.length);
+  expect(steps.length).toBeGreaterThanOrEqual(2 * listed.length);
+  expect(listed).toEqual(inOrder([...listed].reverse()));
+});
+
+test('the work is linear when each resolver with subsets is deleted', () => {
+  const log = new StateLog();
+  for (const id of ids) setEntry(log, 'service-resolver', id, { Subsets: { v1: {} } });
+  // An earlier release stored fields as they were spelled.
+  setEntry(log, 'service-splitter', 'shop', {
+    splits: [{ service: 'WEB-7', service_subset: 'v1' }],
+  });
+  setEntry(log, 'service-splitter', 'web-8', { Splits: [{ ServiceSubset: 'v1' }] });
+  const Targets = [{ Service: 'web-9', ServiceSubset: 'v1' }];
+  setEntry(log, 'service-resolver', 'shop', { Failover: { '*': { Targets } } });
+  const visits = countVisitedRows(() => {
+    const used = ids.filter((id) => removalProblem('service-resolver', id, entriesIn(log.state)));
+    expect(used).toEqual(['web-7', 'web-8', 'web-9']);
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+});
+
+test('the work is linear when another datacenter reads the summary page by page', () => {
+  const summary = new SummaryLog(1, 1);
+  let visits = 0;
+  for (const [at, key] of ids.entries()) {
+    const get = (): number => {
+      visits += 1;
+      return at + 1;
+    };
+    const entry = { key, index: 0, body: Uint8Array.of(1) };
+    summary.put(Object.defineProperty(entry, 'index', { get }));
+  }
+  const keys: string[] = [];
+  let page = { upTo: { index: 0, key: '', goneUpTo: 0 }, isLast: false };
+  while (!page.isLast) {
+    const next = summary.pageAfter(page.upTo, COUNT);
+    keys.push(...next.entries.map(({ key }) => key));
+    page = next;
+  }
+  expect(keys).toEqual(ids);
+  expect(visits).toBeLessThan(2 * VISITS_MAX);
 });

@@ -1,7 +1,7 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { Raft } from '@konsul/raft';
 import type { ConnectionPool } from '@konsul/rpc';
-import { seededRng, silentLogger } from '@konsul/runtime';
+import { seededRng, silentLogger, systemClock } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { Consensus } from '../src/cluster/consensus.js';
@@ -9,6 +9,7 @@ import { emptyToken } from '../src/features/access/acl/built-in.js';
 import { rulesOfToken } from '../src/features/access/acl/caller-rules.js';
 import { policyKey, policyTable } from '../src/features/access/acl/table.js';
 import { kvList } from '../src/features/data/kv/endpoints.js';
+import { OwnSummary } from '../src/features/data/summary/server/own-summary.js';
 import { stateEndpoints } from '../src/features/registry.js';
 import { stateSchema } from '../src/features/state-machine.js';
 import { Validity } from '../src/request/cache/cache-validator.js';
@@ -20,6 +21,7 @@ import type { CommandResult } from '../src/store/command-failure.js';
 import { treeOf } from '../src/store/state.js';
 import { StateHolder } from '../src/store/state-holder.js';
 import { encodeCommand } from './support/commands.js';
+import { serviceWith } from './support/definitions.js';
 import { isCollected } from './support/is-collected.js';
 import { StateLog } from './support/state-log.js';
 
@@ -129,4 +131,27 @@ test('a server hears of dropped answers, also if the cache never holds two at a 
     subscription.forget(subscription.add(new Validity()));
   clock.runNext();
   expect(toldCount).toBe(300);
+});
+
+test('the names of removed services do not pile up when no datacenter asks for the summary', async () => {
+  const holder = new StateHolder(stateSchema);
+  const node = {
+    node: 'a',
+    id: '',
+    address: '10.0.0.1',
+    datacenter: '',
+    taggedAddresses: {},
+    meta: {},
+  };
+  const rename = (index: number): void => {
+    const service = serviceWith({ id: 'one', service: `web-${index}` });
+    const command = { type: 'register', node, skipNodeUpdate: false, service, checks: [] } as const;
+    holder.apply(encodeCommand(command), index);
+  };
+  rename(1);
+  const summary = new OwnSummary({ holder, clock: systemClock }, 10);
+  const { upTo } = await summary.pageAfter({ index: 0, key: '', goneUpTo: 0 });
+  for (let index = 2; index <= 20; index += 1) rename(index);
+  const page = await summary.pageAfter(upTo);
+  expect(page).toMatchObject({ isFirst: true, entries: [{ key: 'web-20' }] });
 });

@@ -19,12 +19,13 @@ const GONE_COUNT_MAX = 10_000;
  * and are valid on every server, so another datacenter may send its next request to any server.
  */
 export class SummaryLog {
-  /** The entries by service, in the order of their changes: a changed service moves to the end. */
+  /** The newest entry of each service. */
   readonly #entries = new Map<string, SummaryEntry>();
+  /** The entries in the order of their changes. At most half of them are replaced or forgotten. */
+  #changes: SummaryEntry[] = [];
   /** This log has no record of services that were removed at or before this index. */
   #floor: number;
   #goneCount = 0;
-  #last: Position = { index: 0, key: '' };
   readonly #pageBytesMax: number;
 
   /** @param floor the log index of the first state that was summarised. */
@@ -44,10 +45,12 @@ export class SummaryLog {
     if (known === undefined ? isGone : isSameBytes(known.body, body)) return;
     if (known !== undefined && known.body.length === 0) this.#goneCount -= 1;
     if (isGone) this.#goneCount += 1;
-    this.#entries.delete(key);
     this.#entries.set(key, entry);
-    this.#last = { index, key };
+    this.#changes.push(entry);
     if (this.#goneCount > GONE_COUNT_MAX) this.#forgetGone(index);
+    if (this.#changes.length > 2 * this.#entries.size) {
+      this.#changes = this.#changes.filter((one) => this.#entries.get(one.key) === one);
+    }
   }
 
   /**
@@ -66,10 +69,10 @@ export class SummaryLog {
     const after = isFirst ? { index: 0, key: '' } : place;
     const end = { index, key: '', goneUpTo: index };
     const entries: SummaryEntry[] = [];
-    if (!isBehind(this.#last, after)) return { isFirst, isLast: true, upTo: end, entries };
     let byteCount = 0;
-    for (const entry of this.#entries.values()) {
-      if (!isBehind(entry, after) || (isFirst && entry.body.length === 0)) continue;
+    for (let at = this.#firstBehind(after); at < this.#changes.length; at += 1) {
+      const entry = this.#changes[at] as SummaryEntry;
+      if (this.#entries.get(entry.key) !== entry || (isFirst && entry.body.length === 0)) continue;
       if (!isShown(entry.key)) continue;
       const last = entries.at(-1);
       byteCount += entry.key.length + entry.body.length + ENTRY_BYTES;
@@ -85,6 +88,16 @@ export class SummaryLog {
       entries.push(entry);
     }
     return { isFirst, isLast: true, upTo: end, entries };
+  }
+
+  #firstBehind(place: Position): number {
+    let low = 0;
+    for (let high = this.#changes.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      if (isBehind(this.#changes[middle] as SummaryEntry, place)) high = middle;
+      else low = middle + 1;
+    }
+    return low;
   }
 
   #forgetGone(index: number): void {

@@ -1,5 +1,5 @@
 import { isForeign, type ResolverEntry } from '@konsul/mesh/core';
-import { foldCase } from '../../../store/byte-string.js';
+import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { destinationsOf, type NamedDestination } from './destinations.js';
 import { canonicalContent } from './read-entry.js';
@@ -11,7 +11,8 @@ const SPLITTER = 'service-splitter';
 /** The config entries among which a change is judged. */
 export interface KnownEntries {
   get(kind: string, name: string): EntryDefinition | undefined;
-  all(kind: string): readonly EntryDefinition[];
+  /** At least the resolvers and splitters that use a subset of a service. */
+  subsetUsersOf(service: string): readonly EntryDefinition[];
 }
 
 /** The entries of a state, with today's field names. */
@@ -27,7 +28,11 @@ export function entriesIn(state: State): KnownEntries {
       const entry = tree.get(entryKey(kind, name));
       return entry && spelled(entry);
     },
-    all: (kind) => Array.from(tree.entries(entryKey(kind)), ({ value }) => spelled(value)),
+    subsetUsersOf: (service) =>
+      Array.from(
+        treeOf(state, configTable, 'subsetOwner').entries(tableKey(service)),
+        ({ value }) => spelled(value),
+      ),
   };
 }
 
@@ -125,8 +130,8 @@ function usedSubsetProblem(
   const kept = subsetsOf(after);
   const lost = subsetsOf(known.get(RESOLVER, name)).filter((subset) => !kept.includes(subset));
   if (lost.length === 0) return undefined;
-  const others = known.all(RESOLVER).filter((other) => !isSameName(other.name, name));
-  for (const user of [...others, ...known.all(SPLITTER)]) {
+  for (const user of known.subsetUsersOf(name)) {
+    if (user.kind === RESOLVER && isSameName(user.name, name)) continue;
     const use = ownDestinationsOf(user).find(
       ({ service, ServiceSubset = '' }) =>
         isSameName(service, name) && lost.includes(ServiceSubset),

@@ -10,6 +10,7 @@ import { type Codec, codecOf } from '../../../store/codec.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { count, type Fields, messageCodec, nested, text } from '../../../store/message.js';
 import { defineTable, type Table } from '../../../store/table.js';
+import { intentionIdsOf, subsetOwnersOf } from './entry-references.js';
 
 /** A JSON object. */
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -55,8 +56,8 @@ export function entryKey(kind: string, ...name: readonly [string?]): ByteString 
   return `${ENTRY_PREFIX}${tableKey(kind, ...name.map((one) => one ?? ''))}`;
 }
 
-/** Entries by kind and name. */
-export const configTable: Table<ConfigEntry> = defineTable({
+/** Entries by kind and name, by the ids of their intentions, and by the services whose subsets they use. */
+export const configTable: Table<ConfigEntry, 'intentionId' | 'subsetOwner'> = defineTable({
   name: 'configEntries',
   number: 53,
   record: messageCodec<ConfigEntry>({
@@ -65,5 +66,9 @@ export const configTable: Table<ConfigEntry> = defineTable({
     modifyIndex: count(15),
   }),
   key: ({ kind, name }) => entryKey(kind, name),
-  keys: {},
+  keys: {
+    intentionId: (entry) => intentionIdsOf(entry).map((id) => tableKey(id, entry.name)),
+    subsetOwner: (entry) =>
+      subsetOwnersOf(entry).map((owner) => tableKey(owner, entry.kind, entry.name)),
+  },
 });

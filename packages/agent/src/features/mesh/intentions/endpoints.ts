@@ -5,9 +5,11 @@ import { outcomeOf } from '../../../kit/write-outcome.js';
 import { type AclDemand, demandAll, listOf } from '../../../request/access-rule.js';
 import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
 import { residencyOf, watchRegionsHook } from '../../../request/residency.js';
+import { foldCase, tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
+import type { Filtered } from '../../../store/filtered.js';
 import {
   count,
   demand,
@@ -22,8 +24,8 @@ import {
   text,
   texts,
 } from '../../../store/message.js';
-import { readValues } from '../../../store/read-table.js';
-import { type State, tablesIndex, treeOf } from '../../../store/state.js';
+import { listValues } from '../../../store/read-table.js';
+import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { isFederated, stagedTable } from '../../global/federation/table.js';
@@ -45,6 +47,7 @@ import {
   INTENTIONS_KIND,
   type Intention,
   inOrder,
+  inOrderOfEntries,
   intentionsOf,
   WILDCARD,
 } from './model.js';
@@ -83,11 +86,10 @@ const sourceRead = (name: string): AclDemand => ({
 });
 
 /**
- * Selects the intentions whose source or destination has one of these names. {@link intentionList}
- * ignores the request and lists all intentions.
+ * Selects the intentions whose source, destination or id is one of these names.
  */
 export interface MatchRequest {
-  /** Which side of an intention the names are compared with: `source` or `destination`. */
+  /** `source` or `destination`; for {@link intentionList}, `destination` or `id`. */
   readonly by: string;
   readonly names: readonly string[];
 }
@@ -100,9 +102,24 @@ const matchCodec: Codec<MatchRequest> = messageCodec({ by: text(1), names: texts
 function allIntentions(
   state: State,
   watch: WatchSet,
-): { readonly index: number; readonly value: readonly Intention[] } {
-  const { index, value } = readValues(state, configTable, watch, entryKey(INTENTIONS_KIND));
-  return { index, value: inOrder(value.flatMap(intentionsOf)) };
+  isWanted: (intention: Intention) => boolean = () => true,
+): QueryAnswer<Filtered<Intention>> {
+  const { index, value } = listValues(state, configTable, watch, entryKey(INTENTIONS_KIND));
+  return { index, value: inOrderOfEntries(value, isWanted) };
+}
+
+function intentionsWithIds(
+  state: State,
+  ids: readonly string[],
+  watch: WatchSet,
+): QueryAnswer<readonly Intention[]> {
+  const byId = treeOf(state, configTable, 'intentionId');
+  const value = ids.flatMap((id) =>
+    [...byId.entriesWatched(tableKey(id), watch)]
+      .flatMap((entry) => intentionsOf(entry.value))
+      .filter((one) => foldCase(one.id) === foldCase(id)),
+  );
+  return { index: tablesIndex(state, configTable), value: inOrder(value) };
 }
 
 /**
@@ -124,8 +141,15 @@ function intentionsTo(
   return { index, value: inOrder(entries.flatMap(intentionsOf)) };
 }
 
-/** Every intention that the caller may see, in order of precedence. */
-export const intentionList: ReadEndpoint<MatchRequest, readonly Intention[]> = {
+/**
+ * The intentions that the caller may see, in order of precedence. The request only saves work: the
+ * answer may have further intentions, and older servers list all.
+ */
+export const intentionList: ReadEndpoint<
+  MatchRequest,
+  readonly Intention[],
+  Filtered<Intention>
+> = {
   name: 'Intention.List',
   kind: 'read',
   rule: listOf(
@@ -134,14 +158,21 @@ export const intentionList: ReadEndpoint<MatchRequest, readonly Intention[]> = {
   ),
   request: matchCodec,
   response: intentionsCodec,
-  read: (state, _request, watch) => allIntentions(state, watch),
+  read(state, { by, names }, watch) {
+    if (by === 'id') return intentionsWithIds(state, names, watch);
+    return by === 'destination' ? intentionsTo(state, names, watch) : allIntentions(state, watch);
+  },
 };
 
 /**
  * The intentions that apply to a service as source or as destination, including the intentions for
  * all services.
  */
-export const intentionMatch: ReadEndpoint<MatchRequest, readonly Intention[]> = {
+export const intentionMatch: ReadEndpoint<
+  MatchRequest,
+  readonly Intention[],
+  Filtered<Intention>
+> = {
   name: 'Intention.Match',
   kind: 'read',
   rule: demandAll(({ by, names }, state) =>
@@ -155,8 +186,7 @@ export const intentionMatch: ReadEndpoint<MatchRequest, readonly Intention[]> = 
   response: intentionsCodec,
   read(state, { by, names }, watch) {
     if (by !== 'source') return intentionsTo(state, names, watch);
-    const { index, value } = allIntentions(state, watch);
-    return { index, value: value.filter((one) => names.some((name) => concerns(one, by, name))) };
+    return allIntentions(state, watch, (one) => names.some((name) => concerns(one, by, name)));
   },
 };
 

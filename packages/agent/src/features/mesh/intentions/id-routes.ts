@@ -9,7 +9,7 @@ import type { RouteContext } from '../../route-context.js';
 import { readDefinition } from './body.js';
 import { editIntention } from './change-entry.js';
 import { settingOf } from './commands.js';
-import { EVERY_INTENTION, intentionList, intentionMatch } from './endpoints.js';
+import { intentionList, intentionMatch } from './endpoints.js';
 import { type Intention, WILDCARD } from './model.js';
 import { intentionView } from './views.js';
 
@@ -92,7 +92,7 @@ async function findById(
   if (problem !== undefined) {
     throw new HttpError(400, `failed intention lookup: index error: ${problem}`);
   }
-  const { value } = await requester.read(intentionList, EVERY_INTENTION, options);
+  const { value } = await requester.read(intentionList, { by: 'id', names: [id] }, options);
   return value.find((one) => one.id !== '' && one.id.toLowerCase() === id);
 }
 

@@ -1,6 +1,8 @@
 import type { PlainPart } from '../../../config/plain-fields.js';
 import { filledView, storedPart } from '../../../kit/plain-views.js';
 import { foldCase } from '../../../store/byte-string.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
+import { emptyTree } from '../../../store/radix-tree.js';
 import { isForeignSource } from '../config-entries/foreign-source.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import type { ConfigEntry, EntryDefinition, JsonObject } from '../config-entries/table.js';
@@ -83,6 +85,30 @@ export function inOrder(intentions: readonly Intention[]): readonly Intention[] 
       strictnessOf(other) - strictnessOf(one) ||
       compare(one.source, other.source),
   );
+}
+
+/**
+ * The wanted intentions of many entries, as {@link inOrder} sorts them, but in steps. A radix tree
+ * does the sorting, and `inOrder` only decides among intentions between the same two services.
+ */
+export function* inOrderOfEntries(
+  entries: Filtered<ConfigEntry>,
+  isWanted: (intention: Intention) => boolean,
+): Generator<Intention | typeof filteredOut> {
+  const groups = emptyTree<Intention[]>('intentions').begin();
+  for (const entry of entries) {
+    for (const one of entry === filteredOut ? [] : intentionsOf(entry)) {
+      yield filteredOut;
+      if (!isWanted(one)) continue;
+      // The tree compares UTF-16 code units as `<` does, so the key needs no conversion to bytes.
+      const key = [9 - precedenceOf(one), foldCase(one.source), one.destination].join('\0');
+      const group = groups.get(key);
+      if (group === undefined) groups.put(key, [one]);
+      else group.push(one);
+    }
+    yield filteredOut;
+  }
+  for (const { value } of groups.scan('')) yield* inOrder(value);
 }
 
 /** A denial is stricter than rules for single requests, and these are stricter than `allow`. */

@@ -126,7 +126,7 @@ function readExact(
   let found: Intention | undefined;
   return answerGathered(context, request, {
     endpoint: intentionList,
-    query: EVERY_INTENTION,
+    query: { by: 'destination', names: [destination] },
     gather(part) {
       found ??= part.find((one) => one.source === source && foldCase(one.destination) === folded);
     },

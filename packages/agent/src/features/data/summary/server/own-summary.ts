@@ -12,6 +12,11 @@ import { SummaryLog } from '../summary-log.js';
  * is not summarised constantly.
  */
 const PAUSE_MS = 250;
+/**
+ * Changes pile up while no datacenter asks. If they exceed the number of services by this many,
+ * the summary is dropped, since making a new one is cheaper.
+ */
+const SURPLUS_COUNT_MAX = 10_000;
 const NOTHING = new Uint8Array(0);
 
 /**
@@ -24,7 +29,7 @@ export class OwnSummary {
   readonly #stopListening: () => void;
   /**
    * The summary. It is undefined until it is first requested, and is reset to undefined when the
-   * whole state is replaced.
+   * whole state is replaced or too many changes have piled up.
    */
   #log: SummaryLog | undefined;
   /**
@@ -37,13 +42,21 @@ export class OwnSummary {
   #doneAtMs = Number.NEGATIVE_INFINITY;
   #work: Promise<SummaryLog> | undefined;
 
-  constructor({ holder, clock }: { readonly holder: StateHolder; readonly clock: Clock }) {
+  constructor(
+    { holder, clock }: { readonly holder: StateHolder; readonly clock: Clock },
+    surplusCountMax: number = SURPLUS_COUNT_MAX,
+  ) {
     this.#holder = holder;
     this.#clock = clock;
     this.#stopListening = holder.onChanged((touched) => {
-      if (touched === undefined) this.#log = undefined;
       if (this.#log === undefined) return;
-      for (const { table, keys } of touched ?? []) {
+      const countMax = treeOf(holder.state, serviceIndexTable).size + surplusCountMax;
+      if (touched === undefined || this.#changed.size > countMax) {
+        this.#log = undefined;
+        this.#changed = new Map();
+        return;
+      }
+      for (const { table, keys } of touched) {
         if (table !== serviceIndexTable.name) continue;
         for (const key of keys) {
           this.#changed.set(fromByteString(key.slice(0, -1)), holder.appliedIndex);

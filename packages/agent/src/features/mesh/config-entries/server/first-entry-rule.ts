@@ -1,6 +1,7 @@
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import type { Findings } from '../../../../config/findings.js';
 import { noEffectNotice } from '../effect.js';
+import { subsetOwnersOf } from '../entry-references.js';
 import { entryOfHcl, entryProblem, readEntry } from '../read-entry.js';
 import { type KnownEntries, routingProblem } from '../routing-problem.js';
 import { type EntryDefinition, entryKey } from '../table.js';
@@ -34,6 +35,6 @@ function entriesAmong(entries: readonly EntryDefinition[]): KnownEntries {
   const byKey = new Map(entries.map((entry) => [entryKey(entry.kind, entry.name), entry]));
   return {
     get: (kind, name) => byKey.get(entryKey(kind, name)),
-    all: (kind) => entries.filter((entry) => entry.kind === kind),
+    subsetUsersOf: () => entries.filter((entry) => subsetOwnersOf(entry).length > 0),
   };
 }
