@@ -8,20 +8,12 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 import { licencesOf } from './bundle-licences.mjs';
+import { COMMAND_LINE_OUTPUT } from './bundle-output.mjs';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 const agent = `${root}packages/agent`;
 /** Dependencies that are bundled: zod has 95 files, and CommonJS cannot load jose on Node 20. */
 const BUNDLED = /^(@konsul\/|zod$|jose$)/;
-/**
- * Nearly every command needs these modules, so they and their imports are bundled into one shared
- * file.
- */
-const COMMON = [
-  /cli[\\/](program|http-transport|attempt|sorted-entries|client-flags)\.ts$/,
-  /[\\/](config-host|clock|system-rng)\.ts$/,
-  /command-line[\\/](process|flag-spec|format-table)\.ts$/,
-];
 
 const manifest = JSON.parse(readFileSync(`${agent}/package.json`, 'utf8'));
 const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
@@ -37,16 +29,7 @@ const { output } = await build({
   onLog(level, log, report) {
     report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);
   },
-  output: {
-    dir: `${agent}/dist`,
-    format: 'cjs',
-    entryFileNames: '[name].cjs',
-    chunkFileNames: 'cli-[name]-[hash].cjs',
-    comments: false,
-    codeSplitting: {
-      groups: [{ name: 'common', test: (id) => COMMON.some((pattern) => pattern.test(id)) }],
-    },
-  },
+  output: { ...COMMAND_LINE_OUTPUT, dir: `${agent}/dist` },
 });
 const written = new Set(output.map(({ fileName }) => fileName));
 for (const name of readdirSync(`${agent}/dist`)) {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { writeBundle } from './bundle.mjs';
+import { writeChunks, writeLoader } from './bundle.mjs';
 import { findNode } from './find-node.mjs';
 
 /** The mark in Node's binary that says whether a program is embedded. Source: Node's manual. */
@@ -20,7 +20,8 @@ const name = process.platform === 'win32' ? 'konsul.exe' : 'konsul';
 const work = fs.mkdtempSync(join(tmpdir(), 'konsul-executable-'));
 try {
   const node = findNode(values.node);
-  const licences = await writeBundle(join(work, 'konsul.cjs'));
+  const licences = await writeChunks(join(work, 'chunks'));
+  await writeLoader(join(work, 'konsul.cjs'));
   embed(node, join(work, name));
   fs.mkdirSync(folder, { recursive: true });
   const executable = join(folder, name);
@@ -38,18 +39,21 @@ try {
   fs.rmSync(work, { recursive: true, force: true });
 }
 
-/** Copies Node, and embeds the bundle with its compiled code, which saves 250 ms at each start. */
+/** Copies Node, and embeds the loader, the chunks and their compiled code. */
 function embed(node, executable) {
+  // V8 accepts compiled code only with the flags that it was made with, so make it with none.
+  const run = { cwd: work, env: { ...process.env, NODE_OPTIONS: '' }, stdio: 'pipe' };
+  execFileSync(node, [`${root}tools/executable/compile-chunks.cjs`, 'chunks'], run);
+  const assets = fs.readdirSync(join(work, 'chunks')).map((file) => [file, join('chunks', file)]);
   const settings = {
     main: 'konsul.cjs',
     output: 'blob',
+    assets: Object.fromEntries(assets),
     useCodeCache: true,
     disableExperimentalSEAWarning: true,
   };
   fs.writeFileSync(join(work, 'sea.json'), JSON.stringify(settings));
-  // V8 accepts the compiled code only with the flags that it was made with, so make it with none.
-  const env = { ...process.env, NODE_OPTIONS: '' };
-  execFileSync(node, ['--experimental-sea-config', 'sea.json'], { cwd: work, env, stdio: 'pipe' });
+  execFileSync(node, ['--experimental-sea-config', 'sea.json'], run);
   fs.copyFileSync(node, executable);
   fs.chmodSync(executable, 0o755);
   if (isMac) execFileSync('codesign', ['--remove-signature', executable]);

@@ -1,14 +1,16 @@
-// Bundles the command line into one CommonJS file, the only form that Node's single executables run.
+// Bundles the command line, with all its dependencies, for the single executable.
+import { isAscii } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 import { licencesOf } from '../bundle-licences.mjs';
+import { COMMAND_LINE_OUTPUT } from '../bundle-output.mjs';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 /**
  * Replaces `library-parts.ts`, which finds modules by their paths at run time, with a module that
- * requires each of them by name. So they are bundled, and still load one at a time.
+ * imports each of them by name. So they are bundled, and still load one at a time.
  */
 const libraryParts = {
   name: 'library-parts',
@@ -18,7 +20,7 @@ const libraryParts = {
       const list = /const PARTS = \[([^\]]+)\]/.exec(readFileSync(path, 'utf8'))?.[1];
       if (list === undefined) throw new Error(`${path} has no list PARTS`);
       const names = ["'reflect-metadata'", ...list.match(/'[^']+'/g)];
-      return `const parts = [${names.map((name) => `() => require(${name})`)}];
+      return `const parts = [${names.map((name) => `() => import(${name})`)}];
         let isLoaded = false;
         export const unloadedParts = () => (isLoaded ? [] : [...parts, () => { isLoaded = true; }]);`;
     },
@@ -26,12 +28,12 @@ const libraryParts = {
 };
 
 /**
- * Writes the bundle.
+ * Writes the program as chunks, of which `entry.cjs` runs first.
  *
- * @param {string} file
- * @returns {Promise<string>} the licences of the npm packages in the bundle.
+ * @param {string} folder
+ * @returns {Promise<string>} the licences of the npm packages in the chunks.
  */
-export async function writeBundle(file) {
+export async function writeChunks(folder) {
   // The agent contains the pages of the web interface.
   await import('../../ui/build.mjs');
   const { output } = await build({
@@ -43,14 +45,25 @@ export async function writeBundle(file) {
     onLog(level, log, report) {
       report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);
     },
-    output: {
-      file,
-      format: 'cjs',
-      codeSplitting: false,
-      // Node cannot run import() in an executable that has a code cache.
-      dynamicImportInCjs: false,
-      comments: false,
-    },
+    output: { ...COMMAND_LINE_OUTPUT, dir: folder },
   });
-  return licencesOf(output[0].moduleIds);
+  for (const { fileName, code } of output) {
+    // The bundler leaves such characters in tagged templates, and the loader would misread them.
+    if (!isAscii(Buffer.from(code))) throw new Error(`${fileName} has characters beyond ASCII`);
+  }
+  return licencesOf(output.flatMap(({ moduleIds }) => moduleIds));
+}
+
+/**
+ * Writes the script that loads the chunks. Node's single executables run one CommonJS file.
+ *
+ * @param {string} file
+ */
+export async function writeLoader(file) {
+  await build({
+    input: `${root}tools/executable/main.cjs`,
+    platform: 'node',
+    external: /^node:/,
+    output: { file, format: 'cjs', comments: false },
+  });
 }

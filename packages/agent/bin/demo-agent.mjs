@@ -2,15 +2,10 @@
 // closes, which happens however the demo ends.
 import { createRequire } from 'node:module';
 
-const { main } = createRequire(import.meta.url)('../dist/cli.cjs');
+const { runProcess } = createRequire(import.meta.url)('../dist/cli.cjs');
 
 process.on('disconnect', () => process.exit(1));
 if (!process.connected) process.exit(1);
 
-main(process.argv.slice(2)).then(
-  (exitCode) => process.exit(exitCode),
-  (error) => {
-    process.stderr.write(`${error instanceof Error ? error.stack : String(error)}\n`);
-    process.exit(1);
-  },
-);
+await runProcess(process.argv.slice(2));
+process.exit();

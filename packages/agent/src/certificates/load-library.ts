@@ -9,7 +9,7 @@ import { unloadedParts } from './library-parts.js';
  */
 export async function withLibrary<Module>(load: () => Promise<Module>): Promise<Module> {
   for (const loadPart of unloadedParts()) {
-    loadPart();
+    await loadPart();
     await nextTurn();
   }
   return await load();

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { isatty } from 'node:tty';
+import { inspect } from 'node:util';
 import { createSystemRng, systemClock } from '@konsul/runtime';
 import { type CommandProcess, commandProcess } from '@konsul/runtime/command-line';
 import { nodeConfigHost } from '../config/config-host.js';
@@ -9,8 +10,26 @@ import { runCli } from './program.js';
 import { readNamedFile } from './read-named-file.js';
 import type { ProgramCall, RunningProgram } from './run-program.js';
 
-/** Runs the command line of this process. @returns the exit code. */
-export async function main(argv: readonly string[]): Promise<number> {
+/** Node's exit code for a program that waits for something that can never happen. */
+const UNFINISHED_EXIT_CODE = 13;
+
+/** Runs the command line of this process, and sets its exit code. Never rejects. */
+export async function runProcess(argv: readonly string[]): Promise<void> {
+  // Without this, a command that is left with nothing to wait for would seem to have succeeded.
+  const failUnfinished = (): void => {
+    process.exitCode = UNFINISHED_EXIT_CODE;
+  };
+  process.once('beforeExit', failUnfinished);
+  try {
+    process.exitCode = await main(argv);
+  } catch (error) {
+    process.stderr.write(`${inspect(error)}\n`);
+    process.exit(1);
+  }
+  process.off('beforeExit', failUnfinished);
+}
+
+async function main(argv: readonly string[]): Promise<number> {
   const host = machineHost(commandProcess());
   if (argv[0] !== 'entrypoint') return await runShowingProgress(argv, host);
   const { runEntrypoint } = await import('./container/entrypoint.js');

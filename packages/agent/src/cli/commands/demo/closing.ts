@@ -5,7 +5,7 @@ import { basename, relative } from 'node:path';
  * installed, otherwise the path of its file.
  */
 export function describeProgram(scriptPath: string, directory: string): string {
-  if (scriptPath.endsWith('.mjs')) return `node ${relative(directory, scriptPath)}`;
+  if (/\.[cm]js$/.test(scriptPath)) return `node ${relative(directory, scriptPath)}`;
   const name = basename(scriptPath);
   return scriptPath.includes('/node_modules/.bin/') ? `npx ${name}` : name;
 }
