@@ -1,5 +1,5 @@
 // Tests the executable and the files in deploy/. Run it as root, after `npm run executable`:
-//   node interop/deploy.mjs [--only unit|schemas|image|demo|pods]
+//   node interop/deploy.mjs [--only executable|unit|schemas|image|demo|pods]
 // Ends with 1 when a check fails, and prints SKIPPED for a part whose program is missing.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createBridge, EXECUTABLE, lastOutputs } from './deploy/containers.mjs';
+import { checkExecutable } from './deploy/executable.mjs';
 import { buildImage, checkDemo, checkEntrypoint } from './deploy/image.mjs';
 import { checkPods, checkSchemas } from './deploy/manifests.mjs';
 import { checkUnit } from './deploy/unit.mjs';
@@ -41,6 +42,7 @@ async function checkAll(work) {
     await check(image, work);
   };
   const parts = [
+    ['executable', 'ip', () => checkExecutable(work)],
     ['unit', 'systemd-analyze', () => checkUnit(work)],
     ['schemas', 'kubernetes-validate', checkSchemas],
     ['image', 'buildah', withImage(checkEntrypoint)],

@@ -66,10 +66,10 @@ test.each(['pnp', 'node-modules'])('can be installed by Yarn 4 with %s', (linker
   expect(run(process.execPath, [yarn, 'konsul', 'version'], folder)).toMatch(/^Konsul v\d/);
 });
 
-test('reports if it was installed from the repository without being built', () => {
-  const folder = project('unbuilt');
+test.each(['cjs', 'mjs'])('reports if it was installed without being built: %s', (extension) => {
+  const folder = project(`unbuilt-${extension}`);
   run('git', ['clone', '--quiet', rootDirectory, 'konsul'], folder);
-  const program = join(folder, 'konsul/bin/konsul.mjs');
+  const program = join(folder, `konsul/bin/konsul.${extension}`);
   const { status, stderr } = spawnSync(process.execPath, [program, 'version'], {
     encoding: 'utf8',
   });

@@ -112,6 +112,7 @@ test('commands to try call the program as it was called', () => {
   expect(describeProgram('/src/konsul/packages/agent/bin/konsul.mjs', '/src/konsul')).toBe(
     'node packages/agent/bin/konsul.mjs',
   );
+  expect(describeProgram('/src/bin/konsul.cjs', '/src')).toBe('node bin/konsul.cjs');
   expect(describeProgram('/app/node_modules/.bin/konsul', '/app')).toBe('npx konsul');
   expect(describeProgram('/usr/local/bin/konsul', '/home')).toBe('konsul');
 });
