@@ -7,6 +7,8 @@ import { createServiceManager, ReloadAnswers } from '../control/service-manager.
 import { createAgentLogger } from '../telemetry/agent-logger.js';
 import { openLogFile } from '../telemetry/log-file.js';
 import type { RunningAgent } from './command.js';
+import { planHeap } from './heap/heap-plan.js';
+import { applyHeapPlan } from './heap/heap-policy.js';
 
 /** Starts the agent of this process. It logs to standard output and to the configured places. */
 export async function startProcessAgent(
@@ -27,6 +29,13 @@ export async function startProcessAgent(
     },
   });
   for (const warning of config.warnings) logger.warn(warning);
+  const plan = planHeap({
+    isServer: config.isServer,
+    env: process.env,
+    execArgv: process.execArgv,
+  });
+  if (plan.warning !== undefined) logger.warn(plan.warning);
+  applyHeapPlan(plan);
   const reportPhase = createServiceManager({ env: process.env, logger });
   const answers = new ReloadAnswers(reportPhase ?? (() => undefined));
   const { onPhase } = answers;

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { type HeapOwner, type HeapPlan, planHeap } from './heap-plan.js';
+
+const WHOLE = { semiSpaceBytes: 16 * 1024 * 1024, isTrimmed: true };
+
+function plan(owner: Partial<HeapOwner>): HeapPlan {
+  return planHeap({ isServer: false, env: {}, execArgv: [], ...owner });
+}
+
+test('a client agent gets the whole policy, and a server is never trimmed', () => {
+  expect(plan({})).toEqual(WHOLE);
+  expect(plan({ isServer: true })).toEqual({ ...WHOLE, isTrimmed: false });
+});
+
+test.each(['off', 'OFF', 'false', '0', ' off\r'])('%j turns the policy off', (value) => {
+  expect(plan({ env: { KONSUL_HEAP_POLICY: value } })).toEqual({ isTrimmed: false });
+});
+
+test.each(['', 'on', 'true', '1'])('%j leaves the policy on', (value) => {
+  expect(plan({ env: { KONSUL_HEAP_POLICY: value } })).toEqual(WHOLE);
+});
+
+test('an unknown value is reported', () => {
+  expect(plan({ env: { KONSUL_HEAP_POLICY: 'of' } })).toEqual({
+    ...WHOLE,
+    warning: 'KONSUL_HEAP_POLICY must be on or off, got "of"; it stays on',
+  });
+});
+
+test.each<Partial<HeapOwner>>([
+  { env: { NODE_OPTIONS: '--max-semi-space-size=64' } },
+  { env: { NODE_OPTIONS: '--trace-warnings "--max_semi_space_size=64"' } },
+  { execArgv: ['--min-semi-space-size=32'] },
+  { execArgv: ['--semi-space-growth-factor=4'] },
+])("the operator's size of the young generation wins: %j", (owner) => {
+  expect(plan(owner)).toEqual({ isTrimmed: true });
+});
+
+test.each(['--no-memory-reducer', '--noincremental-marking', '--optimize_for_size'])(
+  '%s turns trimming off',
+  (flag) => {
+    expect(plan({ execArgv: [flag] })).toEqual({ ...WHOLE, isTrimmed: false });
+  },
+);
+
+test('other flags change nothing', () => {
+  const env = { NODE_OPTIONS: '--max-old-space-size=512 --require=/opt/semi-space.cjs' };
+  expect(plan({ env })).toEqual(WHOLE);
+});

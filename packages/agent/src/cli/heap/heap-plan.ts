@@ -1,0 +1,43 @@
+import { MIB } from './heap-decisions.js';
+
+/** The variable that turns the heap policy off. */
+const SWITCH = 'KONSUL_HEAP_POLICY';
+
+/** The limit of Node 20 and 22. Node 24 allows four times as much, and a smaller one costs CPU. */
+const SEMI_SPACE_BYTES = 16 * MIB;
+/** Parts of the names of V8's flags that a trim would overwrite or contradict. */
+const TRIM_FLAGS = ['incremental-marking', 'optimize-for-size', 'memory-reducer'];
+
+/** The parts of the heap policy that apply to one process. */
+export interface HeapPlan {
+  /** The size at which a semi-space, half of the young generation, stops growing. */
+  readonly semiSpaceBytes: number | undefined;
+  /** Whether garbage is collected when the agent has become quiet. */
+  readonly isTrimmed: boolean;
+  readonly warning?: string;
+}
+
+/** The facts about a process that decide its plan. */
+export interface HeapOwner {
+  readonly isServer: boolean;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Node's own flags on the command line. */
+  readonly execArgv: readonly string[];
+}
+
+/**
+ * Chooses the parts of the policy for a process. A part is left out if the operator has given a V8
+ * flag about the same matter.
+ */
+export function planHeap({ isServer, env, execArgv }: HeapOwner): HeapPlan {
+  const setting = env[SWITCH]?.trim() || 'on';
+  if (/^(off|false|0)$/i.test(setting)) return { semiSpaceBytes: undefined, isTrimmed: false };
+  const given = [...execArgv, env['NODE_OPTIONS'] ?? ''].join(' ').replaceAll('_', '-');
+  const isGiven = (name: string): boolean => new RegExp(`(^|[\\s"])--[\\w-]*${name}`).test(given);
+  const plan = {
+    semiSpaceBytes: isGiven('semi-space') ? undefined : SEMI_SPACE_BYTES,
+    isTrimmed: !isServer && !TRIM_FLAGS.some(isGiven),
+  };
+  if (/^(on|true|1)$/i.test(setting)) return plan;
+  return { ...plan, warning: `${SWITCH} must be on or off, got "${setting}"; it stays on` };
+}
