@@ -8,7 +8,7 @@ import {
 } from '@konsul/replicator';
 import { World } from '@konsul/simulation';
 import type { Violation } from '../workload.js';
-import { STAYS_DURABLE } from './promises.js';
+import { ONE_PRIMARY, STAYS_DURABLE } from './promises.js';
 
 const LINK_MS = 10;
 const WAIT_MS = 60_000;
@@ -64,6 +64,10 @@ class Stage {
     }
   }
 
+  heal(): void {
+    this.#blocked.clear();
+  }
+
   /** Writes at dc1. @returns whether dc1 comes to call the write durable. */
   async writeDurably(): Promise<boolean> {
     const { replicator } = this.site('dc1');
@@ -79,7 +83,7 @@ class Stage {
 
   /** Ends all faults, and checks that every datacenter has the write if it was called durable. */
   async verdict(isDurable: boolean): Promise<readonly Violation[]> {
-    this.#blocked.clear();
+    this.heal();
     await this.sleep(20_000);
     const lacking = [...this.#sites].filter(([, { store }]) => !store.values().has(KEY));
     if (!isDurable || lacking.length === 0) return [];
@@ -157,7 +161,29 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
     if (!(await stage.writeDurably())) return [];
     return [{ promise: STAYS_DURABLE, detail: 'only the primary holds the write', calls: [] }];
   },
+
+  'a datacenter is removed while it promotes itself': (stage) => promoteBesideRemoval(stage, 'dc2'),
+  'a promoted datacenter misses the removal of another': (stage) =>
+    promoteBesideRemoval(stage, 'dc4'),
 };
+
+/** dc2 is promoted without a majority, while that majority removes a datacenter. */
+async function promoteBesideRemoval(stage: Stage, removed: string): Promise<readonly Violation[]> {
+  await stage.start(['voter', 'voter', 'voter', 'non-voter']);
+  stage.allowOnly('dc1-dc3 dc1-dc4 dc3-dc4');
+  const [dc1, dc2] = [stage.site('dc1').replicator, stage.site('dc2').replicator];
+  await dc1.propose({ type: 'remove', datacenter: removed, epoch: 1, secret: 'new'.repeat(11) });
+  await dc2.propose({ type: 'promote-without-majority', epoch: 1 });
+  await dc2.propose({ type: 'promote', epoch: 2, without: 'silent' });
+  if (!stage.isOpen('dc2')) throw new Error('dc2 was not promoted');
+  await stage.sleep(1000);
+  stage.heal();
+  await stage.sleep(20_000);
+  const open = [...stage.parts.keys()].filter(
+    (name) => stage.isOpen(name) && stage.site(name).replicator.hasLease(),
+  );
+  return open.length === 1 ? [] : [{ promise: ONE_PRIMARY, detail: `open: ${open}`, calls: [] }];
+}
 
 export async function playScene(name: string): Promise<readonly Violation[]> {
   const scene = scenes[name];

@@ -122,10 +122,11 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (change.state.record === undefined && !returnHome(change, heard)) return false;
   const { record, removal, revision } = change.state;
   if (record === undefined || record.id !== heard.id) return false;
-  const order = compareClaims(heard, record);
+  const isOverruled = isRemovalMissed(heard, record);
+  const order = isOverruled ? 1 : compareClaims(heard, record);
   if (order === 0) adoptGroup(change, heard);
   if (order <= 0) return true;
-  if (isUnelected(heard, record)) return false;
+  if (!isOverruled && isUnelected(heard, record)) return false;
   const carriesSecrets = heard.secrets.length > 0;
   // After a removal, a claim may arrive without the new secret. If it still lists this datacenter
   // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
@@ -149,7 +150,8 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
     return false;
   }
   adoptGroup(change, heard);
-  const group = change.state.record?.group;
+  if (isOverruled) change.update({ voter: undefined });
+  const group = isOverruled ? heard.group : change.state.record?.group;
   const catchUp = abandonMerge(change.state);
   change.update({
     record: group === undefined ? heard : { ...heard, group },
@@ -166,6 +168,17 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (isWhole && !hasElections(change.state.record)) openRun(change);
   else close(change, 'behind');
   return true;
+}
+
+/**
+ * Whether a claim has a removal that this datacenter has missed, although its `cuts` are no higher:
+ * a promotion without a majority has raised them here. Such a claim must win, because its members
+ * ignore every datacenter without the new secret. A claim arrives without secrets only if its
+ * sender has a newer one.
+ */
+function isRemovalMissed(heard: FederationRecord, own: FederationRecord): boolean {
+  const [newest = ''] = heard.secrets;
+  return own.group !== undefined && heard.cuts <= own.cuts && !own.secrets.includes(newest);
 }
 
 /** Takes over the news that elections were turned on or off. */
