@@ -71,6 +71,7 @@ test('of ten thousand rows only those in sight are drawn', () => {
 test('an empty list is not taken for an empty cluster if the caller has no token', () => {
   const denying = headers({ 'X-Consul-Default-Acl-Policy': 'deny' });
   expect(caveatOf(denying, false)).toBe('anonymous');
+  expect(caveatOf(headers({ 'X-Konsul-Filtered-By-Region': 'true' }), true)).toBe('region');
   expect(caveatOf(denying, true)).toBeUndefined();
   expect(caveatOf(headers({ 'X-Consul-Knownleader': 'false' }), true)).toBe('leaderless');
 });

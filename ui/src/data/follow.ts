@@ -29,7 +29,7 @@ const clock: Timers = {
 const rng = { uint32: (): number => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0 };
 
 /** Why an answer may be stale or incomplete. */
-export type Caveat = 'leaderless' | 'anonymous' | 'filtered';
+export type Caveat = 'leaderless' | 'anonymous' | 'filtered' | 'region';
 
 /** The latest answer to a read, and the outcome of the last attempt. */
 export interface Live<T> {
@@ -131,6 +131,7 @@ export function caveatOf(answer: Answer<unknown>, hasToken: boolean): Caveat | u
   // The agent does not tell callers without a token that results were filtered, so infer it from
   // the default policy.
   if (!hasToken && answer.header('X-Consul-Default-Acl-Policy') === 'deny') return 'anonymous';
+  if (answer.header('X-Konsul-Filtered-By-Region') === 'true') return 'region';
   return answer.header('X-Consul-Results-Filtered-By-ACLs') === 'true' ? 'filtered' : undefined;
 }
 

@@ -75,6 +75,7 @@ export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Eleme
     );
   }
   if (caveat === undefined) return null;
+  if (caveat === 'region') return <p class="small">A part of this stays inside its region.</p>;
   if (caveat === 'filtered') return <p class="small">Your token may see only a part of this.</p>;
   return caveat === 'anonymous' ? (
     <p class="notice">

@@ -13,7 +13,13 @@ import {
 } from '@konsul/raft';
 import { allMembers } from '@konsul/raft/core';
 import { type ConnectionPool, createProtocolStreamTransport, type PortListener } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
+import {
+  createOccasionalLog,
+  type Endpoint,
+  formatEndpoint,
+  type Metrics,
+  type Rng,
+} from '@konsul/runtime';
 import { LOG_ENTRY_BYTES_MAX } from '../config/cross-checks.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { dialsWithTls } from '../config/tls-material.js';
@@ -25,6 +31,9 @@ import type { PoolMember } from './gossip/pool-member.js';
 import { LeaderContact } from './leader-contact.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
 import { SnapshotSchedule } from './snapshot-schedule.js';
+
+const DIVERGED =
+  'this server has committed writes that its leader lacks, as after a recovery, and cannot follow; save them with "konsul snapshot save -stale" here, then restart it with an empty data directory';
 
 const ENTRY_OVERHEAD_BYTES = 64 * 1024;
 /** The time between two checks whether the log has been replayed. Raft has no event for that. */
@@ -138,6 +147,10 @@ function lifeOf(
   let fault: unknown;
   raft.on('fault', (error) => {
     fault = error;
+  });
+  const occasionalLog = createOccasionalLog(context);
+  raft.on('message-rejected', ({ reason, from }) => {
+    if (reason === 'conflict-below-commit') occasionalLog.warn(reason, DIVERGED, { leader: from });
   });
   const isReplayed = (): boolean =>
     committedBefore !== undefined && raft.status().appliedIndex >= committedBefore;

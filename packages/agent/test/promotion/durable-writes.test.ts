@@ -86,6 +86,8 @@ test('the client’s option rejects unless the agent confirms that the write is 
     const konsul = federation.agent('dc2').createClient({ token: federation.token });
     expect(await konsul.kv.put('global/a', 'x', { durable: true })).toBe(true);
     expect((await konsul.kv.get('global/a', { durable: true }))?.text).toBe('x');
+    const read = { body: [{ KV: { Verb: 'get', Key: 'global/a' } }], durable: true } as const;
+    expect((await konsul.call('PUT /v1/txn', read)).Results).toHaveLength(1);
     const registration = konsul.call('PUT /v1/agent/service/register', {
       body: { Name: 'web' },
       durable: true,

@@ -78,14 +78,16 @@ function leaderOf(state: api.AutopilotState): number {
 
 function withServers(
   settings: (number: number) => string,
-  play: (servers: Servers, scenario: Scenario) => Promise<void>,
+  play: (servers: Servers, scenario: Scenario, log: string[]) => Promise<void>,
 ): Promise<void> {
+  const log: string[] = [];
   return inFederation(
     {
       ...{ datacenters: ['dc1'], serverCount: 6, clientCount: 1 },
+      onLog: ({ name }, line) => log.push(`${name} ${line}`),
       config: ({ name, isServer }) => (isServer ? settings(numberOf(name)) : ''),
     },
-    (scenario) => play(new Servers(scenario), scenario),
+    (scenario) => play(new Servers(scenario), scenario, log),
   );
 }
 
@@ -157,7 +159,7 @@ test('the writes that only standbys hold survive a recovery by their snapshot', 
   withServers(
     (number) =>
       `autopilot { redundancy_zone_tag = "zone" }\nnode_meta { zone = "${zoneOf(number)}" }`,
-    async (servers, { federation }) => {
+    async (servers, { federation }, log) => {
       const { world } = federation;
       const state = await servers.reachZones(/^abc$/);
       const [survivor = 0] = numbersOf(state).filter((number) => number !== leaderOf(state));
@@ -177,6 +179,8 @@ test('the writes that only standbys hold survive a recovery by their snapshot', 
       expect((await servers.at(standbys[0] ?? 0).ask('GET status/ready')).text).toMatch(
         /^Not ready/,
       );
+      const warned = log.filter((line) => line.includes('writes that its leader lacks'));
+      expect(warned.map((line) => numberOf(line.split(' ')[0] ?? '')).sort()).toEqual(standbys);
       await servers.at(survivor).ok('PUT snapshot', backup.bytes);
       await servers.at(survivor).ok('GET kv/late/e');
     },

@@ -61,10 +61,13 @@ export class ApiClient {
   protected async send<Body>(name: string, options: UntypedOptions): Promise<Answer<Body>> {
     options.signal?.throwIfAborted();
     const answer = new Answer<Body>(await this.#transport(buildRequest(name, options)));
+    // Only a transaction that has written nothing tells how fresh its data is.
+    const hasOnlyRead = name === 'PUT /v1/txn' && Boolean(answer.header('X-Consul-Knownleader'));
     // Consul and older releases ignore the parameter.
     if (
       answer.status === 200 &&
       isDurableWrite(name, options) &&
+      !hasOnlyRead &&
       answer.header('X-Konsul-Durable') !== 'true'
     ) {
       throw new ApiError(

@@ -76,8 +76,9 @@ const termSkipMax = 2 ** 20;
  * never received are lost.
  *
  * Stop the node, recover only the server with the most complete log, start it and add the others.
- * Servers that still have their data may keep their identifiers. They follow the new leader, or
- * stop if the leader lacks an entry that they know to be committed. If a second server is also
+ * Servers that still have their data may keep their identifiers. They follow the new leader,
+ * unless it lacks an entry that they know to be committed: then they refuse its entries with the
+ * event `message-rejected`, and must start with an empty directory. If a second server is also
  * recovered as the only voter, it leads a separate group, and can join this one only with an empty
  * directory.
  *

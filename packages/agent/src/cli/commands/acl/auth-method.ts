@@ -20,6 +20,7 @@ import { renderMethod, renderMethods } from './render.js';
 type Config = api.AclAuthMethodDefinition['Config'];
 
 const methods: AccessObjects<api.AclAuthMethod, api.AclAuthMethodListEntry> = {
+  isLocal: true,
   word: 'auth method',
   flags: valueFlags({ name: 'Name of the auth method.' }),
   usage: '-name NAME [options]',

@@ -17,6 +17,7 @@ import { required } from './output.js';
 import { renderRule, renderRules } from './render.js';
 
 const rules: AccessObjects<api.AclBindingRule> = {
+  isLocal: true,
   word: 'binding rule',
   flags: valueFlags({ id: 'Id of the rule, or a prefix of the id.' }),
   usage: '-id ID [options]',

@@ -19,6 +19,8 @@ export interface AccessObjects<Value, Listed = Value> {
   read(client: CommandClient, id: string): Promise<Value>;
   remove(client: CommandClient, id: string): Promise<boolean>;
   list(context: CommandContext): Promise<readonly Listed[]>;
+  /** Whether the objects stay in their datacenter, so that no write of them can be durable. */
+  readonly isLocal?: true;
   readonly render: Render<Value>;
   readonly renderAll: Render<readonly Listed[]>;
 }
@@ -95,7 +97,7 @@ export function deleteCommand<Value, Listed>(
   return {
     usage: objects.usage,
     help,
-    flags: [...objects.flags, ...writeFlags],
+    flags: [...objects.flags, ...(objects.isLocal ? serverFlags : writeFlags)],
     async run(context) {
       refuseMore(context.positionals, 0);
       const name = await objects.find(context);
