@@ -37,7 +37,7 @@ export async function within(
 export async function switchTo(context: WorkloadContext, datacenter: string): Promise<boolean> {
   const successor = context.client('operator', datacenter);
   const before = await statusAt(successor);
-  if (before === undefined || before.Primary === datacenter) return false;
+  if (!before?.Primary || before.Primary === datacenter) return false;
   const disturbance = context.timeline.begin('switch', [datacenter], context.nowMs());
   const primary = context.client('operator', before.Primary);
   const asked = await primary.put(`${FEDERATION}/switch?name=${datacenter}&epoch=${before.Epoch}`);
