@@ -7,7 +7,7 @@ import { datacentersOf, type Operation, type Shape } from '../script.js';
 import type { Violation, Workload, WorkloadContext } from '../workload.js';
 import { Names } from './names.js';
 import { Observer } from './observer.js';
-import { disable, empty, promote, remove } from './operations.js';
+import { disable, empty, promote, rejoin, remove } from './operations.js';
 import { ALL_VOTE } from './promises.js';
 import { bulkWrites, mixedWrites } from './writes.js';
 
@@ -94,8 +94,15 @@ export class Elections {
 
   /** Waits until a primary is open, and all datacenters that offer a vote follow it. */
   async awaitVotes(): Promise<Violation | undefined> {
-    const { sleep, nowMs } = this.#context;
+    const { sleep, nowMs, timeline } = this.#context;
     await sleep(Math.max(0, (this.#voteTakenAtMs ?? -SILENCE_MS) + SILENCE_MS - nowMs()));
+    // A datacenter that had promoted itself learns of its removal only when the faults have ended.
+    const removals = this.#observer.bypassedAtMs === undefined ? [] : timeline.of('remove');
+    for (const datacenter of removals.flatMap(({ targets }) => targets)) {
+      await sleep(SILENCE_MS);
+      const violation = await rejoin(this.#context, this.#observer, datacenter);
+      if (violation !== undefined) return violation;
+    }
     if (await within(this.#context, VOTES_MS, () => this.#hasAllVotes(), LOOK_MS)) return undefined;
     const calls = await Promise.all(this.#context.datacenters.map((name) => this.#ask(name)));
     const states = calls.map((call) => {

@@ -31,8 +31,10 @@ export class Observer {
     this.#context = context;
   }
 
-  /** The last datacenter that has opened. */
+  /** The last datacenter that has opened. A removal can overrule a promotion with a higher claim. */
   get primary(): string {
+    const [only, other] = this.#open.reports;
+    if (this.bypassedAtMs !== undefined && only && !other) return only.primary;
     return this.#openings.at(-1)?.claim.primary ?? 'dc1';
   }
 

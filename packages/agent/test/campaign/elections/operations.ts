@@ -88,7 +88,7 @@ async function erase(disk: VirtualDisk, path: string): Promise<void> {
 }
 
 /** Repeats `datacenter federate` until the datacenter follows a primary that lists it. */
-async function rejoin(
+export async function rejoin(
   context: WorkloadContext,
   observer: Observer,
   datacenter: string,
