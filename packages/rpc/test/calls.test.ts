@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { Cancellation } from '@konsul/runtime';
 import { afterEach, describe, expect, test } from 'vitest';
 import { isRpcError, methodError, type RpcHandler } from '../src/index.js';
 import { Cluster, failure, read, text } from './cluster.js';
@@ -218,6 +219,17 @@ describe('cancelling a call', () => {
     const call = failure(pool.call(peer, 'wait', text(''), { signal: controller.signal }));
     await held.arrived(1);
     controller.abort();
+    expect(await call).toMatchObject({ code: 'CANCELLED', mayHaveRun: true });
+    await held.aborted(0);
+  });
+
+  test('a cancellation ends the call at both ends', async () => {
+    const held = gate();
+    const { peer } = await cluster.server({ wait: held.handler });
+    const cancellation = new Cancellation();
+    const call = failure(cluster.pool().pool.call(peer, 'wait', text(''), { cancellation }));
+    await held.arrived(1);
+    cancellation.abort();
     expect(await call).toMatchObject({ code: 'CANCELLED', mayHaveRun: true });
     await held.aborted(0);
   });

@@ -70,7 +70,7 @@ export function answerCalls(
         REQUEST_METHOD,
         async (context, body) => {
           try {
-            const caller = { peer: context.peer, signal: context.cancellation };
+            const caller = { peer: context.peer, signal: context.cancellation ?? context.signal };
             return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
           } catch (error) {
             throw toMethodError(error);

@@ -343,10 +343,9 @@ export class Forwarder {
         if (!isRpcError(error, 'UNKNOWN_METHOD')) throw error;
       }
     }
-    const given = signal === undefined ? {} : { signal };
     const bytes = await connections.call(peer, REQUEST_METHOD, request, {
       deadlineMs,
-      ...given,
+      cancellation: signal,
       ...(onSent === undefined ? {} : { onSent }),
     });
     const envelope = answerEnvelopeCodec.decode(bytes);

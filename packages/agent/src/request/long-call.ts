@@ -47,7 +47,7 @@ export async function askForParts(
   const isFar = peer.datacenter !== connections.identity.datacenter;
   const options = {
     deadlineMs: 0,
-    signal: end,
+    cancellation: end,
     ...(isFar ? { windowBytes: FAR_WINDOW_BYTES } : {}),
     ...(onSent === undefined ? {} : { onSent }),
   };

@@ -97,7 +97,9 @@ class FakePool {
     if (reply === 'silence') options.onSent?.();
     if (reply === 'silence' || reply === 'no-connection') {
       return new Promise((_, reject) => {
-        options.signal?.addEventListener('abort', () => reject(new RpcError('CANCELLED', '')));
+        options.cancellation?.addEventListener('abort', () =>
+          reject(new RpcError('CANCELLED', '')),
+        );
       });
     }
     return reply instanceof Error ? Promise.reject(reply) : Promise.resolve(reply);
@@ -793,9 +795,11 @@ describe('answers of other servers while the leader cannot answer', () => {
     role.lead({ isReadyLeader: false, leaderEndpoint });
     expect(await ask('autopilotState')).toBe(autopilotState.name);
     expect(connections.calls).toHaveLength(1);
-    connections.call = (_peer, _method, _body, { signal } = {}) =>
+    connections.call = (_peer, _method, _body, { cancellation } = {}) =>
       new Promise((_, reject) => {
-        signal?.addEventListener('abort', () => reject(new RpcError('CANCELLED', 'given up')));
+        cancellation?.addEventListener('abort', () =>
+          reject(new RpcError('CANCELLED', 'given up')),
+        );
       });
     expect(await advanceUntilSettled(ask('autopilotState'))).toBe(autopilotState.name);
   });

@@ -204,7 +204,7 @@ export class SmallCluster {
   async #call(peer: Peer, _: string, bytes: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     const request = requestEnvelopeCodec.decode(bytes) as RequestEnvelope;
     this.calls.push(request);
-    const { signal = new AbortController().signal } = options;
+    const { cancellation: signal = new AbortController().signal } = options;
     const answer = await this.paths[peer.host as AgentName]
       .answerEnvelope(bytes, { signal, peer: { datacenter: 'dc1' } })
       .catch((error: unknown) => Promise.reject(toMethodError(error)));

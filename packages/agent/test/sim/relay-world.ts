@@ -199,7 +199,7 @@ export class RelayWorld {
     readonly options: CallOptions;
   }): Promise<Uint8Array> {
     const { own, link, slot, host, method, body, options } = call;
-    const { deadlineMs = 10_000, signal, onSent } = options;
+    const { deadlineMs = 10_000, cancellation, signal = cancellation, onSent } = options;
     const { error: change = (error: RpcError) => error } = this.#options.tampering ?? {};
     return new Promise((resolve, reject) => {
       let connection: Connection | undefined;

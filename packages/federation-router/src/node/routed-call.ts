@@ -19,8 +19,8 @@ export type AttemptOutcome =
 export interface Attempt {
   /** Aborted when the result of this attempt is no longer needed. It is made on first use. */
   readonly signal: AbortSignal;
-  /** Like `signal`, and cheaper to make, but not accepted by the APIs of Node. */
-  readonly cancellation: CancelSignal;
+  /** Like `signal`, and cheaper, but not accepted by the APIs of Node. This package always sets it. */
+  readonly cancellation?: CancelSignal;
   /** Call this when the request is sent: from then on it may run. */
   readonly onSent: () => void;
 }

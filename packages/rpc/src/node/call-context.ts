@@ -25,8 +25,8 @@ export interface CallContext {
   readonly deadlineMs: number;
   /** Aborted when the answer is no longer needed. It is created only if the handler reads it. */
   readonly signal: AbortSignal;
-  /** Like `signal`, and cheaper to make, but not accepted by the APIs of Node. */
-  readonly cancellation: CancelSignal;
+  /** Like `signal`, and cheaper, but not accepted by the APIs of Node. This package always sets it. */
+  readonly cancellation?: CancelSignal;
 }
 
 /** The context of a running call, whose connection may abort it. */

@@ -29,7 +29,9 @@ export interface CallOptions {
    */
   readonly deadlineMs?: number;
   /** Cancels the call. */
-  readonly signal?: CancelSignal;
+  readonly signal?: AbortSignal;
+  /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
+  readonly cancellation?: CancelSignal | undefined;
   /**
    * Called when the peer has been reached and the request is sent: from then on the call may run.
    */

@@ -180,7 +180,7 @@ class Pool implements ConnectionPool {
     body: Uint8Array,
     options: CallOptions = {},
   ): Promise<Uint8Array> {
-    const { deadlineMs = DEFAULT_CALL_DEADLINE_MS, signal } = options;
+    const { deadlineMs = DEFAULT_CALL_DEADLINE_MS, signal = options.cancellation } = options;
     const untilMs = deadlineMs === 0 ? undefined : this.#clock.nowMs() + deadlineMs;
     for (let attempt = 0; ; attempt += 1) {
       const connection = await this.#callConnection(peer, { untilMs, signal });
@@ -203,7 +203,7 @@ class Pool implements ConnectionPool {
     body: Uint8Array,
     options: StreamingCallOptions = {},
   ): AsyncGenerator<Uint8Array, undefined> {
-    const { deadlineMs = DEFAULT_CALL_DEADLINE_MS, signal } = options;
+    const { deadlineMs = DEFAULT_CALL_DEADLINE_MS, signal = options.cancellation } = options;
     const { windowBytes = DEFAULT_WINDOW_BYTES } = options;
     const untilMs = deadlineMs === 0 ? undefined : this.#clock.nowMs() + deadlineMs;
     const connection = await this.#callConnection(peer, { untilMs, signal });
