@@ -7,9 +7,9 @@ function plan(owner: Partial<HeapOwner>): HeapPlan {
   return planHeap({ isServer: false, env: {}, execArgv: [], ...owner });
 }
 
-test('a client agent gets the whole policy, and a server is never trimmed', () => {
+test('a client agent gets the whole policy, and a server none', () => {
   expect(plan({})).toEqual(WHOLE);
-  expect(plan({ isServer: true })).toEqual({ ...WHOLE, isTrimmed: false });
+  expect(plan({ isServer: true })).toEqual({ isTrimmed: false });
 });
 
 test.each(['off', 'OFF', 'false', '0', ' off\r'])('%j turns the policy off', (value) => {

@@ -17,6 +17,8 @@ export interface HeapPlan {
   readonly warning?: string;
 }
 
+const NO_PLAN: HeapPlan = { semiSpaceBytes: undefined, isTrimmed: false };
+
 /** The facts about a process that decide its plan. */
 export interface HeapOwner {
   readonly isServer: boolean;
@@ -27,16 +29,17 @@ export interface HeapOwner {
 
 /**
  * Chooses the parts of the policy for a process. A part is left out if the operator has given a V8
- * flag about the same matter.
+ * flag about the same matter. A server gets none: a limit would cost it CPU time, and a forced pause
+ * would delay Raft.
  */
 export function planHeap({ isServer, env, execArgv }: HeapOwner): HeapPlan {
   const setting = env[SWITCH]?.trim() || 'on';
-  if (/^(off|false|0)$/i.test(setting)) return { semiSpaceBytes: undefined, isTrimmed: false };
+  if (isServer || /^(off|false|0)$/i.test(setting)) return NO_PLAN;
   const given = [...execArgv, env['NODE_OPTIONS'] ?? ''].join(' ').replaceAll('_', '-');
   const isGiven = (name: string): boolean => new RegExp(`(^|[\\s"])--[\\w-]*${name}`).test(given);
   const plan = {
     semiSpaceBytes: isGiven('semi-space') ? undefined : SEMI_SPACE_BYTES,
-    isTrimmed: !isServer && !TRIM_FLAGS.some(isGiven),
+    isTrimmed: !TRIM_FLAGS.some(isGiven),
   };
   if (/^(on|true|1)$/i.test(setting)) return plan;
   return { ...plan, warning: `${SWITCH} must be on or off, got "${setting}"; it stays on` };
