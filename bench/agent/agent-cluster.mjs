@@ -15,7 +15,7 @@ const LOG_CHARACTERS_MAX = 2_000;
 /** The command that starts our own agent, without arguments. `withProfiles` needs `isProfiled`. */
 export function ownAgentCommand({ isProfiled = false } = {}) {
   const flags = isProfiled ? ['--import', new URL('speed/profiler.mjs', import.meta.url).href] : [];
-  return nodeCommand('../../packages/agent/bin/konsul.mjs', import.meta.url, flags);
+  return nodeCommand('../../packages/agent/bin/konsul.cjs', import.meta.url, flags);
 }
 
 /**
