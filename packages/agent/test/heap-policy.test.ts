@@ -63,6 +63,22 @@ test('the young generation stops at its limit, and grows again when it may', asy
   expect(free).toBeGreaterThan(12 * MIB);
 });
 
+test('the old generation is collected when it has grown by the given share', async () => {
+  const peakWith = (growingPercent: number): Promise<number> =>
+    resultOf(`
+      heap.applyHeapPlan({ semiSpaceBytes: ${2 * MIB}, growingPercent: ${growingPercent} });
+      const alive = [];
+      let peak = 0;
+      for (let turn = 0; turn < 700; turn += 1) {
+        alive[turn % 100] = Array.from({ length: 4000 }, (_, index) => ({ turn, index }));
+        await sleep(0);
+        peak = Math.max(peak, heap.generationSizes().heapUsedBytes);
+      }
+      return peak;`);
+  const [tight, loose] = await Promise.all([peakWith(10), peakWith(1000)]);
+  expect(loose).toBeGreaterThan(1.5 * tight);
+});
+
 test('a trim returns at once, and then gives the memory of a load back', async () => {
   const result = await resultOf<unknown>(`
     // V8 must not shrink the heap by itself.

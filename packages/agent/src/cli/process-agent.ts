@@ -35,7 +35,6 @@ export async function startProcessAgent(
     execArgv: process.execArgv,
   });
   if (plan.warning !== undefined) logger.warn(plan.warning);
-  applyHeapPlan(plan);
   const reportPhase = createServiceManager({ env: process.env, logger });
   const answers = new ReloadAnswers(reportPhase ?? (() => undefined));
   const { onPhase } = answers;
@@ -43,7 +42,9 @@ export async function startProcessAgent(
   // restart already run during the startup.
   const guard = guardProcess({ source: process, logger, clock: systemClock });
   try {
-    return guarded(await startAgent(config, { logger, loadConfig, onPhase }), guard, answers);
+    const agent = await startAgent(config, { logger, loadConfig, onPhase });
+    applyHeapPlan(plan);
+    return guarded(agent, guard, answers);
   } catch (error) {
     guard.release();
     throw error;

@@ -3,7 +3,7 @@ import { decideTrim, FIRST_TRIM_STATE, MIB, mayYoungGrow } from './heap-decision
 
 type Period = readonly [seconds: number, cpuShare: number, heapMib: number];
 
-/** The seconds at which a process with this history is trimmed. */
+/** The seconds at which a process with this history starts a collection. */
 function trimsOf(...periods: readonly Period[]): readonly number[] {
   const samples = periods.flatMap(([seconds, cpuShare, heapMib]) =>
     Array.from({ length: seconds }, () => ({ cpuShare, heapBytes: heapMib * MIB })),
@@ -18,7 +18,7 @@ function trimsOf(...periods: readonly Period[]): readonly number[] {
 
 const QUIET = 0.01;
 const BUSY = 0.5;
-/** Ten seconds, with the first trim in the second one. */
+/** Ten seconds, with the first trim in the second and the fifth. */
 const START: readonly Period[] = [
   [2, QUIET, 35],
   [8, QUIET, 25],
@@ -26,7 +26,7 @@ const START: readonly Period[] = [
 
 describe('a trim', () => {
   test('follows the start once, as soon as the agent is quiet', () => {
-    expect(trimsOf([3, BUSY, 35], [2, QUIET, 35], [3600, QUIET, 26])).toEqual([5]);
+    expect(trimsOf([3, BUSY, 35], [2, QUIET, 35], [3600, QUIET, 26])).toEqual([5, 8]);
   });
 
   test('follows a load after 15 quiet seconds, also a second load of the same size', () => {
@@ -35,7 +35,7 @@ describe('a trim', () => {
       [15, QUIET, 90],
       [5, QUIET, 27],
     ];
-    expect(trimsOf(...START, ...load, ...load)).toEqual([2, 35, 65]);
+    expect(trimsOf(...START, ...load, ...load)).toEqual([2, 5, 35, 38, 65, 68]);
   });
 
   test('never falls into a load, or into its short breaks', () => {
@@ -43,20 +43,26 @@ describe('a trim', () => {
       [1, BUSY, 90],
       [14, QUIET, 90],
     ]);
-    expect(trimsOf(...START, [1000, BUSY, 200], ...bursts.flat())).toEqual([2]);
+    expect(trimsOf(...START, [1000, BUSY, 200], ...bursts.flat())).toEqual([2, 5]);
+  });
+
+  test('gets no second collection if a load interrupts it', () => {
+    expect(trimsOf([2, QUIET, 35], [1, BUSY, 25], [100, QUIET, 25])).toEqual([2]);
   });
 
   test('is left out after a load that has added little', () => {
-    expect(trimsOf(...START, [10, BUSY, 32], [1000, QUIET, 32])).toEqual([2]);
+    expect(trimsOf(...START, [10, BUSY, 32], [1000, QUIET, 32])).toEqual([2, 5]);
   });
 
   test('follows slow growth without a load', () => {
-    expect(trimsOf(...START, [90, QUIET, 30], [1, QUIET, 34], [90, QUIET, 25])).toEqual([2, 101]);
+    expect(trimsOf(...START, [90, QUIET, 30], [1, QUIET, 34], [90, QUIET, 25])).toEqual([
+      2, 5, 101, 104,
+    ]);
   });
 
   test('is repeated only every five minutes while the heap stays large', () => {
     const history: Period[] = [...START, [10, BUSY, 200], [15, QUIET, 200], [700, QUIET, 240]];
-    expect(trimsOf(...history)).toEqual([2, 35, 335, 635]);
+    expect(trimsOf(...history)).toEqual([2, 5, 35, 38, 335, 338, 635, 638]);
   });
 });
 

@@ -11,6 +11,11 @@ const FIRST_QUIET_COUNT = 2;
 const QUIET_COUNT = 15;
 /** The quiet samples before a large heap is trimmed again: its data may have become garbage. */
 const LONG_QUIET_COUNT = 300;
+/**
+ * The quiet samples after which a trim gets its second collection. One collection compacts only a
+ * part of the heap, and buffers are freed one collection after their owners.
+ */
+const FOLLOW_UP_COUNT = 3;
 /** A trim is worth its work if the heap has grown by this much, and by a quarter. */
 const GROWTH_BYTES_MIN = 8 * MIB;
 
@@ -44,16 +49,20 @@ export interface TrimState {
   readonly leastBytes: number;
   /** The quiet samples in a row since the last trim. */
   readonly quietCount: number;
+  /** Whether the last trim still lacks its second collection. A load cancels that. */
+  readonly isUnfinished: boolean;
 }
 
 export const FIRST_TRIM_STATE: TrimState = {
   trimmedBytes: undefined,
   leastBytes: Number.POSITIVE_INFINITY,
   quietCount: 0,
+  isUnfinished: false,
 };
 
 export interface TrimDecision {
   readonly state: TrimState;
+  /** Whether to start a collection. */
   readonly isDue: boolean;
 }
 
@@ -64,13 +73,21 @@ export interface TrimDecision {
  */
 export function decideTrim(before: TrimState, { cpuShare, heapBytes }: HeapSample): TrimDecision {
   const { trimmedBytes } = before;
+  const isQuiet = cpuShare < QUIET_CPU_SHARE;
   const state = {
     trimmedBytes: trimmedBytes === undefined ? undefined : Math.min(trimmedBytes, heapBytes),
     leastBytes: Math.min(before.leastBytes, heapBytes),
-    quietCount: cpuShare < QUIET_CPU_SHARE ? before.quietCount + 1 : 0,
+    quietCount: isQuiet ? before.quietCount + 1 : 0,
+    isUnfinished: isQuiet && before.isUnfinished,
   };
+  if (state.isUnfinished && state.quietCount === FOLLOW_UP_COUNT) {
+    return { state: { ...state, isUnfinished: false }, isDue: true };
+  }
   if (!isTrimDue(state, heapBytes)) return { state, isDue: false };
-  return { state: { ...state, trimmedBytes: heapBytes, quietCount: 0 }, isDue: true };
+  return {
+    state: { ...state, trimmedBytes: heapBytes, quietCount: 0, isUnfinished: true },
+    isDue: true,
+  };
 }
 
 function isTrimDue({ trimmedBytes, leastBytes, quietCount }: TrimState, bytes: number): boolean {

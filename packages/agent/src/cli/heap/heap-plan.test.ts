@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type HeapOwner, type HeapPlan, planHeap } from './heap-plan.js';
 
-const WHOLE = { semiSpaceBytes: 16 * 1024 * 1024, isTrimmed: true };
+const WHOLE = { semiSpaceBytes: 16 * 1024 * 1024, growingPercent: 100, isTrimmed: true };
 
 function plan(owner: Partial<HeapOwner>): HeapPlan {
   return planHeap({ isServer: false, env: {}, execArgv: [], ...owner });
@@ -33,7 +33,12 @@ test.each<Partial<HeapOwner>>([
   { execArgv: ['--min-semi-space-size=32'] },
   { execArgv: ['--semi-space-growth-factor=4'] },
 ])("the operator's size of the young generation wins: %j", (owner) => {
-  expect(plan(owner)).toEqual({ isTrimmed: true });
+  expect(plan(owner)).toEqual({ ...WHOLE, semiSpaceBytes: undefined });
+});
+
+test("the operator's growth of the old generation wins", () => {
+  const execArgv = ['--heap-growing-percent=30'];
+  expect(plan({ execArgv })).toEqual({ ...WHOLE, growingPercent: undefined });
 });
 
 test.each(['--no-memory-reducer', '--noincremental-marking', '--optimize_for_size'])(

@@ -5,6 +5,11 @@ const SWITCH = 'KONSUL_HEAP_POLICY';
 
 /** The limit of Node 20 and 22. Node 24 allows four times as much, and a smaller one costs CPU. */
 const SEMI_SPACE_BYTES = 16 * MIB;
+/**
+ * V8 allows a small heap to grow by 300 %. The garbage holds buffers and tables outside of the heap,
+ * and the C library keeps much of that memory after a trim.
+ */
+const GROWING_PERCENT = 100;
 /** Parts of the names of V8's flags that a trim would overwrite or contradict. */
 const TRIM_FLAGS = ['incremental-marking', 'optimize-for-size', 'memory-reducer'];
 
@@ -12,12 +17,18 @@ const TRIM_FLAGS = ['incremental-marking', 'optimize-for-size', 'memory-reducer'
 export interface HeapPlan {
   /** The size at which a semi-space, half of the young generation, stops growing. */
   readonly semiSpaceBytes: number | undefined;
+  /** How far the old generation may grow beyond its live data until the next collection. */
+  readonly growingPercent: number | undefined;
   /** Whether garbage is collected when the agent has become quiet. */
   readonly isTrimmed: boolean;
   readonly warning?: string;
 }
 
-const NO_PLAN: HeapPlan = { semiSpaceBytes: undefined, isTrimmed: false };
+const NO_PLAN: HeapPlan = {
+  semiSpaceBytes: undefined,
+  growingPercent: undefined,
+  isTrimmed: false,
+};
 
 /** The facts about a process that decide its plan. */
 export interface HeapOwner {
@@ -39,6 +50,7 @@ export function planHeap({ isServer, env, execArgv }: HeapOwner): HeapPlan {
   const isGiven = (name: string): boolean => new RegExp(`(^|[\\s"])--[\\w-]*${name}`).test(given);
   const plan = {
     semiSpaceBytes: isGiven('semi-space') ? undefined : SEMI_SPACE_BYTES,
+    growingPercent: isGiven('heap-growing') ? undefined : GROWING_PERCENT,
     isTrimmed: !TRIM_FLAGS.some(isGiven),
   };
   if (/^(on|true|1)$/i.test(setting)) return plan;

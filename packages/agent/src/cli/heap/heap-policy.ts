@@ -15,8 +15,9 @@ import * as heap from './v8-heap.js';
  *
  * Call it once the code is loaded: V8 rejects cached code after a flag has changed.
  */
-export function applyHeapPlan({ semiSpaceBytes, isTrimmed }: HeapPlan): void {
+export function applyHeapPlan({ semiSpaceBytes, growingPercent, isTrimmed }: HeapPlan): void {
   if (semiSpaceBytes !== undefined) limitYoung(semiSpaceBytes);
+  if (growingPercent !== undefined) heap.setOldGrowth(growingPercent);
   if (isTrimmed) trimWhenQuiet();
 }
 

@@ -27,6 +27,10 @@ export function setYoungGrowth(isAllowed: boolean): void {
   setFlagsFromString(`--semi-space-growth-factor=${isAllowed ? 2 : 1}`);
 }
 
+export function setOldGrowth(percent: number): void {
+  setFlagsFromString(`--heap-growing-percent=${percent}`);
+}
+
 /**
  * Starts a collection of the whole heap, which returns free memory to the system. It marks in small
  * steps and on other threads; a plain `gc()` would stop the process until all live data is marked.
