@@ -342,6 +342,9 @@ export class World {
           truth,
         });
         return;
+      case 'confirm-leadership':
+      case 'durable':
+        throw new Error(`${effect.type} is no effect of this world, which has no elections`);
       case 'forget-call':
       case 'report':
         return;
