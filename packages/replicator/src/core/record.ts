@@ -52,6 +52,27 @@ export function isUnelected(heard: FederationRecord, own: FederationRecord): boo
   return hasElections(own) && compareGroups(heard, own) < 0;
 }
 
+/**
+ * Whether a claim has a removal that this datacenter has missed, although its `cuts` are no higher:
+ * a promotion without a majority has raised them here. Such a claim cannot be ignored, because its
+ * members ignore every datacenter without the new secret. A claim arrives without secrets only if
+ * its sender has a newer one.
+ */
+export function isRemovalMissed(heard: FederationRecord, own: FederationRecord): boolean {
+  const [newest = ''] = heard.secrets;
+  return own.group !== undefined && heard.cuts <= own.cuts && !own.secrets.includes(newest);
+}
+
+/** Adds a missed removal to this datacenter's record. The resulting claim exceeds both. */
+export function withMissedRemoval(
+  heard: FederationRecord,
+  own: FederationRecord,
+): FederationRecord {
+  const staying = own.members.filter((name) => !heard.gone.includes(name));
+  const epoch = Math.max(heard.epoch, own.epoch);
+  return { ...enlist(heard, staying), cuts: own.cuts + 1, epoch };
+}
+
 /** Maximum number of secrets. A member that misses more removals than this must join again. */
 export const SECRETS_MAX = 8;
 

@@ -68,9 +68,9 @@ class Stage {
     this.#blocked.clear();
   }
 
-  /** Writes at dc1. @returns whether dc1 comes to call the write durable. */
-  async writeDurably(): Promise<boolean> {
-    const { replicator } = this.site('dc1');
+  /** @returns whether the primary comes to call the write durable. */
+  async writeDurably(primary: string = 'dc1'): Promise<boolean> {
+    const { replicator } = this.site(primary);
     const version = await replicator.write([
       { type: 'set', key: KEY, kind: 0, value: Uint8Array.of(1) },
     ]);
@@ -82,10 +82,12 @@ class Stage {
   }
 
   /** Ends all faults, and checks that every datacenter has the write if it was called durable. */
-  async verdict(isDurable: boolean): Promise<readonly Violation[]> {
+  async verdict(isDurable: boolean, removed?: string): Promise<readonly Violation[]> {
     this.heal();
     await this.sleep(20_000);
-    const lacking = [...this.#sites].filter(([, { store }]) => !store.values().has(KEY));
+    const lacking = [...this.#sites].filter(
+      ([name, { store }]) => name !== removed && !store.values().has(KEY),
+    );
     if (!isDurable || lacking.length === 0) return [];
     const detail = `${KEY} is missing in ${lacking.map(([name]) => name).join(', ')}`;
     return [{ promise: STAYS_DURABLE, detail, calls: [] }];
@@ -165,20 +167,41 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
   'a datacenter is removed while it promotes itself': (stage) => promoteBesideRemoval(stage, 'dc2'),
   'a promoted datacenter misses the removal of another': (stage) =>
     promoteBesideRemoval(stage, 'dc4'),
+
+  /** The promoted dc2 forms a new group, and only then hears of a removal by the former primary. */
+  async 'a new group misses a removal'(stage) {
+    await stage.start(['voter', 'voter', 'voter', 'non-voter', 'non-voter', 'non-voter']);
+    stage.allowOnly('dc1-dc3 dc1-dc4 dc3-dc4 dc2-dc5 dc2-dc6 dc5-dc6');
+    await removeAndPromote(stage, 'dc4');
+    stage.parts.set('dc5', 'voter').set('dc6', 'voter');
+    await stage.until(() => stage.site('dc2').replicator.status().election?.voters.length === 3);
+    if (!(await stage.writeDurably('dc2'))) throw new Error('the new group holds no write');
+    const violations = await stage.verdict(true, 'dc4');
+    if (stage.site('dc4').store.state.record !== undefined) throw new Error('dc4 is not removed');
+    return [...violations, ...onePrimary(stage)];
+  },
 };
 
 /** dc2 is promoted without a majority, while that majority removes a datacenter. */
 async function promoteBesideRemoval(stage: Stage, removed: string): Promise<readonly Violation[]> {
   await stage.start(['voter', 'voter', 'voter', 'non-voter']);
   stage.allowOnly('dc1-dc3 dc1-dc4 dc3-dc4');
+  await removeAndPromote(stage, removed);
+  await stage.sleep(1000);
+  stage.heal();
+  await stage.sleep(20_000);
+  return onePrimary(stage);
+}
+
+async function removeAndPromote(stage: Stage, removed: string): Promise<void> {
   const [dc1, dc2] = [stage.site('dc1').replicator, stage.site('dc2').replicator];
   await dc1.propose({ type: 'remove', datacenter: removed, epoch: 1, secret: 'new'.repeat(11) });
   await dc2.propose({ type: 'promote-without-majority', epoch: 1 });
   await dc2.propose({ type: 'promote', epoch: 2, without: 'silent' });
-  if (!stage.isOpen('dc2')) throw new Error('dc2 was not promoted');
-  await stage.sleep(1000);
-  stage.heal();
-  await stage.sleep(20_000);
+  await stage.until(() => stage.isOpen('dc2'));
+}
+
+function onePrimary(stage: Stage): readonly Violation[] {
   const open = [...stage.parts.keys()].filter(
     (name) => stage.isOpen(name) && stage.site(name).replicator.hasLease(),
   );

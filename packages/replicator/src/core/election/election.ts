@@ -4,7 +4,13 @@ import type { CoreParts } from '../core-parts.js';
 import type { Durability } from '../durability.js';
 import { syncedVersionOf } from '../history.js';
 import type { Beat, GroupMessages, ResponseMessage } from '../messages.js';
-import { type FederationRecord, hasElections, isUnelected } from '../record.js';
+import {
+  type FederationRecord,
+  hasElections,
+  isRemovalMissed,
+  isUnelected,
+  withMissedRemoval,
+} from '../record.js';
 import type { CommitResult } from '../replicator-io.js';
 import { keepsClaim } from '../role/electing.js';
 import type { ElectionAction, RoleAction, RoleRefusal } from '../role-command.js';
@@ -133,7 +139,8 @@ export class Election {
     const { record } = this.#parts.state;
     // A claim without secrets comes from a datacenter that has removed this one.
     if (record === undefined || !isUnelected(heard, record) || heard.secrets.length === 0) return;
-    if (compareClaims(heard, this.#rival ?? record) > 0) this.#rival = heard;
+    const rival = isRemovalMissed(heard, record) ? withMissedRemoval(heard, record) : heard;
+    if (compareClaims(rival, this.#rival ?? record) > 0) this.#rival = rival;
   }
 
   onProven(token: string): void {

@@ -7,6 +7,7 @@ import {
   enlist,
   type FederationRecord,
   hasElections,
+  isRemovalMissed,
   isUnelected,
 } from '../record.js';
 import type { RoleChange } from '../role-change.js';
@@ -126,8 +127,10 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   const order = isOverruled ? 1 : compareClaims(heard, record);
   if (order === 0) adoptGroup(change, heard);
   if (order <= 0) return true;
-  if (!isOverruled && isUnelected(heard, record)) return false;
   const carriesSecrets = heard.secrets.length > 0;
+  // The elected primary outbids an unelected claim, and takes over its secrets. It cannot do so if
+  // the claim has removed this datacenter.
+  if (isUnelected(heard, record) && (carriesSecrets || !isOverruled)) return false;
   // After a removal, a claim may arrive without the new secret. If it still lists this datacenter
   // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
   // heartbeat.
@@ -168,17 +171,6 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (isWhole && !hasElections(change.state.record)) openRun(change);
   else close(change, 'behind');
   return true;
-}
-
-/**
- * Whether a claim has a removal that this datacenter has missed, although its `cuts` are no higher:
- * a promotion without a majority has raised them here. Such a claim must win, because its members
- * ignore every datacenter without the new secret. A claim arrives without secrets only if its
- * sender has a newer one.
- */
-function isRemovalMissed(heard: FederationRecord, own: FederationRecord): boolean {
-  const [newest = ''] = heard.secrets;
-  return own.group !== undefined && heard.cuts <= own.cuts && !own.secrets.includes(newest);
 }
 
 /** Takes over the news that elections were turned on or off. */
