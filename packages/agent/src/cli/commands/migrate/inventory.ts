@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { HttpRequest } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
-import { RESERVED_ID_PREFIX } from '../../../features/access/acl/built-in.js';
+import { HIDDEN, RESERVED_ID_PREFIX } from '../../../features/access/acl/built-in.js';
 import { SERVER_SERVICE } from '../../../features/data/catalog/reserved-names.js';
 import { kindNames } from '../../../features/mesh/config-entries/kinds.js';
 import { INTENTIONS_KIND } from '../../../features/mesh/intentions/model.js';
@@ -21,7 +21,9 @@ export type Inventory = Readonly<Record<string, Objects>>;
 /** How many objects are read at a time. */
 const READ_COUNT = 16;
 /** Fields that only one of the programs has, or that say nothing about the data. */
-const IGNORED = /^(?:Hash|Precedence|Namespace|Partition|[ck]onsul-version)$/;
+const IGNORED = /^(?:Hash|Precedence|Namespace|Partition)$/;
+/** The same for the keys of metadata, whose other names the users choose. */
+const IGNORED_META = /^[ck]onsul-version$/;
 const GRANTS = 'Policies ServiceIdentities NodeIdentities TemplatedPolicies Description';
 const INDEXES = 'CreateIndex ModifyIndex';
 
@@ -44,25 +46,30 @@ export async function readInventory(client: CommandClient): Promise<Inventory> {
   }));
   const intentions = (await api.list('connect/intentions', NO_MESH)).map((one) => ({
     ...one,
-    Path: `${one['SourceName']} => ${one['DestinationName']}`,
+    Path: `${one['SourcePeer'] ? `${one['SourcePeer']}/` : ''}${one['SourceName']} => ${one['DestinationName']}`,
+  }));
+  // The id of a query is its secret, so messages name only the beginning.
+  const queries = (await api.list('query')).map((one) => ({
+    ...one,
+    Path: `${String(one['ID']).slice(0, 8)}...`,
   }));
   const [authority] = await api.list('connect/ca/roots', NO_MESH);
   const roots = listOf(authority?.['Roots']).map((root) => ({ ...authority, ...root }));
   return {
     key: objects(await api.list('kv/?recurse'), 'Key', `Value Flags Session LockIndex ${INDEXES}`),
     node: objects(nodes, 'Node', 'ID Address Meta'),
-    service: objects(services, 'Path', 'Service Kind Tags Address Port Meta Weights Proxy Connect'),
+    service: objects(
+      services,
+      'Path',
+      'Service Kind Tags Address Port Meta Weights EnableTagOverride Proxy Connect',
+    ),
     check: objects(checks, 'Path', 'Name Status ServiceID Notes'),
     session: objects(
       await api.list('session/list'),
       'ID',
       'Name Node Behavior TTL LockDelay Checks NodeChecks ServiceChecks',
     ),
-    'prepared query': objects(
-      await api.list('query'),
-      'ID',
-      'Name Session Token Template Service DNS',
-    ),
+    'prepared query': objects(queries, 'Path', 'ID Name Session Token Template Service DNS'),
     intention: objects(intentions, 'Path', 'ID Action Permissions Description Meta'),
     'config entry': await readEntries(api),
     'root certificate': objects(roots, 'ID', 'RootCert Active TrustDomain'),
@@ -98,6 +105,12 @@ async function readAccess(api: Lists): Promise<Inventory> {
     ({ ID }) => !String(ID).startsWith(RESERVED_ID_PREFIX),
   );
   const tokens = await api.details(await list('tokens'), 'acl/token', 'AccessorID');
+  if (tokens.some(({ SecretID }) => SecretID === HIDDEN)) throw hiddenPart('acl/token');
+  const withExpiry = (token: Json): Json => ({
+    ...token,
+    // The programs print other time zones and numbers of digits.
+    ExpirationTime: Math.max(0, Date.parse(String(token['ExpirationTime']))),
+  });
   const methods = await api.details(await list('auth-methods'), 'acl/auth-method', 'Name');
   return {
     policy: objects(
@@ -106,12 +119,16 @@ async function readAccess(api: Lists): Promise<Inventory> {
       'Name Description Rules Datacenters',
     ),
     role: objects((await list('roles')).map(withLinks), 'ID', `Name ${GRANTS}`),
-    token: objects(tokens.map(withLinks), 'AccessorID', `SecretID Local Roles Rules ${GRANTS}`),
+    token: objects(
+      tokens.map(withLinks).map(withExpiry),
+      'AccessorID',
+      `SecretID Local ExpirationTime AuthMethod Roles Rules ${GRANTS}`,
+    ),
     'auth method': objects(methods, 'Name', 'Type Config MaxTokenTTL TokenLocality'),
     'binding rule': objects(
       await list('binding-rules'),
       'ID',
-      'AuthMethod Selector BindType BindName',
+      'AuthMethod Selector BindType BindName BindVars',
     ),
   };
 }
@@ -141,10 +158,7 @@ class Lists {
     if (response.status !== 200 && absent?.test(text)) return [];
     if (response.status === 404 && path.startsWith('kv/')) return [];
     if (response.status !== 200) throw unexpected(response);
-    if (this.#client.hiddenPartsOf(response) !== 'none') {
-      const detail = `access control hides a part of /v1/${path}: use a management token`;
-      throw new AgentError('INVALID_USAGE', detail);
-    }
+    if (this.#client.hiddenPartsOf(response) !== 'none') throw hiddenPart(path);
     // Flags use all 64 bits, and a number would round them.
     const exact = path.startsWith('kv/') ? text.replace(/("Flags": ?)([1-9]\d*)/g, '$1"$2"') : text;
     return listOf(JSON.parse(exact));
@@ -166,6 +180,11 @@ class Lists {
   }
 }
 
+function hiddenPart(path: string): AgentError {
+  const detail = `access control hides a part of /v1/${path}: use a management token`;
+  return new AgentError('INVALID_USAGE', detail);
+}
+
 function listOf(value: unknown): readonly Json[] {
   return value === null || value === undefined ? [] : ([value].flat() as Json[]);
 }
@@ -185,13 +204,17 @@ function fingerprintOf(object: Json, fields: readonly string[]): Fingerprint {
 }
 
 /** A value with sorted fields and without zero values, which the programs print differently. */
-function normalised(value: unknown): unknown {
-  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(normalised);
+function normalised(value: unknown, ignored: RegExp = IGNORED): unknown {
+  if (Array.isArray(value))
+    return value.length === 0 ? undefined : value.map((one) => normalised(one));
   if (typeof value !== 'object' || value === null)
     return value === '0s' ? undefined : value || undefined;
   const fields = Object.entries(value)
-    .map(([name, inner]) => [name, normalised(inner)] as const)
-    .filter(([name, inner]) => inner !== undefined && !IGNORED.test(name))
+    .map(
+      ([name, inner]) =>
+        [name, normalised(inner, name.endsWith('Meta') ? IGNORED_META : IGNORED)] as const,
+    )
+    .filter(([name, inner]) => inner !== undefined && !ignored.test(name))
     .sort(([one], [other]) => (one < other ? -1 : 1));
   return fields.length === 0 ? undefined : Object.fromEntries(fields);
 }

@@ -96,3 +96,57 @@ test('the comparison names each missing or changed object, and refuses to compar
     expect(stdout).toContain('intention: 1 of 2 equal\n  "web => db" is missing\n');
     expect([code, stdout.split('\n').at(-2)]).toEqual([1, 'Differences: 2']);
   }));
+
+/** Compares two agents that have only these objects. */
+async function compared(
+  consul: Readonly<Record<string, object>>,
+  konsul: Readonly<Record<string, object>>,
+): ReturnType<FakeHost['run']> {
+  const host = new FakeHost();
+  host.http = async ({ url }) => {
+    const answers: Readonly<Record<string, object>> =
+      url.hostname === 'konsul'
+        ? { ...konsul, 'agent/self': { Config: { KonsulVersion: '1' } } }
+        : { ...consul, 'agent/self': self() };
+    const body = Buffer.from(JSON.stringify(answers[url.pathname.slice('/v1/'.length)] ?? []));
+    return { status: 200, headers: {}, body };
+  };
+  return await host.run('migrate', 'verify', '-http-addr=konsul', '-consul-addr=consul');
+}
+
+const withToken = (fields: object): Record<string, object> => ({
+  'acl/tokens': [{ AccessorID: 'a' }],
+  'acl/token/a': { AccessorID: 'a', SecretID: 's', ...fields },
+});
+const EXPIRING = withToken({ ExpirationTime: '2026-01-01T13:00:00.123456789+01:00' });
+const intention = { SourceName: 'web', DestinationName: 'db', Action: 'allow' };
+
+test.each([
+  ['"a" differs in ExpirationTime', EXPIRING, withToken({})],
+  ['All 1 objects', EXPIRING, withToken({ ExpirationTime: '2026-01-01T12:00:00.123Z' })],
+  ['"a" differs in AuthMethod', withToken({ AuthMethod: 'ci' }), withToken({})],
+  [
+    '"r" differs in BindVars',
+    { 'acl/binding-rules': [{ ID: 'r', BindVars: { Name: 'web' } }] },
+    { 'acl/binding-rules': [{ ID: 'r', BindVars: { Name: 'db' } }] },
+  ],
+  [
+    '"east/web => db" is missing',
+    { 'connect/intentions': [{ ...intention, SourcePeer: 'east' }] },
+    { 'connect/intentions': [intention] },
+  ],
+  [
+    '"n" differs in Meta',
+    { 'catalog/nodes': [{ Node: 'n', Meta: { Namespace: 'shop' } }] },
+    { 'catalog/nodes': [{ Node: 'n', Meta: {} }] },
+  ],
+  ['"12345678..." is missing', { query: [{ ID: '12345678-secret' }] }, {}],
+])('the comparison says: %s', async (text, consul, konsul) => {
+  expect((await compared(consul, konsul)).stdout).toContain(text);
+});
+
+test('the comparison refuses a token that may not read the secrets', async () => {
+  const hidden = withToken({ SecretID: '<hidden>' });
+  const { code, stderr } = await compared(hidden, hidden);
+  expect([code, stderr]).toEqual([1, expect.stringContaining('use a management token')]);
+});

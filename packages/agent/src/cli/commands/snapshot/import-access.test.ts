@@ -174,6 +174,19 @@ test('policies that cannot be read here are named, together with everything that
     expect(stderr).toContain(`Left out token "${uuid('d')}": SecretID is no secret`);
   }));
 
+test('the import asks before it drops the anonymous token, whose other policies may deny', () =>
+  inCluster(async (_, importing) => {
+    const { code, stdout } = await importing(
+      consulSnapshot([
+        token(ANONYMOUS, { SecretID: 'anonymous', Policies: [link(POLICY), link(GONE)] }),
+        [19, { ID: POLICY ?? '', Name: 'closed', Rules: 'key_prefix "" { policy = "deny" }' }],
+        [19, { ID: GONE ?? '', Name: 'unreadable', Rules: 'acl = "all"' }],
+      ]),
+    );
+    expect(code).toBe(1);
+    expect(stdout).toContain(`  token "${ANONYMOUS}"\nNothing was changed`);
+  }));
+
 test('a caller without the right to change access control gets the reason', () =>
   inCluster(async (_, importing) => {
     const { code, stderr } = await importing(consulSnapshot(records), '-token=unknown');

@@ -122,7 +122,8 @@ function convertToken(
   const accessorId = textOf(record, 'AccessorID');
   const isAnonymous = accessorId.startsWith(RESERVED_ID_PREFIX);
   const name = accessorId || textOf(record, 'Description');
-  const subject = { kind: 'token', name, denies: isAnonymous && hasDenial(record) };
+  // The holder of a missing token is refused, but callers without a token get the default policy.
+  const subject = { kind: 'token', name, denies: isAnonymous };
   into.attempt(subject, record, () => {
     if (accessorId === '' || textOf(record, 'Rules') !== '') {
       return into.leave(subject, 'it is a legacy token; give it policies in place of its rules');
