@@ -21,6 +21,7 @@ const WRONG_VALUES = {
   'servers.replicas=0': /servers\/replicas/,
   'datacenter=East 1': /datacenter/,
   'gateways.enabled=true': /gateways\/wanAddress/,
+  'sync.enabled=true,sync.namespaces={kube-system}': /and in sync.excludedNamespaces/,
 };
 
 function checkChart(helm) {
@@ -29,6 +30,10 @@ function checkChart(helm) {
   for (const [value, reason] of Object.entries(WRONG_VALUES)) {
     assert.match(run('template', `--set=${value}`).stderr, reason);
   }
+  const sync = '--set-json=sync={"enabled":true,"namespaces":["no"]}';
+  const odd = run('template', '--namespace=2024', '--set=servers.podAnnotations=null', sync);
+  assert.equal(odd.stderr, '');
+  assert.doesNotMatch(odd.stdout, /namespace: (2024|no)\b/, 'YAML reads these as no text');
   const files = renderManifests(helm);
   assert.deepEqual(readdirSync(MANIFESTS).sort(), Object.keys(files).sort());
   for (const [name, text] of Object.entries(files)) {

@@ -2,7 +2,7 @@
 {{- define "konsul.metadata" -}}
 {{- $root := first . -}}
 name: {{ $root.Release.Name }}{{ last . }}
-namespace: {{ $root.Release.Namespace }}
+namespace: {{ toYaml $root.Release.Namespace }}
 labels:
   {{- include "konsul.labels" $root | nindent 2 }}
 {{- end }}
@@ -15,7 +15,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{/* The metadata of a pod. Takes the root context, the part's name, its values, and its configuration. */}}
 {{- define "konsul.podMetadata" -}}
 {{- $root := index . 0 -}}
-{{- $annotations := deepCopy (index . 2).podAnnotations -}}
+{{- $annotations := deepCopy ((index . 2).podAnnotations | default dict) -}}
 {{- with index . 3 }}
 {{- $_ := set $annotations "checksum/config" (print . $root.Values.datacenter $root.Values.gateways.wanAddress | sha256sum | trunc 16) -}}
 {{- end -}}
@@ -147,7 +147,7 @@ metadata:
   {{- include "konsul.roleMetadata" . | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ include "konsul.roleName" . }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ $root.Release.Name }}{{ index . 1 }}, namespace: {{ $root.Release.Namespace }} }
+  - { kind: ServiceAccount, name: {{ $root.Release.Name }}{{ index . 1 }}, namespace: {{ toYaml $root.Release.Namespace }} }
 {{- end }}
 
 {{/* A role outside the release's namespace has that namespace in its name, so that two releases do not collide. */}}
@@ -159,7 +159,7 @@ subjects:
 {{- define "konsul.roleMetadata" -}}
 name: {{ include "konsul.roleName" . }}
 {{- with last . }}
-namespace: {{ . }}
+namespace: {{ toYaml . }}
 {{- end }}
 labels:
   {{- include "konsul.labels" (first .) | nindent 2 }}

@@ -1,6 +1,11 @@
 {{- if .Values.sync.enabled -}}
 {{- $name := print .Release.Name "-sync" -}}
 {{- $sync := .Values.sync -}}
+{{- range $sync.namespaces }}
+{{- if has . ($sync.excludedNamespaces | default list) }}
+{{- fail (printf "%q is in sync.namespaces and in sync.excludedNamespaces; remove it from one" .) }}
+{{- end }}
+{{- end -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
