@@ -21,7 +21,7 @@ export interface VoterLog {
 
 /** The part of a datacenter's replicated state that serves as its disk in the group. */
 export interface VoterState {
-  /** Made by {@link voterId}. */
+  /** Made by `voterId`. */
   readonly id: string;
   /** How often `log` was replaced. It keeps two leaders from overwriting each other's votes. */
   readonly saveCount: number;
