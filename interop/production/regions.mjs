@@ -189,7 +189,7 @@ export async function regionCases(fleet, check) {
     await expectRefusal(dc1.client, 'kv mirror -once -from=dc2 -datacenter=dc5 people/eu/');
     assert.match(
       (await client.run('kv mirror -once -from=dc1 people/')).stderr,
-      /keys of a region/,
+      /nothing was changed, because a region of the source hides/,
     );
     assert.equal(await client.statusOf('kv/people/?keys'), 404);
   });
