@@ -21,6 +21,7 @@ const benches = {
   rollouts: 'agent/rollouts.mjs',
   lists: 'agent/lists.mjs',
   turns: 'agent/turns.mjs',
+  scale: 'scale/run.mjs',
 };
 
 const [name = ''] = process.argv.splice(2, 1);

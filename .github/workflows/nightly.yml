@@ -49,6 +49,7 @@ jobs:
       - run: npm run e2e -- authorities
       - run: npm run e2e -- history
       - run: npm run e2e -- large-values
+      - run: npm run e2e -- churn
       - run: npm run e2e -- demo
       - run: npm run e2e -- publish
       - run: sudo --preserve-env=PATH npm run peers-test

@@ -200,9 +200,9 @@ test('the rights on the nodes of a cached list are checked in turns', () => {
   const counts: number[] = [];
   while (!parts.isDone) {
     let count = 0;
-    catalogListServices.rule.show(parts.take() as ServiceTags[], ({ resource, isPrefix }) => {
-      if (resource === 'node' && isPrefix !== true) count += 1;
-      return resource === 'service';
+    catalogListServices.rule.show(parts.take() as ServiceTags[], ({ resource, name, isAny }) => {
+      if (resource === 'node' && name !== '') count += 1;
+      return resource === 'service' || isAny === true;
     });
     counts.push(count);
   }

@@ -24,9 +24,11 @@ export interface ServiceTags {
  */
 export function tagFilterOf(may: AclPermissions): (found: ServiceTags) => ServiceTags {
   const mayReadAll = may({ resource: 'node', name: '', access: 'read', isPrefix: true });
+  const mayReadAny = mayReadAll || may({ resource: 'node', name: '', access: 'read', isAny: true });
   return (found) => {
     const { service, tags } = found;
     if (mayReadAll || found.instances === undefined) return { service, tags };
+    if (!mayReadAny) return { service, tags: [] };
     const hidden = new Set(tags);
     for (const { node, tags: own } of found.instances()) {
       if (hidden.size === 0) break;

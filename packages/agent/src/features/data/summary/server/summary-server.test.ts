@@ -224,7 +224,12 @@ test('the services of all datacenters are listed with the tags of all', async ()
     { service: 'web', tags: [] },
   ]);
   const withNodes = (...names: string[]): unknown =>
-    list({}, { may: ({ name }: { name: string }) => names.includes(name) });
+    list(
+      {},
+      {
+        may: ({ name, isAny }: { name: string; isAny?: boolean }) => isAny ?? names.includes(name),
+      },
+    );
   expect(await withNodes('dc3-a')).toEqual([{ service: 'db', tags: [] }, everywhere[1]]);
   expect(await withNodes('dc1-a')).toEqual(everywhere.map((one) => ({ ...one, tags: [] })));
 });
