@@ -1,5 +1,5 @@
-// Two federated datacenters with a gateway and two proxies, and requests that keep them busy. No agent
-// has a `telemetry` setting.
+// Two federated datacenters and a witness, with a gateway and two proxies, and requests that keep them
+// busy. No agent has a `telemetry` setting.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
@@ -15,14 +15,14 @@ import {
 } from '../releases/agent-process.mjs';
 
 const KONSUL = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
-const [FIRST, SECOND, FAR] = ['127.0.72.1', '127.0.72.2', '127.0.72.3'];
+const [FIRST, SECOND, FAR, WITNESS] = [1, 2, 3, 4].map((number) => `127.0.72.${number}`);
 const ECHO_PORT = 7000;
 const UPSTREAM_PORT = 9191;
 const GATEWAY_PORT = 8443;
 
 /** The addresses to scrape, by the jobs of prometheus.yml. */
 export const targets = {
-  konsul: [FIRST, SECOND, FAR].map((host) => `${host}:8500`),
+  konsul: [FIRST, SECOND, FAR, WITNESS].map((host) => `${host}:8500`),
   'konsul-gateway': [`${FAR}:9102`],
   'konsul-proxy': [`${FIRST}:9103`, `${FAR}:9103`],
 };
@@ -35,6 +35,7 @@ export async function startFleet(directory) {
     retry_interval: '1s',
     retry_interval_wan: '1s',
     connect: { enabled: true },
+    global_data: { automatic_failover: true },
   };
   const server = (name, host, flags, config) =>
     new AgentProcess({
@@ -51,8 +52,12 @@ export async function startFleet(directory) {
     server('first', FIRST, ['-bootstrap'], {}),
     server('second', SECOND, [], { retry_join: [FIRST], tls }),
     server('far', FAR, ['-bootstrap', '-datacenter=dc2'], { retry_join_wan: [FIRST], service }),
+    server('witness', WITNESS, ['-bootstrap', '-datacenter=dc3'], {
+      retry_join_wan: [FIRST],
+      global_data: { witness: true },
+    }),
   ];
-  const [first, , far] = agents;
+  const [first, , far, witness] = agents;
   createServer((socket) => socket.on('error', () => undefined).pipe(socket)).listen(
     ECHO_PORT,
     '127.0.0.1',
@@ -61,11 +66,13 @@ export async function startFleet(directory) {
   await Promise.all(agents.map(leaderOf));
   // Create and join the federation through the API, since the servers would wait ten seconds before
   // doing so automatically.
-  await eventually('dc2 joins the federation', async () => {
-    await first.http('/v1/operator/federation/found', { method: 'PUT' });
-    await far.http('/v1/operator/federation/join?name=dc1', { method: 'PUT' });
-    assert.equal((await far.get('/v1/operator/federation')).State, 'level');
-  });
+  for (const agent of [far, witness]) {
+    await eventually(`${agent.host} joins the federation`, async () => {
+      await first.http('/v1/operator/federation/found', { method: 'PUT' });
+      await agent.http('/v1/operator/federation/join?name=dc1', { method: 'PUT' });
+      assert.equal((await agent.get('/v1/operator/federation')).State, 'level');
+    });
+  }
   await eventually('dc2 signs certificates', () => far.get('/v1/agent/connect/ca/leaf/echo'));
   const run = (name, agent, line) => {
     const words = [...line.split(' '), `-http-addr=${agent.address}`];
