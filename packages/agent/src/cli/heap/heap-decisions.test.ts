@@ -47,7 +47,11 @@ describe('a trim', () => {
   });
 
   test('gets no second collection if a load interrupts it', () => {
-    expect(trimsOf([2, QUIET, 35], [1, BUSY, 25], [100, QUIET, 25])).toEqual([2]);
+    expect(trimsOf([2, QUIET, 35], [2, BUSY, 25], [100, QUIET, 25])).toEqual([2]);
+  });
+
+  test('does not take its own work for a load', () => {
+    expect(trimsOf([2, QUIET, 35], [1, BUSY, 25], [100, QUIET, 25])).toEqual([2, 5]);
   });
 
   test('is left out after a load that has added little', () => {

@@ -73,7 +73,9 @@ export interface TrimDecision {
  */
 export function decideTrim(before: TrimState, { cpuShare, heapBytes }: HeapSample): TrimDecision {
   const { trimmedBytes } = before;
-  const isQuiet = cpuShare < QUIET_CPU_SHARE;
+  // The sample after a trim includes the trim's own work, which looks like a load in a large heap.
+  const followsTrim = before.isUnfinished && before.quietCount === 0;
+  const isQuiet = followsTrim || cpuShare < QUIET_CPU_SHARE;
   const state = {
     trimmedBytes: trimmedBytes === undefined ? undefined : Math.min(trimmedBytes, heapBytes),
     leastBytes: Math.min(before.leastBytes, heapBytes),
