@@ -54,6 +54,18 @@ export class Deployments {
     await this.#call('GET', '/v1/agent/services', { token: randomUUID(), status: 403 });
   }
 
+  /** Changes the lasting token, which ends all answers that are cached and tracked for it. */
+  async emptyCaches() {
+    const { AccessorID, Policies } = (await this.#call('GET', '/v1/acl/token/self')).value;
+    const body = { Policies, Description: randomUUID() };
+    await this.#call('PUT', `/v1/acl/token/${AccessorID}`, { body });
+    // The agent hears of the ended answers when it has one confirmed, and acknowledges them the next time.
+    for (let time = 0; time < 5; time += 1) {
+      await this.#call('GET', '/v1/health/service/none');
+      await this.#call('GET', '/v1/health/service/none?stale');
+    }
+  }
+
   async #register({ name, number, token }) {
     const register = (at) => {
       const Service = instanceOf(name, at);

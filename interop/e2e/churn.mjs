@@ -14,8 +14,11 @@ const METER = new URL('../churn/heap-meter.mjs', import.meta.url).href;
 const SAMPLE_COUNT = 20;
 /** Deployments that are replaced at the same time. */
 const WORKER_COUNT = 16;
-/** A leak of eight bytes for each of a million instances is more than this. */
-const GROWTH_MB_MAX = 3;
+/**
+ * Ten bytes for each instance of the second half. A server that answers its first reads only then
+ * compiles about 3 MB of code.
+ */
+const GROWTH_MB_MAX = 5;
 
 const startedAtMs = performance.now();
 const log = (line) => {
@@ -23,8 +26,7 @@ const log = (line) => {
 };
 
 class MeteredAgent extends AgentProcess {
-  /** The live heap at each sample. */
-  megabytes = [];
+  #sampleCount = 0;
   #file;
 
   constructor(spec) {
@@ -37,20 +39,16 @@ class MeteredAgent extends AgentProcess {
     this.#file = file;
   }
 
+  /** @returns the live heap in megabytes. */
   async sample() {
     this.signal('SIGUSR2');
     const bytes = await eventually(`${this.name} reports its heap`, async () => {
-      const line = (await readFile(this.#file, 'utf8')).split('\n')[this.megabytes.length];
+      const line = (await readFile(this.#file, 'utf8')).split('\n')[this.#sampleCount];
       assert(line);
       return Number(line);
     });
-    this.megabytes.push(bytes / 1e6);
-  }
-
-  /** How much the peak of the last quarter lies above the peak of the run's first 60 %. */
-  get growthMb() {
-    const early = this.megabytes.slice(0, SAMPLE_COUNT * 0.6);
-    return Math.max(...this.megabytes.slice(-SAMPLE_COUNT / 4)) - Math.max(...early);
+    this.#sampleCount += 1;
+    return bytes / 1e6;
   }
 }
 
@@ -101,25 +99,35 @@ async function run(directory, { count, serverCount, hasSnapshots }) {
     }
   };
   log(`${'instances'.padStart(9)}${agents.map(({ name }) => name.padStart(10)).join('')}  (MB)`);
+  const report = async (label) => {
+    const megabytes = await Promise.all(agents.map((agent) => agent.sample()));
+    log(label.padStart(9) + megabytes.map((one) => one.toFixed(1).padStart(10)).join(''));
+    return megabytes;
+  };
+  // The size of a server's heap depends on whether the client agent has lately sent its stale reads
+  // there. So growth is judged with empty caches.
+  const emptied = [];
   for (let sample = 1; sample <= SAMPLE_COUNT; sample += 1) {
     const end = Math.ceil((count / INSTANCE_COUNT / SAMPLE_COUNT) * sample);
     await Promise.all(Array.from({ length: WORKER_COUNT }, (_, at) => replaceUntil(end, at)));
-    await Promise.all(agents.map((agent) => agent.sample()));
-    const figures = agents.map(({ megabytes }) => megabytes.at(-1).toFixed(1).padStart(10));
-    log(`${String(started * INSTANCE_COUNT).padStart(9)}${figures.join('')}`);
-    if (hasSnapshots && sample % (SAMPLE_COUNT / 2) === 0) {
-      for (const agent of agents) agent.signal('SIGWINCH');
-      for (const agent of agents) await leaderOf(agent);
-    }
+    await report(String(started * INSTANCE_COUNT));
+    if (sample % (SAMPLE_COUNT / 2) !== 0) continue;
+    await deployments.emptyCaches();
+    emptied.push(await report('no caches'));
+    for (const agent of hasSnapshots ? agents : []) agent.signal('SIGWINCH');
+    for (const agent of agents) await leaderOf(agent);
   }
   for (const deployment of running) await deployments.end(deployment);
   await eventually('no deployment is left', async () => {
     assert.deepEqual(Object.keys(await client.get('/v1/catalog/services')), ['consul']);
   });
   log(`${deployments.requestCount} requests and questions were answered`);
-  const growing = agents.filter(({ growthMb }) => growthMb > GROWTH_MB_MAX);
-  const texts = growing.map(({ name, growthMb }) => `${name} grew by ${growthMb.toFixed(1)} MB`);
-  assert(growing.length === 0, texts.join(', '));
+  const [middle, last] = emptied;
+  const texts = agents.flatMap(({ name }, at) => {
+    const growthMb = last[at] - middle[at];
+    return growthMb > GROWTH_MB_MAX ? `${name} grew by ${growthMb.toFixed(1)} MB` : [];
+  });
+  assert(texts.length === 0, texts.join(', '));
 }
 
 const { values } = parseArgs({
@@ -137,7 +145,9 @@ try {
     '--count and --servers must be whole numbers above 0',
   );
   await run(directory, { count, serverCount, hasSnapshots: values.snapshots });
-  log(`no live heap grew by more than ${GROWTH_MB_MAX} MB in the last 40 % of the run`);
+  log(
+    `apart from its caches, no live heap grew by more than ${GROWTH_MB_MAX} MB in the second half`,
+  );
   if (values.snapshots) log(`heap snapshots are in ${directory}`);
   else await rm(directory, { recursive: true });
   process.exit(0);
