@@ -39,7 +39,7 @@ export class ConsulSite {
     );
     this.token = SecretID;
     for (const one of [...this.servers, ...this.clients])
-      one.write('root/consul.token', `${SecretID}\n`);
+      one.write('etc/consul.token', `${SecretID}\n`);
     const rules = 'node_prefix "" { policy = "write" }\nservice_prefix "" { policy = "read" }';
     await this.tokenWith('agents', rules, this.#secrets.agent);
     await this.tokenWith('dns', READ_ALL, this.#secrets.dns);

@@ -45,10 +45,10 @@ export class Machine {
     this.name = name;
     this.host = host;
     this.root = join(site.directory, name);
-    for (const folder of ['etc/consul.d', 'var/lib/consul', 'run', 'root']) {
+    for (const folder of ['etc/consul.d', 'var/lib/consul', 'run']) {
       mkdirSync(this.path(folder), { recursive: true });
     }
-    this.write('root/consul.token', `${site.token}\n`);
+    this.write('etc/consul.token', `${site.token}\n`);
   }
 
   path(file) {
@@ -109,7 +109,7 @@ export class Machine {
   /** All machines share one file system and one network, so each has its own root and address. */
   #script(commands) {
     return `${guideBlock('Prepare')}\n${commands}`
-      .replaceAll(/(?<![\w/])\/(?:etc|var|run|root)\//g, (start) => `${this.root}${start}`)
+      .replaceAll(/(?<![\w/])\/(?:etc|var|run)\//g, (start) => `${this.root}${start}`)
       .replaceAll('//127.0.0.1:', `//${this.host}:`);
   }
 }
