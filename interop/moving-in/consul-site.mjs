@@ -62,6 +62,12 @@ export class ConsulSite {
   async tokenWith(Name, Rules, SecretID = randomUUID()) {
     await this.servers[0].ok('PUT acl/policy', { Name, Rules });
     await this.servers[0].ok('PUT acl/token', { SecretID, Policies: [{ Name }] });
+    // Client agents ask any server for a token, and cache the answer that it does not exist.
+    for (const server of this.servers) {
+      await eventually('each server has the token', () =>
+        server.ok('GET acl/token/self?stale', undefined, { token: SecretID }),
+      );
+    }
     return SecretID;
   }
 
