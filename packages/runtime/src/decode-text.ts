@@ -1,3 +1,5 @@
+const utf8 = new TextDecoder('utf-8', { fatal: true });
+
 /**
  * Decodes a text file from a person's editor: UTF-8, with or without a byte order mark, or UTF-16,
  * which Windows calls "Unicode".
@@ -18,7 +20,8 @@ export function decodeText(bytes: Uint8Array): string {
 
 function decode(encoding: 'utf-8' | 'utf-16le' | 'utf-16be', bytes: Uint8Array): string {
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    const decoder = encoding === 'utf-8' ? utf8 : new TextDecoder(encoding, { fatal: true });
+    return decoder.decode(bytes);
   } catch (cause) {
     const before = new TextDecoder(encoding).decode(bytes).split('\uFFFD', 1)[0] ?? '';
     const lines = before.split('\n');

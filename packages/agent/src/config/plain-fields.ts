@@ -164,8 +164,11 @@ export function jsonNamesOf(table: PlainTable): readonly string[] {
  */
 export function formatOfPlain(table: PlainTable, object: object, least: number = 1): number {
   const values = object as Readonly<Record<string, unknown>>;
-  const written = fieldsOf(table).filter(({ name }) => !isEmptyValue(values[name]));
-  return Math.max(least, ...written.map(({ format }) => format));
+  let newest = least;
+  for (const { name, format } of fieldsOf(table)) {
+    if (format > newest && !isEmptyValue(values[name])) newest = format;
+  }
+  return newest;
 }
 
 /** Whether a value is missing, zero, false, or has no characters, items or entries. */

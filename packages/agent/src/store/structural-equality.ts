@@ -29,10 +29,11 @@ function isSameList(left: readonly unknown[], right: readonly unknown[]): boolea
 }
 
 function isSameRecord(left: object, right: object): boolean {
-  const entries = Object.entries(left);
+  const names = Object.keys(left);
+  const values = left as Readonly<Record<string, unknown>>;
   const others = right as Readonly<Record<string, unknown>>;
   return (
-    entries.length === Object.keys(right).length &&
-    entries.every(([name, value]) => Object.hasOwn(others, name) && isSame(value, others[name]))
+    names.length === Object.keys(right).length &&
+    names.every((name) => Object.hasOwn(others, name) && isSame(values[name], others[name]))
   );
 }

@@ -70,7 +70,12 @@ export class AreaTable {
 
   /** The datacenter's server list in each area that reaches it, in the order of the areas. */
   listsOf(datacenter: string): ListedDatacenter[] {
-    return this.all().filter((listed) => listed.datacenter === datacenter);
+    const lists: ListedDatacenter[] = [];
+    for (const area of this.areas) {
+      const list = area.datacenters.get(datacenter);
+      if (list !== undefined) lists.push({ area, datacenter, list });
+    }
+    return lists;
   }
 
   all(): ListedDatacenter[] {

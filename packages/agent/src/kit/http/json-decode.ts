@@ -308,13 +308,13 @@ export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F
         throw mismatch(value, field, 'object');
       }
       const result: Record<string, unknown> = { ...zero };
-      for (const [given, element] of Object.entries(value)) {
+      for (const given of Object.keys(value)) {
         const name = Object.hasOwn(fields, given) ? given : nameByFolded.get(foldName(given));
         const reader = name === undefined ? undefined : fields[name];
         if (name === undefined || reader === undefined) {
           throw decodeError(`json: unknown field ${JSON.stringify(given)}`);
         }
-        result[name] = readField(reader, element, name);
+        result[name] = readField(reader, Reflect.get(value, given), name);
       }
       return result as RecordOf<F>;
     },

@@ -66,25 +66,24 @@ export function formatOfParts(
   { node, service, checks = [] }: WrittenParts,
   plain: PlainTable = serviceFields,
 ): number {
-  return Math.max(
-    ...(node === undefined ? [] : [formatOfPlain(nodeFields, node), ...fieldFormats(node, ofNode)]),
-    ...(service === undefined
-      ? []
-      : [formatOfPlain(plain, service), ...fieldFormats(service, ofService)]),
-    ...checks.flatMap((check) => [
-      formatOfPlain(catalogCheckFields, check),
-      ...fieldFormats(check, ofCheck),
-      formatOfPlain(probeFields, check.probe),
-      ...fieldFormats(check.probe, ofProbe),
-    ]),
-    1,
-  );
+  let format = Math.max(formatOf(node, nodeFields, ofNode), formatOf(service, plain, ofService));
+  for (const check of checks) {
+    const probeFormat = formatOf(check.probe, probeFields, ofProbe);
+    format = Math.max(format, formatOf(check, catalogCheckFields, ofCheck), probeFormat);
+  }
+  return format;
 }
 
-function fieldFormats<Part extends object>(
-  part: Part,
+function formatOf<Part extends object>(
+  part: Part | undefined,
+  plain: PlainTable,
   formats: Readonly<Partial<Record<keyof Part, number>>>,
-): readonly number[] {
-  const names = Object.keys(formats) as (keyof Part)[];
-  return names.filter((name) => !isEmptyValue(part[name])).map((name) => formats[name] ?? 1);
+): number {
+  if (part === undefined) return 1;
+  let newest = formatOfPlain(plain, part);
+  for (const name in formats) {
+    const format = formats[name] ?? 1;
+    if (format > newest && !isEmptyValue(part[name])) newest = format;
+  }
+  return newest;
 }

@@ -16,9 +16,10 @@ type NodeIdentity = Pick<Registration['node'], 'node' | 'id'>;
 type Check = Pick<HealthCheck, 'checkId' | 'serviceId'>;
 
 /** The right to write each of the named nodes or services. */
-function write(resource: 'node' | 'service', names: Iterable<string | undefined>): AclDemand[] {
-  const known = new Set([...names].filter((name) => name !== undefined));
-  return Array.from(known, (name) => ({ resource, name, access: 'write' }));
+function write(resource: 'node' | 'service', names: readonly (string | undefined)[]): AclDemand[] {
+  return names
+    .filter((name, at): name is string => name !== undefined && names.indexOf(name) === at)
+    .map((name) => ({ resource, name, access: 'write' }));
 }
 
 /**
