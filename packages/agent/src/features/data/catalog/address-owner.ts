@@ -3,9 +3,11 @@ import { type NameRequest, nameRequestCodec } from '../../../kit/plain-codecs.js
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { messageCodec, text } from '../../../store/message.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
-import type { CatalogNode } from './model.js';
+import { SubtreeDigests } from '../../../store/subtree-digests.js';
+import type { CatalogNode, NodeService } from './model.js';
 import { nodeTable, serviceTable } from './table.js';
 
 /** The node or service that an IP address belongs to. */
@@ -57,31 +59,48 @@ export const catalogAddressOwner: ReadEndpoint<NameRequest, AddressOwner | undef
   },
 };
 
+/** Names by address, for a run of a table. */
+type Names = ReadonlyMap<string, string>;
+
+// An index of these addresses would cost time at every write, even where nobody asks for them.
+const nodeNames = new SubtreeDigests<CatalogNode, Names>((nodes) =>
+  namesOf(nodes.flatMap((node) => lanAddresses(node).map((own) => [own, node.node] as const))),
+);
+const serviceNames = new SubtreeDigests<NodeService, Names>((instances) =>
+  namesOf(instances.map(({ address, service }) => [address, service])),
+);
+
 function ownerOf(state: State, address: string): AddressOwner | undefined {
   const [found] = treeOf(state, nodeTable, 'address').entries(tableKey(address));
-  if (found !== undefined) return { kind: 'node', name: found.value.node };
-  for (const { value } of treeOf(state, nodeTable).entries()) {
-    if (lanAddresses(value).some((own) => isSame(own, address))) {
-      return { kind: 'node', name: value.node };
-    }
-  }
-  for (const { value } of treeOf(state, serviceTable).entries()) {
-    if (isSame(value.address, address)) return { kind: 'service', name: value.service };
+  const node = found?.value.node ?? firstName(nodeNames.of(treeOf(state, nodeTable)), address);
+  if (node !== undefined) return { kind: 'node', name: node };
+  const service = firstName(serviceNames.of(treeOf(state, serviceTable)), address);
+  return service === undefined ? undefined : { kind: 'service', name: service };
+}
+
+function firstName(runs: Filtered<Names>, address: string): string | undefined {
+  for (const names of runs) {
+    if (names !== filteredOut && names.has(address)) return names.get(address);
   }
   return undefined;
+}
+
+/**
+ * The first name of each address. Only addresses with a colon are parsed: only IPv6 addresses have
+ * several spellings, and parsing every address would be slow.
+ */
+function namesOf(owners: readonly (readonly [address: string, name: string])[]): Names {
+  const names = new Map<string, string>();
+  for (const [own, name] of owners) {
+    const address = own.includes(':') && ipaddr.isValid(own) ? plain(own) : own;
+    if (!names.has(address)) names.set(address, name);
+  }
+  return names;
 }
 
 /** The node's addresses that DNS gives to clients of the same datacenter. */
 function lanAddresses({ address, taggedAddresses }: CatalogNode): readonly string[] {
   return [address, taggedAddresses['lan_ipv4'] ?? '', taggedAddresses['lan_ipv6'] ?? ''];
-}
-
-/**
- * Whether two addresses are equal. Only those with a colon are parsed: only IPv6 addresses have
- * several spellings, and parsing every address would be slow.
- */
-function isSame(own: string, address: string): boolean {
-  return own === address || (own.includes(':') && ipaddr.isValid(own) && plain(own) === address);
 }
 
 /**
