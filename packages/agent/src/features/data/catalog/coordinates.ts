@@ -34,8 +34,14 @@ const flatCodec = messageCodec<Omit<Coordinate, 'position'> & NetworkPosition>({
 
 /** Codec of a coordinate. */
 export const coordinateCodec: Codec<Coordinate> = mappedCodec(flatCodec, {
-  toInner: ({ position, ...place }: Coordinate) => ({ ...place, ...position }),
-  toOuter: ({ node, segment, ...position }) => ({ node, segment, position }),
+  // The fields are named, since copying the rest of an object costs more than encoding it.
+  toInner({ node, segment, position }: Coordinate) {
+    const { vector, error, adjustment, height } = position;
+    return { node, segment, vector, error, adjustment, height };
+  },
+  toOuter({ node, segment, vector, error, adjustment, height }) {
+    return { node, segment, position: { vector, error, adjustment, height } };
+  },
 });
 
 /** Coordinates by node and segment. */
