@@ -26,6 +26,18 @@ class Server {
     this.state = state;
   }
 
+  /** Drops the rows. Node's compiler may hold the server for a while, into the next measurement. */
+  clear() {
+    this.state = agent.emptyState(stateSchema);
+  }
+
+  restore(chunks) {
+    const reader = new agent.SnapshotReader(stateSchema);
+    for (const chunk of chunks) reader.push(chunk);
+    this.state = reader.finish();
+    assert('trees' in this.state, this.state.message);
+  }
+
   /** @returns the number of items in the answer. */
   read([name, request]) {
     const { read, rule, response } = endpointNamed(name);
@@ -45,16 +57,35 @@ function endpointNamed(name) {
 }
 
 function liveMegabytes() {
+  // Buffers are freed one collection after their owners.
+  collect();
   collect();
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return (heapUsed + arrayBuffers) / 1e6;
 }
 
-function cpuMsOf(work) {
+/** Empties the young generation. An object leaves it at the second collection that it survives. */
+function collectYoung() {
+  collect({ type: 'minor' });
+  collect({ type: 'minor' });
+}
+
+function collectedCpuMsOf(work) {
   const before = process.cpuUsage();
   work();
+  collectYoung();
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1000;
+}
+
+/**
+ * The CPU time of a step, and of collecting the objects that it has made. A small table fits into
+ * the young generation, so without the collection the next step would pay for moving it out.
+ */
+function cpuMsOf(work) {
+  collectYoung();
+  const fixedMs = collectedCpuMsOf(() => undefined);
+  return collectedCpuMsOf(work) - fixedMs;
 }
 
 function forRows(count, work) {
@@ -71,17 +102,19 @@ function preparedServer({ prepare }, count) {
 }
 
 /**
- * The megabytes of live heap that `count` rows take, with the caches that a list leaves. A forced
- * collection discards compiled code, so never call this between measurements of time.
+ * The megabytes of live heap that `count` rows take, with the caches that a list leaves. Compiled
+ * code makes the heap vary by a megabyte, so a small table needs several copies, of which this is
+ * the mean. A full collection discards compiled code, so never call this between measurements of time.
  */
-export function measureMemory(table, count) {
-  const server = preparedServer(table, count);
+export function measureMemory(table, count, copyCount) {
+  const servers = Array.from({ length: copyCount }, () => preparedServer(table, count));
   const emptyMb = liveMegabytes();
-  forRows(count, (at) => server.write(table.write(at)));
-  server.read(table.list);
-  const memory = liveMegabytes() - emptyMb;
-  // Use the server once more, or it could be collected before the measurement.
-  server.write(table.remove(0));
+  for (const server of servers) {
+    forRows(count, (at) => server.write(table.write(at)));
+    server.read(table.list);
+  }
+  const memory = (liveMegabytes() - emptyMb) / copyCount;
+  for (const server of servers) server.clear();
   return { memory };
 }
 
@@ -97,12 +130,10 @@ export function measureTimes(table, count) {
   figures.snapshot = cpuMsOf(() => {
     for (const chunk of agent.encodeSnapshot(stateSchema, server.state)) chunks.push(chunk);
   });
-  figures.restore = cpuMsOf(() => {
-    const reader = new agent.SnapshotReader(stateSchema);
-    for (const chunk of chunks) reader.push(chunk);
-    assert('trees' in reader.finish());
-  });
+  // The server goes on with the restored state, so that the collection must move it.
+  figures.restore = cpuMsOf(() => server.restore(chunks.splice(0)));
   figures.delete = cpuMsOf(forEach((at) => server.write(remove(at))));
   assert(server.read(list) <= 1);
+  server.clear();
   return figures;
 }

@@ -1,6 +1,10 @@
 // Measures by what factor time and memory grow when a table gets ten times the rows; see ../README.md.
+import { cpus } from 'node:os';
+import { replaceOnPage, table, wrapped } from '../agent/speed/page.mjs';
 import { measureRestart } from '../agent/start.mjs';
+import { commitOf } from '../harness/commit.mjs';
 import { readOptions } from '../harness/options.mjs';
+import { report } from '../harness/pairs.mjs';
 import { median } from '../harness/statistics.mjs';
 import { measureMemory, measureTimes } from './measure-table.mjs';
 import { TABLES } from './tables.mjs';
@@ -17,6 +21,8 @@ const options = readOptions({
   rounds: 3,
   tables: NAMES,
   port: 27_800,
+  /** Only print the figures, and leave the page as it is. A run of some tables does so, too. */
+  dry: false,
 });
 const unknown = options.tables.find((name) => !NAMES.includes(name));
 if (unknown !== undefined)
@@ -26,56 +32,73 @@ for (const name of ['rows', 'instances']) {
     throw new Error(`--${name} must be a multiple of 10, from 100 on`);
 }
 
-const line = (cells) => console.log(`| ${cells.join(' | ')} |`);
 const shown = (value) => Number(value.toPrecision(3)).toLocaleString('en');
 const meanOf = (values) => values.reduce((sum, value) => sum + value) / values.length;
 
-/** The small table is measured ten times, so that both sizes do the same work and collect as much garbage. */
-function measureRound(table) {
-  const small = Array.from({ length: FACTOR }, () => measureTimes(table, options.rows));
-  return { small, large: measureTimes(table, FACTOR * options.rows) };
-}
-
+/** The medians of the large size's figure, and of its factor against the small size in the same round. */
 function cellOf(rounds, column) {
   if (rounds[0].large[column] === undefined) return '';
   const figure = median(rounds.map(({ large }) => large[column]));
-  const base = median(rounds.map(({ small }) => meanOf(small.map((one) => one[column]))));
-  return `${shown(figure)} (${(figure / base).toFixed(1)})`;
+  const factors = rounds.map(
+    ({ small, large }) => large[column] / meanOf(small.map((one) => one[column])),
+  );
+  return `${shown(figure)} (${median(factors).toFixed(1)})`;
 }
 
-console.log(
-  `${shown(FACTOR * options.rows)} rows: ms of CPU time, or MB (the factor against ${shown(options.rows)} rows)\n`,
-);
-const heads = ['table', ...COLUMNS, 'memory'];
-line(heads);
-line(heads.map(() => '---'));
-for (const [name, table] of Object.entries(TABLES)) {
-  if (!options.tables.includes(name)) continue;
+/**
+ * The small table is measured ten times, so that both sizes do the same work. Half of these runs
+ * come after the large one, which evens out a change in the machine's speed.
+ */
+function measureRound(requests) {
+  const half = () => Array.from({ length: FACTOR / 2 }, () => measureTimes(requests, options.rows));
+  const before = half();
+  const large = measureTimes(requests, FACTOR * options.rows);
+  return { small: [...before, ...half()], large };
+}
+
+function tableCells(name) {
+  const requests = TABLES[name];
   // Let Node compile the code first, which would otherwise count against the small table.
-  for (let run = 0; run < WARM_COUNT; run += 1) measureTimes(table, options.rows);
-  const rounds = Array.from({ length: options.rounds }, () => measureRound(table));
-  // The first measurement includes the compiled code that its collection discards.
-  const small = [measureMemory(table, options.rows), measureMemory(table, options.rows)].slice(1);
-  const memory = cellOf([{ small, large: measureMemory(table, FACTOR * options.rows) }], 'memory');
-  line([`\`${name}\``, ...COLUMNS.map((column) => cellOf(rounds, column)), memory]);
+  for (let run = 0; run < WARM_COUNT; run += 1) measureTimes(requests, options.rows);
+  const rounds = Array.from({ length: options.rounds }, () => measureRound(requests));
+  const small = [measureMemory(requests, options.rows, FACTOR)];
+  const large = measureMemory(requests, FACTOR * options.rows, 1);
+  const times = COLUMNS.map((column) => cellOf(rounds, column));
+  const cells = [`\`${name}\``, ...times, cellOf([{ small, large }], 'memory')];
+  report(cells.join(' | '));
+  return cells;
 }
 
-if (options.tables.includes(RESTART)) {
-  const small = await measureRestart({ instanceCount: options.instances, port: options.port });
-  const large = await measureRestart({
-    instanceCount: FACTOR * options.instances,
-    port: options.port,
-  });
-  console.log();
-  line([RESTART, 'seconds until a read is right', 'seconds of CPU time', 'resident MB']);
-  line(Array(4).fill('---'));
-  for (const [name, key] of /** @type {const} */ ([
-    ['after a clean stop', 'afterStop'],
-    ['after SIGKILL', 'afterKill'],
-  ])) {
-    const cells = ['rightReadS', 'cpuS', 'rssMb'].map((column) =>
-      cellOf([{ small: [small[key]], large: large[key] }], column),
+async function restartTable() {
+  const { instances, port } = options;
+  const small = await measureRestart({ instanceCount: instances, port });
+  const large = await measureRestart({ instanceCount: FACTOR * instances, port });
+  const cellsOf = (stop) =>
+    ['rightReadS', 'cpuS', 'rssMb'].map((column) =>
+      cellOf([{ small: [small[stop]], large: large[stop] }], column),
     );
-    line([name, ...cells]);
-  }
+  const title = `restart with ${shown(FACTOR * instances)} instances`;
+  return table(
+    [title, 'seconds until a read is right', 'seconds of CPU time', 'resident MB'],
+    [
+      ['after a clean stop', ...cellsOf('afterStop')],
+      ['after SIGKILL', ...cellsOf('afterKill')],
+    ],
+  );
 }
+
+const chosen = NAMES.filter((name) => options.tables.includes(name));
+const commit = commitOf('agent');
+// The restart comes first, while this process is small and has no garbage to collect beside it.
+const restart = chosen.includes(RESTART) ? [await restartTable()] : [];
+const rows = chosen.filter((name) => name !== RESTART).map(tableCells);
+const heads = [`${shown(FACTOR * options.rows)} rows`, ...COLUMNS, 'memory'];
+const date = new Date().toISOString().slice(0, 10);
+const machine = `${cpus().length} × ${cpus()[0]?.model} with Node ${process.version}`;
+const paragraphs = [
+  ...(rows.length > 0 ? [table(heads, rows)] : []),
+  ...restart,
+  wrapped(`Measured on ${date} at commit ${commit}, in ${options.rounds} rounds, on ${machine}.`),
+];
+console.log(paragraphs.join('\n\n'));
+if (!options.dry && chosen.length === NAMES.length) replaceOnPage('scale', paragraphs);

@@ -12,7 +12,7 @@ export function advantageOf({ unit, ours, peer }) {
   return unit.startsWith('per ') ? ours / peer : peer / ours;
 }
 
-function table(header, rows) {
+export function table(header, rows) {
   const lines = [header, header.map(() => '---'), ...rows];
   return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
@@ -52,17 +52,21 @@ function machineText(results) {
   return paragraphs.map(wrapped).join('\n\n');
 }
 
-function wrapped(text) {
+export function wrapped(text) {
   const line = new RegExp(`(.{1,${LINE_LENGTH_MAX}})(?: |$)`, 'g');
   return [...text.matchAll(line)].map(([, words]) => words).join('\n');
 }
 
-/** Replaces the text between the page's two marks for a bench. */
 export function updatePage(bench, results) {
+  replaceOnPage(bench, [figuresTable(results), machineText(results)]);
+}
+
+/** Replaces the text between the page's two marks for a bench. */
+export function replaceOnPage(bench, paragraphs) {
   const [start, end] = [`<!-- bench ${bench} -->`, `<!-- end of bench ${bench} -->`];
   const page = readFileSync(PAGE, 'utf8');
   const [from, to] = [page.indexOf(start), page.indexOf(end)];
   if (from < 0 || to < from) throw new Error(`docs/measurements.md lacks ${start} or ${end}`);
-  const parts = [page.slice(0, from) + start, figuresTable(results), machineText(results)];
+  const parts = [page.slice(0, from) + start, ...paragraphs];
   writeFileSync(PAGE, [...parts, page.slice(to)].join('\n\n'));
 }
