@@ -9,6 +9,8 @@ export const INSTANCE_COUNT = 200;
 const BULK_COUNT = INSTANCE_COUNT - 3;
 const OPERATION_COUNT_MAX = 128;
 const SERVICE_COUNT = 20;
+/** With this many unknown names for each deployment, the caches are full after 250,000 instances. */
+const UNKNOWN_COUNT = 12;
 const DNS_PORT = 8600;
 
 /** Starts and ends deployments through one agent. */
@@ -119,7 +121,8 @@ export class Deployments {
     for (let time = 0; time < 2; time += 1) {
       const path = `/v1/health/service/${Service}?${mode}&filter=${filter}`;
       assert.equal((await this.#call('GET', path, { token })).value.length, 1);
-      for (const unknown of ['w', 'x', 'y', 'z'].map((letter) => `${name}-${letter}`)) {
+      for (let at = 0; at < UNKNOWN_COUNT; at += 1) {
+        const unknown = `${name}-u${at}`;
         await this.#call('GET', `/v1/health/service/${unknown}?${mode}&filter=${filter}`);
         this.requestCount += 1;
         await assert.rejects(this.#dns.resolve4(`${unknown}.service.consul`), {

@@ -1,9 +1,10 @@
 // Measures the live heap of any program that is started with
 //   NODE_OPTIONS=--import=/path/to/heap-meter.mjs HEAP_FILE=heap.txt
-// On SIGUSR2 it collects garbage, and appends a line with the bytes of the objects and buffers that are left.
+// On SIGUSR2 it collects garbage, and appends a line with two numbers: the bytes of the objects and
+// buffers that are left, and how many of these bytes are compiled code.
 import { appendFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isMainThread } from 'node:worker_threads';
 
@@ -18,6 +19,8 @@ if (file !== undefined && isMainThread) {
     await nextTurn();
     collect();
     const { heapUsed, arrayBuffers } = process.memoryUsage();
-    appendFileSync(file, `${heapUsed + arrayBuffers}\n`);
+    const code = getHeapCodeStatistics();
+    const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;
+    appendFileSync(file, `${heapUsed + arrayBuffers} ${codeBytes}\n`);
   });
 }

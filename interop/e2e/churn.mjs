@@ -14,11 +14,8 @@ const METER = new URL('../churn/heap-meter.mjs', import.meta.url).href;
 const SAMPLE_COUNT = 20;
 /** Deployments that are replaced at the same time. */
 const WORKER_COUNT = 16;
-/**
- * Ten bytes for each instance of the second half. A server that answers its first reads only then
- * compiles about 3 MB of code.
- */
-const GROWTH_MB_MAX = 5;
+/** Six bytes for each instance of the second half. */
+const GROWTH_MB_MAX = 3;
 
 const startedAtMs = performance.now();
 const log = (line) => {
@@ -39,16 +36,16 @@ class MeteredAgent extends AgentProcess {
     this.#file = file;
   }
 
-  /** @returns the live heap in megabytes. */
+  /** @returns the megabytes of the live heap, and of its part that is not compiled code. */
   async sample() {
     this.signal('SIGUSR2');
-    const bytes = await eventually(`${this.name} reports its heap`, async () => {
+    const [bytes, codeBytes] = await eventually(`${this.name} reports its heap`, async () => {
       const line = (await readFile(this.#file, 'utf8')).split('\n')[this.#sampleCount];
       assert(line);
-      return Number(line);
+      return line.split(' ').map(Number);
     });
     this.#sampleCount += 1;
-    return bytes / 1e6;
+    return { all: bytes / 1e6, data: (bytes - codeBytes) / 1e6 };
   }
 }
 
@@ -99,21 +96,21 @@ async function run(directory, { count, serverCount, hasSnapshots }) {
     }
   };
   log(`${'instances'.padStart(9)}${agents.map(({ name }) => name.padStart(10)).join('')}  (MB)`);
-  const report = async (label) => {
-    const megabytes = await Promise.all(agents.map((agent) => agent.sample()));
+  const report = async (label, part) => {
+    const megabytes = await Promise.all(agents.map(async (agent) => (await agent.sample())[part]));
     log(label.padStart(9) + megabytes.map((one) => one.toFixed(1).padStart(10)).join(''));
     return megabytes;
   };
   // The size of a server's heap depends on whether the client agent has lately sent its stale reads
-  // there. So growth is judged with empty caches.
+  // there. So growth is judged with empty caches, and without the code that such reads compile.
   const emptied = [];
   for (let sample = 1; sample <= SAMPLE_COUNT; sample += 1) {
     const end = Math.ceil((count / INSTANCE_COUNT / SAMPLE_COUNT) * sample);
     await Promise.all(Array.from({ length: WORKER_COUNT }, (_, at) => replaceUntil(end, at)));
-    await report(String(started * INSTANCE_COUNT));
+    await report(String(started * INSTANCE_COUNT), 'all');
     if (sample % (SAMPLE_COUNT / 2) !== 0) continue;
     await deployments.emptyCaches();
-    emptied.push(await report('no caches'));
+    emptied.push(await report('no caches', 'data'));
     for (const agent of hasSnapshots ? agents : []) agent.signal('SIGWINCH');
     for (const agent of agents) await leaderOf(agent);
   }
