@@ -9,8 +9,10 @@ export const INSTANCE_COUNT = 200;
 const BULK_COUNT = INSTANCE_COUNT - 3;
 const OPERATION_COUNT_MAX = 128;
 const SERVICE_COUNT = 20;
-/** With this many unknown names for each deployment, the caches are full after 250,000 instances. */
+/** Unknown names that each deployment asks for: enough to fill the caches in the first half. */
 const UNKNOWN_COUNT = 12;
+/** The number of answers to `?cached` that an agent keeps. */
+const CACHED_COUNT_MAX = 256;
 const DNS_PORT = 8600;
 
 /** Starts and ends deployments through one agent. */
@@ -35,9 +37,12 @@ export class Deployments {
     const Rules = `service_prefix "${name}" { policy = "write" }\nnode "${name}" { policy = "write" }
       session "${name}" { policy = "write" }\nnode "client" { policy = "read" }`;
     const policy = await this.#call('PUT', '/v1/acl/policy', { body: { Name: name, Rules } });
-    const body = { Policies: [{ ID: policy.value.ID }] };
-    const { SecretID, AccessorID } = (await this.#call('PUT', '/v1/acl/token', { body })).value;
-    const made = { name, number, token: SecretID, accessor: AccessorID, policy: policy.value.ID };
+    const policies = [{ ID: policy.value.ID }];
+    const made = { name, number, policy: policy.value.ID, ...(await this.#createToken(policies)) };
+    // With a second token, the agent's cache of tokens is full in the first half.
+    const brief = await this.#createToken(policies);
+    await this.#call('GET', '/v1/agent/services', { token: brief.token });
+    await this.#call('DELETE', `/v1/acl/token/${brief.accessor}`);
     await this.#register(made);
     await this.#read(made);
     return made;
@@ -59,6 +64,7 @@ export class Deployments {
   /** Changes the lasting token, which ends all answers that are cached and tracked for it. */
   async emptyCaches() {
     const { AccessorID, Policies } = (await this.#call('GET', '/v1/acl/token/self')).value;
+    await this.#endCachedQueries(Policies);
     const body = { Policies, Description: randomUUID() };
     await this.#call('PUT', `/v1/acl/token/${AccessorID}`, { body });
     // The agent hears of the ended answers when it has one confirmed, and acknowledges them the next time.
@@ -66,6 +72,26 @@ export class Deployments {
       await this.#call('GET', '/v1/health/service/none');
       await this.#call('GET', '/v1/health/service/none?stale');
     }
+  }
+
+  /**
+   * Ends the blocking queries behind `?cached`, which wait at one server or pass through a second.
+   * Queries of one token replace them, and fail when they wake after its deletion.
+   */
+  async #endCachedQueries(policies) {
+    const { token, accessor } = await this.#createToken(policies);
+    for (let at = 0; at < CACHED_COUNT_MAX; at += 1) {
+      await this.#call('GET', `/v1/health/service/last?cached&tag=${at}`, { token });
+    }
+    await this.#call('DELETE', `/v1/acl/token/${accessor}`);
+    const body = { Node: 'last', Address: '10.0.0.1', Service: { Service: 'last' } };
+    await this.#call('PUT', '/v1/catalog/register', { body });
+    await this.#call('PUT', '/v1/catalog/deregister', { body: { Node: 'last' } });
+  }
+
+  async #createToken(Policies) {
+    const { value } = await this.#call('PUT', '/v1/acl/token', { body: { Policies } });
+    return { token: value.SecretID, accessor: value.AccessorID };
   }
 
   async #register({ name, number, token }) {
