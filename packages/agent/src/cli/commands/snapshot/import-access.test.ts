@@ -204,3 +204,80 @@ test('an import into a cluster without access control asks first, and names each
     expect([code, (await dc1.key('secret'))?.value]).toEqual([0, 'x']);
     expect(stdout).toContain(`Left out token "${ACCESSOR}": access control is off here`);
   }, false));
+
+const CLOSED = [
+  19,
+  { ID: POLICY ?? '', Name: 'closed', Rules: 'key_prefix "" { policy = "deny" }' },
+] as const;
+const OPS = { ID: ROLE ?? '', Name: 'ops', Policies: [link(POLICY)] };
+const UNKNOWN_TEMPLATE = { TemplatedPolicies: [{ TemplateName: 'builtin/later' }] };
+
+test.each(['dc1', 'dc2'] as const)(
+  'a local token is left out and named in %s if it would lose a policy or role',
+  (name) =>
+    inFederation({}, async (scenario) => {
+      const local = { Local: true, ServiceIdentities: [{ ServiceName: 'web' }] };
+      const host = hostAt(scenario.federation.agent(name), NOW_MS);
+      host.files['c.snap'] = consulSnapshot([
+        token(uuid('c'), { ...local, Policies: [link(GONE)] }),
+        token(uuid('d'), { ...local, Roles: [link(ROLE)] }),
+        token(uuid('e'), { ...local, ...UNKNOWN_TEMPLATE }),
+        token(uuid('f'), { ...local, Policies: [link(POLICY)] }),
+        CLOSED,
+        [19, { ID: GONE ?? '', Name: 'unreadable', Rules: 'acl = "all"' }],
+        [23, { ...OPS, ...UNKNOWN_TEMPLATE }],
+      ]);
+      const { code, stderr } = await host.run('snapshot', 'import', '-yes', 'c.snap');
+      const statuses: number[] = [];
+      for (const id of ['c', 'd', 'e', 'f'].map(uuid)) {
+        statuses.push((await scenario[name].as(`secret-${id}`).ask('GET acl/token/self')).status);
+      }
+      expect([code, statuses]).toEqual([1, [403, 403, 403, 200]]);
+      expect(stderr.match(/(?<=^Left out token ")\w/gm)).toEqual(['c', 'd', 'e']);
+    }),
+);
+
+test('a secondary gets no local token before the policies of that token have arrived', () =>
+  inFederation({}, async ({ federation, dc2, inSync, whileDc2Lags }) => {
+    const atPrimary = hostAt(federation.agent('dc1'));
+    const atSecondary = hostAt(federation.agent('dc2'));
+    const host = Object.assign(hostAt(federation.agent('dc2'), NOW_MS), {
+      http: (request: Parameters<FakeHost['http']>[0]) =>
+        (request.url.searchParams.get('dc') === 'dc1' ? atPrimary : atSecondary).http(request),
+    });
+    const local = token(uuid('c'), { Local: true, Policies: [link(POLICY)] });
+    host.files['c.snap'] = consulSnapshot([local, CLOSED]);
+    const self = () => dc2.as(`secret-${uuid('c')}`).ask('GET acl/token/self');
+    await whileDc2Lags(async () => {
+      const { code, stderr } = await host.run('snapshot', 'import', 'c.snap');
+      expect([code, (await self()).status]).toEqual([1, 403]);
+      expect(stderr).toMatch(
+        /run the command again.*policies and roles of dc1 have not reached dc2/,
+      );
+    });
+    await inSync();
+    expect((await host.run('snapshot', 'import', 'c.snap')).code).toBe(0);
+    expect((await self()).json()).toMatchObject({ Policies: [{ Name: 'closed' }] });
+  }));
+
+test.each([
+  ['the role is left out', { role: UNKNOWN_TEMPLATE, rule: {} }, 'role "ops"'],
+  ['its rule is left out', { role: {}, rule: { Selector: '(' } }, `binding rule "${RULE}"`],
+  ['the role is renamed', { role: { Name: 'taken' }, rule: { BindName: 'taken' } }, 'role "taken"'],
+])('the import asks before logins lose a role that denies, because %s', (_, changes, subject) =>
+  inCluster(async (dc1, importing) => {
+    await dc1.ok('PUT acl/role', { Name: 'taken' });
+    const rule = { ID: RULE ?? '', AuthMethod: 'ci', BindType: 'role', BindName: 'ops' };
+    const { code, stdout } = await importing(
+      consulSnapshot([
+        CLOSED,
+        [23, { ...OPS, ...changes.role }],
+        [25, { ...rule, ...changes.rule }],
+        [25, { ...rule, ID: GONE ?? '', AuthMethod: 'sso' }],
+        ...records.filter(([type]) => type === 27),
+      ]),
+    );
+    expect(code).toBe(1);
+    expect(stdout).toContain(`than in Consul:\n  ${subject}\nNothing was changed`);
+  }),
+);

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { AgentError } from '../../../errors.js';
 import { ensureBuiltIns } from '../../../features/access/acl/bootstrap-commands.js';
 import { anonymousToken, builtInPolicies } from '../../../features/access/acl/built-in.js';
+import { policyTable, roleTable } from '../../../features/access/acl/table.js';
 import { otherPrimary } from '../../../features/global/federation/table.js';
 import type { OpenArchive } from '../../../features/operations/snapshots/archive.js';
 import { ACCESS_TABLES } from '../../../features/operations/snapshots/consul/access.js';
@@ -27,8 +28,9 @@ import {
 import { globalKindOf } from '../../../features/operations/snapshots/import/row-writer.js';
 import { stateSchema } from '../../../features/state-machine.js';
 import { isFailure } from '../../../store/apply-entry.js';
-import { emptyState, type State } from '../../../store/state.js';
+import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
+import type { Table } from '../../../store/table.js';
 
 /** A batch ends at this size, so that no log entry holds the servers up. */
 const BATCH_BYTES = 256 * 1024;
@@ -104,6 +106,17 @@ export function sortRows(
   return { local, forPrimary, findings };
 }
 
+/** A copy of a secondary datacenter, once the policies and roles of its primary have arrived. */
+export function withPoliciesOf(primary: State, secondary: Target): Target {
+  const transaction = new StateTransaction(secondary.state, secondary.index);
+  const copy = <Value>(table: Table<Value, 'name'>): void => {
+    for (const { value } of treeOf(primary, table).entries()) transaction.table(table).put(value);
+  };
+  copy(policyTable);
+  copy(roleTable);
+  return { ...secondary, state: transaction.commit().state };
+}
+
 /** Divides rows into batches. The first batch has no rows. */
 export function batchesOf(
   rows: readonly ConvertedRow[],
@@ -161,7 +174,7 @@ export function findingsOf({ rows }: Source, remarks: readonly RowRemark[]): rea
     if (text === undefined) return [];
     return isLeftOut
       ? { ...subject, type: 'refused', text }
-      : { ...subject, denies: false, type: 'changed', text };
+      : { ...subject, denies: subject.deniesByName === true, type: 'changed', text };
   });
 }
 

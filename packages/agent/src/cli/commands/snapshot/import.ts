@@ -29,10 +29,15 @@ import {
   sortRows,
   sourceOf,
   type Target,
+  withPoliciesOf,
 } from './import-plan.js';
 import { readConsulImage, restorableState } from './read-image.js';
 
 const DEFAULT_WAIT = '15m';
+
+/** The import waits a minute for the primary's policies and roles. */
+const POLL_MS = 250;
+const POLL_COUNT_MAX = 240;
 
 /** The counts in the three lines of the summary. The first line also shows zeros. */
 const SUMMARY: readonly (readonly string[])[] = [
@@ -107,6 +112,8 @@ function waitOf(text: string): number {
 interface Part {
   readonly target: Target;
   readonly batches: readonly ImportBatch[];
+  /** The primary datacenter, if rows of this part may link to its policies and roles. */
+  readonly linksTo?: string;
 }
 
 interface Plan {
@@ -134,13 +141,23 @@ async function planImport(context: CommandContext, source: Source, waitMs: numbe
     nowMs: Math.round(host.wallMs()),
     replacesAuthority: flags.isOn('replace-authority'),
   };
-  const parts = [{ target, batches: batchesOf(local, terms, isRestart) }];
+  const parts: Part[] = [];
+  const remarks: (readonly RowRemark[])[] = [];
+  let own: Omit<Part, 'batches'> = { target };
   if (forPrimary.length > 0) {
     const primary = await readTarget(context, otherPrimary(target.state, target.datacenter));
     // The indexes of one datacenter mean nothing in another.
     const batches = batchesOf(forPrimary, { ...terms, indexFloor: 0 }, isRestart);
-    parts.unshift({ target: primary, batches });
+    const rehearsed = rehearse(primary, batches);
+    parts.push({ target: primary, batches });
+    remarks.push(rehearsed.remarks);
+    if (local.some(({ table }) => ACCESS_TABLES.includes(table))) {
+      own = { target: withPoliciesOf(rehearsed.state, target), linksTo: primary.datacenter };
+    }
   }
+  const batches = batchesOf(local, terms, isRestart);
+  parts.push({ ...own, batches });
+  remarks.push(rehearse(own.target, batches).remarks);
   const progress = isRestart ? undefined : treeOf(target.state, importTable).get(source.id);
   const { position = 0, isComplete = false } = progress ?? {};
   if (position > 0 && !isComplete) say('An earlier import of this snapshot is continued.');
@@ -150,7 +167,7 @@ async function planImport(context: CommandContext, source: Source, waitMs: numbe
     parts,
     rows: [...forPrimary, ...local].filter((row) => row.position > position),
     findings: [...source.findings, ...findings, ...(isOpened ? [OPEN_CLUSTER] : [])],
-    remarks: parts.flatMap((part) => rehearse(part.target, part.batches).remarks),
+    remarks: remarks.flat(),
     isComplete,
   };
 }
@@ -188,12 +205,36 @@ async function readTarget({ client }: CommandContext, dc: string | undefined): P
   return { datacenter, index, state: restorableState(image, `The state of ${datacenter}`) };
 }
 
-async function write(
+/** Waits until a secondary has its primary's policies and roles, which may hold denials. */
+async function awaitPolicies(
   { client, host }: CommandContext,
+  primary: string,
+  secondary: string,
+): Promise<void> {
+  const idsIn = async (dc: string): Promise<readonly string[]> => {
+    const policies = await client.call('GET /v1/acl/policies', { query: { dc } });
+    const roles = await client.call('GET /v1/acl/roles', { query: { dc } });
+    return [...policies, ...roles].map(({ ID }) => ID);
+  };
+  host.progress?.describe(`Waiting for the policies and roles of ${primary}`);
+  for (let count = 0; count < POLL_COUNT_MAX; count += 1) {
+    const expected = await idsIn(primary);
+    const arrived = new Set(await idsIn(secondary));
+    if (expected.every((id) => arrived.has(id))) return;
+    await host.pause(POLL_MS);
+  }
+  const detail = `the policies and roles of ${primary} have not reached ${secondary}`;
+  throw new AgentError('UNEXPECTED_RESPONSE', detail);
+}
+
+async function write(
+  context: CommandContext,
   parts: readonly Part[],
 ): Promise<readonly RowRemark[]> {
+  const { client, host } = context;
   const remarks: RowRemark[] = [];
-  for (const { target, batches } of parts) {
+  for (const { target, batches, linksTo } of parts) {
+    if (linksTo !== undefined) await awaitPolicies(context, linksTo, target.datacenter);
     for (const [at, batch] of batches.entries()) {
       host.progress?.describe(`Importing part ${at + 1} of ${batches.length}`);
       const body = importBatchCodec.encode({ ...batch, nowMs: Math.round(host.wallMs()) });

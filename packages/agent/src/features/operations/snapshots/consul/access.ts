@@ -1,6 +1,7 @@
 import { jsonNamesOf } from '../../../../config/plain-fields.js';
+import { tableKey } from '../../../../store/byte-string.js';
 import { Hooks } from '../../../../store/hooks.js';
-import { emptyState, type State } from '../../../../store/state.js';
+import { emptyState, type State, treeOf } from '../../../../store/state.js';
 import { StateTransaction } from '../../../../store/state-transaction.js';
 import { importedTokenBody, policyBody, roleBody } from '../../../access/acl/acl-body.js';
 import {
@@ -18,6 +19,7 @@ import { authMethodTable, bindingRuleTable } from '../../../access/auth-methods/
 import { methodProblem, ruleProblem } from '../../../access/auth-methods/validation.js';
 import { fieldOf, itemsOf, picked, type RecordsOf, textOf, timeMsOf } from './consul-records.js';
 import { type Conversion, demandValid, indexesOf } from './conversion.js';
+import { Denials } from './denials.js';
 import type { Packed } from './msgpack.js';
 
 const METHOD_FIELDS = [...jsonNamesOf(authMethodFields), 'MaxTokenTTL', 'TokenLocality', 'Config'];
@@ -45,9 +47,10 @@ export function convertAccess(into: Conversion, recordsOf: RecordsOf, nowMs: num
     ...builtInPolicies.map(({ id }) => id),
     ...[...recordsOf('ACLPolicy'), ...recordsOf('ACLRole')].map(idOf),
   ]);
-  for (const policy of recordsOf('ACLPolicy')) convertPolicy(into, policy);
+  const denials = new Denials(recordsOf);
+  for (const policy of recordsOf('ACLPolicy')) convertPolicy(into, policy, denials);
   for (const record of recordsOf('ACLRole')) {
-    const subject = { kind: 'role', name: textOf(record, 'Name') };
+    const subject = denials.subjectOf('role', record);
     into.attempt(subject, record, () => {
       const body = { ...picked(record, jsonNamesOf(roleFields)), ...grantsOf(record, ids) };
       const role = { ...roleBody.read(body, 'role'), ...indexesOf(record) };
@@ -55,7 +58,7 @@ export function convertAccess(into: Conversion, recordsOf: RecordsOf, nowMs: num
     });
   }
   const methods = convertMethods(into, recordsOf('ACLAuthMethod'));
-  for (const rule of recordsOf('ACLBindingRule')) convertRule(into, rule, methods);
+  for (const rule of recordsOf('ACLBindingRule')) convertRule(into, rule, { methods, denials });
   for (const token of recordsOf('ACLToken')) convertToken(into, token, { ids, nowMs });
 }
 
@@ -63,14 +66,10 @@ function idOf(record: Packed): string {
   return textOf(record, 'ID');
 }
 
-function hasDenial(record: Packed): boolean {
-  return /\bdeny\b/i.test(textOf(record, 'Rules'));
-}
-
-function convertPolicy(into: Conversion, record: Packed): void {
+function convertPolicy(into: Conversion, record: Packed, denials: Denials): void {
   // Built-in policies exist in every cluster already.
   if (idOf(record).startsWith(RESERVED_ID_PREFIX)) return;
-  const subject = { kind: 'policy', name: textOf(record, 'Name'), denies: hasDenial(record) };
+  const subject = denials.subjectOf('policy', record);
   into.attempt(subject, record, () => {
     const policy = policyBody.read(picked(record, jsonNamesOf(policyFields)), 'policy');
     const read = readRules(policy.rules);
@@ -102,8 +101,15 @@ function convertMethods(into: Conversion, records: readonly Packed[]): State {
   return converted.commit().state;
 }
 
-function convertRule(into: Conversion, record: Packed, methods: State): void {
-  const subject = { kind: 'binding rule', name: idOf(record) };
+function convertRule(
+  into: Conversion,
+  record: Packed,
+  { methods, denials }: { readonly methods: State; readonly denials: Denials },
+): void {
+  // Nobody logs in with a method that is left out.
+  const method = treeOf(methods, authMethodTable).get(tableKey(textOf(record, 'AuthMethod')));
+  const denies = method !== undefined && denials.isBoundBy(record);
+  const subject = { kind: 'binding rule', name: idOf(record), denies };
   into.attempt(subject, record, () => {
     const rule = bindingRuleBody.read(picked(record, RULE_FIELDS), 'rule');
     const problem = ruleProblem(rule, methods);

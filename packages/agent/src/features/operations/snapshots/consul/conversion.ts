@@ -15,6 +15,8 @@ export interface Subject {
   readonly name: string;
   /** Whether somebody would be allowed more without this object. */
   readonly denies?: boolean;
+  /** Whether that also holds if the object is renamed, since a binding rule finds it by name. */
+  readonly deniesByName?: boolean;
 }
 
 /** A row for the import, with the facts that the command line needs about it. */

@@ -11,7 +11,6 @@ import { putToken } from '../../../access/acl/token-commands.js';
 import { setAuthMethod } from '../../../access/auth-methods/method-commands.js';
 import { importBindingRule } from '../../../access/auth-methods/rule-commands.js';
 import { authMethodTable, bindingRuleTable } from '../../../access/auth-methods/table.js';
-import { currentRole } from '../../../global/federation/table.js';
 import { rootKey, rootTable, settingsTable, signerTable } from '../../../mesh/authority/table.js';
 import { configTable, type JsonObject } from '../../../mesh/config-entries/table.js';
 import { INTENTIONS_KIND } from '../../../mesh/intentions/model.js';
@@ -75,12 +74,7 @@ const tokens = importerOf(tokenTable, (writer, token) => {
   const problem = existing === undefined ? importedIdsProblem(transaction, token) : undefined;
   if (problem !== undefined) return leftOut(problem);
   const stored = putToken(transaction, token);
-  if (isFailure(stored)) {
-    const { primary = writer.terms.datacenter } = currentRole(transaction).record ?? {};
-    if (primary === writer.terms.datacenter) return leftOut(stored.message);
-    // A secondary gets the policies and roles from its primary, and they may still be on their way.
-    transaction.table(tokenTable).put(token);
-  }
+  if (isFailure(stored)) return leftOut(stored.message);
   const isMoved = existing !== undefined && existing.isLocal !== token.isLocal;
   if (isMoved) writer.delete(tokenTable, existing);
   if (twin !== undefined) writer.delete(tokenTable, twin);
