@@ -141,14 +141,19 @@ export function isDue(current: string | undefined, file: SecurityFile, nowMs: nu
   }
 }
 
-/** Whether a certificate contains all addresses that the configuration gives its agent. */
+/** Whether a certificate contains the domain and all addresses of its agent's configuration. */
 export function isNamed(
   current: string | undefined,
-  config: Parameters<typeof configuredAddresses>[0],
+  config: Parameters<typeof configuredAddresses>[0] & Pick<AgentConfig, 'datacenter' | 'domain'>,
 ): boolean {
   if (current === undefined) return false;
   const certificate = new X509Certificate(current);
-  return configuredAddresses(config).every((ip) => certificate.checkIP(ip) !== undefined);
+  const names = certificate.subjectAltName?.split(', ') ?? [];
+  const ending = `.${config.datacenter}.${config.domain.replace(/\.$/, '')}`;
+  return (
+    names.some((name) => name.endsWith(ending)) &&
+    configuredAddresses(config).every((ip) => certificate.checkIP(ip) !== undefined)
+  );
 }
 
 function isValid(current: string | undefined, nowMs: number): boolean {

@@ -43,6 +43,11 @@ test("a server's certificate contains every address at which callers reach it", 
   expect(isNamed(pem, { ...config, advertiseAddress: '10.0.0.2' })).toBe(false);
 });
 
+test("a server's certificate for another domain is replaced", async () => {
+  const pem = await issueOwnCertificate(file, config, nowMs);
+  expect(isNamed(pem, { ...config, domain: 'example.' })).toBe(false);
+});
+
 test('a client gets the addresses that it asks for, except those of other members', async () => {
   const ips = ['10.0.0.1', '10.0.0.2'];
   const requestPem = await createRequest(await createKey(), { ips, dns: ['server.dc1.consul'] });
