@@ -24,6 +24,12 @@ const WRONG_VALUES = {
   'sync.enabled=true,sync.namespaces={kube-system}': /and in sync.excludedNamespaces/,
 };
 
+const BREAKING_CHANGES = [
+  [{ datacenter: 'west' }, /belongs to "east"/],
+  [{ domain: 'example' }, /certificates name "consul"/],
+  [{ servers: { replicas: 1 } }, /no majority of the 3 servers/],
+];
+
 function checkChart(helm) {
   const run = (...words) => spawnSync(helm, [...words, CHART], { encoding: 'utf8' });
   assert.equal(run('lint', '--strict').status, 0);
@@ -61,9 +67,12 @@ async function checkLife(release, ipVersion) {
   await step('a pod logs in', () => release.checkLogin());
   await step('the targets of the ServiceMonitors answer', () => release.checkMonitors());
 
-  await step('another datacenter is refused', () =>
-    assert.rejects(release.apply('upgrade', { datacenter: 'west' }), /belongs to "east"/),
-  );
+  const checkRefusals = async (verb) => {
+    for (const [change, reason] of BREAKING_CHANGES) {
+      await assert.rejects(release.apply(verb, { ...values, ...change }), reason);
+    }
+  };
+  await step('an upgrade refuses values that break the cluster', () => checkRefusals('upgrade'));
   await step('helm upgrade replaces each server', async () => {
     const servers = { extraConfig: 'node_meta { revision = "2" }' };
     await release.apply('upgrade', { ...values, servers });
@@ -76,6 +85,7 @@ async function checkLife(release, ipVersion) {
     await release.uninstall();
     assert.deepEqual(await release.keptObjects(), kept);
   });
+  await step('a new install refuses those values, too', () => checkRefusals('install'));
   await step('a new install has the key', async () => {
     await release.apply('install', values);
     await checkKept();

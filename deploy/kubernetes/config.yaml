@@ -18,6 +18,9 @@ metadata:
   labels:
     app.kubernetes.io/name: konsul
     app.kubernetes.io/instance: konsul
+  annotations:
+    # A new install compares its values with these settings, since the volumes outlast an uninstall.
+    helm.sh/resource-policy: keep
 data:
   # Choose this name before the first start.
   datacenter: "us-east"

@@ -2,8 +2,9 @@
 
 # The name of this datacenter. It cannot change after the first install.
 datacenter: dc1
-# The DNS domain of Konsul's names, and that of Kubernetes' own.
+# The DNS domain of Konsul's names. It cannot change either, because certificates contain it.
 domain: consul
+# The DNS domain of Kubernetes' names.
 clusterDomain: cluster.local
 
 image:

@@ -50,3 +50,22 @@ autopilot { redundancy_zone_tag = "zone" }
 {{- define "konsul.clientConfig" -}}
 {{ include "konsul.agentConfig" (list . "client") }}
 {{- end }}
+
+{{/* Refuses values with which the existing servers would fail. Takes the root context and the data of their ConfigMap. */}}
+{{- define "konsul.refuseChanges" -}}
+{{- $values := (first .).Values -}}
+{{- $advice := "give the values of the install again" -}}
+{{- $datacenter := get (last .) "datacenter" | default $values.datacenter -}}
+{{- if ne $datacenter $values.datacenter }}
+{{- fail (printf "datacenter is %q, but the servers' data belongs to %q; %s" $values.datacenter $datacenter $advice) }}
+{{- end }}
+{{- $settings := get (last .) "server.hcl" -}}
+{{- $domain := regexFind `(?m)^domain *= *"[^"]+` $settings | splitList `"` | last | default $values.domain -}}
+{{- if ne $domain $values.domain }}
+{{- fail (printf "domain is %q, but the agents' certificates name %q; %s, and set alt_domain in clients.extraConfig for a second domain" $values.domain $domain $advice) }}
+{{- end }}
+{{- $count := regexFind `(?m)^bootstrap_expect *= *\d+` $settings | regexFind `\d+` | atoi -}}
+{{- if le (mul 2 $values.servers.replicas) (int64 $count) }}
+{{- fail (printf "servers.replicas is %d, which is no majority of the %d servers, so they would have no leader; %s, or remove one server at a time" (int $values.servers.replicas) $count $advice) }}
+{{- end }}
+{{- end }}

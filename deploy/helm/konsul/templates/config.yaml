@@ -1,16 +1,18 @@
 {{- if gt (len .Release.Name) 40 }}
 {{- fail "the name of the release may have 40 characters, because the names of pods and Services begin with it" }}
+{{- end }}
+{{- with (lookup "v1" "ConfigMap" .Release.Namespace .Release.Name).data }}
+{{- include "konsul.refuseChanges" (list $ .) }}
 {{- end -}}
 # The settings of all pods.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "konsul.metadata" (list . "") | nindent 2 }}
+  annotations:
+    # A new install compares its values with these settings, since the volumes outlast an uninstall.
+    helm.sh/resource-policy: keep
 data:
-  {{- $installed := dig "data" "datacenter" .Values.datacenter (lookup "v1" "ConfigMap" .Release.Namespace .Release.Name) }}
-  {{- if ne $installed .Values.datacenter }}
-  {{- fail (printf "datacenter is %q, but the servers' data belongs to %q; give the values of the install again" .Values.datacenter $installed) }}
-  {{- end }}
   # Choose this name before the first start.
   datacenter: {{ quote .Values.datacenter }}
   {{- if .Values.gateways.enabled }}
