@@ -80,6 +80,8 @@ test('a comparison repairs the changes of others, and leaves their own instances
   await expect.poll(skipPause).toBe(true);
   await expect.poll(() => catalogue(world)).toEqual(['other !10.0.0.9', 'web 10.0.0.1']);
   host.signal('SIGTERM');
+  const blind = await start('sync kubernetes -purge -token=anonymous').ended;
+  expect([blind.code, blind.stderr]).toEqual([1, expect.stringContaining('Instances may remain')]);
   expect((await start('sync kubernetes -purge').ended).code).toBe(0);
   expect(await catalogue(world)).toEqual(['other !10.0.0.9']);
 });

@@ -150,3 +150,20 @@ test('the comparison refuses a token that may not read the secrets', async () =>
   const { code, stderr } = await compared(hidden, hidden);
   expect([code, stderr]).toEqual([1, expect.stringContaining('use a management token')]);
 });
+
+test('a snapshot in place of the record is neither overwritten nor read', async () => {
+  const host = consulWith(consulSnapshot([]));
+  const snapshot = readFileSync(SNAPSHOT);
+  host.files['c.snap'] = snapshot;
+  for (const command of ['record', 'verify']) {
+    const { code, stderr } = await host.run('migrate', command, 'c.snap');
+    expect([code, host.files['c.snap']]).toEqual([1, snapshot]);
+    expect(stderr).toContain(command === 'record' ? 'c.snap exists' : 'c.snap is no file of');
+  }
+});
+
+test("Consul's bare refusal comes with the flags for a token", async () => {
+  const host = new FakeHost();
+  host.http = async () => ({ status: 403, headers: {}, body: Buffer.from('Permission denied') });
+  expect((await host.run('migrate', 'check')).stderr).toMatch(/denied.*management token.*-token/);
+});

@@ -14,13 +14,19 @@ export interface AgentFacts {
  * Makes sure that a client reaches the expected program. Both have the same API and ports, and a
  * comparison of one with itself would find no difference.
  *
- * @throws AgentError `INVALID_USAGE` if the other program answers.
+ * @throws AgentError `INVALID_USAGE` if the other program answers, or if the token is refused.
  */
 export async function expectProgram(
   client: CommandClient,
   program: 'Consul' | 'Konsul',
 ): Promise<AgentFacts> {
-  const self = await attempt(`Error asking ${program}`, client.call('GET /v1/agent/self'));
+  const asked = client.request('GET /v1/agent/self', { accepts: [403] });
+  const answer = await attempt(`Error asking ${program}`, asked);
+  if (answer.status === 403) {
+    const advice = 'give a management token with -token, -token-file or CONSUL_HTTP_TOKEN';
+    throw new AgentError('INVALID_USAGE', `The agent refuses: ${answer.text().trim()}; ${advice}`);
+  }
+  const self = answer.json();
   const found = 'KonsulVersion' in self.Config ? 'Konsul' : 'Consul';
   if (found !== program) {
     throw new AgentError('INVALID_USAGE', `this is ${found}: name an agent of ${program}`);

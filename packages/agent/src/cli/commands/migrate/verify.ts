@@ -6,6 +6,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { CommandClient } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { readBytes } from '../snapshot/read-image.js';
 import { type Inventory, type Objects, readInventory } from './inventory.js';
 import { expectProgram } from './program-of.js';
 
@@ -22,6 +23,11 @@ export const migrateRecord: CliCommand = {
     const [path, ...more] = positionals;
     if (path === undefined || more.length > 0) {
       throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
+    }
+    // The guide saves the snapshot just before, and Consul may be gone when the slip is noticed.
+    const existing = await host.readFile(path).catch(() => new Uint8Array());
+    if (existing.length > 0 && recordIn(existing) === undefined) {
+      throw new AgentError('INVALID_USAGE', `${path} exists and is no record; name another file`);
     }
     const inventory = await inventoryOf(client, 'Consul');
     await host.writeSecret(path, JSON.stringify({ Format: RECORD_FORMAT, Objects: inventory }));
@@ -80,13 +86,18 @@ async function consulSide({ flags, host, positionals }: CommandContext): Promise
     const values = new Map([...flags.all(), ['http-addr', [address]]]);
     return await inventoryOf(new CommandClient(new FlagValues(values), host), 'Consul');
   }
+  const record = recordIn(await readBytes(host, path));
+  if (record !== undefined) return record;
+  throw new AgentError('INVALID_USAGE', `${path} is no file of "konsul migrate record"`);
+}
+
+/** The objects in a file of `migrate record`; undefined for any other file. */
+function recordIn(bytes: Uint8Array): Inventory | undefined {
   try {
-    const { Format, Objects } = JSON.parse(decodeText(await host.readFile(path)));
-    if (Format !== RECORD_FORMAT) throw new RangeError('it has another format');
-    return Objects as Inventory;
-  } catch (cause) {
-    const detail = `${path} is no readable file of "konsul migrate record": ${(cause as Error).message}`;
-    throw new AgentError('INVALID_USAGE', detail, { cause });
+    const { Format, Objects } = JSON.parse(decodeText(bytes));
+    return Format === RECORD_FORMAT ? (Objects as Inventory) : undefined;
+  } catch {
+    return undefined;
   }
 }
 

@@ -49,7 +49,8 @@ export async function readArchive(host: CliHost, path: string): Promise<OpenArch
   return await opened(path, openArchive(await readBytes(host, path)));
 }
 
-async function readBytes(host: CliHost, path: string): Promise<Uint8Array> {
+/** Reads a file. @throws AgentError that names the file and the reason. */
+export async function readBytes(host: CliHost, path: string): Promise<Uint8Array> {
   return await host.readFile(path).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
     throw new AgentError('INVALID_USAGE', `${path} cannot be read: ${reason}`);

@@ -53,6 +53,8 @@ export function* batchesOf(changes: readonly Change[]): Generator<readonly Chang
 
 /** The node of the catalogue that holds the instances of one Kubernetes cluster. It has no agent. */
 export class CatalogNode {
+  /** Whether access control may have removed instances from the last read. */
+  isPartlyHidden = false;
   readonly #client: CommandClient;
   readonly #name: string;
   readonly #limits: { readonly signal: AbortSignal; readonly timeoutMs: number };
@@ -72,9 +74,10 @@ export class CatalogNode {
       const reason = 'belongs to an agent, which would remove the instances; choose another -node';
       throw new AgentError('INVALID_USAGE', `The node ${this.#name} ${reason}`);
     }
-    const found = await this.#client.call('GET /v1/catalog/node/*name', options);
+    const answer = await this.#client.request('GET /v1/catalog/node/*name', options);
+    this.isPartlyHidden = this.#client.hiddenPartsOf(answer) !== 'none';
     const registered: Registered = new Map();
-    for (const service of Object.values(found?.Services ?? {})) {
+    for (const service of Object.values(answer.json()?.Services ?? {})) {
       if (service.Meta?.['external-source'] !== SOURCE_META['external-source']) continue;
       const owner = ownerOf(service);
       const fingerprint = fingerprintOf(service, statuses.get(checkIdOf(service.ID)));

@@ -53,7 +53,7 @@ export const syncKubernetes: CliCommand = {
     const api = new KubernetesApi(ownMachine(host.env), flags.text('kubeconfig'), signal);
     const node = new CatalogNode(client, flags.text('node')?.trim() || 'k8s-sync', signal);
     const sync = new CatalogSync(node, complain);
-    const parts: Parts = { api, sync, ended, wake: () => undefined, compareMs };
+    const parts: Parts = { api, node, sync, ended, wake: () => undefined, compareMs };
     const cluster = new ClusterView(
       namespacesOf(flags, 'k8s-namespace'),
       selectionOf(flags),
@@ -73,6 +73,7 @@ export const syncKubernetes: CliCommand = {
 
 interface Parts {
   readonly api: KubernetesApi;
+  readonly node: CatalogNode;
   readonly sync: CatalogSync;
   readonly ended: AbortController;
   readonly compareMs: number;
@@ -81,9 +82,9 @@ interface Parts {
 }
 
 async function runOnce(
-  { flags, say }: CommandContext,
+  { flags, say, complain }: CommandContext,
   cluster: ClusterView,
-  { api, sync }: Parts,
+  { api, node, sync }: Parts,
 ): Promise<number> {
   for (const [path, listener] of cluster.listeners) {
     if (flags.isOn('purge')) listener.replace([]);
@@ -92,6 +93,10 @@ async function runOnce(
   await attempt(READ_FAILED, sync.compare());
   const round = await attempt(WRITE_FAILED, sync.write(cluster));
   say(describe(round));
+  if (flags.isOn('purge') && node.isPartlyHidden) {
+    complain('Instances may remain: give a token that may read the node and all its services');
+    return 1;
+  }
   return round.refusedCount === 0 ? 0 : 1;
 }
 
