@@ -20,6 +20,8 @@ const WRONG_VALUES = {
   'server.replicas=5': /'server' not allowed/,
   'servers.replicas=0': /servers\/replicas/,
   'datacenter=East 1': /datacenter/,
+  'global.datacenter=east': /global.datacenter has no effect/,
+  'image.repository=registry:5000/konsul:1.2': /belongs in image.tag/,
   'gateways.enabled=true': /gateways\/wanAddress/,
   'sync.enabled=true,sync.namespaces={kube-system}': /and in sync.excludedNamespaces/,
 };

@@ -1,6 +1,13 @@
 {{- if gt (len .Release.Name) 40 }}
 {{- fail "the name of the release may have 40 characters, because the names of pods and Services begin with it" }}
 {{- end }}
+{{- /* Consul's chart has its main values below `global`, which the schema must allow for parent charts. */}}
+{{- if and .Chart.IsRoot .Values.global }}
+{{- fail (printf "global.%s has no effect; this chart has datacenter, domain and image at the top level" (keys .Values.global | sortAlpha | first)) }}
+{{- end }}
+{{- if regexMatch ":[^/]*$" .Values.image.repository }}
+{{- fail "image.repository ends with a tag or digest, which belongs in image.tag, as TAG or TAG@DIGEST" }}
+{{- end }}
 {{- with (lookup "v1" "ConfigMap" .Release.Namespace .Release.Name).data }}
 {{- include "konsul.refuseChanges" (list $ .) }}
 {{- end -}}
