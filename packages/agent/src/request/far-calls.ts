@@ -172,7 +172,9 @@ function passedBy({ options }: Call): readonly string[] {
 function mayGoOn(error: unknown, isRead: boolean): boolean {
   if (isRouterError(error)) return true;
   if (isRpcError(error) && error.remote !== undefined) {
-    const { code } = error.remote;
+    const { code, reason } = error.remote;
+    // The call has arrived and taken effect, so another route has nothing to add.
+    if (reason === 'NOT_DURABLE') return false;
     const isUnsent = code === 'NO_PATH_TO_DATACENTER' || code === 'DATACENTER_UNREACHABLE';
     return error.mayHaveRun ? isRead && code === 'UNKNOWN_OUTCOME' : isUnsent;
   }

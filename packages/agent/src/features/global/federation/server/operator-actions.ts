@@ -9,7 +9,7 @@ import {
   reduceRole,
 } from '@konsul/replicator';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { notDurable, RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
 import type { State } from '../../../../store/state.js';
 import { federationAct } from '../endpoints.js';
@@ -23,6 +23,8 @@ import { refusalText } from './refusal-texts.js';
 
 /** How long a promotion waits for an election, and for the switch that follows it. */
 const ELECTION_WAIT_MS = 15_000;
+/** How long a removal waits for a majority of the voters. */
+const REMOVAL_WAIT_MS = 10_000;
 const LOOK_INTERVAL_MS = 250;
 
 /** The leader of the datacenter that an operator's request is for. */
@@ -33,7 +35,7 @@ export interface OperatedDatacenter {
   readonly requester: () => Requester;
 }
 
-/** Executes an operator's request. @throws RequestError that says why it was refused. */
+/** Executes an operator's request. @throws RequestError that says why it has failed. */
 export async function carryOut(
   request: FederationRequest,
   token: string,
@@ -45,6 +47,31 @@ export async function carryOut(
   const { refusal } = await replicator.propose(actionOf(request, context.rng));
   if (refusal === 'elected') await promoteByElection(request, token, operated);
   else if (refusal !== undefined) throw refused(refusal);
+  else if (action === 'remove') await confirmRemoval(datacenter, operated);
+}
+
+/**
+ * Waits until a primary has opened under a claim with the removal. An elected one does so only once
+ * a majority of the voters has accepted that claim, so that no election can lose the removal.
+ */
+async function confirmRemoval(
+  removed: string,
+  { context: { clock }, holder }: OperatedDatacenter,
+): Promise<void> {
+  const untilMs = clock.nowMs() + REMOVAL_WAIT_MS;
+  const isConfirmed = (): boolean => {
+    const { record, line } = roleOf(holder.state);
+    if (record === undefined || record.members.includes(removed)) return false;
+    return line.at(-1)?.cuts === record.cuts;
+  };
+  while (!isConfirmed()) {
+    if (clock.nowMs() >= untilMs) {
+      throw notDurable(
+        `no majority of the voting datacenters has confirmed the removal of ${removed}; see "datacenter list" for who does not answer`,
+      );
+    }
+    await pause(clock);
+  }
 }
 
 /** Returns why {@link carryOut} would refuse a request in the current state, or else an empty text. */
@@ -105,7 +132,7 @@ async function promoteByElection(
     if (!hasElections(role.record)) throw refused('other-claim');
     if (isOpen(role, config.datacenter) && replicator.hasLease()) return;
     if (await askForSwitch(token, operated)) hasMajority = true;
-    await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + LOOK_INTERVAL_MS, resolve));
+    await pause(clock);
   }
   if (hasMajority || replicator.status().election?.leader !== undefined) {
     throw new RequestError(
@@ -142,6 +169,10 @@ async function askForSwitch(
     if (isFinal) throw error;
     return false;
   }
+}
+
+function pause(clock: AgentContext['clock']): Promise<void> {
+  return new Promise((resolve) => void clock.schedule(clock.nowMs() + LOOK_INTERVAL_MS, resolve));
 }
 
 function refused(refusal: RoleRefusal): RequestError {
