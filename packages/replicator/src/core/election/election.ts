@@ -231,11 +231,13 @@ export class Election {
     const { record, voter } = state;
     if (record === undefined) return;
     if (!hasElections(record)) {
-      if (announced.offer !== 'voter' || !isOpen(state, datacenter)) return;
+      if (announced.offer === undefined || !isOpen(state, datacenter)) return;
       const isFollowing = (name: string): boolean =>
         this.#durability.heldBy({ datacenter: name }) !== undefined;
-      const isEnough = this.offering(nowMs).filter(isFollowing).length >= VOTERS_MIN;
-      if (isEnough) this.#propose({ type: 'start-elections' });
+      const ready = this.offering(nowMs).filter(isFollowing);
+      // A witness is the primary only at an operator's word. It hands the role on once it can.
+      const hasElectable = ready.some((name) => !this.#candidates.isWitness(name));
+      if (ready.length >= VOTERS_MIN && hasElectable) this.#propose({ type: 'start-elections' });
     } else if (voter === undefined) {
       if (announced.offer !== undefined) this.#propose({ type: 'join-group' });
     } else if (this.#group !== undefined) this.#lead(this.#group.member, record, nowMs);
