@@ -41,7 +41,7 @@ class Stage {
       await (at === 0 ? replicator.found() : replicator.join('dc1'));
     }
     const voters = () => this.site('dc1').replicator.status().election?.voters ?? [];
-    const voterCount = parts.filter((part) => part !== 'non-voter').length;
+    const voterCount = parts.filter((part) => part === 'voter' || part === 'witness').length;
     await this.until(() => voters().length === voterCount);
     await this.sleep(2000);
   }
@@ -167,6 +167,21 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
   'a datacenter is removed while it promotes itself': (stage) => promoteBesideRemoval(stage, 'dc2'),
   'a promoted datacenter misses the removal of another': (stage) =>
     promoteBesideRemoval(stage, 'dc4'),
+
+  /** dc5 compares claims only by their numbers and names, by which that of dc2 is the higher one. */
+  async 'an older release follows a promotion that has missed a removal'(stage) {
+    await stage.start(['voter', 'voter', 'voter', 'non-voter', 'unsupported']);
+    stage.allowOnly('dc1-dc3 dc1-dc4 dc3-dc4 dc2-dc5');
+    await removeAndPromote(stage, 'dc4');
+    await stage.sleep(1000);
+    stage.heal();
+    await stage.sleep(20_000);
+    const primary = stage.site('dc3').store.state.record?.primary;
+    return [
+      ...(await stage.verdict(await stage.writeDurably(primary), 'dc4')),
+      ...onePrimary(stage),
+    ];
+  },
 
   /** The promoted dc2 forms a new group, and only then hears of a removal by the former primary. */
   async 'a new group misses a removal'(stage) {

@@ -9,6 +9,7 @@ import {
   hasElections,
   isRemovalMissed,
   isUnelected,
+  withMissedRemoval,
 } from '../record.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleRefusal } from '../role-command.js';
@@ -131,6 +132,10 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   // The elected primary outbids an unelected claim, and takes over its secrets. It cannot do so if
   // the claim has removed this datacenter.
   if (isUnelected(heard, record) && (carriesSecrets || !isOverruled)) return false;
+  if (isOverruled && carriesSecrets && isBypassed(heard, record)) {
+    if (isPrimary(change.state, datacenter)) outbid(change, heard, record);
+    return false;
+  }
   // After a removal, a claim may arrive without the new secret. If it still lists this datacenter
   // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
   // heartbeat.
@@ -171,6 +176,22 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (isWhole && !hasElections(change.state.record)) openRun(change);
   else close(change, 'behind');
   return true;
+}
+
+/**
+ * Whether a claim is from the elections that a promotion without a majority has ended. Its primary
+ * may never have a majority again, so the promoted one stays, unless the claim has removed it.
+ */
+function isBypassed(heard: FederationRecord, own: FederationRecord): boolean {
+  return compareGroups(heard, own) < 0 && !heard.gone.includes(own.primary);
+}
+
+/** Takes over a missed removal under a claim that exceeds both, which every release then follows. */
+function outbid(change: RoleChange, heard: FederationRecord, own: FederationRecord): void {
+  const merged = withMissedRemoval(heard, own);
+  const { group, primary } = own;
+  change.update({ record: { ...merged, group, primary, epoch: merged.epoch + 1 } });
+  if (change.state.closed === undefined) openRun(change);
 }
 
 /** Takes over the news that elections were turned on or off. */
