@@ -160,6 +160,25 @@ describe('automatic failover', () => {
       await dc1.ok('PUT kv/global/a', 'x');
     }));
 
+  test('gives the votes within seconds, also if nobody writes', () =>
+    inFederation({ datacenters: ['dc1', 'dc2', 'dc3'] }, async (scenario) => {
+      const { federation, inSync } = scenario;
+      await federation.sleep(10_000);
+      // Each secondary then begins a pull that waits 20 s for the next write.
+      await inSync();
+      for (const { running } of federation.agents) {
+        const { config } = running ?? expect.fail();
+        const globalData = { ...config.globalData, automaticFailover: true };
+        await running?.reload({
+          ...config,
+          globalData,
+          settings: { ...config.settings, globalData },
+        });
+      }
+      await federation.sleep(8_000);
+      expect((await electedOf(scenario).status('dc1'))?.Election?.FailureTolerance).toBe(1);
+    }));
+
   test('stays off while only two datacenters offer a vote', () =>
     inFederation(
       {

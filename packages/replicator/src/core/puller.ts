@@ -123,10 +123,11 @@ export class Puller {
   /** Sends a request for changes if one is due. */
   go(nowMs: number): void {
     const { state } = this.#parts;
-    if (this.#pull !== undefined && this.#pull.revision !== state.revision) {
+    const open = this.#pull;
+    if (open && (open.revision !== state.revision || open.pull.voterId !== state.voter?.id)) {
       // Abandon the request: the state has changed since it was sent, so its answer would not fit
-      // any more.
-      this.#parts.forgetCall(this.#pull.callId);
+      // any more. Or it lacks this datacenter's new id, which gets no vote until a request names it.
+      this.#parts.forgetCall(open.callId);
       this.#pull = undefined;
       this.#nextAtMs = nowMs;
     }
