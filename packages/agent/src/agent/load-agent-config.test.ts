@@ -235,6 +235,10 @@ describe('configuration files that start Consul', () => {
     expect(await warningsOf('retry_join_wan = ["10.0.0.1"]')).toEqual([
       'retry_join_wan: has no effect here, because clients do not join other datacenters',
     ]);
+    expect(await warningsOf('global_data { durable_writes = true }')).toEqual([
+      'global_data.durable_writes: has no effect here, because only servers read it',
+    ]);
+    expect(await warningsOf('server = true global_data { witness = true }')).toEqual([]);
     expect(await warningsOf('server = true service { name = "consul" }')).toEqual([
       'service "consul": is left out, because servers register it themselves',
     ]);

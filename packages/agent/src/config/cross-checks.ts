@@ -27,6 +27,7 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkAcl(settings, findings);
   checkAudit(settings, findings);
   checkBackup(settings, findings);
+  checkFailover(settings, findings);
   checkLimits(settings, findings);
   checkDefinitions(settings, findings);
 }
@@ -190,6 +191,19 @@ function checkAcl({ acl }: AgentSettings, findings: Findings): void {
 function checkAudit({ audit }: AgentSettings, findings: Findings): void {
   for (const [name, { path = '' }] of Object.entries(audit.sinks)) {
     if (path === '') findings.problem('audit', `audit.sink.${name}.path`, 'must be given');
+  }
+}
+
+function checkFailover({ globalData, isServer }: AgentSettings, findings: Findings): void {
+  if (isServer) return;
+  const flags = {
+    automatic_failover: globalData.automaticFailover,
+    witness: globalData.witness,
+    durable_writes: globalData.durableWrites,
+  };
+  for (const [key, isOn] of Object.entries(flags)) {
+    const text = 'has no effect here, because only servers read it';
+    if (isOn === true) findings.warning('globalData', `global_data.${key}`, text);
   }
 }
 
