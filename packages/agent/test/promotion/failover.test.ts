@@ -179,6 +179,14 @@ describe('automatic failover', () => {
       expect((await electedOf(scenario).status('dc1'))?.Election?.FailureTolerance).toBe(1);
     }));
 
+  test('does not count a datacenter outside the federation as ready to vote', () =>
+    inFederation({ config: () => VOTER }, async (scenario) => {
+      const { status } = electedOf(scenario);
+      await scenario.dc1.ok('PUT operator/federation/remove?name=dc2&epoch=1');
+      await scenario.until(async () => (await status('dc2'))?.Role === 'none');
+      expect((await status('dc2'))?.Offering).toBeUndefined();
+    }));
+
   test('stays off while only two datacenters offer a vote', () =>
     inFederation(
       {

@@ -43,7 +43,8 @@ export class Candidates {
   offering(nowMs: number): readonly string[] {
     const { datacenter, announced } = this.#parts;
     const others = [...this.recent(nowMs)].flatMap(([name, { offer }]) => (offer ? [name] : []));
-    return [...others, ...(announced.offer ? [datacenter] : [])].sort();
+    const isOffering = announced.offer !== undefined && this.#isMember(datacenter);
+    return [...others, ...(isOffering ? [datacenter] : [])].sort();
   }
 
   /** Whether a datacenter's last heartbeat, however old, said that it is a witness. */
