@@ -149,9 +149,9 @@ export function isNamed(
   if (current === undefined) return false;
   const certificate = new X509Certificate(current);
   const names = certificate.subjectAltName?.split(', ') ?? [];
-  const ending = `.${config.datacenter}.${config.domain.replace(/\.$/, '')}`;
+  const place = `${config.datacenter}.${config.domain.replace(/\.$/, '')}`;
   return (
-    names.some((name) => name.endsWith(ending)) &&
+    ['server', 'client'].some((role) => names.includes(`DNS:${role}.${place}`)) &&
     configuredAddresses(config).every((ip) => certificate.checkIP(ip) !== undefined)
   );
 }

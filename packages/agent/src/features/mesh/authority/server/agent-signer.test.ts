@@ -46,6 +46,8 @@ test("a server's certificate contains every address at which callers reach it", 
 test("a server's certificate for another domain is replaced", async () => {
   const pem = await issueOwnCertificate(file, config, nowMs);
   expect(isNamed(pem, { ...config, domain: 'example.' })).toBe(false);
+  const nested = await issueOwnCertificate(file, { ...config, domain: 'dc1.consul.' }, nowMs);
+  expect(isNamed(nested, config)).toBe(false);
 });
 
 test('a client gets the addresses that it asks for, except those of other members', async () => {
