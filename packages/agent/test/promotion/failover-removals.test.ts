@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { hostAt } from '../support/agent-commands.js';
 import { type Elected, VOTER, WITNESS, withElections } from './elected-federation.js';
 
 const FOUR = { datacenters: ['dc1', 'dc2', 'dc3', 'dc4'], voters: ['dc1', 'dc2', 'dc3'] };
@@ -38,6 +39,15 @@ describe('the removal of a datacenter', () => {
         `PUT operator/federation/remove?dc=dc1&name=dc4&epoch=${epoch}`,
       );
       expect(answer.headers['x-konsul-error']).toBe('NOT_DURABLE');
+    }));
+
+  test('is not called refused by the command line once it has taken effect', () =>
+    withElections(threeVoters, async ({ crash, federation }) => {
+      crash('dc2', 'dc3');
+      const host = hostAt(federation.agent('dc1'));
+      const { code, stderr } = await host.run('datacenter', 'remove', '-yes', 'dc4');
+      expect(code).toBe(1);
+      expect(stderr).toMatch(/^Error: remove is not confirmed: .*has taken effect/);
     }));
 });
 

@@ -60,13 +60,15 @@ export function silentState(error: AgentError): 'refused' | 'unready' | 'unreach
 export type ChangeQuery = NonNullable<CallOptions<'PUT /v1/operator/federation/join'>['query']>;
 
 /** Changes the federation. @returns the new state of the datacenter that executed the change. */
-export function change(
+export async function change(
   client: CommandClient,
   action: api.FederationAction | 'compare',
   query: ChangeQuery = {},
 ): Promise<api.FederationStatus> {
   const call = client.call(`PUT /v1/operator/federation/${action}`, { query });
-  return attempt(`Error: ${action} was refused`, call);
+  const code = apiErrorOf(await call.catch((error: unknown) => error))?.code;
+  const mayHaveRun = code === 'NOT_DURABLE' || code === 'UNKNOWN_OUTCOME';
+  return await attempt(`Error: ${action} ${mayHaveRun ? 'is not confirmed' : 'was refused'}`, call);
 }
 
 /**
