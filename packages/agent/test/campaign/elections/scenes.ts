@@ -24,7 +24,7 @@ class Stage {
   readonly #sites = new Map<string, { store: MemoryStore; replicator: Replicator }>();
   readonly #blocked = new Set<string>();
 
-  async start(parts: readonly ElectionPart[]): Promise<void> {
+  async start(parts: readonly ElectionPart[], outsider?: string): Promise<void> {
     const names = parts.map((_, at) => `dc${at + 1}`);
     for (const [at, datacenter] of names.entries()) {
       this.parts.set(datacenter, parts[at] as ElectionPart);
@@ -38,7 +38,7 @@ class Stage {
         },
       });
       this.#sites.set(datacenter, { store, replicator });
-      await (at === 0 ? replicator.found() : replicator.join('dc1'));
+      if (datacenter !== outsider) await (at === 0 ? replicator.found() : replicator.join('dc1'));
     }
     const voters = () => this.site('dc1').replicator.status().election?.voters ?? [];
     const voterCount = parts.filter((part) => part === 'voter' || part === 'witness').length;
@@ -181,6 +181,20 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
       ...(await stage.verdict(await stage.writeDurably(primary), 'dc4')),
       ...onePrimary(stage),
     ];
+  },
+
+  /** The claim of the former primary neither lists dc5 nor has removed it. */
+  async 'a datacenter joins a promotion that has missed a removal'(stage) {
+    await stage.start(['voter', 'voter', 'voter', 'non-voter', 'non-voter'], 'dc5');
+    stage.allowOnly('dc1-dc3 dc1-dc4 dc3-dc4 dc2-dc5');
+    await removeAndPromote(stage, 'dc4');
+    await stage.site('dc5').replicator.join('dc2');
+    await stage.writeDurably('dc2');
+    stage.heal();
+    await stage.sleep(20_000);
+    if (stage.site('dc5').store.state.record === undefined) throw new Error('dc5 has left');
+    if (stage.site('dc4').store.state.record !== undefined) throw new Error('dc4 is not removed');
+    return onePrimary(stage);
   },
 
   /** The promoted dc2 forms a new group, and only then hears of a removal by the former primary. */

@@ -140,6 +140,11 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
   // heartbeat.
   if (!carriesSecrets && heard.members.includes(datacenter)) return false;
+  // The sender does not know a datacenter that has joined the promoted primary. That primary takes
+  // the removal over, and then brings the secret.
+  const isTakenOver =
+    isOverruled && isBypassed(heard, record) && heard.members.includes(record.primary);
+  if (isTakenOver && !heard.gone.includes(datacenter)) return false;
   // Check whether this datacenter has already left because of the removal in this claim. Each
   // removal raises `cuts`, so a claim whose `cuts` is not above that of our last removal contains
   // no new one. In that case we left, and then rejoined through a primary that informed no other
