@@ -24,7 +24,7 @@ class Stage {
   readonly #sites = new Map<string, { store: MemoryStore; replicator: Replicator }>();
   readonly #blocked = new Set<string>();
 
-  async start(parts: readonly ElectionPart[]): Promise<void> {
+  async start(parts: readonly ElectionPart[], outsider?: string): Promise<void> {
     const names = parts.map((_, at) => `dc${at + 1}`);
     for (const [at, datacenter] of names.entries()) {
       this.parts.set(datacenter, parts[at] as ElectionPart);
@@ -38,10 +38,10 @@ class Stage {
         },
       });
       this.#sites.set(datacenter, { store, replicator });
-      await (at === 0 ? replicator.found() : replicator.join('dc1'));
+      if (datacenter !== outsider) await (at === 0 ? replicator.found() : replicator.join('dc1'));
     }
     const voters = () => this.site('dc1').replicator.status().election?.voters ?? [];
-    const voterCount = parts.filter((part) => part !== 'non-voter').length;
+    const voterCount = parts.filter((part) => part === 'voter' || part === 'witness').length;
     await this.until(() => voters().length === voterCount);
     await this.sleep(2000);
   }
@@ -167,6 +167,35 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
   'a datacenter is removed while it promotes itself': (stage) => promoteBesideRemoval(stage, 'dc2'),
   'a promoted datacenter misses the removal of another': (stage) =>
     promoteBesideRemoval(stage, 'dc4'),
+
+  /** dc5 compares claims only by their numbers and names, by which that of dc2 is the higher one. */
+  async 'an older release follows a promotion that has missed a removal'(stage) {
+    await stage.start(['voter', 'voter', 'voter', 'non-voter', 'unsupported']);
+    stage.allowOnly('dc1-dc3 dc1-dc4 dc3-dc4 dc2-dc5');
+    await removeAndPromote(stage, 'dc4');
+    await stage.sleep(1000);
+    stage.heal();
+    await stage.sleep(20_000);
+    const primary = stage.site('dc3').store.state.record?.primary;
+    return [
+      ...(await stage.verdict(await stage.writeDurably(primary), 'dc4')),
+      ...onePrimary(stage),
+    ];
+  },
+
+  /** The claim of the former primary neither lists dc5 nor has removed it. */
+  async 'a datacenter joins a promotion that has missed a removal'(stage) {
+    await stage.start(['voter', 'voter', 'voter', 'non-voter', 'non-voter'], 'dc5');
+    stage.allowOnly('dc1-dc3 dc1-dc4 dc3-dc4 dc2-dc5');
+    await removeAndPromote(stage, 'dc4');
+    await stage.site('dc5').replicator.join('dc2');
+    await stage.writeDurably('dc2');
+    stage.heal();
+    await stage.sleep(20_000);
+    if (stage.site('dc5').store.state.record === undefined) throw new Error('dc5 has left');
+    if (stage.site('dc4').store.state.record !== undefined) throw new Error('dc4 is not removed');
+    return onePrimary(stage);
+  },
 
   /** The promoted dc2 forms a new group, and only then hears of a removal by the former primary. */
   async 'a new group misses a removal'(stage) {

@@ -9,6 +9,7 @@ import {
   hasElections,
   isRemovalMissed,
   isUnelected,
+  withMissedRemoval,
 } from '../record.js';
 import type { RoleChange } from '../role-change.js';
 import type { RoleRefusal } from '../role-command.js';
@@ -131,10 +132,19 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   // The elected primary outbids an unelected claim, and takes over its secrets. It cannot do so if
   // the claim has removed this datacenter.
   if (isUnelected(heard, record) && (carriesSecrets || !isOverruled)) return false;
+  if (isOverruled && carriesSecrets && isBypassed(heard, record)) {
+    if (isPrimary(change.state, datacenter)) outbid(change, heard, record);
+    return false;
+  }
   // After a removal, a claim may arrive without the new secret. If it still lists this datacenter
   // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
   // heartbeat.
   if (!carriesSecrets && heard.members.includes(datacenter)) return false;
+  // The sender does not know a datacenter that has joined the promoted primary. That primary takes
+  // the removal over, and then brings the secret.
+  const isTakenOver =
+    isOverruled && isBypassed(heard, record) && heard.members.includes(record.primary);
+  if (isTakenOver && !heard.gone.includes(datacenter)) return false;
   // Check whether this datacenter has already left because of the removal in this claim. Each
   // removal raises `cuts`, so a claim whose `cuts` is not above that of our last removal contains
   // no new one. In that case we left, and then rejoined through a primary that informed no other
@@ -171,6 +181,22 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (isWhole && !hasElections(change.state.record)) openRun(change);
   else close(change, 'behind');
   return true;
+}
+
+/**
+ * Whether a claim is from the elections that a promotion without a majority has ended. Its primary
+ * may never have a majority again, so the promoted one stays, unless the claim has removed it.
+ */
+function isBypassed(heard: FederationRecord, own: FederationRecord): boolean {
+  return compareGroups(heard, own) < 0 && !heard.gone.includes(own.primary);
+}
+
+/** Takes over a missed removal under a claim that exceeds both, which every release then follows. */
+function outbid(change: RoleChange, heard: FederationRecord, own: FederationRecord): void {
+  const merged = withMissedRemoval(heard, own);
+  const { group, primary } = own;
+  change.update({ record: { ...merged, group, primary, epoch: merged.epoch + 1 } });
+  if (change.state.closed === undefined) openRun(change);
 }
 
 /** Takes over the news that elections were turned on or off. */
