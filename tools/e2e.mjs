@@ -26,7 +26,7 @@ const TESTS = [
   ],
   ['production', 4, 'every route, command and runbook in a secured federation with much data'],
   ['authorities', 2, 'certificates of every kind of authority'],
-  ['churn', 10, 'a million instances come and go, while the heap of each agent must level off'],
+  ['churn', 13, 'a million instances come and go, while the heap of each agent must level off'],
   ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
   ['demo', 2, '`konsul demo` with each network model'],
   ['election', 6, 'three copies of a service elect a leader, while all are killed and paused'],
