@@ -216,7 +216,7 @@ export class Forwarder {
         this.#send(call, { datacenter, useTls, ...endpoint }, attempt),
       judge: outcomeOf,
       canTake,
-      signal: call.signal,
+      cancellation: call.signal,
       clock,
     });
   }

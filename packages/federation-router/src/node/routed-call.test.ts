@@ -1,4 +1,4 @@
-import { seededRng } from '@konsul/runtime';
+import { Cancellation, seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import {
@@ -8,6 +8,7 @@ import {
   createFederationRouter,
   type FederationRouter,
   isRouterError,
+  type RoutedCallOptions,
 } from '../index.js';
 
 /** The behaviour of a server towards calls and pings. */
@@ -65,7 +66,10 @@ class Datacenter {
    * Calls dc2 through the router.
    * @returns the answer or the failure, and the virtual time that it took.
    */
-  async call(isRepeatable: boolean): Promise<{ outcome: unknown; tookMs: number }> {
+  async call(
+    isRepeatable: boolean,
+    ending: Pick<RoutedCallOptions<string>, 'signal' | 'cancellation'> = {},
+  ): Promise<{ outcome: unknown; tookMs: number }> {
     const startedAtMs = this.clock.nowMs();
     let outcome: unknown;
     let isDone = false;
@@ -77,6 +81,7 @@ class Datacenter {
       judge: (error) => (error instanceof Failure ? error.outcome : 'answered'),
       canTake: this.canTake,
       clock: this.clock,
+      ...ending,
     }).then(
       (answer) => {
         outcome = answer;
@@ -120,6 +125,15 @@ describe('a call to a datacenter', () => {
   test('that is refused goes to another server at once, even a write', async () => {
     const datacenter = new Datacenter('refuses', 'answers');
     expect(await datacenter.call(false)).toEqual({ outcome: 's2', tookMs: 0 });
+  });
+
+  test.each(['signal', 'cancellation'] as const)('ends when its %s is aborted', async (option) => {
+    const datacenter = new Datacenter('is silent');
+    const cancellation = new Cancellation();
+    datacenter.clock.schedule(datacenter.clock.nowMs() + 200, () => cancellation.abort());
+    const ending = option === 'signal' ? { signal: cancellation.abortSignal } : { cancellation };
+    const ended = await datacenter.call(false, ending);
+    expect(ended).toEqual({ outcome: new Error('given up'), tookMs: 200 });
   });
 
   test('that may have run goes to another server only if it is repeatable', async () => {

@@ -35,7 +35,9 @@ export interface RoutedCallOptions<Answer> {
   /** Whether a server can take this call. Default: every server can. */
   readonly canTake?: ((server: RouterServer) => boolean) | undefined;
   /** Abort it to give up the call. */
-  readonly signal?: CancelSignal | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
+  readonly cancellation?: CancelSignal | undefined;
   readonly clock: Clock;
 }
 
@@ -83,6 +85,7 @@ interface OpenAttempt {
 class RoutedCall<Answer> {
   readonly #options: RoutedCallOptions<Answer>;
   readonly #settle: Settle<Answer>;
+  readonly #signal: CancelSignal | undefined;
   readonly #open = new Set<OpenAttempt>();
   readonly #tried = new Set<string>();
   readonly #onAbort = (): void => {
@@ -94,12 +97,13 @@ class RoutedCall<Answer> {
   constructor(options: RoutedCallOptions<Answer>, settle: Settle<Answer>) {
     this.#options = options;
     this.#settle = settle;
+    this.#signal = options.signal ?? options.cancellation;
   }
 
   start(): void {
-    this.#options.signal?.addEventListener('abort', this.#onAbort, { once: true });
+    this.#signal?.addEventListener('abort', this.#onAbort, { once: true });
     this.#tryNext();
-    if (this.#options.signal?.aborted === true) this.#onAbort();
+    if (this.#signal?.aborted === true) this.#onAbort();
   }
 
   /**
@@ -217,7 +221,7 @@ class RoutedCall<Answer> {
   #end(settle: () => void): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
-    this.#options.signal?.removeEventListener('abort', this.#onAbort);
+    this.#signal?.removeEventListener('abort', this.#onAbort);
     for (const attempt of this.#open) {
       this.#close(attempt);
       attempt.cancellation.abort();
