@@ -66,6 +66,7 @@ autopilot { redundancy_zone_tag = "zone" }
 {{- end }}
 {{- $count := regexFind `(?m)^bootstrap_expect *= *\d+` $settings | regexFind `\d+` | atoi -}}
 {{- if le (mul 2 $values.servers.replicas) (int64 $count) }}
-{{- fail (printf "servers.replicas is %d, which is no majority of the %d servers, so they would have no leader; %s, or remove one server at a time" (int $values.servers.replicas) $count $advice) }}
+{{- $steps := ternary ", or remove one server at a time, down to two" "" (gt $count 2) }}
+{{- fail (printf "servers.replicas is %d, which is no majority of the %d servers, so they would have no leader; %s%s" (int $values.servers.replicas) $count $advice $steps) }}
 {{- end }}
 {{- end }}
