@@ -21,8 +21,11 @@ const GONE_COUNT_MAX = 10_000;
 export class SummaryLog {
   /** The newest entry of each service. */
   readonly #entries = new Map<string, SummaryEntry>();
-  /** The entries in the order of their changes. At most half of them are replaced or forgotten. */
-  #changes: SummaryEntry[] = [];
+  /**
+   * The positions of the changes, in order. At most half of them are outdated. They have no bodies,
+   * or one busy service could hold as many former summaries as there are services.
+   */
+  #changes: Position[] = [];
   /** This log has no record of services that were removed at or before this index. */
   #floor: number;
   #goneCount = 0;
@@ -46,10 +49,10 @@ export class SummaryLog {
     if (known !== undefined && known.body.length === 0) this.#goneCount -= 1;
     if (isGone) this.#goneCount += 1;
     this.#entries.set(key, entry);
-    this.#changes.push(entry);
+    this.#changes.push({ index, key });
     if (this.#goneCount > GONE_COUNT_MAX) this.#forgetGone(index);
     if (this.#changes.length > 2 * this.#entries.size) {
-      this.#changes = this.#changes.filter((one) => this.#entries.get(one.key) === one);
+      this.#changes = this.#changes.filter((one) => this.#entryAt(one) !== undefined);
     }
   }
 
@@ -71,8 +74,8 @@ export class SummaryLog {
     const entries: SummaryEntry[] = [];
     let byteCount = 0;
     for (let at = this.#firstBehind(after); at < this.#changes.length; at += 1) {
-      const entry = this.#changes[at] as SummaryEntry;
-      if (this.#entries.get(entry.key) !== entry || (isFirst && entry.body.length === 0)) continue;
+      const entry = this.#entryAt(this.#changes[at] as Position);
+      if (entry === undefined || (isFirst && entry.body.length === 0)) continue;
       if (!isShown(entry.key)) continue;
       const last = entries.at(-1);
       byteCount += entry.key.length + entry.body.length + ENTRY_BYTES;
@@ -90,11 +93,17 @@ export class SummaryLog {
     return { isFirst, isLast: true, upTo: end, entries };
   }
 
+  /** Undefined if the service has changed again, or was forgotten. */
+  #entryAt({ index, key }: Position): SummaryEntry | undefined {
+    const entry = this.#entries.get(key);
+    return entry?.index === index ? entry : undefined;
+  }
+
   #firstBehind(place: Position): number {
     let low = 0;
     for (let high = this.#changes.length; low < high; ) {
       const middle = (low + high) >> 1;
-      if (isBehind(this.#changes[middle] as SummaryEntry, place)) high = middle;
+      if (isBehind(this.#changes[middle] as Position, place)) high = middle;
       else low = middle + 1;
     }
     return low;
