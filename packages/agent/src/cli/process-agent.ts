@@ -9,6 +9,7 @@ import { openLogFile } from '../telemetry/log-file.js';
 import type { RunningAgent } from './command.js';
 import { planHeap } from './heap/heap-plan.js';
 import { applyHeapPlan } from './heap/heap-policy.js';
+import { heapLimitBytes } from './heap/v8-heap.js';
 
 /** Starts the agent of this process. It logs to standard output and to the configured places. */
 export async function startProcessAgent(
@@ -33,6 +34,7 @@ export async function startProcessAgent(
     isServer: config.isServer,
     env: process.env,
     execArgv: process.execArgv,
+    heapLimitBytes: heapLimitBytes(),
   });
   if (plan.warning !== undefined) logger.warn(plan.warning);
   const reportPhase = createServiceManager({ env: process.env, logger });

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { MIB } from './heap-decisions.js';
 import { type HeapOwner, type HeapPlan, planHeap } from './heap-plan.js';
 
-const WHOLE = { semiSpaceBytes: 16 * 1024 * 1024, growingPercent: 100, isTrimmed: true };
+const WHOLE = { semiSpaceBytes: 16 * MIB, growingPercent: 100, isTrimmed: true };
 
 function plan(owner: Partial<HeapOwner>): HeapPlan {
-  return planHeap({ isServer: false, env: {}, execArgv: [], ...owner });
+  return planHeap({ isServer: false, env: {}, execArgv: [], heapLimitBytes: 4144 * MIB, ...owner });
 }
 
 test('a client agent gets the whole policy, and a server none', () => {
@@ -41,14 +42,25 @@ test("the operator's growth of the old generation wins", () => {
   expect(plan({ execArgv })).toEqual({ ...WHOLE, growingPercent: undefined });
 });
 
-test.each(['--no-memory-reducer', '--noincremental-marking', '--optimize_for_size'])(
-  '%s turns trimming off',
-  (flag) => {
-    expect(plan({ execArgv: [flag] })).toEqual({ ...WHOLE, isTrimmed: false });
-  },
-);
+test.each([
+  { limit: 304, growingPercent: undefined },
+  { limit: 2048, growingPercent: undefined },
+  { limit: 2096, growingPercent: 100 },
+])('a heap of at most $limit MiB grows no faster than V8 alone allows', (row) => {
+  const { growingPercent } = row;
+  expect(plan({ heapLimitBytes: row.limit * MIB })).toEqual({ ...WHOLE, growingPercent });
+});
+
+test('--optimize-for-size keeps its own slow growth, and turns trimming off', () => {
+  const expected = { ...WHOLE, growingPercent: undefined, isTrimmed: false };
+  expect(plan({ execArgv: ['--optimize_for_size'] })).toEqual(expected);
+});
+
+test.each(['--no-memory-reducer', '--noincremental-marking'])('%s turns trimming off', (flag) => {
+  expect(plan({ execArgv: [flag] })).toEqual({ ...WHOLE, isTrimmed: false });
+});
 
 test('other flags change nothing', () => {
-  const env = { NODE_OPTIONS: '--max-old-space-size=512 --require=/opt/semi-space.cjs' };
+  const env = { NODE_OPTIONS: '--max-old-space-size=4096 --require=/opt/semi-space.cjs' };
   expect(plan({ env })).toEqual(WHOLE);
 });

@@ -10,6 +10,13 @@ const SEMI_SPACE_BYTES = 16 * MIB;
  * and the C library keeps much of that memory after a trim.
  */
 const GROWING_PERCENT = 100;
+/**
+ * Up to this limit of the heap, V8 itself allows at most 100 %, and 30 % under a small limit. The
+ * flag replaces V8's choice, so there it would make the agent larger.
+ */
+const TIGHT_LIMIT_BYTES = 2048 * MIB;
+/** Parts of the names of V8's flags that decide how far the old generation grows. */
+const GROWTH_FLAGS = ['heap-growing', 'optimize-for-size'];
 /** Parts of the names of V8's flags that a trim would overwrite or contradict. */
 const TRIM_FLAGS = ['incremental-marking', 'optimize-for-size', 'memory-reducer'];
 
@@ -36,6 +43,8 @@ export interface HeapOwner {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Node's own flags on the command line. */
   readonly execArgv: readonly string[];
+  /** V8 derives it from `--max-old-space-size`, or from the memory of the machine or container. */
+  readonly heapLimitBytes: number;
 }
 
 /**
@@ -43,14 +52,15 @@ export interface HeapOwner {
  * flag about the same matter. A server gets none: a limit would cost it CPU time, and a forced pause
  * would delay Raft.
  */
-export function planHeap({ isServer, env, execArgv }: HeapOwner): HeapPlan {
+export function planHeap({ isServer, env, execArgv, heapLimitBytes }: HeapOwner): HeapPlan {
   const setting = env[SWITCH]?.trim() || 'on';
   if (isServer || /^(off|false|0)$/i.test(setting)) return NO_PLAN;
   const given = [...execArgv, env['NODE_OPTIONS'] ?? ''].join(' ').replaceAll('_', '-');
   const isGiven = (name: string): boolean => new RegExp(`(^|[\\s"])--[\\w-]*${name}`).test(given);
+  const isGrowthDecided = heapLimitBytes <= TIGHT_LIMIT_BYTES || GROWTH_FLAGS.some(isGiven);
   const plan = {
     semiSpaceBytes: isGiven('semi-space') ? undefined : SEMI_SPACE_BYTES,
-    growingPercent: isGiven('heap-growing') ? undefined : GROWING_PERCENT,
+    growingPercent: isGrowthDecided ? undefined : GROWING_PERCENT,
     isTrimmed: !TRIM_FLAGS.some(isGiven),
   };
   if (/^(on|true|1)$/i.test(setting)) return plan;

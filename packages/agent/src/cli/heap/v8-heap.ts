@@ -22,6 +22,11 @@ export function heapBytes(): number {
   return getHeapStatistics().total_physical_size;
 }
 
+/** The size at which the process runs out of heap. */
+export function heapLimitBytes(): number {
+  return getHeapStatistics().heap_size_limit;
+}
+
 /** V8 reads `--max-semi-space-size` only at its start, but this factor at each growth. */
 export function setYoungGrowth(isAllowed: boolean): void {
   setFlagsFromString(`--semi-space-growth-factor=${isAllowed ? 2 : 1}`);
