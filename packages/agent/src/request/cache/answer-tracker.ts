@@ -9,7 +9,7 @@ import type { ReadWatch } from './watched-read.js';
 
 /** A subscriber's session ends when its agent has sent nothing for this long. */
 const IDLE_MS = 120_000;
-/** Maximum number of answers that one server tracks for all agents. Each takes about 2 KB. */
+/** Maximum number of answers that one server tracks for all agents. Each takes 2 to 3 KB. */
 const TRACKED_COUNT_MAX = 65_536;
 /**
  * Maximum number of tracked answers in one session, so that one agent cannot use up the server's
