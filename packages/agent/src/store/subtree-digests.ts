@@ -27,7 +27,9 @@ export class SubtreeDigests<Value, Digest extends object> {
     const stack = [tree.root];
     for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
       if (node.entryCount <= DIGEST_COUNT_MAX) {
-        yield this.#digests.get(node) ?? (yield* this.#digest(node));
+        const digest = this.#digests.get(node);
+        // The CommonJS build turns the right side of `??` into a function, which cannot yield.
+        yield digest === undefined ? yield* this.#digest(node) : digest;
         continue;
       }
       if (node.entry !== undefined) yield this.#condense([node.entry.value]);
