@@ -68,7 +68,11 @@ test('the check names peers, namespaces and auth methods, and passes plain data'
 });
 
 test('the comparison names each missing or changed object, and refuses to compare a program with itself', () =>
-  inFederation({ datacenters: ['dc1'] }, async ({ federation, dc1 }) => {
+  inFederation({ datacenters: ['dc1'] }, async ({ federation, dc1, until }) => {
+    // The counts include the server's own three checks. Virtual time runs on while the snapshot is
+    // unpacked, so they must all exist before that.
+    await federation.sleep(60_000);
+    await until(async () => (await dc1.ok<unknown[]>('GET health/state/any')).length === 3);
     const files = { 'c.snap': readFileSync(SNAPSHOT) };
     const run = (line: string, isConsul: boolean = false): ReturnType<FakeHost['run']> => {
       const host = hostAt(federation.agent('dc1'), federation.world.clock.wallMs());
@@ -83,7 +87,7 @@ test('the comparison names each missing or changed object, and refuses to compar
     expect((await run('migrate verify c.json', true)).stderr).toContain('this is Consul');
     const live = await run('migrate verify -http-addr=konsul -consul-addr=consul', true);
     expect([live.code, live.stdout]).toEqual([0, (await run('migrate verify c.json')).stdout]);
-    expect(live.stdout).toMatch(/node: 5 of 5 equal\nservice: 6 of 6 equal\ncheck: 11 of 11 equal/);
+    expect(live.stdout).toMatch(/node: 5 of 5 equal\nservice: 6 of 6 equal\ncheck: 12 of 12 equal/);
     expect(live.stdout).toMatch(/\nAll \d+ objects of Consul are equal here\.\n$/);
 
     await dc1.ok('PUT kv/app/flags?flags=18446744073709551614', 'x');
