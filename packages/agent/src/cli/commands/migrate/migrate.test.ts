@@ -69,10 +69,6 @@ test('the check names peers, namespaces and auth methods, and passes plain data'
 
 test('the comparison names each missing or changed object, and refuses to compare a program with itself', () =>
   inFederation({ datacenters: ['dc1'] }, async ({ federation, dc1, until }) => {
-    // The counts include the server's own three checks. Virtual time runs on while the snapshot is
-    // unpacked, so they must all exist before that.
-    await federation.sleep(60_000);
-    await until(async () => (await dc1.ok<unknown[]>('GET health/state/any')).length === 3);
     const files = { 'c.snap': readFileSync(SNAPSHOT) };
     const run = (line: string, isConsul: boolean = false): ReturnType<FakeHost['run']> => {
       const host = hostAt(federation.agent('dc1'), federation.world.clock.wallMs());
@@ -81,6 +77,8 @@ test('the comparison names each missing or changed object, and refuses to compar
       return answering(host, isConsul ? { '/v1/agent/self': self() } : {}).run(...line.split(' '));
     };
     await run('snapshot import c.snap');
+    // The server adds checks of its own for global data and the imported authority, a while later.
+    await until(async () => (await dc1.ok<unknown[]>('GET health/state/any')).length === 12);
     expect((await run('migrate record c.json')).stderr).toContain('this is Konsul');
     expect(await run('migrate record c.json', true)).toMatchObject({ code: 0, stderr: '' });
     expect(JSON.stringify(files)).not.toContain('00000000c0de');
