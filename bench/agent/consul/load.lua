@@ -1,5 +1,5 @@
 -- The requests of the bench `consul`, and the check of each response, for wrk; see wrk-load.mjs.
-local method, path, body, first, choices, asks, mark, markCount
+local method, path, body, first, choices, asks, mark, markCount, hasNew
 local sent = 0
 -- Globals, because `done` runs in another Lua state and reads them through the thread.
 right, wrong, example = 0, 0, ""
@@ -10,16 +10,27 @@ local REPEAT_DISTANCE = 200
 function init(args)
   method, path, body, mark = args[1], args[2], args[3], args[4]
   markCount, first, choices, asks = tonumber(args[5]), tonumber(args[6]), tonumber(args[7]), tonumber(args[8])
+  hasNew = (path .. body):find("{new}", 1, true) ~= nil
 end
 
 local function filled(template, number)
   return (template:gsub("{(%a+)}", { new = first + number, choice = number % choices }))
 end
 
+local function formatted(number)
+  return wrk.format(method, filled(path, number), {}, body ~= "" and filled(body, number) or nil)
+end
+
+-- Requests without `{new}` repeat. They are built once, so that wrk keeps up with cached answers.
+local built = {}
+
 function request()
   local number = math.floor(sent / asks) + (asks - 1 - sent % asks) * REPEAT_DISTANCE
   sent = sent + 1
-  return wrk.format(method, filled(path, number), {}, body ~= "" and filled(body, number) or nil)
+  if hasNew then return formatted(number) end
+  local choice = number % choices
+  built[choice] = built[choice] or formatted(choice)
+  return built[choice]
 end
 
 local function countOfMarks(text)
