@@ -10,8 +10,9 @@ export interface ChangeEntry {
 }
 
 interface RunChanges {
-  entries: ChangeEntry[];
-  isSorted: boolean;
+  sorted: ChangeEntry[];
+  /** The entries since the last read, in any order. */
+  added: ChangeEntry[];
 }
 
 const STALE_COUNT_MIN = 1_024;
@@ -40,12 +41,8 @@ export class ChangeOrder {
   add(key: string, { run, index }: Version): void {
     const entry: ChangeEntry = { key, index, run };
     const changes = this.#runs.get(run);
-    if (changes === undefined) this.#runs.set(run, { entries: [entry], isSorted: true });
-    else {
-      const last = changes.entries.at(-1);
-      if (last !== undefined && compareEntries(last, entry) > 0) changes.isSorted = false;
-      changes.entries.push(entry);
-    }
+    if (changes === undefined) this.#runs.set(run, { sorted: [], added: [entry] });
+    else changes.added.push(entry);
     this.#addedCount += 1;
     if (this.#addedCount > this.#keptCount + STALE_COUNT_MIN) this.#compact();
   }
@@ -80,9 +77,9 @@ export class ChangeOrder {
    */
   outside(history: RunHistory, countMax: number): readonly string[] {
     const keys = new Set<string>();
-    for (const [run, { entries }] of this.#runs) {
+    for (const [run, { sorted, added }] of this.#runs) {
       if (placeOf(history, run) >= 0) continue;
-      for (const entry of entries) {
+      for (const entry of sorted.concat(added)) {
         if (keys.size >= countMax) return [...keys];
         if (this.#isCurrent(entry.key, entry)) keys.add(entry.key);
       }
@@ -90,14 +87,20 @@ export class ChangeOrder {
     return [...keys];
   }
 
+  /**
+   * New changes belong at or near the end, but those of one log entry come in any order of keys. So
+   * only the end is sorted again, and a read costs no more with many keys than with few.
+   */
   #sorted(run: RunId): readonly ChangeEntry[] {
     const changes = this.#runs.get(run);
     if (changes === undefined) return [];
-    if (!changes.isSorted) {
-      changes.entries.sort(compareEntries);
-      changes.isSorted = true;
-    }
-    return changes.entries;
+    const { sorted, added } = changes;
+    const [first] = added.sort(compareEntries);
+    if (first === undefined) return sorted;
+    const end = sorted.splice(firstAfter(sorted, first)).concat(added);
+    for (const entry of end.sort(compareEntries)) sorted.push(entry);
+    changes.added = [];
+    return sorted;
   }
 
   /**
@@ -105,11 +108,14 @@ export class ChangeOrder {
    * after the last compaction.
    */
   #compact(): void {
+    const isCurrent = (entry: ChangeEntry): boolean => this.#isCurrent(entry.key, entry);
     let count = 0;
     for (const [run, changes] of this.#runs) {
-      changes.entries = changes.entries.filter((entry) => this.#isCurrent(entry.key, entry));
-      count += changes.entries.length;
-      if (changes.entries.length === 0) this.#runs.delete(run);
+      changes.sorted = changes.sorted.filter(isCurrent);
+      changes.added = changes.added.filter(isCurrent);
+      const keptCount = changes.sorted.length + changes.added.length;
+      count += keptCount;
+      if (keptCount === 0) this.#runs.delete(run);
     }
     this.#addedCount = count;
     this.#keptCount = 2 * count;

@@ -1,5 +1,5 @@
 import { fc, test } from '@fast-check/vitest';
-import { describe, expect } from 'vitest';
+import { describe, expect, vi } from 'vitest';
 import { compareTexts } from './claim.js';
 import { BUCKET_COUNT, bucketOf } from './digest.js';
 import { compareVersions, type RunHistory } from './history.js';
@@ -29,14 +29,15 @@ const change = fc.oneof(
   fc.constantFrom('a', 'b', 'c').map((key) => ({ key, put: undefined })),
 );
 
-/** Applies changes to an index and to a plain map. */
+/** Applies changes to an index and to a plain map. The index is read after every third change. */
 function play(changes: readonly { readonly key: string; readonly put: Item | undefined }[]): {
   readonly index: ItemIndex;
   readonly items: ReadonlyMap<string, Item>;
 } {
   const index = new ItemIndex();
   const items = new Map<string, Item>();
-  for (const { key, put } of changes) {
+  for (const [at, { key, put }] of changes.entries()) {
+    if (at % 3 === 2) Array.from(index.changesAfter(history, { run: 'aa', index: 0 }));
     index.refresh(key, put);
     if (put === undefined) items.delete(key);
     else items.set(key, put);
@@ -84,6 +85,25 @@ describe('the index of items', () => {
       );
     },
   );
+
+  test('sorts only the newest changes for a read, however many keys there are', () => {
+    const index = new ItemIndex();
+    const write = (key: string, at: number): void =>
+      index.refresh(key, { key, kind: 0, version: { run: 'aa', index: at }, value: undefined });
+    const keysAfter = (at: number): string[] =>
+      Array.from(index.changesAfter(history, { run: 'aa', index: at }), ({ key }) => key);
+    for (let at = 0; at < 1_000; at += 1) write(`old/${at}`, 1);
+    write('b', 2);
+    expect(keysAfter(1)).toEqual(['b']);
+    write('c', 2);
+    write('a', 2);
+    const sort = vi.spyOn(Array.prototype, 'sort');
+    const keys = keysAfter(1);
+    const sortedCount = sort.mock.contexts.flat().length;
+    sort.mockRestore();
+    expect(keys).toEqual(['a', 'b', 'c']);
+    expect(sortedCount).toBeLessThan(10);
+  });
 
   test.prop([item, item])('different items have different digests', (one, other) => {
     const [first, second] = [one, other].map((put) => play([{ key: put.key, put }]).index);

@@ -236,7 +236,9 @@ async function* inBatches<Row>(
   let batchBytes = 0;
   for (const { key, value } of rows) {
     const bytes = key.length + bytesOf(value);
-    await pace.spend(bytes);
+    // An `await` for each row would cost more than the scan itself.
+    const pause = pace.spend(bytes);
+    if (pause !== undefined) await pause;
     if (!isWanted(value)) continue;
     if (batch.length >= NAMED_MAX || (batchBytes > 0 && batchBytes + bytes > BATCH_BYTES)) {
       yield batch;
