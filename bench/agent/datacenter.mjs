@@ -40,13 +40,16 @@ export class Datacenter {
   outside;
   #directory;
   #host;
+  #settings;
   #child;
 
   /**
    * @param net the first three numbers of the loopback addresses. Every datacenter uses two
    *   addresses.
+   * @param settings further keys of the agent's configuration.
    */
-  constructor({ directory, net, number, delayMs }) {
+  constructor({ directory, net, number, delayMs, settings = {} }) {
+    this.#settings = settings;
     this.name = `dc${number}`;
     this.#host = `${net}.${number}`;
     this.#directory = `${directory}/${this.name}`;
@@ -70,11 +73,9 @@ export class Datacenter {
       client_addr: this.#host,
       advertise_addr_wan: this.outside.host,
       log_level: 'ERROR',
-      // Expire tombstones after seconds, so that a short disconnection has the same effect as one
-      // of an hour.
-      tombstone_ttl: '5s',
       limits: { http_max_conns_per_client: 2_000 },
       ports: { https: -1, grpc: -1, serf_wan: -1, dns: -1 },
+      ...this.#settings,
     };
     writeFileSync(file, JSON.stringify(configuration));
     const log = openSync(`${this.#directory}/log`, 'a');

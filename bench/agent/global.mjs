@@ -15,7 +15,7 @@ import {
 } from './global-load.mjs';
 
 const options = readOptions({
-  parts: ['two', 'many'],
+  parts: ['lag', 'two', 'many'],
   keys: 150_000,
   bytes: 256,
   rate: 500,
@@ -23,12 +23,19 @@ const options = readOptions({
   /** The number of keys that change while the link between the datacenters is cut. */
   gap: 1_000,
   secondaries: 12,
+  /** The writes per second with many secondaries. They all share one machine. */
+  trickle: 50,
   /** The delay of the link to each datacenter, in each direction. */
   delay: 25,
   net: '127.0.32',
 });
 /** How long a secondary is cut off: longer than tombstones are kept. */
 const GAP_MS = 15_000;
+/**
+ * Tombstones expire after seconds, so that a short cut has the effect of a long one. The leaders
+ * then search for them every second, which would distort other measurements.
+ */
+const SHORT_TOMBSTONES = { tombstone_ttl: '5s' };
 
 const figures = {};
 /**
@@ -44,10 +51,10 @@ const secondsSince = (startedAtMs) => rounded((performance.now() - startedAtMs) 
 const report = (what) => process.stderr.write(`global: ${what}\n`);
 
 /** Runs `use` with a primary and its secondaries, which are not connected yet. */
-async function withDatacenters(count, use) {
+async function withDatacenters({ count, settings }, use) {
   return await withDirectory(async (directory) => {
     const { net, delay: delayMs } = options;
-    const create = (number) => new Datacenter({ directory, net, number, delayMs });
+    const create = (number) => new Datacenter({ directory, net, number, delayMs, settings });
     const primary = create(1);
     const secondaries = Array.from({ length: count }, (_, at) => create(at + 2));
     const all = [primary, ...secondaries];
@@ -71,26 +78,13 @@ async function federate(primary, secondaries) {
 
 const carried = (datacenters) => datacenters.reduce((sum, { link }) => sum + link.bytes, 0);
 
-/** Measures a secondary that joins, follows the primary, and is cut off. */
-async function measureTwo() {
-  const { keys, bytes, rate, secs, gap } = options;
-  return await withDatacenters(1, async (primary, [secondary]) => {
-    report(`${keys} keys are written`);
-    let startedAtMs = performance.now();
+/** Measures the time until a secondary returns a write. */
+async function measureLag() {
+  const { keys, bytes, rate, secs } = options;
+  return await withDatacenters({ count: 1 }, async (primary, [secondary]) => {
+    report(`${keys} keys are written and copied`);
     await writeKeys(primary.http, { keys, bytes });
-    note(
-      'keys written in transactions, a second',
-      Math.round((keys * 1_000) / (performance.now() - startedAtMs)),
-    );
-    report('the other datacenter joins');
-    startedAtMs = performance.now();
     await federate(primary, [secondary]);
-    note('joining: s until level', secondsSince(startedAtMs));
-    note(
-      'joining: bytes on the wire for each byte of values',
-      rounded(carried([primary, secondary]) / (keys * bytes)),
-    );
-
     report(`${rate} writes a second`);
     const lag = new LagMeter();
     const stopWatching = watchMarks(secondary.http, lag.onMark);
@@ -104,41 +98,66 @@ async function measureTwo() {
     note(`lag p50 of ${lag.count} marks, ms`, lag.at(0.5));
     note('lag p99, ms', lag.at(0.99));
     note('lag max, ms', lag.at(1));
-
-    report(`the link is cut for ${GAP_MS / 1_000} s`);
-    const links = [primary.link, secondary.link];
-    for (const link of links) link.cut();
-    await deleteKey(primary.http, `global/${keys - 1}`);
-    await writeKeys(primary.http, { keys: gap, bytes });
-    await sleep(GAP_MS);
-    const mark = 1e6;
-    await writeMark(primary.http, mark);
-    const before = carried([primary, secondary]);
-    const isInSync = new Promise((resolve) => {
-      const stop = watchMarks(secondary.http, (seen) => {
-        if (seen !== mark) return;
-        stop();
-        resolve(undefined);
-      });
-    });
-    for (const link of links) link.heal();
-    startedAtMs = performance.now();
-    await isInSync;
-    await secondary.whenIn('level');
-    note(`after a gap with ${gap} keys that differ: s until level`, secondsSince(startedAtMs));
-    note('after the gap: bytes on the wire', carried([primary, secondary]) - before);
-    note(
-      'after the gap: bytes for each byte that differs',
-      rounded((carried([primary, secondary]) - before) / (gap * bytes)),
-    );
   });
+}
+
+/** Measures a secondary that joins, and is cut off. */
+async function measureTwo() {
+  const { keys, bytes, gap } = options;
+  return await withDatacenters(
+    { count: 1, settings: SHORT_TOMBSTONES },
+    async (primary, [secondary]) => {
+      report(`${keys} keys are written`);
+      let startedAtMs = performance.now();
+      await writeKeys(primary.http, { keys, bytes });
+      note(
+        'keys written in transactions, a second',
+        Math.round((keys * 1_000) / (performance.now() - startedAtMs)),
+      );
+      report('the other datacenter joins');
+      startedAtMs = performance.now();
+      await federate(primary, [secondary]);
+      note('joining: s until level', secondsSince(startedAtMs));
+      note(
+        'joining: bytes on the wire for each byte of values',
+        rounded(carried([primary, secondary]) / (keys * bytes)),
+      );
+
+      report(`the link is cut for ${GAP_MS / 1_000} s`);
+      const links = [primary.link, secondary.link];
+      for (const link of links) link.cut();
+      await deleteKey(primary.http, `global/${keys - 1}`);
+      await writeKeys(primary.http, { keys: gap, bytes });
+      await sleep(GAP_MS);
+      const mark = 1e6;
+      await writeMark(primary.http, mark);
+      const before = carried([primary, secondary]);
+      const isInSync = new Promise((resolve) => {
+        const stop = watchMarks(secondary.http, (seen) => {
+          if (seen !== mark) return;
+          stop();
+          resolve(undefined);
+        });
+      });
+      for (const link of links) link.heal();
+      startedAtMs = performance.now();
+      await isInSync;
+      await secondary.whenIn('level');
+      note(`after a gap with ${gap} keys that differ: s until level`, secondsSince(startedAtMs));
+      note('after the gap: bytes on the wire', carried([primary, secondary]) - before);
+      note(
+        'after the gap: bytes for each byte that differs',
+        rounded((carried([primary, secondary]) - before) / (gap * bytes)),
+      );
+    },
+  );
 }
 
 /** Measures how much CPU each of many secondaries adds to the leader of the primary. */
 async function measureMany() {
-  const { secondaries: count, rate, secs, bytes } = options;
+  const { secondaries: count, trickle: rate, secs, bytes } = options;
   const keys = 10_000;
-  return await withDatacenters(count, async (primary, secondaries) => {
+  return await withDatacenters({ count }, async (primary, secondaries) => {
     await writeKeys(primary.http, { keys, bytes });
     const shareOfCore = async (perSecond) => {
       const [startedAtMs, usedS] = [performance.now(), primary.cpuS];
@@ -169,6 +188,7 @@ async function measureMany() {
 }
 
 const before = machineTimes();
+if (options.parts.includes('lag')) await measureLag();
 if (options.parts.includes('two')) await measureTwo();
 if (options.parts.includes('many')) await measureMany();
 console.log(JSON.stringify({ bench: 'global', options, figures, machine: machineReport(before) }));
