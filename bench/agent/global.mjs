@@ -20,6 +20,8 @@ const options = readOptions({
   bytes: 256,
   rate: 500,
   secs: 20,
+  /** The seconds of writes before the lag is measured. Node compiles their code meanwhile. */
+  warm: 40,
   /** The number of keys that change while the link between the datacenters is cut. */
   gap: 1_000,
   secondaries: 12,
@@ -80,12 +82,13 @@ const carried = (datacenters) => datacenters.reduce((sum, { link }) => sum + lin
 
 /** Measures the time until a secondary returns a write. */
 async function measureLag() {
-  const { keys, bytes, rate, secs } = options;
+  const { keys, bytes, rate, secs, warm } = options;
   return await withDatacenters({ count: 1 }, async (primary, [secondary]) => {
     report(`${keys} keys are written and copied`);
     await writeKeys(primary.http, { keys, bytes });
     await federate(primary, [secondary]);
     report(`${rate} writes a second`);
+    await writeSteadily(primary.http, { rate, secs: warm, keys, bytes, onSent: undefined });
     const lag = new LagMeter();
     const stopWatching = watchMarks(secondary.http, lag.onMark);
     const achieved = await writeSteadily(primary.http, {
