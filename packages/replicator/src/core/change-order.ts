@@ -9,10 +9,16 @@ export interface ChangeEntry {
   readonly run: RunId;
 }
 
+/** A change in the order. */
+export interface ListedChange extends ChangeEntry {
+  /** False once the key has another version, or none. */
+  isCurrent: boolean;
+}
+
 interface RunChanges {
-  sorted: ChangeEntry[];
+  sorted: ListedChange[];
   /** The entries since the last read, in any order. */
-  added: ChangeEntry[];
+  added: ListedChange[];
 }
 
 const STALE_COUNT_MIN = 1_024;
@@ -24,27 +30,30 @@ const STALE_COUNT_MIN = 1_024;
  */
 export class ChangeOrder {
   readonly #runs: Map<RunId, RunChanges> = new Map();
-  readonly #isCurrent: (key: string, version: Version) => boolean;
-  #addedCount = 0;
-  #keptCount = 0;
-
-  constructor(isCurrent: (key: string, version: Version) => boolean) {
-    this.#isCurrent = isCurrent;
-  }
+  #currentCount = 0;
+  #staleCount = 0;
 
   clear(): void {
     this.#runs.clear();
-    this.#addedCount = 0;
-    this.#keptCount = 0;
+    this.#currentCount = 0;
+    this.#staleCount = 0;
   }
 
-  add(key: string, { run, index }: Version): void {
-    const entry: ChangeEntry = { key, index, run };
+  /** @returns the entry, which the caller must {@link retire} when the key changes again. */
+  add(key: string, { run, index }: Version): ListedChange {
+    const entry: ListedChange = { key, index, run, isCurrent: true };
     const changes = this.#runs.get(run);
     if (changes === undefined) this.#runs.set(run, { sorted: [], added: [entry] });
     else changes.added.push(entry);
-    this.#addedCount += 1;
-    if (this.#addedCount > this.#keptCount + STALE_COUNT_MIN) this.#compact();
+    this.#currentCount += 1;
+    return entry;
+  }
+
+  retire(entry: ListedChange): void {
+    entry.isCurrent = false;
+    this.#currentCount -= 1;
+    this.#staleCount += 1;
+    if (this.#staleCount > this.#currentCount + STALE_COUNT_MIN) this.#compact();
   }
 
   /**
@@ -60,13 +69,9 @@ export class ChangeOrder {
       const run = history[place]?.run ?? '';
       const entries = this.#sorted(run);
       let at = run === position.run ? firstAfter(entries, position) : 0;
-      for (let reported: ChangeEntry | undefined; at < entries.length; at += 1) {
+      for (; at < entries.length; at += 1) {
         const entry = entries[at];
-        if (entry === undefined || !this.#isCurrent(entry.key, entry)) continue;
-        // Skip a second entry of the same change: a key that returned to an earlier version is in
-        // the list twice.
-        if (reported === undefined || compareEntries(reported, entry) !== 0) yield entry;
-        reported = entry;
+        if (entry?.isCurrent) yield entry;
       }
     }
   }
@@ -81,7 +86,7 @@ export class ChangeOrder {
       if (placeOf(history, run) >= 0) continue;
       for (const entry of sorted.concat(added)) {
         if (keys.size >= countMax) return [...keys];
-        if (this.#isCurrent(entry.key, entry)) keys.add(entry.key);
+        if (entry.isCurrent) keys.add(entry.key);
       }
     }
     return [...keys];
@@ -91,7 +96,7 @@ export class ChangeOrder {
    * New changes belong at or near the end, but those of one log entry come in any order of keys. So
    * only the end is sorted again, and a read costs no more with many keys than with few.
    */
-  #sorted(run: RunId): readonly ChangeEntry[] {
+  #sorted(run: RunId): readonly ListedChange[] {
     const changes = this.#runs.get(run);
     if (changes === undefined) return [];
     const { sorted, added } = changes;
@@ -103,22 +108,14 @@ export class ChangeOrder {
     return sorted;
   }
 
-  /**
-   * Removes outdated entries. It is only called once the list has grown to more than twice its size
-   * after the last compaction.
-   */
+  /** Removes outdated entries in one turn, so it must not look up their keys: that takes too long. */
   #compact(): void {
-    const isCurrent = (entry: ChangeEntry): boolean => this.#isCurrent(entry.key, entry);
-    let count = 0;
     for (const [run, changes] of this.#runs) {
-      changes.sorted = changes.sorted.filter(isCurrent);
-      changes.added = changes.added.filter(isCurrent);
-      const keptCount = changes.sorted.length + changes.added.length;
-      count += keptCount;
-      if (keptCount === 0) this.#runs.delete(run);
+      changes.sorted = changes.sorted.filter(({ isCurrent }) => isCurrent);
+      changes.added = changes.added.filter(({ isCurrent }) => isCurrent);
+      if (changes.sorted.length + changes.added.length === 0) this.#runs.delete(run);
     }
-    this.#addedCount = count;
-    this.#keptCount = 2 * count;
+    this.#staleCount = 0;
   }
 }
 

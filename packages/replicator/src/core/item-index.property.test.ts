@@ -105,6 +105,20 @@ describe('the index of items', () => {
     expect(sortedCount).toBeLessThan(10);
   });
 
+  test('lists each key once, at its last version, after outdated changes were removed', () => {
+    const changes = Array.from({ length: 5_000 }, (_, at) => {
+      const key = `k${at % 7}`;
+      return {
+        key,
+        put: { key, kind: 0, version: { run: 'aa', index: at + 1 }, value: undefined },
+      };
+    });
+    const listed = play(changes).index.changesAfter(history, { run: 'aa', index: 0 });
+    expect(Array.from(listed, ({ key, index }) => [key, index])).toEqual(
+      changes.slice(-7).map(({ key, put }) => [key, put.version.index]),
+    );
+  });
+
   test.prop([item, item])('different items have different digests', (one, other) => {
     const [first, second] = [one, other].map((put) => play([{ key: put.key, put }]).index);
     const isSame = JSON.stringify(one) === JSON.stringify(other);

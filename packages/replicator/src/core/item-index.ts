@@ -1,9 +1,9 @@
-import { type ChangeEntry, ChangeOrder } from './change-order.js';
+import { type ChangeEntry, ChangeOrder, type ListedChange } from './change-order.js';
 import { BUCKETS_PER_NODE, bucketOf, DIGEST_BYTES, type Digest, NODE_COUNT } from './digest.js';
 import type { RunHistory } from './history.js';
 import type { Item, ItemHead } from './item.js';
 import { headOf } from './item-head.js';
-import type { Position, Version } from './version.js';
+import type { Position } from './version.js';
 
 interface Node {
   /** The 64-bit digest of each bucket, as two consecutive 32-bit numbers. */
@@ -13,7 +13,7 @@ interface Node {
 
 interface Known {
   readonly bucket: number;
-  readonly version: Version;
+  readonly change: ListedChange;
   /** The item's digest; undefined for a tombstone, which is not included in any bucket's digest. */
   readonly digest: Digest | undefined;
 }
@@ -32,10 +32,7 @@ export class ItemIndex {
   readonly #nodes: (Node | undefined)[] = new Array<Node | undefined>(NODE_COUNT).fill(undefined);
   /** The digest of each node of the digest tree, followed by the digest of all items. */
   readonly #sums: Uint32Array = new Uint32Array(2 * (NODE_COUNT + 1));
-  readonly #order: ChangeOrder = new ChangeOrder((key, version) => {
-    const known = this.#known.get(key);
-    return known?.version.index === version.index && known.version.run === version.run;
-  });
+  readonly #order: ChangeOrder = new ChangeOrder();
 
   /** The number of items and tombstones in the index. */
   get size(): number {
@@ -60,6 +57,9 @@ export class ItemIndex {
     const before = this.#known.get(key);
     const bucket = before?.bucket ?? bucketOf(key);
     if (before?.digest !== undefined) this.#toggle(bucket, before.digest);
+    const isMoved =
+      before?.change.index !== item?.version.index || before?.change.run !== item?.version.run;
+    if (before !== undefined && isMoved) this.#order.retire(before.change);
     if (item === undefined) {
       this.#known.delete(key);
       this.#keysOf(bucket)?.delete(key);
@@ -71,10 +71,9 @@ export class ItemIndex {
       this.#toggle(bucket, digest);
       this.#addKey(bucket, key);
     }
-    this.#known.set(key, { bucket, version: item.version, digest });
-    const isMoved =
-      before?.version.index !== item.version.index || before.version.run !== item.version.run;
-    if (isMoved) this.#order.add(key, item.version);
+    const change =
+      before === undefined || isMoved ? this.#order.add(key, item.version) : before.change;
+    this.#known.set(key, { bucket, change, digest });
   }
 
   /** The keys of a bucket's items, in order, without deleted ones. */
