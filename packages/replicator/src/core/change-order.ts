@@ -57,8 +57,8 @@ export class ChangeOrder {
   }
 
   /**
-   * The changes after a position, in the order of the runs in `line` (the state's history). Changes
-   * of other runs are left out.
+   * The changes after a position, in the order of the runs in `history`. Changes of other runs are
+   * left out. Read them before the next change.
    */
   *after(history: RunHistory, position: Position): Iterable<ChangeEntry> {
     for (
@@ -71,30 +71,29 @@ export class ChangeOrder {
       let at = run === position.run ? firstAfter(entries, position) : 0;
       for (; at < entries.length; at += 1) {
         const entry = entries[at];
-        if (entry?.isCurrent) yield entry;
+        if (entry?.isCurrent) yield { key: entry.key, index: entry.index, run };
       }
     }
   }
 
-  /**
-   * Up to `countMax` keys whose present version belongs to a run that is not in `line` (the state's
-   * history).
-   */
+  /** Up to `countMax` keys whose present version belongs to a run that is not in `history`. */
   outside(history: RunHistory, countMax: number): readonly string[] {
     const keys = new Set<string>();
     for (const [run, { sorted, added }] of this.#runs) {
       if (placeOf(history, run) >= 0) continue;
-      for (const entry of sorted.concat(added)) {
-        if (keys.size >= countMax) return [...keys];
-        if (entry.isCurrent) keys.add(entry.key);
+      for (const entries of [sorted, added]) {
+        for (const entry of entries) {
+          if (keys.size >= countMax) return [...keys];
+          if (entry.isCurrent) keys.add(entry.key);
+        }
       }
     }
     return [...keys];
   }
 
   /**
-   * New changes belong at or near the end, but those of one log entry come in any order of keys. So
-   * only the end is sorted again, and a read costs no more with many keys than with few.
+   * Sorts the list from the place of the oldest added entry on. That place is near the end for new
+   * writes, which are out of order only among the keys of one version.
    */
   #sorted(run: RunId): readonly ListedChange[] {
     const changes = this.#runs.get(run);

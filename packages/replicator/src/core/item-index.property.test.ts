@@ -29,15 +29,18 @@ const change = fc.oneof(
   fc.constantFrom('a', 'b', 'c').map((key) => ({ key, put: undefined })),
 );
 
-/** Applies changes to an index and to a plain map. The index is read after every third change. */
-function play(changes: readonly { readonly key: string; readonly put: Item | undefined }[]): {
+/** Applies changes to an index and to a plain map. The index is read before those at `readsAt`. */
+function play(
+  changes: readonly { readonly key: string; readonly put: Item | undefined }[],
+  readsAt: readonly number[] = [],
+): {
   readonly index: ItemIndex;
   readonly items: ReadonlyMap<string, Item>;
 } {
   const index = new ItemIndex();
   const items = new Map<string, Item>();
   for (const [at, { key, put }] of changes.entries()) {
-    if (at % 3 === 2) Array.from(index.changesAfter(history, { run: 'aa', index: 0 }));
+    if (readsAt.includes(at)) Array.from(index.changesAfter(history, { run: 'aa', index: 0 }));
     index.refresh(key, put);
     if (put === undefined) items.delete(key);
     else items.set(key, put);
@@ -67,10 +70,11 @@ describe('the index of items', () => {
       index: fc.integer({ min: 0, max: 20 }),
       key: fc.option(fc.constantFrom('a', 'c', 'f'), { nil: undefined }),
     }),
+    fc.array(fc.nat(60)),
   ])(
     'tells what changed after a position, oldest first, as a sorted list does',
-    (changes, after) => {
-      const { index, items } = play(changes);
+    (changes, after, readsAt) => {
+      const { index, items } = play(changes, readsAt);
       const expected = [...items.values()]
         .filter(({ version }) => history.some(({ run }) => run === version.run))
         .filter(({ key, version }) => {
@@ -105,18 +109,20 @@ describe('the index of items', () => {
     expect(sortedCount).toBeLessThan(10);
   });
 
-  test('lists each key once, at its last version, after outdated changes were removed', () => {
-    const changes = Array.from({ length: 5_000 }, (_, at) => {
-      const key = `k${at % 7}`;
-      return {
-        key,
-        put: { key, kind: 0, version: { run: 'aa', index: at + 1 }, value: undefined },
-      };
+  test('keeps the last change of each key when it removes outdated changes', () => {
+    const write = (key: string, run: string, index: number) => ({
+      key,
+      put: { key, kind: 0, version: { run, index }, value: undefined },
     });
-    const listed = play(changes).index.changesAfter(history, { run: 'aa', index: 0 });
-    expect(Array.from(listed, ({ key, index }) => [key, index])).toEqual(
-      changes.slice(-7).map(({ key, put }) => [key, put.version.index]),
-    );
+    const once = [write('read', 'aa', 1), write('unread', 'aa', 2), write('later', 'bb', 1)];
+    const often = Array.from({ length: 5_000 }, (_, at) => write('busy', 'aa', at + 3));
+    const { index } = play([...once, ...often], [1]);
+    expect([...index.changesAfter(history, { run: 'aa', index: 0 })]).toEqual([
+      { key: 'read', run: 'aa', index: 1 },
+      { key: 'unread', run: 'aa', index: 2 },
+      { key: 'busy', run: 'aa', index: 5_002 },
+      { key: 'later', run: 'bb', index: 1 },
+    ]);
   });
 
   test.prop([item, item])('different items have different digests', (one, other) => {

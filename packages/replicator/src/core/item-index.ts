@@ -56,6 +56,7 @@ export class ItemIndex {
   take(key: string, item: ItemHead | undefined): void {
     const before = this.#known.get(key);
     const bucket = before?.bucket ?? bucketOf(key);
+    const digest = item === undefined || item.isDeleted ? undefined : item.digest();
     if (before?.digest !== undefined) this.#toggle(bucket, before.digest);
     const isMoved =
       before?.change.index !== item?.version.index || before?.change.run !== item?.version.run;
@@ -65,7 +66,6 @@ export class ItemIndex {
       this.#keysOf(bucket)?.delete(key);
       return;
     }
-    const digest = item.isDeleted ? undefined : item.digest();
     if (digest === undefined) this.#keysOf(bucket)?.delete(key);
     else {
       this.#toggle(bucket, digest);
@@ -104,8 +104,8 @@ export class ItemIndex {
   }
 
   /**
-   * Up to `countMax` keys of items and tombstones whose version names a run that is not in the
-   * history `line`.
+   * Up to `countMax` keys of items and tombstones whose version names a run that is not in
+   * `history`.
    */
   keysOutside(history: RunHistory, countMax: number): readonly string[] {
     return this.#order.outside(history, countMax);
