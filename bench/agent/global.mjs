@@ -53,7 +53,7 @@ const secondsSince = (startedAtMs) => rounded((performance.now() - startedAtMs) 
 const report = (what) => process.stderr.write(`global: ${what}\n`);
 
 /** Runs `use` with a primary and its secondaries, which are not connected yet. */
-async function withDatacenters({ count, settings }, use) {
+async function withDatacenters({ count, settings = {} }, use) {
   return await withDirectory(async (directory) => {
     const { net, delay: delayMs } = options;
     const create = (number) => new Datacenter({ directory, net, number, delayMs, settings });
