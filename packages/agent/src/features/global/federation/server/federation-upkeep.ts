@@ -48,6 +48,7 @@ export class FederationUpkeep {
   readonly #options: FederationUpkeepOptions;
   readonly #log: OccasionalLog;
   readonly #writeClock: TombstoneClock;
+  readonly #reader: Repeater;
   readonly #repeaters: readonly Repeater[];
   readonly #stopWatching: Cancel;
 
@@ -56,7 +57,7 @@ export class FederationUpkeep {
     const { context } = options;
     this.#log = createOccasionalLog(context);
     this.#writeClock = new TombstoneClock(writeIdTtlMs(context.config));
-    const reader = createRepeater({
+    this.#reader = createRepeater({
       ...context,
       intervalMs: READ_INTERVAL_MS,
       task: () => this.#readPersisted(),
@@ -68,11 +69,11 @@ export class FederationUpkeep {
     this.#stopWatching = options.holder.onChanged((touched = []) => {
       const keys = touched.find(({ table }) => table === unreadTable.name)?.keys ?? [];
       if (keys.some((key) => isWaiting(options.holder.state, key))) {
-        context.clock.defer(() => reader.trigger());
+        context.clock.defer(() => this.#reader.trigger());
       }
     });
     this.#repeaters = [
-      reader,
+      this.#reader,
       createRepeater({
         ...context,
         intervalMs: this.#writeClock.granularityMs,
@@ -80,6 +81,14 @@ export class FederationUpkeep {
         onError: (error) => this.#log.warn('write', 'failed to forget ids of writes', { error }),
       }),
     ];
+  }
+
+  /**
+   * Call this when a replicator has started. Decoding stops with the former one, and until the
+   * primary's mark is decoded, an old index can fit a key that was created again.
+   */
+  begin(): void {
+    this.#reader.trigger();
   }
 
   stop(): void {

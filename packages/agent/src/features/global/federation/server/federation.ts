@@ -196,6 +196,7 @@ export class Federation {
     });
     this.#replicator = replicator;
     this.#configured.begin();
+    this.#upkeep.begin();
     const mustBegin = !this.#hasFollowed && this.#store.state.record !== undefined;
     this.#runBegun = mustBegin
       ? coldStart(replicator, this.#options.context, () => this.#replicator === replicator)
