@@ -66,14 +66,22 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'outgoing',
     'cluster',
   ],
-  machine: ['store', 'request', 'features', 'config', 'outgoing'],
+  machine: ['store', 'request', 'features', 'config', 'telemetry', 'outgoing'],
   // `cluster` may not import `features`: a feature's server code lies in the feature's folder, so
   // changing a feature needs no change in `cluster`.
-  cluster: ['store', 'request', 'kit', 'config', 'certificates', 'outgoing', 'clouds'],
+  cluster: ['store', 'request', 'kit', 'config', 'certificates', 'telemetry', 'outgoing', 'clouds'],
   control: ['request', 'kit', 'features', 'config', 'telemetry', 'cluster'],
-  watch: ['config', 'machine', 'outgoing'],
+  watch: ['config', 'telemetry', 'machine', 'outgoing'],
   surfaces: ['request', 'kit', 'features', 'config', 'telemetry'],
-  'own-certificate': ['store', 'request', 'features', 'config', 'certificates', 'cluster'],
+  'own-certificate': [
+    'store',
+    'request',
+    'features',
+    'config',
+    'certificates',
+    'telemetry',
+    'cluster',
+  ],
   agent: [
     'request',
     'kit',

@@ -4,6 +4,7 @@ import type { AgentHost, Host } from '../host.js';
 import type { ClientCertificate } from '../own-certificate/client-certificate.js';
 import type { Requester } from '../request/requester.js';
 import type { AgentLogger } from '../telemetry/agent-logger.js';
+import type { AgentConditions } from '../telemetry/conditions.js';
 
 /** Functions and objects that the program which embeds an agent provides. */
 export interface AgentOptions {
@@ -25,6 +26,7 @@ export interface AgentOptions {
 /** The options of an agent, plus functions of the program that embeds it. */
 export interface RunOptions extends AgentOptions {
   readonly host: Host;
+  readonly conditions: AgentConditions;
   /** Reads the agent's configuration files again and applies them. */
   readonly reloadAnew: (options: ReloadOptions) => Promise<void>;
   /**

@@ -73,6 +73,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     network,
     logger,
     metrics: telemetry.metrics,
+    conditions: options.conditions,
     tracer: telemetry.tracer,
     turns: new Turns(host),
   };
@@ -148,6 +149,7 @@ class RunningAgent implements AgentRun {
       rng,
       logger,
       metrics: this.#context.metrics,
+      conditions: this.#context.conditions,
       ...(dataDirectory === undefined ? {} : { dataDirectory }),
     });
     const servedLeaves = new ServedLeaves();

@@ -2,13 +2,14 @@ import { recoverServer } from '../cluster/recover-server.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { nodeConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
-import { type Host, resolveHost } from '../host.js';
+import { resolveHost } from '../host.js';
 import type { ClientCertificate } from '../own-certificate/client-certificate.js';
 import type { CertifiedAgent } from '../own-certificate/closed-cluster-certificate.js';
 import { systemCertificates } from '../own-certificate/system-certificates.js';
 import { createAgentLogger } from '../telemetry/agent-logger.js';
+import { AgentConditions } from '../telemetry/conditions.js';
 import { runAgent } from './agent.js';
-import type { Agent, AgentOptions, AgentRun, ReloadOptions } from './agent-options.js';
+import type { Agent, AgentOptions, AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -31,10 +32,17 @@ export async function startAgent(
       isJson: config.logJson,
       write: (line) => void process.stderr.write(line),
     });
-  const agent = new LastingAgent({ ...options, logger, host });
-  await agent.begin(config);
+  const conditions = new AgentConditions({ clock: host.clock, logger });
+  const agent = new LastingAgent({ ...options, logger, host, conditions });
+  void agent.stopped.then(() => conditions.stop());
+  await agent.begin(config).catch((error: unknown) => {
+    conditions.stop();
+    throw error;
+  });
   return agent;
 }
+
+type LastingOptions = AgentOptions & Pick<RunOptions, 'host' | 'conditions'>;
 
 /**
  * A stable handle for an agent. It stays valid while the inner agent is stopped and restarted,
@@ -42,7 +50,7 @@ export async function startAgent(
  */
 class LastingAgent implements Agent {
   readonly stopped: Promise<number>;
-  readonly #options: AgentOptions & { readonly host: Host };
+  readonly #options: LastingOptions;
   #current: AgentRun | undefined;
   readonly #certificates: ReturnType<typeof systemCertificates>;
   #recovering: Promise<void> | undefined;
@@ -51,9 +59,9 @@ class LastingAgent implements Agent {
   #isStopped = false;
   #finish: (exitCode: number) => void = () => undefined;
 
-  constructor(options: AgentOptions & { readonly host: Host }) {
+  constructor(options: LastingOptions) {
     this.#options = options;
-    this.#certificates = systemCertificates(options.host, options.logger);
+    this.#certificates = systemCertificates(options.host, options.logger, options.conditions);
     this.stopped = new Promise((resolve) => {
       this.#finish = resolve;
     });
@@ -157,6 +165,7 @@ class LastingAgent implements Agent {
   #end(): void {
     this.#isStopped = true;
     this.#stopRenewing();
+    this.#options.conditions.stop();
   }
 
   get #running(): AgentRun {
@@ -174,6 +183,7 @@ class LastingAgent implements Agent {
     if (this.#isStopped) return;
     logger.warn('this server is stopped, to go on as the only one of its datacenter');
     await this.#running.stop();
+    this.#options.conditions.reset();
     try {
       const { lastIndex, uncertainCount } = await recoverServer(config, host);
       logger.warn('this server is the only one of its datacenter', { lastIndex, uncertainCount });

@@ -2,6 +2,7 @@ import type { Clock, Disk, Logger, Metrics, Network, Rng } from '@konsul/runtime
 import type { AgentConfig } from '../config/agent-config.js';
 import type { Tracer } from '../request/tracer.js';
 import type { Turns } from '../request/turns.js';
+import type { AgentConditions } from '../telemetry/conditions.js';
 import type { Keyrings } from './gossip/keyrings.js';
 
 /** The context that all parts of one agent share: its configuration and identity, its host and its telemetry. */
@@ -16,6 +17,7 @@ export interface AgentContext {
   readonly network?: Network | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly conditions: AgentConditions;
   /** Sends traces. If it is absent, the agent sends none. */
   readonly tracer?: Tracer | undefined;
   /** Divides long work into turns of the event loop. */

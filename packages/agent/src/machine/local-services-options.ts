@@ -3,6 +3,7 @@ import type { AgentConfig } from '../config/agent-config.js';
 import type { LocalServices } from '../features/data/catalog/local-services.js';
 import type { Requester } from '../request/requester.js';
 import type { Turns } from '../request/turns.js';
+import type { Conditions } from '../telemetry/conditions.js';
 import type { ReloadedDefinitions } from './definitions.js';
 
 /** The settings that affect services and checks of this machine. */
@@ -45,6 +46,7 @@ export interface LocalServicesOptions {
   readonly rng: Rng;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly conditions: Conditions;
   /** The directory that stores registrations; absent: they are lost when the agent stops. */
   readonly dataDirectory?: { readonly path: string; readonly disk: Disk };
 }

@@ -3,6 +3,7 @@ import type { AgentConfig } from '../config/agent-config.js';
 import { fetchedCertificate } from '../config/auto-encrypt.js';
 import { nodeConfigHost } from '../config/config-host.js';
 import type { Host } from '../host.js';
+import type { Conditions } from '../telemetry/conditions.js';
 import type { ClientCertificate } from './client-certificate.js';
 import type { CertifiedAgent } from './closed-cluster-certificate.js';
 import type { ReloadedAgent } from './refuse-foreign-security.js';
@@ -14,6 +15,7 @@ import type { ReloadedAgent } from './refuse-foreign-security.js';
 export function systemCertificates(
   { clock, rng }: Host,
   logger: Logger,
+  conditions: Conditions,
 ): {
   /**
    * Prepares the certificate of an agent with a security file, before the agent starts or uses a
@@ -36,7 +38,7 @@ export function systemCertificates(
    */
   ofClient(config: AgentConfig): Promise<ClientCertificate | undefined>;
 } {
-  const world = { clock, rng, logger };
+  const world = { clock, rng, logger, conditions };
   const load = (): Promise<typeof import('./closed-cluster-certificate.js')> =>
     import('./closed-cluster-certificate.js');
   return {

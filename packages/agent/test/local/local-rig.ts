@@ -9,6 +9,7 @@ import type {
   LocalServicesOptions,
   LocalServicesRuntime,
 } from '../../src/machine/local-services-options.js';
+import { AgentConditions } from '../../src/telemetry/conditions.js';
 import { serviceWith } from '../support/definitions.js';
 import { CatalogRequester } from './catalog-requester.js';
 
@@ -42,6 +43,10 @@ export async function settle(): Promise<void> {
 /** A machine with virtual time, a virtual disk and its own catalogue. */
 export class LocalRig {
   readonly clock: VirtualClock = new VirtualClock();
+  readonly conditions: AgentConditions = new AgentConditions({
+    clock: this.clock,
+    logger: silentLogger,
+  });
   readonly requester: CatalogRequester = new CatalogRequester();
   readonly disk: VirtualDisk = new VirtualDisk({ rng: seededRng(7) });
 
@@ -55,6 +60,7 @@ export class LocalRig {
       rng: seededRng(1),
       logger: silentLogger,
       metrics: silentMetrics,
+      conditions: this.conditions,
       ...parts,
     });
   }
