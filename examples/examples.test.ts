@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
 import { afterAll, describe, expect, test } from 'vitest';
+import { RELEASES } from '../test-support/release-recordings.js';
 
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -33,10 +34,9 @@ async function codeOf(path: string): Promise<string> {
 
 // Programs that users wrote for an earlier release must keep working without a change.
 describe('the examples of earlier releases', () => {
-  const releases = ['release-0.0', 'release-0.1', 'release-0.1-format-3'];
   const place = mkdtempSync(join(tmpdir(), 'konsul-earlier-examples-'));
   const programs: { readonly path: string; readonly name: string }[] = [];
-  for (const release of releases) {
+  for (const release of RELEASES) {
     const recording = readFileSync(join(folder, 'fixtures', release, 'programs.json.gz'));
     mkdirSync(join(place, release));
     for (const [name, text] of Object.entries(JSON.parse(String(gunzipSync(recording))))) {
@@ -52,7 +52,7 @@ describe('the examples of earlier releases', () => {
   test('have the right types', () => {
     const settings = {
       extends: join(root, 'tsconfig.programs.json'),
-      include: releases.map((release) => `${release}/*`),
+      include: RELEASES.map((release) => `${release}/*`),
       exclude: [],
     };
     writeFileSync(join(place, 'tsconfig.json'), JSON.stringify(settings));

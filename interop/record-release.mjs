@@ -2,15 +2,18 @@
 //   node interop/record-release.mjs COMMIT NAME [PART...]
 // COMMIT is the release, which is built first. NAME is the folder in `test/fixtures` of the packages
 // that own the formats, and in `examples/fixtures`. Without parts (agent, raft, serf, port,
-// federation, programs) all are recorded. The present recordings are
+// federation, failover, programs) all are recorded. The present recordings are
 //   fb859ea   release-0.0, which has no federations
 //   63a8915a  release-0.1
 //   5c0f5d65  release-0.1-format-3
+//   3eae0e35  release-0.1-format-4, the first with the part `failover`
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ip, isInOwnNetwork } from './federation/separate-network.mjs';
 import { builtRelease } from './releases/build-release.mjs';
 import { recordAgents } from './releases/record-agents.mjs';
+import { recordFailover } from './releases/record-failover.mjs';
 import { recordFederation } from './releases/record-federation.mjs';
 import { recordPort } from './releases/record-port.mjs';
 import { recordPrograms } from './releases/record-programs.mjs';
@@ -23,15 +26,19 @@ const recorders = {
   serf: recordSerf,
   port: recordPort,
   federation: recordFederation,
+  failover: recordFailover,
   programs: recordPrograms,
 };
-const [, , revision, name, ...parts] = process.argv;
+const [, , revision, name, ...parts] = process.argv.filter((word) => !word.startsWith('--'));
 
 if (revision === undefined || !/^release-[\w.-]+$/.test(name ?? '')) {
   console.error('usage: node interop/record-release.mjs COMMIT release-NUMBER [PART...]');
   process.exit(1);
 }
 const checkout = await builtRelease(revision, console.log);
+// The recorded checks name other machines, and their probes must not leave this one.
+if (!isInOwnNetwork()) process.exit(process.exitCode ?? 1);
+ip('link set lo up');
 const directory = await mkdtemp(join(tmpdir(), 'konsul-record-'));
 try {
   for (const part of parts.length === 0 ? Object.keys(recorders) : parts) {

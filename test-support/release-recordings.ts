@@ -1,9 +1,15 @@
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 
 type PackedFiles = Readonly<Record<string, { readonly length: number; readonly content: string }>>;
+
+/** The names of all recorded releases. A new recording joins the tests by itself. */
+export const RELEASES: readonly string[] = readdirSync(
+  new URL('../examples/fixtures', import.meta.url),
+).filter((name) => name.startsWith('release-'));
 
 /** The recordings that `interop/record-release.mjs` made of one release for one package. */
 export class ReleaseRecordings {
@@ -33,6 +39,13 @@ export class ReleaseRecordings {
       await writeFile(join(directory, path), bytes);
     }
   }
+}
+
+/** The releases whose recordings of the agent have a file or folder. Earlier ones lack the feature. */
+export function releasesWith(name: string): string[] {
+  return RELEASES.filter((release) =>
+    existsSync(new ReleaseRecordings('agent', release).pathOf(name)),
+  );
 }
 
 /** One side of a recorded connection on the server port. */

@@ -30,6 +30,7 @@ jobs:
       - run: npm run raft-kv:faults
       - run: npm run soak
       - run: npm run e2e -- upgrade
+      - run: npm run e2e -- upgrade --from fb859ea
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
       - run: npm run e2e -- election
@@ -41,6 +42,7 @@ jobs:
       - run: npm run e2e -- rollout
       - run: npm run e2e -- rollout-upgrade
       - run: npm run e2e -- mixed-federation
+      - run: npm run e2e -- mixed-federation --from 5c0f5d65
       - run: npm run e2e -- explain
       - run: sudo apt-get install -y nftables && npm run e2e -- gateway
       - run: npm run e2e -- topology

@@ -1,5 +1,5 @@
 // Writes global data from both sides of a closed federation of this checkout and the last release:
-//   npm run e2e -- mixed-federation [--from 5c0f5d65]
+//   npm run e2e -- mixed-federation [--from COMMIT]
 // See "The mixed federation test" in README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import { openLoopback } from '../explain/firewall.mjs';
 import { isInOwnNetwork } from '../federation/separate-network.mjs';
 import { Fleet } from '../production/fleet.mjs';
 import { eventually, ownCheckout } from '../releases/agent-process.mjs';
-import { builtRelease } from '../releases/build-release.mjs';
+import { builtRelease, LAST_RELEASE, logFormatOf } from '../releases/build-release.mjs';
 import { GlobalLoad } from '../releases/global-load.mjs';
 
 const FEDERATION = 'operator/federation';
@@ -18,7 +18,7 @@ const FEDERATION = 'operator/federation';
 const WRITES_PER_STEP = 5;
 const WAIT_MS_MAX = 60_000;
 
-const options = { from: { type: 'string', default: '5c0f5d65' } };
+const options = { from: { type: 'string', default: LAST_RELEASE } };
 const { from } = parseArgs({ options, strict: false }).values;
 const startedAtMs = performance.now();
 const log = (line) => {
@@ -44,6 +44,9 @@ class Pair {
   /** Starts dc1 with the program of a checkout, and dc2 with the release. dc1 is the primary. */
   async found(checkout) {
     const { own, old } = this;
+    // Since log format 4 a new federation has the setting on. The story turns it on later.
+    if (checkout === this.release && logFormatOf(checkout) >= 4)
+      own.globalData.primary_executes = 'off';
     await Promise.all([own.agent.start(checkout), old.agent.start(this.release)]);
     await this.#until('dc1 founds the federation', () => own.ok(`PUT ${FEDERATION}/found`), own);
     await this.#until('dc2 joins it', () => old.ok(`PUT ${FEDERATION}/join?name=dc1`), old);

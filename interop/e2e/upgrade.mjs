@@ -1,6 +1,6 @@
 // Upgrades two datacenters of an earlier release to this checkout, agent by agent, and downgrades
 // them again:
-//   npm run e2e -- upgrade [--from fb859ea]
+//   npm run e2e -- upgrade [--from COMMIT]
 // See "The upgrade test" in README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -9,17 +9,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
-import { builtRelease } from '../releases/build-release.mjs';
+import { builtRelease, LAST_RELEASE, logFormatOf } from '../releases/build-release.mjs';
 import { CatalogWatch, SteadyWriters } from '../releases/steady-load.mjs';
 import { UpgradeCluster } from '../releases/upgrade-cluster.mjs';
 
-/** The first release. */
-const FIRST_RELEASE = 'fb859ea';
 const TIME_MS_MAX = 1_200_000;
 /** The number of writes that must succeed while a server is down. */
 const WRITES_WITHOUT_IT = 20;
 
-const { values } = parseArgs({ options: { from: { type: 'string', default: FIRST_RELEASE } } });
+const { values } = parseArgs({ options: { from: { type: 'string', default: LAST_RELEASE } } });
 const startedAtMs = performance.now();
 const log = (line) => {
   console.log(`${((performance.now() - startedAtMs) / 1000).toFixed(0).padStart(4)} s  ${line}`);
@@ -42,11 +40,6 @@ async function replace(agent, checkout, { cluster, loads }) {
       await agent.get(`/v1/kv/${latest}?stale`);
     });
   }
-}
-
-/** Whether the earlier release has a feature of the agent. */
-function hasFeature(name) {
-  return existsSync(join(release, 'packages/agent/src/features', name));
 }
 
 /** Asks for relay permissions, which need log format 3. @returns the refusal. */
@@ -81,6 +74,10 @@ async function refusalOfExecution(leader) {
  * would stop.
  */
 async function isNewRefused({ cluster }) {
+  const format = logFormatOf(release);
+  if (format === logFormatOf(ownCheckout)) return log(`both releases read log format ${format}`);
+  const refusalOf = { 1: refusalOfRelays, 2: refusalOfRelays, 3: refusalOfExecution }[format];
+  assert(refusalOf, `this test lacks a request that needs a log format above ${format}`);
   const [upgraded, , old] = cluster.servers;
   const { Config } = await upgraded.get('/v1/agent/self');
   await eventually(`${upgraded.name} leads`, async () => {
@@ -89,7 +86,7 @@ async function isNewRefused({ cluster }) {
     await upgraded.http(path, { method: 'POST' });
     throw new Error('another one still does');
   });
-  const refusal = await (hasFeature('reach') ? refusalOfExecution : refusalOfRelays)(upgraded);
+  const refusal = await refusalOf(upgraded);
   assert(refusal.includes(old.name), `the refusal does not name ${old.name}: ${refusal}`);
   log(`a new command is refused: ${refusal.trim()}`);
 }
@@ -146,7 +143,7 @@ async function upgrade(directory, release) {
       writers: new SteadyWriters(clients, 'dc2'),
     },
   ];
-  if (hasFeature('federation')) {
+  if (logFormatOf(release) >= 2) {
     await cluster.federate();
     const prefix = 'global/steady/';
     loads.push({

@@ -1,7 +1,7 @@
 // Builds the checkout of a release from the repository's history, and keeps it for later runs.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ownCheckout } from './agent-process.mjs';
@@ -11,6 +11,18 @@ import { ownCheckout } from './agent-process.mjs';
  * scratch.
  */
 const cache = join(ownCheckout, 'node_modules/.cache/releases');
+
+/** The commit of the last release, which the tests of upgrades start from. */
+export const LAST_RELEASE = '3eae0e35';
+
+/** The newest log format that a checkout reads. The first release did not name its format. */
+export function logFormatOf(checkout) {
+  const source = ['version.ts', 'features/log-format.ts']
+    .map((name) => join(checkout, 'packages/agent/src', name))
+    .map((path) => (existsSync(path) ? readFileSync(path, 'utf8') : ''))
+    .join('');
+  return Number(/LOG_FORMAT = (\d+)/.exec(source)?.[1] ?? 1);
+}
 
 function git(...words) {
   const stdio = ['ignore', 'pipe', 'ignore'];

@@ -26,7 +26,7 @@ const HOSTS = {
 /** Servers write their coordinates and the state of their own checks within this time. */
 const SETTLING_MS = 30_000;
 /** The secrets of the recording, which its tests use, too. */
-const TOKEN = '00000000-0000-4000-8000-000000000001';
+export const TOKEN = '00000000-0000-4000-8000-000000000001';
 const KEYS = ['MDEyMzQ1Njc4OWFiY2RlZg==', 'ZmVkY2JhOTg3NjU0MzIxMA=='];
 
 function agentsIn(directory) {
@@ -57,14 +57,14 @@ function agentsIn(directory) {
 async function federate(primary, secondary) {
   // Write a global key that the primary does not have. When dc2 joins the federation, it sets this
   // value aside.
-  await secondary.put('/v1/kv/global/own', 'of dc2');
+  await eventually('dc2 accepts writes', () => secondary.put('/v1/kv/global/own', 'of dc2'));
   await primary.put(`${FEDERATION}/found`);
   await eventually('dc2 joins', () => secondary.put(`${FEDERATION}/join?name=dc1`));
   await getInSync(primary, secondary);
 }
 
 /** Waits until the secondary has the latest global data. */
-async function getInSync(primary, secondary) {
+export async function getInSync(primary, secondary) {
   const mark = `${performance.now()}`;
   await primary.put('/v1/kv/global/mark', mark);
   await eventually('dc2 is level', async () => {
@@ -113,35 +113,46 @@ export async function recordFederation({ checkout, name, directory }) {
   // The following data is only in the logs, not in the snapshots.
   await write('after', agents);
   await getInSync(primary, secondary);
-  await delay(SETTLING_MS);
 
   const folder = `agent/test/fixtures/${name}/federation`;
-  const servers = { dc1: primary, dc2: secondary };
-  const konsul = join(checkout, 'packages/agent/bin/konsul.mjs');
-  await eventually('nothing is written during the recording', async () => {
-    const before = await lastIndexes(primary, secondary);
-    for (const [datacenter, server] of Object.entries(servers)) {
-      const contents = await contentsOf((path) => server.http(path), await pathsOfAccess(server));
-      const backup = join(directory, `${datacenter}.tgz`);
-      const flags = [`-http-addr=${server.address}`, `-token=${TOKEN}`];
-      await promisify(execFile)(process.execPath, [konsul, 'snapshot', 'save', ...flags, backup]);
-      await writeFixture(`${folder}/${datacenter}-contents.json.gz`, contents);
-      await writeFixture(`${folder}/${datacenter}-backup.tgz`, await readFile(backup));
-    }
-    assert.deepEqual(await lastIndexes(primary, secondary), before);
-  });
   await writeFixture(`${folder}/client.json`, {
     services: await client.get('/v1/agent/services'),
     checks: await client.get('/v1/agent/checks'),
   });
   // Stop the servers before the client agent. Otherwise they would record that the client agent has
   // failed.
-  await Promise.all([primary.stop(), secondary.stop()]);
+  const servers = { dc1: primary, dc2: secondary };
+  await recordServers(servers, { checkout, directory, folder, pathsOf: pathsOfAccess });
   await client.stop();
+  await writeFixture(`${folder}/client-data.json.gz`, await filesOf(client.dataDirectory));
+}
+
+/** Runs a command of the release at a server. Rejects unless it ends with 0. */
+export async function runCommand(checkout, server, command, words) {
+  const konsul = join(checkout, 'packages/agent/bin/konsul.mjs');
+  const flags = [`-http-addr=${server.address}`, `-token=${TOKEN}`];
+  await promisify(execFile)(process.execPath, [konsul, ...command, ...flags, ...words]);
+}
+
+/** Records one state of each server in three forms: answers, backup and files. Stops the servers. */
+export async function recordServers(servers, { checkout, directory, folder, pathsOf }) {
+  const all = Object.values(servers);
+  await delay(SETTLING_MS);
+  await eventually('nothing is written during the recording', async () => {
+    const before = await lastIndexes(...all);
+    for (const [datacenter, server] of Object.entries(servers)) {
+      const contents = await contentsOf((path) => server.http(path), await pathsOf(server));
+      const backup = join(directory, `${datacenter}.tgz`);
+      await runCommand(checkout, server, ['snapshot', 'save'], [backup]);
+      await writeFixture(`${folder}/${datacenter}-contents.json.gz`, contents);
+      await writeFixture(`${folder}/${datacenter}-backup.tgz`, await readFile(backup));
+    }
+    assert.deepEqual(await lastIndexes(...all), before);
+  });
+  await Promise.all(all.map((server) => server.stop()));
   for (const [datacenter, server] of Object.entries(servers)) {
     await writeFixture(`${folder}/${datacenter}-data.json.gz`, await filesOf(server.dataDirectory));
   }
-  await writeFixture(`${folder}/client-data.json.gz`, await filesOf(client.dataDirectory));
 }
 
 async function lastIndexes(...servers) {

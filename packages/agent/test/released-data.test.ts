@@ -9,7 +9,11 @@ import {
 } from '@konsul/raft';
 import { nodeDisk } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ReleaseRecordings } from '../../../test-support/release-recordings.js';
+import {
+  RELEASES,
+  ReleaseRecordings,
+  releasesWith,
+} from '../../../test-support/release-recordings.js';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
 import { defaultSettings } from '../src/config/defaults.js';
 import { aclAuthorizer } from '../src/features/access/acl/authorizer.js';
@@ -85,7 +89,7 @@ async function expectContents(
   expect(contents).toMatchObject(recorded);
 }
 
-test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
+test.each(RELEASES)(
   'the data directory of %s gives a server all keys, nodes, services, checks, areas and indexes',
   async (release) => {
     const recordings = new ReleaseRecordings('agent', release);
@@ -97,8 +101,7 @@ test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
 
 test.each([
   ['release-0.0', '', 'client-1'],
-  ['release-0.1', 'federation/', 'first-client'],
-  ['release-0.1-format-3', 'federation/', 'first-client'],
+  ...releasesWith('federation').map((release) => [release, 'federation/', 'first-client'] as const),
 ])(
   'the data directory of %s gives a client agent all checks, with their status and output',
   async (release, folder, nodeName) => {
@@ -124,17 +127,20 @@ test.each([
   },
 );
 
-describe.each([
-  ['dc1', 'release-0.1'],
-  ['dc2', 'release-0.1'],
-  ['dc1', 'release-0.1-format-3'],
-  ['dc2', 'release-0.1-format-3'],
-])('in datacenter %s of a federation of %s', (datacenter, release) => {
+const recordedServers = ['federation', 'failover'].flatMap((part) =>
+  ['dc1', 'dc2', 'dc3'].flatMap((datacenter) =>
+    releasesWith(`${part}/${datacenter}-data.json.gz`).map(
+      (release) => [datacenter, part, release] as const,
+    ),
+  ),
+);
+
+describe.each(recordedServers)('in %s of the recorded %s of %s', (datacenter, part, release) => {
   const recordings = new ReleaseRecordings('agent', release);
   const contents = (): Promise<Contents> =>
-    recordings.readJson<Contents>(`federation/${datacenter}-contents.json.gz`);
+    recordings.readJson<Contents>(`${part}/${datacenter}-contents.json.gz`);
   const backup = async (): Promise<Uint8Array> => {
-    const path = recordings.pathOf(`federation/${datacenter}-backup.tgz`);
+    const path = recordings.pathOf(`${part}/${datacenter}-backup.tgz`);
     return (await openImage(await readFile(path))).state;
   };
   const withAccess = ({ holder }: ReplicatedState): HarnessOptions => ({
@@ -148,7 +154,7 @@ describe.each([
   });
 
   test('the data directory gives a server all objects, with the same bytes in each record', async () => {
-    await recordings.unpack(`federation/${datacenter}-data.json.gz`, directory);
+    await recordings.unpack(`${part}/${datacenter}-data.json.gz`, directory);
     const replicated = await openState(directory);
     await expectContents(replicated, await contents(), withAccess(replicated));
     // The recorded backup is of the same state, so comparing with it also covers the records that

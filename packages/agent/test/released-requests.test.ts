@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { createPortListener, createRpcServer } from '@konsul/rpc';
 import { afterEach, expect, test } from 'vitest';
-import { ReleaseRecordings } from '../../../test-support/release-recordings.js';
+import { RELEASES, ReleaseRecordings } from '../../../test-support/release-recordings.js';
 import { allEndpoints } from '../src/features/registry.js';
 import { requestEnvelopeCodec } from '../src/request/envelope-codec.js';
 
@@ -38,7 +38,7 @@ async function requestsIn(dialled: Uint8Array): Promise<Uint8Array[]> {
   return bodies;
 }
 
-test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
+test.each(RELEASES)(
   'requests of agents of %s are decoded, and encoded in the same way',
   async (release) => {
     const recordings = new ReleaseRecordings('rpc', release);

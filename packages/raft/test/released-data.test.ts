@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ReleaseRecordings } from '../../../test-support/release-recordings.js';
+import { RELEASES, ReleaseRecordings } from '../../../test-support/release-recordings.js';
 import {
   type BackupMetadata,
   type Configuration,
@@ -101,41 +101,38 @@ function textsTo(count: number): string[] {
   return Array.from({ length: count }, (_, number) => `text ${number} ${'ö'.repeat(number % 50)}`);
 }
 
-describe.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
-  'the data of %s',
-  (release) => {
-    const recordings = new ReleaseRecordings('raft', release);
+describe.each(RELEASES)('the data of %s', (release) => {
+  const recordings = new ReleaseRecordings('raft', release);
 
-    test('logs and snapshots of a group contain every command and the members, and the group continues', async () => {
-      await recordings.unpack('group.json.gz', directory);
-      const servers = await startGroup(['a', 'b', 'c'], storesOf);
-      const elected = await servers[0]?.raft.waitForLeader();
-      const leader = servers.find(({ raft }) => raft.id === elected?.id);
-      await leader?.raft.barrier();
-      expect(leader?.list.texts).toEqual(textsTo(150));
-      const configuration = await recordings.readJson<Configuration>('configuration.json');
-      expect(leader?.raft.configuration()).toMatchObject(configuration);
-      const client = createSessionClient({
-        propose: async (command) => (leader as Server).raft.propose(command),
-      });
-      expect(await client.run(new TextEncoder().encode('next'))).toBe(151);
-      await Promise.all(servers.map(({ raft }) => raft.readIndex()));
-      for (const { list } of servers) expect(list.texts).toEqual([...textsTo(150), 'next']);
+  test('logs and snapshots of a group contain every command and the members, and the group continues', async () => {
+    await recordings.unpack('group.json.gz', directory);
+    const servers = await startGroup(['a', 'b', 'c'], storesOf);
+    const elected = await servers[0]?.raft.waitForLeader();
+    const leader = servers.find(({ raft }) => raft.id === elected?.id);
+    await leader?.raft.barrier();
+    expect(leader?.list.texts).toEqual(textsTo(150));
+    const configuration = await recordings.readJson<Configuration>('configuration.json');
+    expect(leader?.raft.configuration()).toMatchObject(configuration);
+    const client = createSessionClient({
+      propose: async (command) => (leader as Server).raft.propose(command),
     });
+    expect(await client.run(new TextEncoder().encode('next'))).toBe(151);
+    await Promise.all(servers.map(({ raft }) => raft.readIndex()));
+    for (const { list } of servers) expect(list.texts).toEqual([...textsTo(150), 'next']);
+  });
 
-    test('a backup can be restored into another group', async () => {
-      const { metadata, content } = await recordings.readJson<{
-        readonly metadata: BackupMetadata;
-        readonly content: string;
-      }>('backup.json.gz');
-      const [server] = await startGroup(['z'], () => ({
-        logStore: createMemoryLogStore(),
-        snapshotStore: createMemorySnapshotStore(),
-      }));
-      await server?.raft.bootstrap({ voters: [{ id: 'z', address: 'z.example:8300' }] });
-      await server?.raft.waitForLeader();
-      await server?.raft.restore(metadata, Readable.from([Buffer.from(content, 'base64')]));
-      expect(server?.list.texts).toEqual(textsTo(100));
-    });
-  },
-);
+  test('a backup can be restored into another group', async () => {
+    const { metadata, content } = await recordings.readJson<{
+      readonly metadata: BackupMetadata;
+      readonly content: string;
+    }>('backup.json.gz');
+    const [server] = await startGroup(['z'], () => ({
+      logStore: createMemoryLogStore(),
+      snapshotStore: createMemorySnapshotStore(),
+    }));
+    await server?.raft.bootstrap({ voters: [{ id: 'z', address: 'z.example:8300' }] });
+    await server?.raft.waitForLeader();
+    await server?.raft.restore(metadata, Readable.from([Buffer.from(content, 'base64')]));
+    expect(server?.list.texts).toEqual(textsTo(100));
+  });
+});

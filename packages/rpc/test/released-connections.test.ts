@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { recordedConnections } from '../../../test-support/release-recordings.js';
+import { RELEASES, recordedConnections } from '../../../test-support/release-recordings.js';
 import { FrameDecoder } from '../src/core/index.js';
 import { decodeRpcFrame, encodeRpcFrame } from '../src/wire/frame-codec.js';
 import { handshakeCodec } from '../src/wire/handshake-codec.js';
@@ -15,39 +15,36 @@ function framesOf(bytes: Uint8Array): Uint8Array[] {
   return frames;
 }
 
-describe.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
-  'connections of agents of %s to the server port',
-  (release) => {
-    test.each(protocols)(
-      'greetings of %s are decoded, and encoded in the same way',
-      async (protocol) => {
-        const connections = await recordedConnections(release, protocol);
-        const outcomes = new Set<string>();
-        for (const { dialled, answered } of connections) {
-          const hello = handshakeCodec.decodeHello(dialled.greeting);
-          if (hello === undefined) throw new Error('a hello was not read');
-          expect(hello).toMatchObject({ protocol, versionMin: 1, versionMax: 1 });
-          expect(Buffer.from(handshakeCodec.encodeHello(hello))).toEqual(dialled.greeting);
-          const ack = handshakeCodec.decodeHelloAck(answered.greeting);
-          if (ack === undefined) throw new Error('an answer was not read');
-          outcomes.add(ack.type);
-          expect(Buffer.from(handshakeCodec.encodeHelloAck(ack))).toEqual(answered.greeting);
-        }
-        expect(outcomes).toContain('accepted');
-      },
-    );
-
-    test('calls and answers are decoded, and encoded in the same way', async () => {
-      const kinds = new Set<string>();
-      for (const { dialled, answered } of await recordedConnections(release, 'rpc')) {
-        for (const payload of [...framesOf(dialled.rest), ...framesOf(answered.rest)]) {
-          const frame = decodeRpcFrame(payload);
-          if (frame === undefined) throw new Error('a frame was not read');
-          kinds.add(frame.type);
-          expect(Buffer.from(encodeRpcFrame(frame)).subarray(4)).toEqual(Buffer.from(payload));
-        }
+describe.each(RELEASES)('connections of agents of %s to the server port', (release) => {
+  test.each(protocols)(
+    'greetings of %s are decoded, and encoded in the same way',
+    async (protocol) => {
+      const connections = await recordedConnections(release, protocol);
+      const outcomes = new Set<string>();
+      for (const { dialled, answered } of connections) {
+        const hello = handshakeCodec.decodeHello(dialled.greeting);
+        if (hello === undefined) throw new Error('a hello was not read');
+        expect(hello).toMatchObject({ protocol, versionMin: 1, versionMax: 1 });
+        expect(Buffer.from(handshakeCodec.encodeHello(hello))).toEqual(dialled.greeting);
+        const ack = handshakeCodec.decodeHelloAck(answered.greeting);
+        if (ack === undefined) throw new Error('an answer was not read');
+        outcomes.add(ack.type);
+        expect(Buffer.from(handshakeCodec.encodeHelloAck(ack))).toEqual(answered.greeting);
       }
-      expect([...kinds]).toEqual(expect.arrayContaining(['request', 'response']));
-    });
-  },
-);
+      expect(outcomes).toContain('accepted');
+    },
+  );
+
+  test('calls and answers are decoded, and encoded in the same way', async () => {
+    const kinds = new Set<string>();
+    for (const { dialled, answered } of await recordedConnections(release, 'rpc')) {
+      for (const payload of [...framesOf(dialled.rest), ...framesOf(answered.rest)]) {
+        const frame = decodeRpcFrame(payload);
+        if (frame === undefined) throw new Error('a frame was not read');
+        kinds.add(frame.type);
+        expect(Buffer.from(encodeRpcFrame(frame)).subarray(4)).toEqual(Buffer.from(payload));
+      }
+    }
+    expect([...kinds]).toEqual(expect.arrayContaining(['request', 'response']));
+  });
+});

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { recordedConnections } from '../../../../test-support/release-recordings.js';
+import { RELEASES, recordedConnections } from '../../../../test-support/release-recordings.js';
 import { ByteWriter } from '../../src/wire/byte-writer.js';
 import { FrameDecoder } from '../../src/wire/frame.js';
 import { decodeHello } from '../../src/wire/hello-codec.js';
 import { decodeMessage, encodeMessage } from '../../src/wire/message-codec.js';
 
-test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
+test.each(RELEASES)(
   'messages between agents of %s are decoded, and encoded in the same way',
   async (release) => {
     const types = new Set<string>();
