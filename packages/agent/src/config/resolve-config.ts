@@ -8,6 +8,7 @@ import { checkCertificateFiles } from './certificate-files.js';
 import type { ConfigHost } from './config-host.js';
 import { crossCheck } from './cross-checks.js';
 import { defaultSettings } from './defaults.js';
+import { dottedNameProblem } from './dns-name.js';
 import type { Findings } from './findings.js';
 import { type ResolvedAddresses, resolveAddresses } from './resolve-addresses.js';
 import { resolveTls } from './resolve-tls.js';
@@ -34,8 +35,9 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
   crossCheck(settings, findings);
   checkDataDirectory(settings, findings);
   const nodeName = settings.nodeName ?? host.hostname();
-  if (!/^[A-Za-z0-9-]+$/.test(nodeName)) {
-    const text = `"${nodeName}" cannot be found by DNS, which allows letters, digits and -`;
+  const dnsProblem = dottedNameProblem(nodeName);
+  if (dnsProblem !== undefined) {
+    const text = `"${nodeName}" cannot be found by DNS: ${dnsProblem}`;
     findings.warning('nodeName', 'node_name', text);
   }
   const datacenter = settings.datacenter.toLowerCase();

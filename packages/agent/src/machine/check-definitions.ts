@@ -1,6 +1,7 @@
 import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { CheckRegistration } from '../config/definitions.js';
+import { serviceDnsWarning } from '../config/dns-name.js';
 import type { Findings } from '../config/findings.js';
 import { CONNECT_PROXY } from '../features/data/catalog/mesh.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
@@ -28,6 +29,8 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     noteIgnoredSettings(service, findings);
     const sidecar = portlessSidecars.has(service.id) ? service : undefined;
     const subject = `service ${JSON.stringify(service.service)}`;
+    const dnsWarning = serviceDnsWarning(service.service, service.tags);
+    if (dnsWarning) findings.warning('services', subject, dnsWarning);
     const notice = sidecar && sidecarPortNotice(sidecar.port, config.ports);
     if (notice) findings.warning('services', subject, notice);
     const records =

@@ -1,4 +1,5 @@
 import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime';
+import { serviceDnsWarning } from '../config/dns-name.js';
 import type { TtlReport } from '../features/data/catalog/local-services.js';
 import type { CheckSupervisor } from './check-supervisor.js';
 import type { LocalState } from './local-state.js';
@@ -61,6 +62,8 @@ export class LocalRegistry {
     const gone = options.replacesChecks
       ? state.checkIdsOf(id).filter((checkId) => !named.has(checkId))
       : [];
+    // The services of files get their warning when the configuration is read.
+    if (record.origin === 'api') this.#warnOfDns(record);
     state.putService(record);
     for (const check of checks) this.#put(this.#withStatusSoFar(check));
     for (const checkId of gone) this.#remove(checkId);
@@ -139,6 +142,15 @@ export class LocalRegistry {
   /** Stops the runners of all checks. */
   stop(): void {
     this.#options.supervisor.endAll();
+  }
+
+  /** Warns only once, because programs repeat their registrations. */
+  #warnOfDns({ service: { id, service, tags } }: ServiceRecord): void {
+    const { state, logger } = this.#options;
+    const reason = serviceDnsWarning(service, tags);
+    const before = state.services.get(id)?.service;
+    if (!reason || reason === (before && serviceDnsWarning(before.service, before.tags))) return;
+    logger.warn('a service has a name or tag that DNS cannot look up', { service, reason });
   }
 
   #put(record: CheckRecord, dueInMs?: number): void {
