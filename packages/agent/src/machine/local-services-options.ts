@@ -1,4 +1,4 @@
-import type { Clock, Disk, Logger, Metrics, Rng } from '@konsul/runtime';
+import type { Clock, Disk, Logger, Metrics, Network, Rng } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { LocalServices } from '../features/data/catalog/local-services.js';
 import type { Requester } from '../request/requester.js';
@@ -42,6 +42,8 @@ export interface LocalServicesOptions {
    * separate limit for the local services.
    */
   readonly turns?: Turns;
+  /** Carries HTTP and TCP probes without TLS. Default: the real machine's network. */
+  readonly probeNetwork?: Network | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;

@@ -341,6 +341,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
         nodeName: config.nodeName,
         source,
         trust,
+        network: this.#options.probeNetwork,
         outputBytesMax: registration.outputBytesMax ?? config.checkOutputBytesMax,
         report: (result) => this.#registry.report(check.checkId, result),
         lastOutput: () => state.checks.get(check.checkId)?.check.output ?? '',

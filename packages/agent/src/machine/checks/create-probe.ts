@@ -1,6 +1,6 @@
-import { connect as connectTcp } from 'node:net';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { dialReason, type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { dialReason, type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import { createDockerProbe } from './docker-probe.js';
@@ -8,6 +8,7 @@ import { createGrpcProbe } from './grpc-probe.js';
 import { createHttpProbe } from './http-probe.js';
 import { withHttp2Session } from './http2-session.js';
 import type { Probe } from './probe.js';
+import { dialOver } from './probe-dial.js';
 import { parseGrpcAddress, parseProbeAddress } from './probe-target.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 import { createScriptProbe } from './script-probe.js';
@@ -18,6 +19,8 @@ export interface ProbeContext {
   /** How many bytes to keep from the end of an answer. */
   readonly outputBytesMax: number;
   readonly trust: MachineTrust;
+  /** Carries HTTP and TCP probes without TLS. Default: the real machine's network. */
+  readonly network?: Network | undefined;
 }
 
 /**
@@ -36,7 +39,7 @@ export function createProbe(check: CheckRegistration, context: ProbeContext): Pr
   const target = parseProbeAddress(check.tcp ?? check.udp ?? check.h2ping ?? '');
   if (target === undefined) return undefined;
   if (check.tcp !== undefined) {
-    return createTcpProbe(target, check.tcpUseTls === true ? tls : undefined);
+    return createTcpProbe(target, check.tcpUseTls === true ? tls : undefined, context.network);
   }
   if (check.udp !== undefined) return createUdpProbe(target);
   // Unlike other checks, HTTP/2 checks use TLS unless it is turned off.
@@ -56,7 +59,7 @@ function programProbeOf(
 function httpProbeOf(
   check: CheckRegistration,
   url: string,
-  { outputBytesMax, trust }: ProbeContext,
+  { outputBytesMax, trust, network }: ProbeContext,
 ): Probe {
   return createHttpProbe({
     url,
@@ -66,6 +69,7 @@ function httpProbeOf(
     followsRedirects: !(check.disableRedirects ?? false),
     tls: tlsOf(check, trust),
     outputBytesMax,
+    network,
   });
 }
 
@@ -74,13 +78,14 @@ function tlsOf({ tlsSkipVerify, tlsServerName }: CheckRegistration, trust: Machi
 }
 
 /** Opens a TCP connection: passing if that succeeds and, with TLS, also the handshake. */
-function createTcpProbe(target: Endpoint, tls: ProbeTls | undefined): Probe {
+function createTcpProbe(target: Endpoint, tls: ProbeTls | undefined, network?: Network): Probe {
   const address = formatEndpoint(target);
   return async (signal) => {
     const { host, port } = target;
     const secured = tls && (await tlsOptionsOf(tls, host));
     return await new Promise((resolve, reject) => {
-      const socket = secured ? connectTls({ host, port, ...secured }) : connectTcp({ host, port });
+      const dial = (): Socket => (network ? dialOver(network, target) : connectTcp({ host, port }));
+      const socket = secured ? connectTls({ host, port, ...secured }) : dial();
       const abort = (): void => {
         socket.destroy(new Error('i/o timeout'));
       };

@@ -1,4 +1,4 @@
-import type { Clock, Rng } from '@konsul/runtime';
+import type { Clock, Network, Rng } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import type { Requester } from '../../request/requester.js';
@@ -26,6 +26,8 @@ export interface RunnerContext {
   readonly source: AliasSource;
   readonly outputBytesMax: number;
   readonly trust: MachineTrust;
+  /** Carries HTTP and TCP probes without TLS. Default: the real machine's network. */
+  readonly network?: Network | undefined;
   readonly report: ReportResult;
   /** Returns the check's present output. */
   readonly lastOutput: () => string;

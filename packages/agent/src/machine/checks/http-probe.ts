@@ -6,10 +6,11 @@ import {
 } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
-import { systemReason } from '@konsul/runtime';
+import { type Network, systemReason } from '@konsul/runtime';
 import type { CheckStatus } from '../../features/data/catalog/model.js';
 import { OutputTail } from './check-output.js';
 import type { Probe, ProbeResult } from './probe.js';
+import { dialOver } from './probe-dial.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 
 const REDIRECT_COUNT_MAX = 10;
@@ -26,6 +27,8 @@ export interface HttpTarget {
   readonly body: string;
   readonly followsRedirects: boolean;
   readonly tls: ProbeTls;
+  /** Carries requests without TLS. Default: the real machine's network. */
+  readonly network?: Network | undefined;
   /** How many bytes to keep from the end of an answer. */
   readonly outputBytesMax: number;
 }
@@ -63,14 +66,14 @@ export function createHttpProbe(target: HttpTarget): Probe {
 
 async function exchange(
   hop: Hop,
-  { tls }: HttpTarget,
+  { tls, network }: HttpTarget,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   // The options name the server, or Node would use the name in the header `Host`.
   const secured =
     hop.url.protocol === 'https:' ? await tlsOptionsOf(tls, hop.url.hostname) : undefined;
   return await new Promise((resolve, reject) => {
-    const request = openRequest(hop, secured, signal);
+    const request = openRequest(hop, secured, signal, network);
     request.once('response', resolve);
     // Keep this listener even after the response has arrived. A later error is irrelevant, but
     // without a listener it would crash the process.
@@ -88,6 +91,7 @@ function openRequest(
   hop: Hop,
   secured: ConnectionOptions | undefined,
   signal: AbortSignal,
+  network: Network | undefined,
 ): ClientRequest {
   const options = {
     method: hop.method,
@@ -97,8 +101,14 @@ function openRequest(
     agent: false as const,
     signal,
   };
-  if (secured === undefined) return requestHttp(hop.url, options);
-  return requestHttps(hop.url, { ...secured, ...options });
+  if (secured !== undefined) return requestHttps(hop.url, { ...secured, ...options });
+  if (network === undefined) return requestHttp(hop.url, options);
+  const to = { host: hop.url.hostname, port: Number(hop.url.port || 80) };
+  return requestHttp(hop.url, {
+    ...options,
+    agent: undefined,
+    createConnection: () => dialOver(network, to),
+  });
 }
 
 function headersOf({ header, body }: Hop): Record<string, string | string[]> {
