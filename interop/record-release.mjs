@@ -2,11 +2,11 @@
 //   node interop/record-release.mjs COMMIT NAME [PART...]
 // COMMIT is the release, which is built first. NAME is the folder in `test/fixtures` of the packages
 // that own the formats, and in `examples/fixtures`. Without parts (agent, raft, serf, port,
-// federation, failover, programs) all are recorded. The present recordings are
+// federation, failover, programs, surface) all are recorded. The present recordings are
 //   fb859ea   release-0.0, which has no federations
 //   63a8915a  release-0.1
 //   5c0f5d65  release-0.1-format-3
-//   3eae0e35  release-0.1-format-4, the first with the part `failover`
+//   3eae0e35  release-0.1-format-4, the first with the parts `failover` and `surface`
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,6 +19,7 @@ import { recordPort } from './releases/record-port.mjs';
 import { recordPrograms } from './releases/record-programs.mjs';
 import { recordRaft } from './releases/record-raft.mjs';
 import { recordSerf } from './releases/record-serf.mjs';
+import { recordSurface } from './releases/record-surface.mjs';
 
 const recorders = {
   agent: recordAgents,
@@ -28,6 +29,7 @@ const recorders = {
   federation: recordFederation,
   failover: recordFailover,
   programs: recordPrograms,
+  surface: recordSurface,
 };
 const [, , revision, name, ...parts] = process.argv.filter((word) => !word.startsWith('--'));
 

@@ -14,6 +14,17 @@ const RELATIVE = /((?:\bfrom|\bimport)\s*\(?\s*["'])(\.{1,2}\/[^"']+)\.js(["'])/
  * @param entries such as `src/index.ts`.
  */
 export function writeDeclarations(directory: string, entries: readonly string[]): void {
+  for (const [path, code] of declarationsOf(directory, entries)) {
+    const output = `${directory}/dist/types/${path.slice('src/'.length, -'.ts'.length)}`;
+    mkdirSync(dirname(output), { recursive: true });
+    writeFileSync(`${output}.d.ts`, code);
+    writeFileSync(`${output}.d.cts`, code.replace(RELATIVE, '$1$2.cjs$3'));
+  }
+}
+
+/** The declarations of all files that the entry points reach, by the path of their source. */
+export function declarationsOf(directory: string, entries: readonly string[]): Map<string, string> {
+  const declarations = new Map<string, string>();
   const reached = new Set(entries);
   // The loop also visits files that are added to the set meanwhile.
   for (const path of reached) {
@@ -21,11 +32,9 @@ export function writeDeclarations(directory: string, entries: readonly string[])
     for (const [, , target = ''] of code.matchAll(RELATIVE)) {
       reached.add(`${posix.join(posix.dirname(path), target)}.ts`);
     }
-    const output = `${directory}/dist/types/${path.slice('src/'.length, -'.ts'.length)}`;
-    mkdirSync(dirname(output), { recursive: true });
-    writeFileSync(`${output}.d.ts`, code);
-    writeFileSync(`${output}.d.cts`, code.replace(RELATIVE, '$1$2.cjs$3'));
+    declarations.set(path, code);
   }
+  return declarations;
 }
 
 function declarationOf(directory: string, path: string): string {

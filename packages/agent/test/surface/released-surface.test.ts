@@ -1,0 +1,24 @@
+import { describe, expect, test } from 'vitest';
+import { ReleaseRecordings, releasesWith } from '../../../../test-support/release-recordings.js';
+import { rootDirectory } from '../../../../tools/checkout.js';
+import { type Declarations, declarationsIn } from './declarations.js';
+import { exportBreaks } from './export-breaks.js';
+import { type ProgramSurface, programBreaks } from './program-surface.js';
+import * as tables from './program-tables.js';
+
+describe.each(releasesWith('surface'))(
+  'nothing of %s is removed, narrowed or made required',
+  (release) => {
+    const recordings = new ReleaseRecordings('agent', release);
+
+    test('among the exports, and the parameters and fields of routes', async () => {
+      const released = await recordings.readJson<Declarations>('surface/declarations.json.gz');
+      expect(exportBreaks(released, declarationsIn(rootDirectory), rootDirectory)).toEqual([]);
+    });
+
+    test('among the routes, commands, flags, settings and metrics', async () => {
+      const released = await recordings.readJson<ProgramSurface>('surface/programs.json.gz');
+      expect(await programBreaks(released, tables)).toEqual([]);
+    });
+  },
+);
