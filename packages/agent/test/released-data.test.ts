@@ -100,7 +100,7 @@ test.each(RELEASES)(
 );
 
 test.each([
-  ['release-0.0', '', 'client-1'],
+  ['release-0.0', '', 'client-1'] as const,
   ...releasesWith('federation').map((release) => [release, 'federation/', 'first-client'] as const),
 ])(
   'the data directory of %s gives a client agent all checks, with their status and output',
