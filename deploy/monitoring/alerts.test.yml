@@ -119,6 +119,40 @@ tests:
               summary: "More than one in a hundred writes in dc1 takes over half a second."
               description: 'Compare the disk times of the servers on the dashboard "Konsul: datacenter".'
 
+  - name: KonsulHealthOutOfDate
+    interval: 1m
+    input_series:
+      - series: 'konsul_conditions_nodes{dc="dc1",node="a",condition="health-out-of-date"}'
+        values: "0 0 2 2"
+      - series: 'konsul_conditions_nodes{dc="dc2",node="b",condition="backup-failing"}'
+        values: "1x3"
+    alert_rule_test:
+      - { alertname: KonsulHealthOutOfDate, eval_time: 2m }
+      - alertname: KonsulHealthOutOfDate
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: critical, dc: dc1 }
+            exp_annotations:
+              summary: "Agents in dc1 cannot update the catalogue, so callers may get dead instances."
+              description: "Run `konsul explain`, which names the nodes and the reason."
+
+  - name: KonsulAgentCondition
+    interval: 1m
+    input_series:
+      - series: 'konsul_conditions_nodes{dc="dc1",node="a",condition="health-out-of-date"}'
+        values: "1x11"
+      - series: 'konsul_conditions_nodes{dc="dc1",node="a",condition="join-failing"}'
+        values: "0 1x10"
+    alert_rule_test:
+      - { alertname: KonsulAgentCondition, eval_time: 10m }
+      - alertname: KonsulAgentCondition
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, dc: dc1, condition: join-failing }
+            exp_annotations:
+              summary: "Agents in dc1 report join-failing."
+              description: "Run `konsul explain`, which names the nodes and the reason."
+
   - name: KonsulBackupFailed
     interval: 1m
     input_series:

@@ -51,6 +51,22 @@ groups:
           summary: "More than one in a hundred writes in {{ $labels.dc }} takes over half a second."
           description: 'Compare the disk times of the servers on the dashboard "Konsul: datacenter".'
 
+      - alert: KonsulHealthOutOfDate
+        expr: max by (dc) (konsul_conditions_nodes{condition="health-out-of-date"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Agents in {{ $labels.dc }} cannot update the catalogue, so callers may get dead instances."
+          description: "Run `konsul explain`, which names the nodes and the reason."
+
+      - alert: KonsulAgentCondition
+        expr: max by (dc, condition) (konsul_conditions_nodes{condition!="health-out-of-date"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Agents in {{ $labels.dc }} report {{ $labels.condition }}."
+          description: "Run `konsul explain`, which names the nodes and the reason."
+
       - alert: KonsulBackupFailed
         expr: sum by (dc, node) (increase(konsul_backup_failures_total[1h])) > 0
         labels: { severity: warning }

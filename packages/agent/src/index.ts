@@ -1,5 +1,5 @@
 // For programs that run an agent in their own process.
-export type { Agent, AgentOptions } from './agent/agent-options.js';
+export type { Agent, AgentOptions, ConfigOrLoader } from './agent/agent-options.js';
 export { loadAgentConfig as loadConfig } from './agent/load-agent-config.js';
 export { startAgent } from './agent/start-agent.js';
 export type { AgentConfig } from './config/agent-config.js';

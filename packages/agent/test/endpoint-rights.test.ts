@@ -244,6 +244,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Intention.List': less('intention:read')(),
   'Intention.Match': refused('intention:read')({ by: 'destination', names: ['x'] }),
   'Internal.EventFire': refused('event:write')({ name: 'x' }),
+  'Conditions.List': operatorRead,
+  'Conditions.Report': refused('node:write')({ node: 'n1', conditions: [] }),
   'Internal.Explain': operatorRead,
   'Internal.ExplainRelay': operatorRead,
   'Internal.NodeDump': instances(),

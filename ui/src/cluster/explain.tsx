@@ -22,7 +22,8 @@ export function Explain({ examination, known = [], children }: ExplainProps): JS
   );
   const isAwaited =
     explanation === undefined && verdict !== undefined && verdict.Status !== 'passing';
-  if (!children && found.length === 0 && !isAwaited) return null;
+  const unchecked = <Unchecked examination={examination} />;
+  if (!children && found.length === 0 && !isAwaited) return unchecked;
   return (
     <div class="explanation" role="status">
       <p class="label">Cause</p>
@@ -44,8 +45,16 @@ export function Explain({ examination, known = [], children }: ExplainProps): JS
           <Cure text={causes[0]?.Cure ?? ''} />
         </div>
       ))}
+      {unchecked}
     </div>
   );
+}
+
+/** The places in which a fault could still hide. */
+function Unchecked({ examination }: Pick<ExplainProps, 'examination'>): JSX.Element | null {
+  const all = examination.explanation?.Unchecked ?? [];
+  if (all.length === 0) return null;
+  return <p class="small">{all.map((what) => `Not checked: ${what}.`).join(' ')}</p>;
 }
 
 /**

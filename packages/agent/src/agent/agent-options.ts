@@ -50,6 +50,9 @@ export interface ReloadOptions {
   readonly isForced?: boolean;
 }
 
+/** A configuration, or a function that reads one. The agent reports a failure of that function. */
+export type ConfigOrLoader = AgentConfig | (() => Promise<AgentConfig>);
+
 /** A running agent. */
 export interface Agent {
   readonly nodeId: string;
@@ -78,7 +81,7 @@ export interface Agent {
    * Rejects with an AgentError `INVALID_CONFIG` when a setting cannot be used; all settings then
    * stay as they were.
    */
-  reload(config: AgentConfig, options?: ReloadOptions): Promise<void>;
+  reload(config: ConfigOrLoader, options?: ReloadOptions): Promise<void>;
   /**
    * Resolves with an exit code if the agent stops on its own: 0 after a leave requested over HTTP,
    * 1 after a fault or when its join attempts are used up. A call of `leave` or `stop` does not
@@ -88,4 +91,6 @@ export interface Agent {
 }
 
 /** One run of an agent. An {@link Agent} outlives its runs, since a recovery starts a new one. */
-export type AgentRun = Omit<Agent, 'gateway'>;
+export type AgentRun = Omit<Agent, 'gateway' | 'reload'> & {
+  reload(config: AgentConfig): Promise<void>;
+};

@@ -23,10 +23,10 @@ export function startOwnProxies(
   context: AgentContext,
   { requester, shown, local }: ProxyParts,
 ): OwnProxies {
-  const { config, clock, rng, logger, metrics, turns } = context;
+  const { config, clock, rng, logger, metrics, conditions, turns } = context;
   let ask: InnerClient | undefined;
   const proxies = new OwnProxies({
-    ...{ config, local, clock, logger },
+    ...{ config, local, clock, logger, conditions },
     createSidecar(service, token) {
       ask ??= createInnerClient({ ...context, requester, local: shown }, turns);
       const world = { api: innerApi(ask, token), clock, rng, logger, metrics };

@@ -19,7 +19,9 @@ import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leav
 import { authorityServer } from '../features/mesh/authority/server/authority-server.js';
 import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
+import { ConditionReporter } from '../features/operations/conditions/condition-reporter.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
+import { linkFailure } from '../features/operations/explain/server/link-cause.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
@@ -37,6 +39,7 @@ import { createLiveBucket, createRequestLimits } from '../request/request-limits
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
+import { measureConditions } from '../telemetry/condition-metrics.js';
 import { createWatches, type Watches } from '../watch/watches.js';
 
 /**
@@ -251,7 +254,7 @@ export function compareClocks(
  */
 export function sendCoordinates(
   { config, clock, rng, logger }: AgentContext,
-  { member, requester }: { readonly member: Server | Client; readonly requester: Requester },
+  { member, requester, local }: Pick<HealthParts, 'member' | 'requester' | 'local'>,
 ): () => void {
   if (config.disableCoordinates) return () => undefined;
   const sender = createCoordinateSender({
@@ -261,6 +264,8 @@ export function sendCoordinates(
     clusterSize: () => member.lan.memberCount,
     requester,
     token: () => agentTokenOf(config),
+    // An idle agent sends nothing else as often, so this is the first sign of a lost link or token.
+    onOutcomeChanged: () => local.serverAppeared(),
     clock,
     rng,
     logger,
@@ -283,6 +288,7 @@ export function createAgentWatches(
     clock,
     rng,
     logger,
+    conditions: context.conditions,
     trust: createMachineTrust(process.env, logger),
     clientFor: (token) => new ApiClient(innerTransport(ask, () => token)),
   });
@@ -291,13 +297,14 @@ export function createAgentWatches(
 /** The parts whose health an agent shows as checks of its own node. */
 export interface HealthParts {
   readonly member: Server | Client;
+  readonly requester: Requester;
   readonly local: LocalServicesRuntime;
   readonly servedLeaves: ServedLeaves;
   readonly dataDirectory: DataDirectory | undefined;
 }
 
 /**
- * Reports the state of the certificates as a health check of this node. On a server, it also
+ * Reports the agent's conditions, and its certificates as a check of this node. On a server, it also
  * updates the leadership gauges, runs the backups, and reports the state of the backups and of the
  * federation as checks.
  *
@@ -305,13 +312,17 @@ export interface HealthParts {
  */
 export function reportOwnHealth(
   context: AgentContext,
-  { member, local, servedLeaves, dataDirectory }: HealthParts,
+  { member, requester, local, servedLeaves, dataDirectory }: HealthParts,
 ): readonly (() => void)[] {
   const role = member instanceof Server ? member.role : undefined;
   const certificates = reportCertificates({ ...context, local, role, servedLeaves });
-  if (!(member instanceof Server)) return [certificates];
+  const linkCauseOf = (error: unknown): string => linkFailure(error).cause;
+  const reporter = new ConditionReporter({ ...context, requester, lan: member.lan, linkCauseOf });
+  const gauges = measureConditions(context.conditions, context.metrics);
+  const shared = [certificates, gauges, () => reporter.stop()];
+  if (!(member instanceof Server)) return shared;
   return [
-    certificates,
+    ...shared,
     reportLeadership(context, member.role),
     startBackups(context, { member, local, dataDirectory }),
     reportFederationHealth({

@@ -26,6 +26,7 @@ import { RequestError } from '../request/request-error.js';
 import { Turns } from '../request/turns.js';
 import { createDnsListeners, type DnsListeners } from '../surfaces/dns/dns-listeners.js';
 import { createHttpListeners, type HttpListeners } from '../surfaces/http/http-listeners.js';
+import { raisingLimits } from '../telemetry/condition-metrics.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
 import type { Watches } from '../watch/watches.js';
 import type { AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
@@ -72,7 +73,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     disk,
     network,
     logger,
-    metrics: telemetry.metrics,
+    metrics: raisingLimits(telemetry.metrics, options.conditions),
     conditions: options.conditions,
     tracer: telemetry.tracer,
     turns: new Turns(host),
@@ -171,8 +172,8 @@ class RunningAgent implements AgentRun {
     this.#parts = { ...this.#parts, local };
     await local.start();
     this.#cancellations.push(
-      ...reportOwnHealth(this.#context, { member, local, servedLeaves, dataDirectory }),
-      sendCoordinates(this.#context, { member, requester }),
+      ...reportOwnHealth(this.#context, { member, requester, local, servedLeaves, dataDirectory }),
+      sendCoordinates(this.#context, { member, requester, local }),
       compareClocks(this.#context, transport),
     );
     member.lan.on('member-join', (members) => {
@@ -237,14 +238,14 @@ class RunningAgent implements AgentRun {
   }
 
   async #takeOver(config: AgentConfig): Promise<void> {
-    const { live, tokens, logger, onPhase = () => undefined } = this.#options;
+    const { live, tokens, logger, conditions, onPhase = () => undefined } = this.#options;
     const { local, http, watches } = this.#parts;
     // Do not call `onPhase` until the agent has been ready once. Otherwise the end of a reload
     // would report `ready` before the agent has joined its pool.
     const report = this.#isReady ? onPhase : () => undefined;
     report('reloading');
     try {
-      const parts = { config: live, logger, local, http, watches, tls: this.#tls };
+      const parts = { config: live, logger, conditions, local, http, watches, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
     } finally {

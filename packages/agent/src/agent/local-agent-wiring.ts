@@ -17,6 +17,7 @@ import { createRecovery } from '../features/operations/operator/server/server-re
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { createSyncedServices } from '../machine/synced-services.js';
 import type { Requester } from '../request/requester.js';
+import { createDnsTrial } from '../surfaces/dns/dns-trial.js';
 import type { Telemetry } from '../telemetry/start-telemetry.js';
 import type { ReloadOptions, RunOptions } from './agent-options.js';
 import { createAgentAuthorizer } from './agent-wiring.js';
@@ -63,6 +64,8 @@ export function createLocalAgent(
     tokens,
     servedLeaves,
     prober,
+    conditions: context.conditions,
+    dns: createDnsTrial(context, requester),
   };
 }
 

@@ -9,7 +9,14 @@ import { systemCertificates } from '../own-certificate/system-certificates.js';
 import { createAgentLogger } from '../telemetry/agent-logger.js';
 import { AgentConditions } from '../telemetry/conditions.js';
 import { runAgent } from './agent.js';
-import type { Agent, AgentOptions, AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
+import type {
+  Agent,
+  AgentOptions,
+  AgentRun,
+  ConfigOrLoader,
+  ReloadOptions,
+  RunOptions,
+} from './agent-options.js';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -87,9 +94,7 @@ class LastingAgent implements Agent {
     this.#current = await runAgent(config, {
       ...this.#options,
       certificate: this.#certificate,
-      reloadAnew: async (options) => {
-        await this.reload((await this.#options.loadConfig?.()) ?? this.config, options);
-      },
+      reloadAnew: (options) => this.reload(this.#options.loadConfig ?? this.config, options),
       // During a quorum recovery, report `reloading` instead of `stopping`: only the inner agent
       // stops, and the process keeps running.
       onPhase: (phase) =>
@@ -135,7 +140,20 @@ class LastingAgent implements Agent {
     await this.#running.stop();
   }
 
-  async reload(config: AgentConfig, { isForced = false }: ReloadOptions = {}): Promise<void> {
+  async reload(config: ConfigOrLoader, options?: ReloadOptions): Promise<void> {
+    const { conditions } = this.#options;
+    try {
+      await this.#reload(typeof config === 'function' ? await config() : config, options);
+      conditions.clear('reload-failed');
+    } catch (error) {
+      // The error can quote the configuration, which holds secrets.
+      const evidence = '"konsul reload" on that machine prints the reason';
+      conditions.raise('reload-failed', { evidence });
+      throw error;
+    }
+  }
+
+  async #reload(config: AgentConfig, { isForced = false }: ReloadOptions = {}): Promise<void> {
     await this.#recovering;
     if (!isForced) await this.#certificates.refuseForeign(config, this.#running);
     await this.#certificates.prepare(config);

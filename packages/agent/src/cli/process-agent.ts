@@ -78,6 +78,6 @@ function guarded(agent: Agent, guard: LastGuard, answers: ReloadAnswers): Runnin
     stopped: Promise.race([agent.stopped, endBroken()]),
     leave: () => agent.leave().finally(end),
     stop: () => agent.stop().finally(end),
-    reload: (load) => answers.answer(async () => await agent.reload(await load())),
+    reload: (load) => answers.answer(() => agent.reload(load)),
   };
 }

@@ -2,6 +2,7 @@ import type { RouterServer } from '@konsul/federation-router';
 import { type Clock, createOccasionalLog, type Logger, type Rng } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { Conditions, Failure } from '../telemetry/conditions.js';
 import { deviantClocks } from './clock-rule.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
@@ -25,6 +26,7 @@ export interface ClockWatchOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
 }
 
 /**
@@ -53,6 +55,7 @@ export function watchClocks(options: ClockWatchOptions): () => void {
           silent.push(server.name);
         }
       }
+      const failures: Failure[] = [];
       for (const deviant of deviantClocks(nodeName, aheadMs)) {
         const than = deviant.isOutvoted ? 'the other servers' : nodeName;
         const seconds = Math.round(Math.abs(deviant.aheadMs) / 100) / 10;
@@ -60,7 +63,10 @@ export function watchClocks(options: ClockWatchOptions): () => void {
         const advice = 'synchronise the clocks (NTP), or certificates and tokens may be refused';
         const text = `the clock of ${deviant.node} is ${seconds} s ${direction} that of ${than}`;
         log.warn(deviant.node, `${text}; ${advice}`);
+        failures.push({ evidence: text });
       }
+      // `explain` compares the clocks of servers itself, at the moment of the question.
+      if (!isServer) options.conditions?.replace('clock-differs', failures);
       // Throw an error, so that the comparison is repeated soon: a server that has just joined may
       // not be ready.
       if (silent.length > 0) throw new Error(`no answer from ${silent.join(', ')}`);

@@ -1,9 +1,9 @@
 import type { Cancel } from '@konsul/runtime';
-import type { Serf } from '@konsul/serf';
+import type { Serf, SerfMember } from '@konsul/serf';
+import { conditionOf } from '../telemetry/conditions.js';
 import type { AgentContext } from './agent-context.js';
 import { findingPool } from './finding-pool.js';
-import { decodeServerTags } from './gossip/member-tags.js';
-import { keepServers } from './keep-servers.js';
+import { keepServers, reportingJoins } from './keep-servers.js';
 import { retryJoin } from './retry-join.js';
 
 export interface PoolJoins {
@@ -21,19 +21,23 @@ export interface PoolJoins {
  * @returns functions that stop the attempts.
  */
 export function joinPools(
-  { config, clock, rng, logger }: AgentContext,
+  { config, clock, rng, logger, conditions }: AgentContext,
   { lan, wan, onReady, onExhausted }: PoolJoins,
 ): readonly Cancel[] {
   const shared = { clock, rng, logger, onExhausted };
   const searches = new AbortController();
-  const finding = (pool: Serf) => findingPool(pool, shared, searches.signal);
+  const joinsOf = (pool: Serf, subject: string, isOther: (server: SerfMember) => boolean) => {
+    const condition = conditionOf(conditions, 'join-failing', subject);
+    const finding = findingPool(pool, shared, searches.signal);
+    return { pool: reportingJoins(finding, { pool, isOther, condition }), isOther };
+  };
   const stopSearches = (): void => searches.abort();
-  const lanPool = finding(lan);
+  const lanJoins = joinsOf(lan, 'the LAN pool', ({ name }) => name !== config.nodeName);
   const addresses = [...config.startJoin, ...config.retryJoin];
   if (addresses.length === 0) onReady();
   const ofLan = retryJoin({
     ...shared,
-    pool: lanPool,
+    pool: lanJoins.pool,
     poolName: 'LAN',
     addresses,
     intervalMs: config.retryIntervalMs,
@@ -41,30 +45,28 @@ export function joinPools(
     onJoined: onReady,
   });
   const again = keepServers({
-    pool: { ...lanPool, members: () => lan.members() },
+    ...lanJoins,
     setting: 'retry_join',
     addresses: () => config.retryJoin,
-    isOther: ({ name }) => name !== config.nodeName,
     intervalMs: config.retryIntervalMs,
     clock,
     rng,
     logger,
   });
   if (wan === undefined) return [ofLan, again, stopSearches];
-  const wanPool = finding(wan);
+  const wanJoins = joinsOf(wan, 'the WAN pool', ({ tags }) => tags['dc'] !== config.datacenter);
   const ofWan = retryJoin({
     ...shared,
-    pool: wanPool,
+    pool: wanJoins.pool,
     poolName: 'WAN',
     addresses: [...config.startJoinWan, ...config.retryJoinWan],
     intervalMs: config.retryIntervalWanMs,
     attemptCountMax: config.retryMaxWan,
   });
   const wanAgain = keepServers({
-    pool: { ...wanPool, members: () => wan.members() },
+    ...wanJoins,
     setting: 'retry_join_wan',
     addresses: () => config.retryJoinWan,
-    isOther: ({ tags }) => decodeServerTags(tags)?.datacenter !== config.datacenter,
     intervalMs: config.retryIntervalWanMs,
     clock,
     rng,

@@ -1,5 +1,6 @@
 import type { Cancel, Clock, Logger, Rng } from '@konsul/runtime';
 import type { Serf, SerfMember } from '@konsul/serf';
+import type { PartCondition } from '../telemetry/conditions.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import { createRepeater } from './repeater.js';
 
@@ -46,6 +47,41 @@ export function keepServers(options: KeepServersOptions): Cancel {
     onError: (error) => logger.warn(`nobody that ${setting} names answers`, { error }),
   });
   return stop;
+}
+
+/**
+ * Wraps the joins of a pool. The condition is raised if one fails while no other server is alive,
+ * and cleared once such a server is there, whichever side has joined.
+ */
+export function reportingJoins(
+  joins: Pick<Serf, 'join'>,
+  {
+    pool,
+    isOther,
+    condition,
+  }: {
+    readonly pool: Serf;
+    readonly isOther: KeepServersOptions['isOther'];
+    readonly condition: PartCondition;
+  },
+): Pick<Serf, 'join' | 'members'> {
+  const isWanted = (member: SerfMember): boolean => isLivingServer(member) && isOther(member);
+  pool.on('member-join', (members) => {
+    if (members.some(isWanted)) condition.clear();
+  });
+  return {
+    members: () => pool.members(),
+    async join(addresses, options) {
+      try {
+        const joinedCount = await joins.join(addresses, options);
+        condition.clear();
+        return joinedCount;
+      } catch (error) {
+        if (!pool.members().some(isWanted)) condition.raise(error);
+        throw error;
+      }
+    },
+  };
 }
 
 function isLivingServer({ status, tags }: SerfMember): boolean {

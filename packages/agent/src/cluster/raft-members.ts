@@ -1,6 +1,7 @@
 import type { Configuration, MembershipChange, Raft } from '@konsul/raft';
 import { formatEndpoint } from '@konsul/runtime';
 import { writtenFormat } from '../store/log-format.js';
+import { type Conditions, conditionOf } from '../telemetry/conditions.js';
 import type { AgentContext } from './agent-context.js';
 import { admissionBlocker } from './format-gate.js';
 import { clusterConflict } from './gossip/cluster-identity.js';
@@ -16,6 +17,7 @@ const RECONCILE_INTERVAL_MS = 60_000;
 export interface RaftMembersOptions
   extends Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved' | 'clusterId'> {
   readonly context: Pick<AgentContext, 'clock' | 'rng' | 'logger'> & {
+    readonly conditions?: Conditions;
     readonly config: Pick<AgentContext['config'], 'datacenter'>;
   };
   readonly raft: Raft<unknown>;
@@ -37,6 +39,7 @@ export class RaftMembers {
     const { clock, rng, logger } = options.context;
     this.#work = new LeaderWork({
       intervalMs: RECONCILE_INTERVAL_MS,
+      condition: conditionOf(options.context.conditions, 'task-failing', 'adding servers to Raft'),
       clock,
       rng,
       task: () => this.#level(),

@@ -1,4 +1,5 @@
 import { type Cancel, type Clock, type Rng, randomBetween } from '@konsul/runtime';
+import type { PartCondition } from '../telemetry/conditions.js';
 
 /**
  * The first pause before a failed task is tried again. The pause grows with each failure, up to the
@@ -23,6 +24,8 @@ export interface RepeaterOptions {
   /** The task. If it rejects, `onError` gets the error, and the task is tried again soon. */
   readonly task: () => Promise<void>;
   readonly onError: (error: unknown) => void;
+  /** Raised while the task fails. */
+  readonly condition?: PartCondition | undefined;
 }
 
 /**
@@ -31,7 +34,7 @@ export interface RepeaterOptions {
  * shortened at random by up to half.
  */
 export function createRepeater(options: RepeaterOptions): Repeater {
-  const { intervalMs, clock, rng, task, onError } = options;
+  const { intervalMs, clock, rng, task, onError, condition } = options;
   let cancel: Cancel | undefined;
   let isRunning = false;
   let isWanted = false;
@@ -54,9 +57,12 @@ export function createRepeater(options: RepeaterOptions): Repeater {
       try {
         await task();
         failureCount = 0;
+        condition?.clear();
       } catch (error) {
         failureCount += 1;
-        if (!isStopped) onError(error);
+        if (isStopped) break;
+        condition?.raise(error);
+        onError(error);
       }
     }
     isRunning = false;
@@ -72,6 +78,7 @@ export function createRepeater(options: RepeaterOptions): Repeater {
     trigger,
     stop: () => {
       isStopped = true;
+      condition?.clear();
       cancel?.();
     },
   };

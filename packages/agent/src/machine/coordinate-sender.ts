@@ -20,6 +20,8 @@ export interface CoordinateSenderOptions {
   readonly requester: Requester;
   /** The secret of the agent's own token; empty: it has none. */
   readonly token: () => string;
+  /** Called when updates begin to fail, and when they work again. */
+  readonly onOutcomeChanged?: () => void;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -42,10 +44,14 @@ export function createCoordinateSender(options: CoordinateSenderOptions): Coordi
   const { clock, rng, clusterSize } = options;
   const stopping = new AbortController();
   let cancel: Cancel = () => undefined;
+  let wasFailing = false;
   const arm = (): void => {
     const intervalMs = Math.max(INTERVAL_MS_MIN, (clusterSize() / UPDATES_PER_SECOND) * 1000);
     cancel = clock.schedule(clock.nowMs() + intervalMs * (1 + randomRatio(rng)), () => {
-      void send(options, stopping.signal);
+      void send(options, stopping.signal).then((isFailing) => {
+        if (isFailing !== wasFailing && !stopping.signal.aborted) options.onOutcomeChanged?.();
+        wasFailing = isFailing;
+      });
       arm();
     });
   };
@@ -58,17 +64,20 @@ export function createCoordinateSender(options: CoordinateSenderOptions): Coordi
   };
 }
 
-async function send(options: CoordinateSenderOptions, signal: AbortSignal): Promise<void> {
+/** @returns whether the update failed. */
+async function send(options: CoordinateSenderOptions, signal: AbortSignal): Promise<boolean> {
   const { nodeName: node, segment, position: positionNow, requester, token, logger } = options;
   try {
     const position = positionNow();
-    if (position === undefined) return;
+    if (position === undefined) return false;
     await requester.write(
       coordinateUpdate,
       { type: 'coordinates', coordinates: [{ node, segment, position }] },
       { token: token(), signal },
     );
+    return false;
   } catch (error) {
     if (!signal.aborted) logger.debug('failed to send the coordinate', { error });
+    return true;
   }
 }

@@ -62,6 +62,7 @@ export type CauseName =
   | 'maintenance'
   | 'checks-failing'
   | 'proxy-failing'
+  | 'address-loopback'
   | 'failed-over'
   | 'failover-unusable'
   | 'not-registered'
@@ -288,6 +289,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'proxy-failing': {
     text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',
     cure: 'Start the proxy: konsul connect proxy -sidecar-for SERVICE_ID. If it runs, fix the problem that the output of the check reports.',
+  },
+  'address-loopback': {
+    text: 'is registered with a loopback address, which leads other machines to themselves',
+    cure: 'Register an address that callers reach, or none: that of the node is then used.',
   },
   'failed-over': {
     text: 'has no healthy instance here, so its failover block sends callers to another datacenter',

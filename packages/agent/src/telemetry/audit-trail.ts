@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '@konsul/runtime';
 import type { AuditSettings, AuditSinkSettings } from '../config/access-settings.js';
 import { type AuditedRequest, auditEntry, auditLine } from './audit-line.js';
+import { type Conditions, conditionOf } from './conditions.js';
 import { RotatingFile } from './rotating-file.js';
 
 /** Records HTTP requests and their callers. */
@@ -10,15 +11,22 @@ export interface AuditTrail {
   settled(): Promise<void>;
 }
 
+interface AuditParts {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly conditions?: Conditions;
+}
+
 /**
  * Creates the audit log. It writes to the configured files or, if there are none, to the agent's
  * log.
  */
 export function createAuditTrail(
   { sinks }: Pick<AuditSettings, 'sinks'>,
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+  parts: AuditParts,
 ): AuditTrail {
-  const files = Object.values(sinks).map((sink) => openSink(sink, clock, logger));
+  const { logger } = parts;
+  const files = Object.values(sinks).map((sink) => openSink(sink, parts));
   return {
     note(request): void {
       const entry = auditEntry(request);
@@ -37,8 +45,7 @@ export function createAuditTrail(
 
 function openSink(
   { path = '', mode = '0600', ...rotation }: Partial<AuditSinkSettings>,
-  clock: Clock,
-  logger: Logger,
+  { clock, logger, conditions }: AuditParts,
 ): RotatingFile {
   return new RotatingFile({
     path,
@@ -47,6 +54,7 @@ function openSink(
     ageMsMax: rotation.rotateDurationMs ?? 0,
     keptCountMax: rotation.rotateMaxFiles ?? 0,
     clock,
+    condition: conditionOf(conditions, 'task-failing', `writing the audit log ${path}`),
     onFailure: (error) => logger.error('the audit log cannot be written', { path, error }),
   });
 }

@@ -12,6 +12,8 @@ export interface ConditionKind {
   readonly lifetimeMs?: number;
   /** Whether it concerns every service of the node, so that their explanations show it. */
   readonly affectsServices?: boolean;
+  /** Whether its subject or evidence can name other datacenters. Those then stay in this one. */
+  readonly namesDatacenters?: boolean;
 }
 
 /**
@@ -20,9 +22,10 @@ export interface ConditionKind {
  */
 export const conditionKinds = {
   'join-failing': {
-    text: 'cannot join a gossip pool',
+    text: 'cannot be joined',
     cure: 'Correct the addresses to join, start the agents there, or fix the problem that the evidence names.',
     afterMs: 10_000,
+    namesDatacenters: true,
   },
   'health-out-of-date': {
     text: 'cannot update the catalogue, so the health of its services is out of date',
@@ -34,10 +37,55 @@ export const conditionKinds = {
     text: 'cannot make backups',
     cure: 'Fix the problem that the evidence names; the directory of the backups must be writable and have space.',
   },
+  'global-data-at-risk': {
+    text: 'leads a datacenter whose global data is at risk',
+    cure: 'Fix the problem that the evidence names; konsul datacenter list shows all datacenters.',
+    afterMs: 10_000,
+    namesDatacenters: true,
+  },
+  'clock-differs': {
+    text: 'has a clock that differs from that of its server',
+    cure: 'Synchronise the clocks by NTP. Until then certificates and tokens may be refused.',
+  },
+  'reload-failed': {
+    text: 'has refused its new configuration, and runs with the former one',
+    cure: 'Correct the configuration (konsul validate), and reload. The agent may not start with the files as they are.',
+  },
+  'restart-needed': {
+    text: 'has changed settings that only a restart applies',
+    cure: 'Restart the agent, or undo the change and reload.',
+  },
+  'limit-reached': {
+    text: 'has refused requests in the last minute',
+    cure: 'Raise the limit, or let the callers send less.',
+    lifetimeMs: 60_000,
+  },
+  'recursors-failing': {
+    text: 'gets no answer from its DNS recursors',
+    cure: 'Correct the setting recursors, or let this machine reach those name servers.',
+    afterMs: 5000,
+    lifetimeMs: 300_000,
+  },
+  'login-failing': {
+    text: 'cannot check logins',
+    cure: "Let the leader reach the auth method's issuer, or correct its address and authority there.",
+    lifetimeMs: 300_000,
+  },
+  'proxy-incomplete': {
+    text: 'does not run as it is registered',
+    cure: 'Fix the problem that the evidence names, such as a port that is in use.',
+    afterMs: 5000,
+  },
+  'watch-failing': {
+    text: 'fails, so changes are missed',
+    cure: "Correct the watch's token or its handler, and reload the agent.",
+    afterMs: 10_000,
+  },
   'task-failing': {
     text: 'keeps failing',
     cure: 'Fix the problem that the evidence names. The agent tries again by itself.',
     afterMs: 20_000,
+    namesDatacenters: true,
   },
 } as const;
 

@@ -43,6 +43,23 @@ const ignore = (): void => undefined;
 /** For parts that run without an agent. */
 export const silentConditions: Conditions = { raise: ignore, clear: ignore, replace: ignore };
 
+/** One condition, for a part that needs to know neither its name nor its subject. */
+export interface PartCondition {
+  raise(evidence: unknown): void;
+  clear(): void;
+}
+
+export function conditionOf(
+  conditions: Conditions | undefined,
+  name: ConditionName,
+  subject = '',
+): PartCondition {
+  return {
+    raise: (evidence) => conditions?.raise(name, { subject, evidence }),
+    clear: () => conditions?.clear(name, subject),
+  };
+}
+
 interface Entry {
   condition: Condition;
   isActive: boolean;

@@ -74,6 +74,14 @@ const machine: readonly MetricDescription[] = [
       'Failed attempts to bring services and checks of this agent into the catalogue.',
     ],
   ]),
+  ...metrics('gauge', '', [
+    ['conditions.own', 'Lasting failures of this agent.', 'condition'],
+    [
+      'conditions.nodes',
+      'Agents of the datacenter that report a lasting failure, on the leader.',
+      'condition',
+    ],
+  ]),
   ...metrics('gauge', 's', [['backup.age_seconds', 'Age of the newest good backup.']]),
   ...metrics('gauge', 's', [
     [

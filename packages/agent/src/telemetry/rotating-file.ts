@@ -1,6 +1,7 @@
 import { appendFile, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import type { Clock } from '@konsul/runtime';
+import type { PartCondition } from './conditions.js';
 
 /** When to start a new file, and how many old files to keep. */
 export interface RotationOptions {
@@ -16,6 +17,8 @@ export interface RotationOptions {
   readonly clock: Clock;
   /** Called when lines are lost. It is not called again until a write has succeeded in between. */
   readonly onFailure: (error: unknown) => void;
+  /** Raised while lines are lost. */
+  readonly condition?: PartCondition;
 }
 
 /** Maximum number of bytes that wait for the disk. Further lines are lost. */
@@ -73,6 +76,7 @@ export class RotatingFile {
       try {
         await this.#append(lines);
         this.#hasFailed = false;
+        this.#options.condition?.clear();
       } catch (error) {
         this.#fail(error);
       }
@@ -137,5 +141,6 @@ export class RotatingFile {
   #fail(error: unknown): void {
     if (!this.#hasFailed) this.#options.onFailure(error);
     this.#hasFailed = true;
+    this.#options.condition?.raise(error);
   }
 }

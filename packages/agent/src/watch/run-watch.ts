@@ -25,6 +25,8 @@ export interface WatchHost {
   readonly handle: (change: WatchChange) => Promise<void>;
   /** Called if a request has failed and will be repeated. */
   readonly onFailure: (error: unknown, retryMs: number) => void;
+  /** Called for each answer, even one without a change. */
+  readonly onAnswer?: () => void;
 }
 
 /** Answers may have many megabytes, so they are asked for rarely, and may take long. */
@@ -42,7 +44,7 @@ function retryDelayMs(failureCount: number): number {
  */
 export async function runWatch(
   subject: CheckedSubject,
-  { client, clock, rng, handle, onFailure }: WatchHost,
+  { client, clock, rng, handle, onFailure, onAnswer }: WatchHost,
   signal: AbortSignal,
 ): Promise<void> {
   const result = new WatchResult(subject.type);
@@ -56,6 +58,7 @@ export async function runWatch(
       onFailure(attempt.error, retryDelayMs(attempt.failureCount));
       continue;
     }
+    onAnswer?.();
     const { text, position } = attempt.answer;
     if (text !== undefined) await handle({ text, index: position.index });
   }

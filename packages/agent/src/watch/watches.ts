@@ -2,6 +2,7 @@ import type { ApiClient } from '@konsul/client/fetch';
 import type { Clock, Logger, Rng } from '@konsul/runtime';
 import type { ConfiguredWatch } from '../config/watch-subject.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
+import { type Conditions, conditionOf } from '../telemetry/conditions.js';
 import { runWatch } from './run-watch.js';
 import { createWatchHandler, handlerName } from './watch-handler.js';
 import type { CheckedSubject } from './watch-read.js';
@@ -12,6 +13,7 @@ export interface WatchesOptions {
   readonly rng: Rng;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
   readonly trust: MachineTrust;
 }
 
@@ -33,6 +35,7 @@ export interface Watches {
  */
 export function createWatches(options: WatchesOptions): Watches {
   const running = new Map<string, AbortController>();
+  let startedCount = 0;
   const run = (watches: readonly ConfiguredWatch[]): void => {
     const wanted = new Map(watches.map((watch) => [JSON.stringify(watch), watch]));
     for (const [definition, end] of running) {
@@ -44,7 +47,8 @@ export function createWatches(options: WatchesOptions): Watches {
       if (running.has(definition)) continue;
       const end = new AbortController();
       running.set(definition, end);
-      void runOne(watch, options, end.signal);
+      startedCount += 1;
+      void runOne(watch, { ...options, name: `${watch.type} watch ${startedCount}` }, end.signal);
     }
   };
   return { run, stop: () => run([]) };
@@ -52,24 +56,44 @@ export function createWatches(options: WatchesOptions): Watches {
 
 function runOne(
   watch: ConfiguredWatch,
-  { clientFor, clock, rng, logger, trust }: WatchesOptions,
+  {
+    clientFor,
+    clock,
+    rng,
+    logger,
+    trust,
+    conditions,
+    name,
+  }: WatchesOptions & { readonly name: string },
   signal: AbortSignal,
 ): Promise<void> {
   const run = createWatchHandler(watch, trust);
   const about = { type: watch.type, handler: handlerName(watch) };
+  const query = conditionOf(conditions, 'watch-failing', `the query of ${name}`);
+  const handler = conditionOf(conditions, 'watch-failing', `the handler of ${name}`);
+  // The errors can hold keys, addresses with secrets, and the output of programs.
+  const evidence = 'the log of the agent has the reason';
   const host = {
     client: clientFor(watch.token ?? ''),
     clock,
     rng,
-    onFailure: (error: unknown, retryMs: number) =>
-      logger.error('a watch failed, and is tried again', { ...about, error, retryMs }),
+    onFailure: (error: unknown, retryMs: number) => {
+      logger.error('a watch failed, and is tried again', { ...about, error, retryMs });
+      query.raise(evidence);
+    },
+    onAnswer: query.clear,
     handle: async (change: Parameters<typeof run>[0]): Promise<void> => {
       try {
         logger.debug('watch handler output', { ...about, output: await run(change) });
+        handler.clear();
       } catch (error) {
         logger.error('a watch handler failed', { ...about, error });
+        handler.raise(evidence);
       }
     },
   };
-  return runWatch(watch as CheckedSubject, host, signal);
+  return runWatch(watch as CheckedSubject, host, signal).finally(() => {
+    query.clear();
+    handler.clear();
+  });
 }

@@ -200,6 +200,15 @@ export function createFakeLocal(authorizer: Authorizer = openAuthorizer): FakeLo
     authorizer,
     tokens: new FakeTokens(),
     servedLeaves: new ServedLeaves(),
-    prober: { lookAt: async (datacenter) => ({ datacenter, servers: [], joins: [] }) },
+    prober: {
+      lookAt: async (datacenter) => ({ datacenter, servers: [], joins: [] }),
+      touch: async () => undefined,
+    },
+    conditions: { list: () => [] },
+    dns: {
+      isOn: false,
+      tokenName: () => '',
+      lookUp: async () => ({ service: '', instances: [], filters: [] }),
+    },
   };
 }

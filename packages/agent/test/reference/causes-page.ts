@@ -1,4 +1,6 @@
+import { lookupCauses } from '../../src/features/operations/explain/agent/lookup-causes.js';
 import { causeTable } from '../../src/request/causes.js';
+import { conditionKinds } from '../../src/telemetry/condition-kinds.js';
 import { code, table } from './markdown.js';
 
 const INTRODUCTION = `# Causes of failures
@@ -25,10 +27,18 @@ every 10 s by default, so a stopped one can go unnoticed for that long. A servic
 working. If only other datacenters have the service, the command names them, provided that the token has
 \`service:read\` for it; \`-datacenter\` examines the service there.
 
+The asked agent then follows the path of a caller on its machine. It looks the service up with the code and the token of
+its DNS server, and compares its own instances with the catalogue. So run the command where the caller or the instance
+runs, and give it the caller's name, such as \`v2.web.service.dc2.consul\` or \`near-web.query.consul\`. With \`-dial\`, the
+agent also opens a TCP connection to up to 16 of the addresses.
+
+Lines that begin with "Not checked" name the places in which a fault could still hide, such as an instance without a
+check. They do not change the exit code.
+
 \`GET /v1/internal/explain/NAME\` returns the same as JSON. \`Working\` says whether the datacenter, service or node works.
 Each item of \`Causes\` has the name of a cause (\`Cause\`), \`Subject\`, \`Text\`, \`Cure\` and \`Evidence\`. The names of the
-causes are stable, so programs can compare against them. When any other request cannot reach another datacenter, its
-error text also names the cause and the cure, if the agent can tell the cause.
+causes are stable, so programs can compare against them. \`Unchecked\` lists what was not checked. When any other
+request cannot reach another datacenter, its error text also names the cause and the cure, if the agent can tell the cause.
 
 ## All causes
 
@@ -36,12 +46,32 @@ In the table, "it" is the \`Subject\` of the cause: an agent, server, gateway, a
 and "this side" mean the agent or server that made the test, and "there" means the subject's side.
 `;
 
+const CONDITIONS = `## Conditions
+
+A part of an agent that keeps failing raises a *condition*, and clears it when it works again. The agent logs both, with
+the field \`condition\`. \`konsul explain\` and the web interface show conditions as causes: all of a datacenter, those of a
+node, or those that concern a service. The token needs \`node:read\` for the node, and \`service:read\` if the condition is
+about a service. The leader's metric \`conditions.nodes\` counts them for [the alerts](guides/monitoring.md#alerts).
+
+An agent reports its conditions to the leader with its agent token, within a second plus 20 ms for each member of its
+pool. If the report fails, the agent announces the names of its conditions in the gossip tag \`failing\`. About 32 agents
+of a pool do so at a time, so that a lost token cannot flood gossip; \`explain\` then says that there may be more. An agent
+keeps 100 conditions of each kind, and an answer shows 20. While no server answers, an agent's recovery token lets
+\`explain\` show that agent's own conditions.
+`;
+
+type Words = Readonly<Record<string, { readonly text: string; readonly cure: string }>>;
+
+function rowsOf(words: Words): string[][] {
+  return Object.entries(words).map(([name, { text, cure }]) => [code(name), `It ${text}.`, cure]);
+}
+
 /** The page that lists all causes that `konsul explain` can name. */
 export function causesPage(): string {
-  const rows = Object.entries(causeTable).map(([name, { text, cure }]) => [
-    code(name),
-    `It ${text}.`,
-    cure,
-  ]);
-  return [INTRODUCTION, ...table(['cause', 'meaning', 'cure'], rows)].join('\n');
+  return [
+    INTRODUCTION,
+    ...table(['cause', 'meaning', 'cure'], rowsOf({ ...causeTable, ...lookupCauses })),
+    CONDITIONS,
+    ...table(['condition', 'meaning', 'cure'], rowsOf(conditionKinds)),
+  ].join('\n');
 }

@@ -38,6 +38,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   cas: 'Change it only if its `ModifyIndex` is this; 0: only if it does not exist. For an undo: only if this is the current revision.',
   connect: 'Only instances that take part in the service mesh.',
   destination: 'The service that is called; `*` stands for all.',
+  dial: 'Also open a TCP connection to the instances that a lookup of the service gives.',
   enable: '`true` begins the maintenance, `false` ends it.',
   epoch: 'Make the change only if the federation is at this epoch.',
   expanded: 'Also return the policies and roles that give the token its rights.',

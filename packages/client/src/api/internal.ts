@@ -42,6 +42,8 @@ export interface Explanation {
   /** If nothing has the name, a similar one that the token may read. */
   readonly Suggestion?: string;
   readonly Causes: readonly ExplanationCause[];
+  /** The things that could not be examined, and in which a fault may hide. */
+  readonly Unchecked?: readonly string[];
 }
 
 /** A service with the number of its instances by health. */
@@ -331,7 +333,7 @@ export interface UiNow extends UiServers {
 
 /** The routes for `konsul explain` and the web interface. Consul's answers differ or are missing. */
 export interface InternalRoutes {
-  'GET /v1/internal/explain/*name': { response: Explanation };
+  'GET /v1/internal/explain/*name': { query: { readonly dial?: boolean }; response: Explanation };
   'GET /v1/internal/ui/services': { query: ReadQuery; response: readonly UiService[] };
   'GET /v1/internal/ui/all-services': { response: readonly UiDatacenterServices[] };
   'GET /v1/internal/ui/service/*service': { response: UiServiceDetail };

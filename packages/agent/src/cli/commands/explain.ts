@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { stateOf } from '../../features/operations/explain/verdict.js';
 import { type CauseName, causeTable, causeText } from '../../request/causes.js';
@@ -16,13 +16,20 @@ const TIMEOUT_MS = 8500;
 export const explain: CliCommand = {
   usage: '[options] [DATACENTER | SERVICE | NODE]',
   help: 'Finds out why a datacenter, a service or a node does not work, and says how to fix it. Without a name, the command examines the datacenter of the agent. It exits with 1 if it finds any fault, even one that does not stop the subject from working.',
-  flags: [...serverFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
+  flags: [
+    ...serverFlags,
+    ...valueFlags({ format: 'pretty, or json for tools.' }),
+    ...booleanFlags({
+      dial: 'Let the agent open a TCP connection to the instances that a lookup of the service gives.',
+    }),
+  ],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 1);
     const [name = ''] = positionals;
     const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const query = { dial: flags.isOn('dial') };
     const found = await client
-      .call('GET /v1/internal/explain/*name', { params: { name }, signal })
+      .call('GET /v1/internal/explain/*name', { params: { name }, query, signal })
       .catch((error: unknown) => withoutAgent(error, signal.aborted));
     if (flags.text('format') === 'json') say(JSON.stringify(found, undefined, 2));
     else for (const line of linesOf(found)) say(line);
@@ -56,7 +63,7 @@ function causeOf(error: AgentError, isLate: boolean): CauseName {
 }
 
 function linesOf(found: api.Explanation): readonly string[] {
-  const { Name, Working, Causes: causes, Verdicts = [], Suggestion } = found;
+  const { Name, Working, Causes: causes, Verdicts = [], Suggestion, Unchecked = [] } = found;
   const outcome = { isWorking: Working, causes: causes.map(({ Cause }) => ({ cause: Cause })) };
   const state = `${Name} ${stateOf(outcome)}`;
   return [
@@ -71,5 +78,6 @@ function linesOf(found: api.Explanation): readonly string[] {
       `  Cure: ${cause.Cure}`,
       ...cause.Evidence.map((evidence) => `  Seen: ${evidence}`),
     ]),
+    ...(Unchecked.length === 0 ? [] : ['', ...Unchecked.map((what) => `Not checked: ${what}.`)]),
   ];
 }

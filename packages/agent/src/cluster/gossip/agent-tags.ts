@@ -12,6 +12,9 @@ import {
 
 const RAFT_PROTOCOL_VERSION = 3;
 
+/** Marks a client agent that reports its conditions, so that its silence means that it has none. */
+export const REPORTS_TAG = 'reports';
+
 /** The tags by which this agent describes itself in its LAN pool. */
 export function lanTags(
   { config, nodeId }: { readonly config: AgentConfig; readonly nodeId: string },
@@ -19,13 +22,14 @@ export function lanTags(
   clusterId: string | undefined,
 ): Record<string, string> {
   if (!config.isServer) {
-    return encodeClientTags({
+    const tags = encodeClientTags({
       datacenter: config.datacenter,
       id: nodeId,
       build: VERSION,
       hasAcls: config.acl.isEnabled === true,
       segment: config.segment,
     });
+    return { ...tags, [REPORTS_TAG]: '1' };
   }
   return {
     ...encodeServerTags({ ...serverTags(config, nodeId), wanJoinPort: wanPort, clusterId }),

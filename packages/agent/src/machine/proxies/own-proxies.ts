@@ -5,6 +5,7 @@ import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
 import type { ServiceDefinition } from '../../features/data/catalog/model.js';
 import { agentServiceView } from '../../features/data/catalog/service-view.js';
 import { isSame } from '../../store/structural-equality.js';
+import type { Conditions } from '../../telemetry/conditions.js';
 import type { LocalServicesRuntime } from '../local-services-options.js';
 import { OwnProxy, type ProxyOutcome, type Sidecar } from './own-proxy.js';
 
@@ -38,6 +39,7 @@ export interface OwnProxiesOptions {
   readonly createSidecar: (service: string, token: () => string) => Sidecar;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
 }
 
 interface Supervised {
@@ -145,6 +147,7 @@ export class OwnProxies {
     const { proxy } = this.#supervised.get(id) ?? {};
     this.#supervised.delete(id);
     this.#problems.delete(id);
+    this.#options.conditions?.clear('proxy-incomplete', id);
     if (proxy === undefined) return;
     logger.info('proxy takes no new connections', { proxy: id });
     const draining = proxy.end(config.connect.proxyDrainTimeMs).finally(() => {
@@ -154,7 +157,11 @@ export class OwnProxies {
   }
 
   #onOutcome(id: string, { isRunning, problem }: ProxyOutcome): void {
-    const { logger } = this.#options;
+    const { logger, conditions } = this.#options;
+    const service = this.#supervised.get(id)?.definition.proxy?.destinationServiceName;
+    if (isRunning && problem !== undefined && service !== undefined)
+      conditions?.raise('proxy-incomplete', { subject: id, service, evidence: problem });
+    else conditions?.clear('proxy-incomplete', id);
     // Report a problem as a failing check only if the proxy is not running. A running proxy still
     // serves its service, even if one of its upstream ports could not be opened.
     this.#showProblem(id, isRunning ? undefined : problem);

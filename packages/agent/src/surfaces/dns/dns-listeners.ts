@@ -14,7 +14,8 @@ import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { listenHost, openListener } from '../../kit/open-listener.js';
 import type { Requester } from '../../request/requester.js';
-import { catalogBackends } from './catalog-backend.js';
+import { type Conditions, conditionOf } from '../../telemetry/conditions.js';
+import { type CatalogBackendOptions, catalogBackends } from './catalog-backend.js';
 import { DnsCache } from './dns-cache.js';
 import { DnsRecursor } from './recursor.js';
 import { DnsResolver } from './resolver.js';
@@ -41,6 +42,7 @@ export interface DnsListenersOptions {
     readonly network?: Network | undefined;
     readonly logger: Logger;
     readonly metrics: Metrics;
+    readonly conditions?: Conditions;
   };
 }
 
@@ -51,23 +53,12 @@ export function createDnsListeners({
 }: DnsListenersOptions): DnsListeners {
   const { clock, rng, network, logger, metrics } = context;
   const recursor = createRecursor(config, context);
-  const backendOver = catalogBackends({
-    requester,
-    clock,
-    datacenter: config.datacenter,
-    nodeName: config.nodeName,
-    segment: config.segment,
-    token: () => config.acl.tokens.dns || config.acl.tokens.default || '',
-    translatesWanAddresses: config.translateWanAddresses,
-    allowStale: config.dns.allowStale,
-    maxStaleMs: config.dns.maxStaleMs,
-    onlyPassing: config.dns.onlyPassing,
-  });
+  const backendOver = catalogBackends({ requester, clock, ...backendSettings(config) });
   const resolverOver = (through: Requester, onForeignHost?: () => void): DnsResolver =>
     new DnsResolver({
       backend: backendOver(through),
       settings: config.dns,
-      domains: config.altDomain === undefined ? [config.domain] : [config.domain, config.altDomain],
+      domains: domainsOf(config),
       clock,
       rng,
       hasRecursor: recursor !== undefined,
@@ -129,9 +120,28 @@ export function createDnsListeners({
   };
 }
 
+export function backendSettings(
+  config: AgentConfig,
+): Omit<CatalogBackendOptions, 'requester' | 'clock'> {
+  return {
+    datacenter: config.datacenter,
+    nodeName: config.nodeName,
+    segment: config.segment,
+    token: () => config.acl.tokens.dns || config.acl.tokens.default || '',
+    translatesWanAddresses: config.translateWanAddresses,
+    allowStale: config.dns.allowStale,
+    maxStaleMs: config.dns.maxStaleMs,
+    onlyPassing: config.dns.onlyPassing,
+  };
+}
+
+export function domainsOf({ domain, altDomain }: AgentConfig): readonly string[] {
+  return altDomain === undefined ? [domain] : [domain, altDomain];
+}
+
 function createRecursor(
   { recursors, dns }: AgentConfig,
-  { clock, rng, network, logger, metrics }: DnsListenersOptions['context'],
+  { clock, rng, network, logger, metrics, conditions }: DnsListenersOptions['context'],
 ): DnsRecursor | undefined {
   const servers = recursors.flatMap((text) => {
     const server = parseEndpoint(text, DNS_PORT);
@@ -143,6 +153,7 @@ function createRecursor(
   const streams = network?.stream(0) ?? createTcpTransport({ host: '0.0.0.0', port: 0, metrics });
   return new DnsRecursor({
     servers,
+    condition: conditionOf(conditions, 'recursors-failing'),
     strategy: dns.recursorStrategy,
     timeoutMs: dns.recursorTimeoutMs,
     rng,

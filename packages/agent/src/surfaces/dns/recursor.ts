@@ -4,12 +4,14 @@ import {
   type Clock,
   type DatagramTransport,
   type Endpoint,
+  formatEndpoint,
   type Rng,
   randomBelow,
   type StreamTransport,
   shuffle,
 } from '@konsul/runtime';
 import { decode, encode, type RecordType } from 'dns-packet';
+import type { PartCondition } from '../../telemetry/conditions.js';
 import type { DnsRecord } from './record.js';
 
 /** The servers that answer queries for names outside the agent's domains, and how to reach them. */
@@ -25,6 +27,8 @@ export interface DnsRecursorOptions {
    * against forged answers.
    */
   readonly rng: Rng;
+  /** Raised while no server answers at all. */
+  readonly condition?: PartCondition;
   readonly clock: Clock;
   /**
    * Opens a UDP socket for one query. Each has a new port, which makes it harder to forge answers.
@@ -57,19 +61,23 @@ export class DnsRecursor {
    * Undefined if no server gives such an answer.
    */
   async forward(query: Uint8Array, transport: 'udp' | 'tcp'): Promise<Uint8Array | undefined> {
-    const { servers, strategy, rng } = this.#options;
+    const { servers, strategy, rng, condition } = this.#options;
     const order = strategy === 'random' ? shuffle(rng, servers) : servers;
     const id = randomBelow(rng, 0x1_0000);
     const asked = withId(query, id);
+    let isAnswered = false;
     for (const server of order) {
       const ask =
         transport === 'udp' ? this.#askByUdp(server, asked) : this.#askByTcp(server, asked);
       const answer = await ask.catch(() => undefined);
       if (answer === undefined || !isAnswerTo(answer, asked) || hasNoQuestion(answer)) continue;
+      isAnswered = true;
+      condition?.clear();
       const rcode = (answer[3] ?? 0) & 0x0f;
       if (rcode !== RCODE_NO_ERROR && rcode !== RCODE_NAME_ERROR) continue;
       return asAnswerTo(answer, query);
     }
+    if (!isAnswered) condition?.raise(`no answer from ${servers.map(formatEndpoint).join(', ')}`);
     return undefined;
   }
 

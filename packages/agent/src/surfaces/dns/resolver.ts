@@ -43,6 +43,11 @@ export function serviceTtlMs(service: string, table: Readonly<Record<string, num
   return ttlMs;
 }
 
+/** Whether an answer may contain an instance. */
+export function isUsable({ status }: DnsInstance, { onlyPassing }: DnsSettings): boolean {
+  return status === 'passing' || (status === 'warning' && !onlyPassing);
+}
+
 /** The objects and settings that a resolver needs. */
 export interface DnsResolverOptions {
   readonly backend: DnsBackend;
@@ -173,7 +178,7 @@ export class DnsResolver {
     const { backend, settings, rng } = this.#options;
     const outcome = await backend.serviceInstances({ ...lookup, ...familyOf(request.query) });
     if (outcome.type !== 'found') return answered(outcome, () => NOTHING);
-    const healthy = outcome.value.filter((instance) => this.#isUsable(instance));
+    const healthy = outcome.value.filter((instance) => isUsable(instance, settings));
     if (healthy.length === 0) return MISSING;
     const context = this.#context(request, serviceTtlMs(lookup.service, settings.serviceTtlMs));
     return { type: 'sections', sections: serviceAnswer(byRank(rng, healthy), context) };
@@ -215,11 +220,6 @@ export class DnsResolver {
       sections: { answers, additionals: named.additionals },
       authorities: query.type === 'SOA' ? named.answers : [],
     };
-  }
-
-  #isUsable(instance: DnsInstance): boolean {
-    if (instance.status === 'critical') return false;
-    return !this.#options.settings.onlyPassing || instance.status === 'passing';
   }
 
   #context(request: Request, ttlMs: number): DnsAnswerContext {

@@ -9,7 +9,7 @@ import type { TextMap } from '../../data/catalog/model.js';
 import type { ServedLeaves } from '../../mesh/authority/leaves/served-leaves.js';
 import type { RouteContext } from '../../route-context.js';
 import type { RecentEvents } from '../events/recent-events.js';
-import type { Prober } from '../explain/server/prober.js';
+import type { ExplainingAgent } from '../explain/agent/inquiry.js';
 import type { Recovery } from '../operator/recovery.js';
 
 /** A member of one of this agent's gossip pools. */
@@ -103,7 +103,7 @@ export interface AgentTokens {
 }
 
 /** The data and functions of this agent that are available without the servers. */
-export interface LocalAgent {
+export interface LocalAgent extends ExplainingAgent {
   readonly services: LocalServices;
   readonly control: AgentControl;
   /** User events that this agent received. */
@@ -113,8 +113,6 @@ export interface LocalAgent {
   readonly tokens: AgentTokens;
   /** Certificates that this agent serves to local services. */
   readonly servedLeaves: ServedLeaves;
-  /** Diagnoses why servers do not answer. */
-  readonly prober: Pick<Prober, 'lookAt'>;
 }
 
 /** The context of routes that may use all parts of the local agent. */

@@ -28,6 +28,8 @@ export interface Diagnosis {
   readonly causes: readonly Cause[];
   /** The verdict of Raft or of the checks, to which the causes have yet to be added. */
   readonly verdict?: Verdict | undefined;
+  /** The things that could not be examined. */
+  readonly unchecked?: readonly string[];
 }
 
 /**

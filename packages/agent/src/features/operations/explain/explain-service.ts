@@ -6,7 +6,8 @@ import { ignoredWatches } from '../../../store/watch-set.js';
 import { isVisibleInstance } from '../../data/catalog/instance-query.js';
 import { CONNECT_PROXY } from '../../data/catalog/mesh.js';
 import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
-import type { FailoverTarget } from '../../data/catalog/model.js';
+import type { FailoverTarget, HealthCheck } from '../../data/catalog/model.js';
+import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
 import { checkCauses } from './check-causes.js';
@@ -16,6 +17,7 @@ import type { Verdict } from './verdict.js';
 
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
+const LOOPBACK = /^(?:127(?:\.\d+){3}|::1|localhost\.?)$/i;
 
 /** The diagnosis of the local instances of a service. */
 export interface ServiceDiagnosis extends Diagnosis {
@@ -61,7 +63,10 @@ export function explainService(
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking: verdict.status !== 'critical',
+    unchecked: uncheckedOf(service, instances, inMesh),
     causes: [
+      // A service behind a proxy is meant to listen on loopback.
+      ...(inMesh.length > 0 ? [] : instances.flatMap(loopbackCause).slice(0, SHOWN_COUNT_MAX)),
       ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
       ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
       ...(isAnyHidden
@@ -75,6 +80,38 @@ export function explainService(
         : []),
     ],
   };
+}
+
+function loopbackCause({ node, service }: ServiceHealth): readonly Cause[] {
+  if (!LOOPBACK.test(service.address) || LOOPBACK.test(node.address)) return [];
+  const evidence = [`its address is ${service.address}, and that of its node ${node.address}`];
+  return [{ cause: 'address-loopback', subject: `${service.id} on ${node.node}`, evidence }];
+}
+
+/** Names the instances that count as working, although nothing would notice their failure. */
+function uncheckedOf(
+  name: string,
+  instances: readonly ServiceHealth[],
+  inMesh: readonly ServiceHealth[],
+): readonly string[] {
+  const lacking = (isCheck: (check: HealthCheck) => boolean, why: string): readonly string[] => {
+    const found = instances.filter(({ checks }) => !checks.some(isCheck));
+    const [first] = found;
+    if (first === undefined) return [];
+    const more = found.length > 1 ? ` and ${found.length - 1} more` : '';
+    return [`the health of ${first.service.id} on ${first.node.node}${more}: ${why}`];
+  };
+  return [
+    ...lacking(
+      ({ serviceId }) => serviceId !== '',
+      'it has no check, so it is listed even if dead',
+    ),
+    ...lacking(
+      ({ checkId }) => checkId === SERF_CHECK_ID,
+      'its node has no agent that runs checks',
+    ),
+    ...(inMesh.length > 0 ? [`intentions; konsul intention check CALLER ${name} tests one`] : []),
+  ];
 }
 
 function countsOf(instances: readonly ServiceHealth[]): HealthCounts {

@@ -1,7 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { type Cause, causeTable, causeText, sortCauses } from '../../../request/causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
-import type { Explanation } from './messages.js';
+import type { Explanation, SentCause } from './messages.js';
 import { finalVerdict, plainVerdict, type Verdict } from './verdict.js';
 
 /**
@@ -25,6 +25,29 @@ export function explanationOf(
     causes: causes.map(inWords),
     verdicts,
     suggestion: '',
+    unchecked: diagnoses.flatMap(({ unchecked = [] }) => unchecked),
+  };
+}
+
+/** Findings that the asked agent adds to the explanation of the servers. */
+export interface Evidence {
+  readonly causes?: readonly SentCause[];
+  readonly unchecked?: readonly string[];
+  /** Whether callers get nothing that works. */
+  readonly isBroken?: boolean;
+}
+
+/** Adds evidence, which can make the verdicts worse, but never better. */
+export function withEvidence(explanation: Explanation, all: readonly Evidence[]): Explanation {
+  const added = all.flatMap(({ causes = [] }) => causes);
+  // The servers' verdicts are final for their own causes, and each has its own outcome.
+  const ofAdded = { isWorking: !all.some(({ isBroken }) => isBroken), causes: added };
+  return {
+    ...explanation,
+    isWorking: explanation.isWorking && ofAdded.isWorking,
+    causes: [...explanation.causes, ...added],
+    verdicts: explanation.verdicts.map((one) => finalVerdict(explanation.name, one, ofAdded)),
+    unchecked: [...new Set([explanation, ...all].flatMap(({ unchecked = [] }) => unchecked))],
   };
 }
 
@@ -35,13 +58,13 @@ function merged(diagnoses: readonly Diagnosis[]): Diagnosis {
   };
 }
 
-function inWords(cause: Cause): Explanation['causes'][number] {
+export function inWords(cause: Cause): SentCause {
   return { ...cause, text: causeText(cause), cure: causeTable[cause.cause].cure };
 }
 
 /** The explanation as the HTTP API shows it. */
 export function explanationView(explanation: Explanation): api.Explanation {
-  const { name, kinds, isWorking, causes, verdicts, suggestion } = explanation;
+  const { name, kinds, isWorking, causes, verdicts, suggestion, unchecked } = explanation;
   const shown = verdicts.length > 0 ? verdicts : [plainVerdict(name, kinds[0] ?? '', explanation)];
   return {
     Name: name,
@@ -49,6 +72,7 @@ export function explanationView(explanation: Explanation): api.Explanation {
     Working: isWorking,
     Verdicts: shown.map(verdictView),
     ...(suggestion === '' ? {} : { Suggestion: suggestion }),
+    ...(unchecked.length === 0 ? {} : { Unchecked: unchecked }),
     Causes: causes.map(({ cause, subject, text, cure, evidence }) => ({
       Cause: cause,
       Subject: subject,

@@ -1,6 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import type { ExplainContext } from './agent/inquiry.js';
 import { explainName, explainRelay, statusCondition } from './endpoints.js';
-import type { ExplainContext } from './routes.js';
 import { explainRoutes } from './routes.js';
 import { explainServer } from './server/explain-server.js';
 

@@ -85,6 +85,8 @@ export interface Explanation {
   readonly verdicts: readonly Verdict[];
   /** If nothing has the name, a similar one that the caller may read; otherwise empty. */
   readonly suggestion: string;
+  /** The things that could not be examined. Each continues the words "Not checked:". */
+  readonly unchecked: readonly string[];
 }
 
 /** Codec of {@link Verdict}. */
@@ -113,4 +115,5 @@ export const explanationCodec: Codec<Explanation> = messageCodec<Explanation>({
   ),
   verdicts: many(5, verdictCodec),
   suggestion: text(6),
+  unchecked: texts(7),
 });

@@ -2,23 +2,16 @@ import { answerWithin } from '../../../cluster/promises.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
-import type { AgentAuthorizer } from '../../../request/authorizer.js';
 import { RequestError } from '../../../request/request-error.js';
-import type { LocalServices } from '../../data/catalog/local-services.js';
-import type { RouteContext } from '../../route-context.js';
+import { ownConditions, reportedConditions } from './agent/condition-evidence.js';
+import { followLookup } from './agent/follow-lookup.js';
+import type { ExplainContext, Inquiry } from './agent/inquiry.js';
+import { compareOwnInstances } from './agent/own-instances.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
-import { explanationOf, explanationView } from './explanation.js';
+import { type Evidence, explanationOf, explanationView, withEvidence } from './explanation.js';
 import type { Explanation } from './messages.js';
-import type { Prober } from './server/prober.js';
-import { subjectOf } from './subject.js';
-
-/** The context of these routes. */
-export type ExplainContext = RouteContext<{
-  readonly authorizer: AgentAuthorizer;
-  readonly prober: Pick<Prober, 'lookAt'>;
-  readonly services: LocalServices;
-}>;
+import { dnsNameOf, subjectOf } from './subject.js';
 
 /**
  * The timeout for the servers' answer. It leaves the agent time to probe the servers itself if they
@@ -27,6 +20,8 @@ export type ExplainContext = RouteContext<{
 const SERVERS_TIMEOUT_MS = 7500;
 /** If the servers have not answered after this time, the agent starts to probe them itself. */
 const TIMEOUT_MS = 1000;
+/** Evidence that takes longer is left out, because the command waits only a little longer. */
+const ANSWER_TIMEOUT_MS = 8000;
 
 /** The route that explains failures. */
 export function explainRoutes(context: ExplainContext): readonly TypedRoute[] {
@@ -40,32 +35,84 @@ export function explainRoutes(context: ExplainContext): readonly TypedRoute[] {
   ];
 }
 
-/**
- * Requests an explanation from the servers of the datacenter that the request names. If they do not
- * answer, explains instead why that datacenter cannot be reached.
- */
+/** Adds the evidence that this agent gathers to the explanation of the servers. */
 async function explain(context: ExplainContext, request: ApiRequest): Promise<Explanation> {
-  const { config } = context;
-  const { name, datacenter = request.datacenter } = subjectOf(request.tail, config);
-  const isFar = datacenter !== '' && datacenter !== config.datacenter;
-  if (!isFar) {
-    const explanation = await askOrLook(context, request, name);
-    const own = withOwnService(context, name, explanation);
-    if (own === explanation) return own;
-    const may = await context.local.authorizer.permissionsOf(request.token);
-    return may({ resource: 'service', name, access: 'read' }) ? own : explanation;
-  }
+  const { config, clock } = context;
+  const { token } = request;
+  const isDialling = request.isOn('dial');
+  const deadlineAtMs = clock.nowMs() + ANSWER_TIMEOUT_MS;
+  const subject = subjectOf(request.tail, config);
+  const dnsName = dnsNameOf(request.tail, config);
+  const datacenter = subject.datacenter ?? (request.datacenter || config.datacenter);
+  const name = (await queriedService(context, dnsName, token)) || subject.name || datacenter;
+  const asked: Inquiry = { context, token, name, datacenter, deadlineAtMs };
+  const { explanation, isAnswer } = await askServers(asked, request);
+  const isDatacenter = explanation.kinds.includes('datacenter');
+  const place = isDatacenter ? explanation.name.toLowerCase() : datacenter;
+  const inquiry = { ...asked, name: explanation.name, datacenter: place };
+  if (!isAnswer) return withEvidence(explanation, [await ownConditions(inquiry)]);
+  const isFound = explanation.kinds.includes('service') && explanation.isWorking;
+  const isLookedUp = isFound && (dnsName !== undefined || !isElsewhere(explanation));
+  const evidence = await Promise.all([
+    ownConditions(inquiry),
+    isDatacenter && !explanation.isWorking ? {} : reportedConditions(inquiry),
+    compareOwnInstances(asked),
+    isLookedUp ? followLookup(asked, { dnsName, isDialling }) : {},
+  ]);
+  // An agent has told of a service that the catalogue lacks, so the name is not unknown.
+  const isUnregistered =
+    (explanation.kinds.length === 0 || (isElsewhere(explanation) && !isDatacenter)) &&
+    evidence.slice(0, 3).some(({ causes = [] }: Evidence) => causes.length > 0);
+  return withEvidence(
+    isUnregistered ? explanationOf(name, ['service'], []) : explanation,
+    evidence,
+  );
+}
+
+/** The service of a prepared query's DNS name. Empty for any other name, or if the lookup fails. */
+async function queriedService(
+  { local, clock }: ExplainContext,
+  dnsName: string | undefined,
+  token: string,
+): Promise<string> {
+  if (dnsName === undefined || !/\.query\./i.test(dnsName)) return '';
+  return await answerWithin(TIMEOUT_MS, clock, () => local.dns.lookUp(dnsName, token)).then(
+    ({ service }) => service,
+    () => '',
+  );
+}
+
+function isElsewhere({ causes }: Explanation): boolean {
+  return causes.some(({ cause }) => cause === 'service-elsewhere' || cause === 'service-cut-off');
+}
+
+interface Reply {
+  readonly explanation: Explanation;
+  /** False if the servers did not answer, and the explanation says why. */
+  readonly isAnswer: boolean;
+}
+
+/**
+ * Requests an explanation from the servers of the inquiry's datacenter. If they do not answer,
+ * explains instead why that datacenter cannot be reached.
+ */
+async function askServers(
+  { context, name, datacenter }: Inquiry,
+  request: ApiRequest,
+): Promise<Reply> {
+  if (datacenter === context.config.datacenter) return await askOrLook(context, request, name);
   const ask = askOrLook(context, request, datacenter);
   // Its result is not needed if the other datacenter answers.
   ask.catch(() => undefined);
   try {
     const { options } = request;
-    return await answerWithin(SERVERS_TIMEOUT_MS, context.clock, (signal) =>
+    const explanation = await answerWithin(SERVERS_TIMEOUT_MS, context.clock, (signal) =>
       context.requester.serve(explainName, { name }, { ...options, datacenter, signal }),
     );
+    return { explanation, isAnswer: true };
   } catch (error) {
     if (isRefusal(error)) throw error;
-    return reasonFor(error, await ask);
+    return reasonFor(error, (await ask).explanation);
   }
 }
 
@@ -77,7 +124,7 @@ async function askOrLook(
   { requester, local, config, clock }: ExplainContext,
   { options }: ApiRequest,
   name: string,
-): Promise<Explanation> {
+): Promise<Reply> {
   let own: Promise<Explanation> | undefined;
   const look = async (): Promise<Explanation> => {
     const { datacenter } = config;
@@ -92,9 +139,10 @@ async function askOrLook(
     lookAlone().catch(() => undefined);
   });
   try {
-    return await answerWithin(SERVERS_TIMEOUT_MS, clock, (signal) =>
+    const explanation = await answerWithin(SERVERS_TIMEOUT_MS, clock, (signal) =>
       requester.serve(explainName, { name }, { ...options, datacenter: config.datacenter, signal }),
     );
+    return { explanation, isAnswer: true };
   } catch (error) {
     if (isRefusal(error)) throw error;
     return reasonFor(error, await lookAlone());
@@ -107,35 +155,11 @@ async function askOrLook(
  * Returns the explanation of a datacenter whose servers gave `error` instead of an answer.
  * @throws that error if the explanation has no cause for it, since it would say that all is well.
  */
-function reasonFor(error: unknown, explanation: Explanation): Explanation {
+function reasonFor(error: unknown, explanation: Explanation): Reply {
   if (explanation.isWorking && explanation.causes.length === 0) throw error;
-  return explanation;
+  return { explanation, isAnswer: false };
 }
 
 function isRefusal(error: unknown): boolean {
   return error instanceof RequestError && (error.code === 'DENIED' || error.code === 'INVALID');
-}
-
-/**
- * Handles a service that is registered on this agent but missing from the catalogue. The servers
- * know nothing of this instance, so their explanation is replaced with the cause
- * `not-registered`.
- */
-function withOwnService(
-  { config, local }: ExplainContext,
-  name: string,
-  explanation: Explanation,
-): Explanation {
-  const wanted = name.toLowerCase();
-  const isHere = [...local.services.services().values()].some(
-    ({ service }) => service.toLowerCase() === wanted,
-  );
-  const isElsewhere = explanation.causes.some(({ cause }) =>
-    ['service-elsewhere', 'service-cut-off'].includes(cause),
-  );
-  if (!isHere || (explanation.kinds.length > 0 && !isElsewhere)) return explanation;
-  const subject = `${name} on ${config.nodeName}`;
-  const evidence = [`the catalogue of ${config.datacenter} has no service ${name}`];
-  const causes = [{ cause: 'not-registered', subject, evidence }] as const;
-  return explanationOf(name, ['service'], [{ isWorking: false, causes }]);
 }

@@ -28,6 +28,7 @@ export interface Outcome {
 
 /** Says whether something works, in words that follow its name. */
 export function stateOf({ isWorking, causes }: Outcome): string {
+  if (isWorking && causes.some(isOutOfDate)) return 'works, as far as the catalogue knows';
   if (isWorking) return causes.length === 0 ? 'works, and no fault was found' : 'works';
   return causes.some(isHiding) ? 'cannot be judged with this token' : 'does not work';
 }
@@ -46,6 +47,12 @@ export function finalVerdict(name: string, verdict: Verdict, outcome: Outcome): 
   const status = statusOf(outcome);
   if (status === 'unknown' || (status === 'critical' && verdict.status !== 'critical'))
     return plainVerdict(name, verdict.kind, outcome);
+  const isOfChecks =
+    verdict.kind !== 'datacenter' && ['passing', 'warning'].includes(verdict.status);
+  if (isOfChecks && outcome.causes.some(isOutOfDate)) {
+    const title = `The health of this ${verdict.kind} is out of date`;
+    return { ...verdict, status: 'warning', title, detail: `Last known: ${verdict.title}.` };
+  }
   return status === 'warning' && verdict.status === 'passing'
     ? { ...verdict, status, title: `${verdict.title}, but a fault was found` }
     : verdict;
@@ -59,6 +66,10 @@ function statusOf({ isWorking, causes }: Outcome): string {
 /** Whether a cause only says that the token may not see everything. */
 function isHiding({ cause }: Outcome['causes'][number]): boolean {
   return cause.endsWith('-hidden');
+}
+
+function isOutOfDate({ cause }: Outcome['causes'][number]): boolean {
+  return cause === 'health-out-of-date';
 }
 
 /** A number with its noun: `1 server`, `2 servers`. */

@@ -148,6 +148,7 @@ test('the answer of a server that sends no verdict still has one', () => {
     causes: [],
     verdicts: [],
     suggestion: '',
+    unchecked: [],
   };
   expect(explanationView(old).Verdicts).toMatchObject([
     { Kind: 'service', Status: 'critical', Title: 'web does not work' },

@@ -3,6 +3,7 @@ import { LeaderWork } from '../../../../cluster/leader-work.js';
 import type { AclSettings, AclTokenSettings } from '../../../../config/access-settings.js';
 import { entryOf } from '../../../../store/command-set.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
+import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
 import { primaryOfTokens } from '../../../global/federation/server/federation-report.js';
 import {
   type GlobalLog,
@@ -30,6 +31,7 @@ export interface AclReconcilerOptions extends GlobalLog {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
 }
 
 /** While this server leads, creates the built-in policies and tokens and deletes expired tokens. */
@@ -43,6 +45,7 @@ export class AclReconciler {
     const { clock, rng, logger, holder } = options;
     this.#work = new LeaderWork({
       intervalMs: INTERVAL_MS,
+      condition: conditionOf(options.conditions, 'task-failing', 'the upkeep of access control'),
       clock,
       rng,
       task: () => this.#keep(),

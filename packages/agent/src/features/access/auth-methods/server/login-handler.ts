@@ -13,6 +13,7 @@ import type { Turns } from '../../../../request/turns.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
+import type { Conditions } from '../../../../telemetry/conditions.js';
 import {
   type GlobalLog,
   writeEverywhere,
@@ -47,6 +48,7 @@ export interface LoginHandlerOptions extends GlobalLog {
   readonly rng: Rng;
   readonly turns: Pick<Turns, 'offload'>;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
   readonly metrics: Metrics;
   /** Default: fetches by HTTP. */
   readonly fetch?: FetchDocument;
@@ -160,13 +162,18 @@ export class LoginHandler {
         proof.length > PROOF_LENGTH_MAX
           ? `it is longer than ${PROOF_LENGTH_MAX} characters`
           : await this.#check(proof, config);
-      if (typeof identity !== 'string') return identity;
-      this.#refuse(method, identity);
+      if (typeof identity === 'string') this.#refuse(method, identity);
+      this.#options.conditions?.clear('login-failing', `auth method ${method.name}`);
+      return identity;
     } catch (error) {
       if (!(error instanceof DocumentError)) throw error;
       const { logger, metrics } = this.#options;
       metrics.increment('acl.login_refused', 1, { reason: 'unreachable' });
       logger.error('a login cannot be checked', { authMethod: method.name, error });
+      this.#options.conditions?.raise('login-failing', {
+        subject: `auth method ${method.name}`,
+        evidence: 'its issuer gives no usable answer; the log of this server has the reason',
+      });
       const name = JSON.stringify(method.name);
       const detail = `auth method ${name} cannot check bearer tokens now; the log of the leader says why`;
       throw new RequestError('INTERNAL', detail, { cause: error });

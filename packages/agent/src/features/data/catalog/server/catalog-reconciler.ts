@@ -6,6 +6,7 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
+import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
 import { awaitedNode, awaitedNodeTable, endWaitsCommand } from '../awaited-nodes.js';
 import { type CatalogCommand, catalogCommandCodec } from '../commands.js';
 import type { CatalogNode } from '../model.js';
@@ -37,7 +38,11 @@ export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' |
   readonly context: Pick<
     ServerParts['context'],
     'clock' | 'rng' | 'logger' | 'metrics' | 'turns'
-  > & { readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'> };
+  > & {
+    readonly conditions?: Conditions;
+    readonly conditions?: Conditions;
+    readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'>;
+  };
   readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
   readonly holder: Pick<ServerParts['holder'], 'state' | 'onChanged'>;
   /** The number of backups that this server has restored. */
@@ -64,6 +69,11 @@ export class CatalogReconciler {
     this.#startedAtMs = clock.nowMs();
     this.#work = new LeaderWork({
       intervalMs: RECONCILE_INTERVAL_MS,
+      condition: conditionOf(
+        parts.context.conditions,
+        'task-failing',
+        'writing members to the catalogue',
+      ),
       clock,
       rng,
       task: () => this.#reconcile(),

@@ -3,6 +3,7 @@ import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
+import { conditionOf } from '../../../../telemetry/conditions.js';
 import { roleOf } from '../table.js';
 import { foundAction, ownItemCount } from './federation-report.js';
 import { federationStep, joinBlockerOf, LISTEN_MS } from './federation-rule.js';
@@ -51,6 +52,7 @@ export class ConfiguredPrimary {
     this.#repeater = createRepeater({
       ...context,
       intervalMs: INTERVAL_MS,
+      condition: conditionOf(context.conditions, 'task-failing', 'joining the federation'),
       task: () => this.#follow(),
       onError: (error) => {
         // Log no error yet: the primary may have started at the same time as this datacenter, and

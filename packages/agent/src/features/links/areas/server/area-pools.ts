@@ -14,6 +14,7 @@ import { routeThrough } from '../../../../cluster/gossip/pools.js';
 import { allDone } from '../../../../cluster/promises.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { conditionOf } from '../../../../telemetry/conditions.js';
 import type { AreaJoinResult, AreaMember } from '../messages.js';
 import type { Area } from '../table.js';
 import { createAreaJoins, joinOtherSide } from './area-joins.js';
@@ -87,6 +88,7 @@ export class AreaPools {
     const { clock, rng, logger } = options.context;
     this.#reconciler = createRepeater({
       intervalMs: RECONCILE_INTERVAL_MS,
+      condition: conditionOf(options.context.conditions, 'task-failing', 'starting network areas'),
       clock,
       rng,
       task: () => this.#reconcile(),
@@ -185,6 +187,11 @@ export class AreaPools {
     const closePaths = openPaths(area, pool);
     const joins = createRepeater({
       intervalMs: RETRY_JOIN_INTERVAL_MS,
+      condition: conditionOf(
+        context.conditions,
+        'join-failing',
+        `the area with ${area.peerDatacenter}`,
+      ),
       clock,
       rng,
       task: createAreaJoins({

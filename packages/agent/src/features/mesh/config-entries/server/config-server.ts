@@ -3,6 +3,7 @@ import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { treeOf } from '../../../../store/state.js';
+import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
 import { primaryOfTokens } from '../../../global/federation/server/federation-report.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import {
@@ -23,6 +24,7 @@ export interface FirstEntriesOptions extends GlobalLog {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
 }
 
 /**
@@ -40,6 +42,11 @@ export class FirstEntries {
     const { clock, rng, logger } = options;
     this.#repeater = createRepeater({
       intervalMs: RETRY_MS,
+      condition: conditionOf(
+        options.conditions,
+        'task-failing',
+        'writing config_entries.bootstrap',
+      ),
       clock,
       rng,
       task: () => this.#write(),

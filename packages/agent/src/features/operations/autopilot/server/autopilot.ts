@@ -15,6 +15,7 @@ import type { AgentConfig } from '../../../../config/agent-config.js';
 import type { AutopilotSettings } from '../../../../config/server-settings.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
+import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
 import { sessionTable } from '../../../data/sessions/table.js';
 import { type AutopilotReport, optimisticTolerance } from '../endpoints.js';
 import { type StoredSettings, settingsInForce } from '../settings.js';
@@ -56,6 +57,7 @@ export interface AutopilotOptions extends ServerSources {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
   readonly metrics: Metrics;
 }
 
@@ -81,6 +83,7 @@ export class Autopilot {
     const { clock, rng, logger } = options;
     this.#looks = createRepeater({
       intervalMs: LOOK_INTERVAL_MS,
+      condition: conditionOf(options.conditions, 'task-failing', 'autopilot'),
       clock,
       rng,
       task: () => this.#look(),

@@ -9,6 +9,7 @@ import { createRepeater } from '../../../../cluster/repeater.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
 import { plainPart } from '../../../../config/plain-fields.js';
 import { serviceFields } from '../../../../config/service-fields.js';
+import type { Conditions } from '../../../../telemetry/conditions.js';
 import type {
   LocalServices,
   ServiceRegistration,
@@ -91,6 +92,7 @@ export interface FederationHealthOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
 }
 
 /**
@@ -130,18 +132,23 @@ class HealthReporter {
   }
 
   async keep(): Promise<void> {
-    const { report, local, clock } = this.#options;
+    const { report, local, clock, conditions } = this.#options;
     const status = report();
     const isThere = local.services().has(SERVICE);
     if (status === undefined) {
       this.#reported = undefined;
       this.#leadsSinceMs = undefined;
+      conditions?.clear('global-data-at-risk');
       // Remove the service if it is left over from an earlier term of this server as leader,
       // perhaps before a restart.
       if (isThere) await local.deregisterService(SERVICE);
       return;
     }
     const health = federationHealth(status);
+    conditions?.replace(
+      'global-data-at-risk',
+      health.status === 'passing' ? [] : [{ evidence: health.output }],
+    );
     const reported = this.#reported;
     const nowMs = clock.nowMs();
     this.#leadsSinceMs ??= nowMs;

@@ -4,6 +4,7 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import { waitForFire } from '../../../../request/local-read.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { isSame } from '../../../../store/structural-equality.js';
+import { conditionOf } from '../../../../telemetry/conditions.js';
 import { REGION_KIND } from '../../../mesh/config-entries/region-entry.js';
 import { configTable, entryKey } from '../../../mesh/config-entries/table.js';
 import { type PinChange, pinRegion, versionsAfter } from '../commands.js';
@@ -30,6 +31,7 @@ export class Pins {
     this.#repeater = createRepeater({
       ...context,
       intervalMs: LOOK_INTERVAL_MS,
+      condition: conditionOf(context.conditions, 'task-failing', 'enforcing regions'),
       task: () => this.#look(),
       onError: (error) => context.logger.warn('failed to pin a region', { error }),
     });

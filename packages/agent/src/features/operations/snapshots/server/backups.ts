@@ -9,6 +9,7 @@ import {
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { BackupSettings } from '../../../../config/server-settings.js';
 import type { Turns } from '../../../../request/turns.js';
+import type { Conditions } from '../../../../telemetry/conditions.js';
 import type { TtlReport } from '../../../data/catalog/local-services.js';
 import { type ImageOrigin, openImage, packImage } from '../archive.js';
 import {
@@ -59,6 +60,7 @@ export interface BackupsOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions?: Conditions;
   readonly metrics: Metrics;
 }
 
@@ -155,6 +157,7 @@ export class Backups {
     }
     this.#newestAtMs = nowMs;
     this.#failure = '';
+    this.#options.conditions?.clear('backup-failing');
     const files = backupsAmong(await disk.list(directory), owner);
     for (const old of obsoleteBackups(files, { good: name, retainCount })) {
       await disk.remove(`${directory}/${old.name}`);
@@ -176,6 +179,7 @@ export class Backups {
     if (!(error instanceof NoLeaderError)) {
       metrics.increment('backup.failures');
       logger.error('no backup could be made', { error });
+      this.#options.conditions?.raise('backup-failing', { evidence: error });
     }
     this.#notify().catch((cause: unknown) => {
       logger.warn('how the backups are cannot be told', { error: cause });

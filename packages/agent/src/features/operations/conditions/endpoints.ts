@@ -1,0 +1,58 @@
+import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import { demandAll } from '../../../request/access-rule.js';
+import type { ServerEndpoint } from '../../../request/endpoint.js';
+import { count, many, messageCodec, text, texts } from '../../../store/message.js';
+import type { Condition } from '../../../telemetry/conditions.js';
+
+/** All conditions of one agent. It replaces the agent's former report. */
+export interface ConditionReport {
+  readonly node: string;
+  readonly conditions: readonly Condition[];
+}
+
+/** A condition with its node. `sinceWallMs` is 0 if only gossip has told of it. */
+export interface NodeCondition extends Condition {
+  readonly node: string;
+}
+
+export interface ConditionList {
+  readonly conditions: readonly NodeCondition[];
+  /** The reasons why the list may be incomplete. Each continues the words "Not checked:". */
+  readonly unchecked: readonly string[];
+}
+
+const conditionFields = {
+  name: text(1),
+  subject: text(2),
+  service: text(3),
+  evidence: text(4),
+  sinceWallMs: count(5),
+};
+
+export const conditionsReport: ServerEndpoint<ConditionReport, NoRequest> = {
+  name: 'Conditions.Report',
+  kind: 'server',
+  rule: demandAll(({ node }) => [{ resource: 'node', name: node, access: 'write' }]),
+  request: messageCodec<ConditionReport>({
+    node: text(1),
+    conditions: many(2, messageCodec<Condition>(conditionFields)),
+  }),
+  response: noRequestCodec,
+  isLeaderOnly: true,
+  isRepeatable: true,
+};
+
+/** The conditions that concern the node, the service or the datacenter of a name. */
+export const conditionsList: ServerEndpoint<{ readonly name: string }, ConditionList> = {
+  name: 'Conditions.List',
+  kind: 'server',
+  rule: demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]),
+  request: messageCodec<{ readonly name: string }>({ name: text(1) }),
+  response: messageCodec<ConditionList>({
+    conditions: many(1, messageCodec<NodeCondition>({ ...conditionFields, node: text(6) })),
+    unchecked: texts(2),
+  }),
+  isLeaderOnly: true,
+  standsIn: 'no-leader',
+  isRepeatable: true,
+};

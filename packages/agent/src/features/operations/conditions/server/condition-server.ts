@@ -1,0 +1,165 @@
+import { REPORTS_TAG } from '../../../../cluster/gossip/agent-tags.js';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import { LeaderWork } from '../../../../cluster/leader-work.js';
+import {
+  type BoundEndpoint,
+  bind,
+  type ServerModule,
+  type ServerParts,
+} from '../../../../cluster/server-module.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
+import { allOf } from '../../../../store/filtered.js';
+import { ignoredWatches } from '../../../../store/watch-set.js';
+import { conditionKindOf, conditionKinds } from '../../../../telemetry/condition-kinds.js';
+import { isVisibleInstance } from '../../../data/catalog/instance-query.js';
+import { instancesOfService } from '../../../data/catalog/services.js';
+import {
+  type ConditionList,
+  type ConditionReport,
+  conditionsList,
+  conditionsReport,
+  type NodeCondition,
+} from '../endpoints.js';
+import {
+  ANNOUNCING_COUNT_MAX,
+  announcedConditions,
+  isAnnouncing,
+  reportIntervalMs,
+  reportLifetimeMs,
+} from '../reporting-rules.js';
+import { type ConditionScope, selectConditions } from '../select-conditions.js';
+import { ReportStore } from './report-store.js';
+
+const MEASURE_INTERVAL_MS = 10_000;
+
+export function conditionServer(server: ServerParts): ServerModule {
+  return new ConditionServer(server);
+}
+
+/** Collects the conditions of the datacenter's agents, from their reports and from gossip. */
+class ConditionServer implements ServerModule {
+  readonly answers: readonly BoundEndpoint[] = [
+    bind(conditionsReport, (report, caller) => this.#take(report, caller)),
+    bind(conditionsList, ({ name }, caller) => this.#list(name, caller)),
+  ];
+  readonly #server: ServerParts;
+  readonly #work: LeaderWork;
+  #reports = new ReportStore();
+  #leadsSinceMs = 0;
+
+  constructor(server: ServerParts) {
+    this.#server = server;
+    this.#work = new LeaderWork({
+      ...server.context,
+      intervalMs: MEASURE_INTERVAL_MS,
+      task: async () => this.#measure(),
+      onError: (error) => server.context.logger.warn('the conditions are not counted', { error }),
+    });
+  }
+
+  begin(): void {
+    this.#leadsSinceMs = this.#server.context.clock.nowMs();
+    this.#work.begin();
+  }
+
+  end(): void {
+    this.#work.end();
+    this.#reports = new ReportStore();
+    this.#setGauges(() => Number.NaN);
+  }
+
+  stop(): void {
+    this.#work.stop();
+  }
+
+  #take(report: ConditionReport, { neighbour }: RequestCaller): Record<string, never> {
+    const pool = this.#pools.find((one) => one.member(report.node) !== undefined);
+    if (pool === undefined || neighbour !== undefined)
+      throw new RequestError('NOT_FOUND', 'the reporting agent is no member of this datacenter');
+    const nowMs = this.#server.context.clock.nowMs();
+    this.#reports.put(report, nowMs + reportLifetimeMs(pool.memberCount));
+    return {};
+  }
+
+  #list(service: string, { may, neighbour }: RequestCaller): ConditionList {
+    const { holder, context } = this.#server;
+    const name = service.toLowerCase();
+    const instances = allOf(instancesOfService(holder.state, { service }, ignoredWatches).value);
+    const visible = instances.filter((one) => isVisibleInstance(one, may));
+    const hosts = new Set(visible.map(({ node }) => node.node.toLowerCase()));
+    const scope = { name, isDatacenter: name === context.config.datacenter, hosts, may };
+    const members = this.#livingMembers();
+    const { conditions, unchecked } = selectConditions(this.#conditionsOf(members), scope);
+    return {
+      conditions: neighbour === undefined ? conditions : conditions.map(forOutsiders),
+      unchecked: [...unchecked, ...this.#gaps(members, scope)],
+    };
+  }
+
+  #gaps(members: readonly PoolMember[], scope: ConditionScope): readonly string[] {
+    const nowMs = this.#server.context.clock.nowMs();
+    const intervalMs = reportIntervalMs(Math.max(...this.#pools.map((one) => one.memberCount)));
+    const gaps: string[] = [];
+    if (!this.#work.isLeading) gaps.push('the reports of other agents, which only a leader has');
+    else if (nowMs - this.#leadsSinceMs < intervalMs)
+      gaps.push('agents that have yet to report to the new leader');
+    if (this.#reports.isCut(nowMs)) gaps.push('reports for which the leader has no room');
+    if (members.filter(isAnnouncing).length >= ANNOUNCING_COUNT_MAX)
+      gaps.push(`further agents that cannot report; gossip names about ${ANNOUNCING_COUNT_MAX}`);
+    const older = members.find((member) => isOlderClient(member) && isInScope(member.name, scope));
+    if (older !== undefined)
+      gaps.push(`agents of older releases, such as ${older.name}, which report no failures`);
+    return gaps;
+  }
+
+  #conditionsOf(members: readonly PoolMember[]): readonly NodeCondition[] {
+    const { config, conditions } = this.#server.context;
+    return members.flatMap((member) => {
+      const { name: node } = member;
+      // An agent announces only while its reports fail, so its tag is newer than its report.
+      const told = isAnnouncing(member) ? announcedConditions(member) : this.#reports.of(node);
+      return (node === config.nodeName ? conditions.list() : told).map((one) => ({ node, ...one }));
+    });
+  }
+
+  #measure(): void {
+    this.#reports.expire(this.#server.context.clock.nowMs());
+    const nodesByName = new Map<string, Set<string>>();
+    for (const { name, node } of this.#conditionsOf(this.#livingMembers())) {
+      nodesByName.set(name, (nodesByName.get(name) ?? new Set<string>()).add(node));
+    }
+    this.#setGauges((name) => nodesByName.get(name)?.size ?? 0);
+  }
+
+  #setGauges(countOf: (name: string) => number): void {
+    for (const condition of Object.keys(conditionKinds)) {
+      this.#server.context.metrics.gauge('conditions.nodes', countOf(condition), { condition });
+    }
+  }
+
+  #livingMembers(): readonly PoolMember[] {
+    return this.#server.lanMembers().filter(({ status }) => status === 'alive');
+  }
+
+  get #pools(): readonly ServerParts['lan'][] {
+    return [this.#server.lan, ...this.#server.segments.values()];
+  }
+}
+
+function isOlderClient({ tags }: PoolMember): boolean {
+  return tags[REPORTS_TAG] === undefined && decodeServerTags(tags) === undefined;
+}
+
+function isInScope(node: string, { name, isDatacenter, hosts, may }: ConditionScope): boolean {
+  const isAsked = isDatacenter || node.toLowerCase() === name || hosts.has(node.toLowerCase());
+  return isAsked && may({ resource: 'node', name: node, access: 'read' });
+}
+
+/** Removes texts that can name datacenters which a hub hides from the caller's. */
+function forOutsiders(condition: NodeCondition): NodeCondition {
+  const kind = conditionKindOf(condition.name);
+  if (kind !== undefined && kind.namesDatacenters !== true) return condition;
+  return { ...condition, subject: '', evidence: 'an agent of that datacenter tells more' };
+}

@@ -1,0 +1,68 @@
+import { RequestError } from '../../../../request/request-error.js';
+import { conditionKindOf, conditionKinds } from '../../../../telemetry/condition-kinds.js';
+import {
+  type ConditionList,
+  conditionsList,
+  type NodeCondition,
+} from '../../conditions/endpoints.js';
+import { selectConditions } from '../../conditions/select-conditions.js';
+import type { Evidence } from '../explanation.js';
+import type { SentCause } from '../messages.js';
+import { gather, type Inquiry } from './inquiry.js';
+
+const NEWER_KIND = {
+  text: 'reports a failure that only a newer release knows',
+  cure: 'Run konsul explain on that machine.',
+};
+const ORDER: readonly string[] = Object.keys(conditionKinds);
+
+/** The conditions that other agents have reported to their leader. */
+export function reportedConditions(inquiry: Inquiry): Promise<Evidence> {
+  const { context, name, datacenter } = inquiry;
+  const { requester, config } = context;
+  return gather(inquiry, `the reports of the agents of ${datacenter}`, async (options) => {
+    const { conditions, unchecked } = await requester.serve(conditionsList, { name }, options);
+    const isOther = ({ node }: NodeCondition): boolean =>
+      node !== config.nodeName || datacenter !== config.datacenter;
+    return evidenceOf({ conditions: conditions.filter(isOther), unchecked });
+  });
+}
+
+/** The conditions of the asked agent, which it knows even if it reaches no server. */
+export function ownConditions(inquiry: Inquiry): Promise<Evidence> {
+  const { context, token } = inquiry;
+  const { local, config } = context;
+  const node = config.nodeName;
+  const all = local.conditions.list().map((one) => ({ node, ...one }));
+  if (all.length === 0 || inquiry.datacenter !== config.datacenter) return Promise.resolve({});
+  return gather(inquiry, 'the failures of this agent, which its log lists', async () => {
+    const may = await local.authorizer.permissionsOf(token);
+    // `agent:read` already opens the log. The recovery token has it while no server answers.
+    const isAllowed =
+      may({ resource: 'operator', name: '', access: 'read' }) ||
+      may({ resource: 'agent', name: node, access: 'read' });
+    if (!isAllowed) throw new RequestError('DENIED', 'the token is not known to have agent:read');
+    const name = inquiry.name.toLowerCase();
+    const isHost = [...local.services.services().values()].some(
+      ({ service }) =>
+        service.toLowerCase() === name &&
+        may({ resource: 'service', name: service, access: 'read' }),
+    );
+    const hosts = new Set(isHost ? [node.toLowerCase()] : []);
+    const isDatacenter = name === config.datacenter;
+    return evidenceOf(selectConditions(all, { name, isDatacenter, hosts, may }));
+  });
+}
+
+function evidenceOf({ conditions, unchecked }: ConditionList): Evidence {
+  const sorted = [...conditions].sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
+  return { causes: sorted.map(causeOf), unchecked };
+}
+
+function causeOf({ name, node, subject: part, evidence, sinceWallMs }: NodeCondition): SentCause {
+  const { text, cure } = conditionKindOf(name) ?? NEWER_KIND;
+  const subject = part === '' ? node : `${part} on ${node}`;
+  // Unlike `toISOString`, this does not throw for a time out of range.
+  const since = sinceWallMs > 0 ? [`since ${new Date(sinceWallMs).toJSON()}`] : [];
+  return { cause: name, subject, text: `${subject} ${text}`, cure, evidence: [evidence, ...since] };
+}

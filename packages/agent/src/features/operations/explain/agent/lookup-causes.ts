@@ -1,0 +1,42 @@
+import type { SentCause } from '../messages.js';
+
+/** The causes that the asked agent finds by looking a service up. */
+export const lookupCauses = {
+  'catalogue-differs': {
+    text: 'is not in the catalogue as its agent has it',
+    cure: 'Look for a program that writes to /v1/catalog for this node, and for refusals in the log of the agent. The agent repairs the catalogue every few minutes.',
+  },
+  'no-dns-name': {
+    text: 'has no name in DNS',
+    cure: 'Register it under a name of at most 63 letters, digits and dashes. The HTTP API finds it under any name.',
+  },
+  'dns-off': {
+    text: 'answers no DNS queries',
+    cure: 'Set ports.dns to a port, and start the agent again.',
+  },
+  'dns-denied': {
+    text: 'has instances that the token of DNS may not read',
+    cure: 'Give the agent a token with the templated policy builtin/dns: konsul acl set-agent-token dns TOKEN. If nobody uses DNS, set ports.dns to -1.',
+  },
+  'dns-empty': {
+    text: 'gives no address, although the service has working instances',
+    cure: 'Correct the name, or the setting, query or config entry that the evidence names.',
+  },
+  'dns-failing': {
+    text: 'cannot be looked up, so DNS answers SERVFAIL',
+    cure: 'Fix the problem that the evidence names.',
+  },
+  'instance-unreachable': {
+    text: 'is given to callers, but accepts no TCP connection from this agent',
+    cure: 'Compare its registered address and port with those that it listens on, and with the firewalls. Give it a check of that address.',
+  },
+} as const;
+
+export function lookupCause(
+  cause: keyof typeof lookupCauses,
+  subject: string,
+  ...evidence: readonly string[]
+): SentCause {
+  const { text, cure } = lookupCauses[cause];
+  return { cause, subject, text: `${subject} ${text}`, cure, evidence };
+}
