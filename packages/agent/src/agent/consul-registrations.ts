@@ -6,32 +6,61 @@ import { serviceOf } from '../features/operations/snapshots/consul/catalog.js';
 import {
   countOf,
   fieldOf,
+  packedOf,
   picked,
   textOf,
 } from '../features/operations/snapshots/consul/consul-records.js';
 import { demandValid, foreignOwner } from '../features/operations/snapshots/consul/conversion.js';
 import type { Packed } from '../features/operations/snapshots/consul/msgpack.js';
 import { HttpError } from '../kit/http/http-error.js';
-import type {
-  PersistedCheck,
-  PersistedService,
-  PersistedTtlState,
+import {
+  jsonOf,
+  type PersistedCheck,
+  type PersistedService,
+  type PersistedTtlState,
+  type Salvaged,
+  salvage,
 } from '../machine/persisted-files.js';
+
+/** Consul names the file of a service or check by the MD5 or SHA-256 hash of its id. */
+export const CONSUL_FILE_NAME: RegExp = /^(?:[0-9a-f]{32}){1,2}$/;
 
 const TYPE_FIELDS = [
   ...jsonNamesOf(checkFields),
-  ...['HTTP', 'Header', 'H2PingUseTLS', 'ScriptArgs', 'OutputMaxSize', 'OSService'],
+  ...['Header', 'H2PingUseTLS', 'ScriptArgs', 'OSService'],
 ];
 
-function demandOwn(record: Packed): void {
-  const owner = foreignOwner(record);
-  demandValid(owner && `it belongs to ${owner}`);
+/** A file of Consul that cannot be converted. */
+export interface RefusedFile extends Salvaged {
+  readonly problem: string;
+  /** Whether it belongs to a namespace, partition or peer, which the import leaves out, too. */
+  readonly isForeign: boolean;
+}
+
+/** Converts one of Consul's JSON files by one of the functions below. */
+export function readConsulFile<Content>(
+  bytes: Uint8Array,
+  convert: (file: Packed) => Content,
+): { readonly content: Content } | RefusedFile {
+  const refused = (problem: string, isForeign = false): RefusedFile => ({
+    ...salvage(bytes),
+    problem,
+    isForeign,
+  });
+  const json = jsonOf(bytes);
+  if (json === undefined) return refused("Consul's file is no valid JSON");
+  try {
+    const file = packedOf(json);
+    const owner = foreignOwner(fieldOf(file, 'Service') ?? fieldOf(file, 'Check'));
+    return owner ? refused(`it belongs to ${owner}`, true) : { content: convert(file) };
+  } catch (error) {
+    return refused(error instanceof HttpError ? error.text : "Consul's file is damaged");
+  }
 }
 
 /** Reads a file of Consul's folder `services`. @throws HttpError if it cannot be used here. */
 export function persistedServiceOf(file: Packed): PersistedService {
   const service = fieldOf(file, 'Service');
-  demandOwn(service);
   return { service: serviceOf(service), token: textOf(file, 'Token') };
 }
 
@@ -41,9 +70,8 @@ export function persistedServiceOf(file: Packed): PersistedService {
  *
  * @throws HttpError if the file has no check of this node.
  */
-export function persistedCheckOf(file: Packed): PersistedCheck & { readonly problem?: string } {
+export function persistedCheckOf(file: Packed): PersistedCheck {
   const check = fieldOf(file, 'Check');
-  demandOwn(check);
   const [id, serviceId] = [textOf(check, 'CheckID'), textOf(check, 'ServiceID')];
   demandValid(id === '' ? 'it has no CheckID' : undefined);
   const name = textOf(check, 'Name');
@@ -60,6 +88,7 @@ export function persistedCheckOf(file: Packed): PersistedCheck & { readonly prob
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     const notes = `Konsul cannot run this check of Consul: ${error.text}`;
+    // The TTL keeps the check critical in releases that do not read `problem`.
     return { ...stored({ ttlMs: 1000, notes }), problem: error.text };
   }
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSystemRng, type Logger, nodeDisk } from '@konsul/runtime';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { LocalRig } from '../../test/local/local-rig.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { createDiskStore } from '../machine/persistence.js';
 import { loadAgentConfig } from './load-agent-config.js';
@@ -36,7 +37,7 @@ async function start(more?: string) {
   const host = { disk: nodeDisk, rng: createSystemRng(), logger };
   const directory = await openOwnDirectory(await configOf(more), host);
   if (directory === undefined) throw new Error('there is no data directory');
-  const store = createDiskStore(directory, logger);
+  const store = createDiskStore(directory);
   const { services, checks } = await store.load();
   await directory.release();
   const checkOf = (id: string) => checks.find(({ registration }) => registration.id === id);
@@ -91,13 +92,37 @@ test('a damaged file is named, and a check that cannot run keeps its service cri
   await writeFile(join(path, 'services', 'a'.repeat(64)), '{"Token": "secret');
   const file = { Check: { CheckID: 'unit', ServiceID: 'db' }, ChkType: { OSService: 'db' } };
   await writeFile(join(path, 'checks', 'b'.repeat(64)), JSON.stringify(file));
+  const stored = {
+    Check: { CheckID: 'odd', Name: 'Odd', ServiceID: 'db' },
+    ChkType: { TCP: 'db', Interval: 1e9 },
+  };
+  await writeFile(join(path, 'checks', 'c'.repeat(32)), JSON.stringify(stored));
+  await writeFile(
+    join(path, 'checks', 'd'.repeat(32)),
+    '{"Check":{"CheckID":"cut","ServiceID":"db","Se',
+  );
   const { services, checkOf } = await start();
   expect(services).toHaveLength(3);
   expect(checkOf('unit')?.registration).toMatchObject({ serviceId: 'db', ttlMs: 1000 });
   expect(warnings).toEqual([
     expect.stringMatching(/not taken over .*aaaa.*no valid JSON/),
-    expect.stringMatching(/stays critical .*OSService is not supported/),
+    expect.stringMatching(/not taken over .*dddd.*no valid JSON/),
   ]);
+  const local = new LocalRig().create({
+    dataDirectory: { path: join(path, 'konsul'), disk: nodeDisk },
+  });
+  await local.start();
+  await local.stop();
+  const reasons = {
+    unit: 'OSService is not supported',
+    odd: 'TCP must be host:port',
+    cut: "Consul's file is no valid JSON",
+    disk: 'Scripts are disabled',
+  };
+  for (const [id, reason] of Object.entries(reasons)) {
+    const output = expect.stringContaining(reason);
+    expect(local.checks().get(id)).toMatchObject({ status: 'critical', output });
+  }
 });
 
 test('a directory without the file node-id is known by the configured id', async () => {

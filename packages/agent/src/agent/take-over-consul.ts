@@ -7,11 +7,16 @@ import {
   openDataDirectory,
 } from '../config/data-directory.js';
 import { AgentError, isAgentError } from '../errors.js';
-import { packedOf } from '../features/operations/snapshots/consul/consul-records.js';
 import type { Packed } from '../features/operations/snapshots/consul/msgpack.js';
-import { HttpError } from '../kit/http/http-error.js';
-import { createDiskStore } from '../machine/persistence.js';
-import { persistedCheckOf, persistedServiceOf, ttlStateOf } from './consul-registrations.js';
+import { reasonOf } from '../machine/persisted-files.js';
+import { createDiskStore, fileName } from '../machine/persistence.js';
+import {
+  CONSUL_FILE_NAME,
+  persistedCheckOf,
+  persistedServiceOf,
+  readConsulFile,
+  ttlStateOf,
+} from './consul-registrations.js';
 
 /** Written last, so that an interrupted takeover is repeated. It holds {@link Reader.stamp}. */
 const DONE_FILE = 'taken-over';
@@ -20,8 +25,7 @@ const COPIED = [
   'acl-tokens.json',
   ...['serf/local.keyring', 'serf/remote.keyring', 'serf/local.snapshot', 'serf/remote.snapshot'],
 ];
-/** Consul names the file of a service or check by the MD5 or SHA-256 hash of its id. */
-const HASH = /^(?:[0-9a-f]{32}){1,2}$/;
+const TTL_FOLDER = 'checks/state';
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 export interface TakeoverOptions extends DataDirectoryOptions {
@@ -68,7 +72,7 @@ export async function takeOverConsul(options: TakeoverOptions): Promise<DataDire
 
 async function copy(
   consul: Reader,
-  { path, disk, logger }: TakeoverOptions,
+  { path, disk }: TakeoverOptions,
 ): Promise<{ readonly services: number; readonly checks: number }> {
   for (const file of COPIED) {
     const bytes = await consul.bytes(file);
@@ -77,19 +81,16 @@ async function copy(
     await disk.makeDirectory(folder);
     await writeFileAtomically(disk, folder, name, bytes, { isSecret: true });
   }
-  const store = createDiskStore({ path, disk }, logger);
+  const store = createDiskStore({ path, disk });
   await store.load();
   const services = await consul.each('services', persistedServiceOf);
   for (const service of services) await store.saveService(service);
-  const states = new Map(await consul.each('checks/state', ttlStateOf));
+  const states = new Map(await consul.each(TTL_FOLDER, ttlStateOf));
   const checks = await consul.each('checks', persistedCheckOf);
-  for (const { problem, ...check } of checks) {
+  for (const check of checks) {
     const { id = '' } = check.registration;
     const ttlState = states.get(id);
     states.delete(id);
-    if (problem !== undefined) {
-      logger.warn('a check of Consul cannot run here, and stays critical', { check: id, problem });
-    }
     await store.saveCheck({ ...check, ...(ttlState && { ttlState }) });
   }
   // The remaining reports belong to checks of the configuration files.
@@ -128,21 +129,26 @@ class Reader {
     return createHash('sha256').update(bytes).digest('hex');
   }
 
-  /** Converts the JSON files of a folder. As in Consul, a damaged file is skipped with a warning. */
+  /**
+   * Converts the JSON files of a folder. In place of a service or check that cannot be converted, it
+   * writes a file with the reason, which keeps the instance critical.
+   */
   async each<Content>(folder: string, convert: (file: Packed) => Content): Promise<Content[]> {
-    const { disk, consulPath, logger } = this.#options;
+    const { disk, consulPath, path: ownPath, logger } = this.#options;
     const contents: Content[] = [];
     for (const name of await disk.list(`${consulPath}/${folder}`)) {
-      if (!HASH.test(name)) continue;
+      if (!CONSUL_FILE_NAME.test(name)) continue;
       const path = `${consulPath}/${folder}/${name}`;
-      const text = decodeText(await disk.readFile(path));
-      try {
-        contents.push(convert(packedOf(JSON.parse(text))));
-      } catch (error) {
-        // The parser's message may quote a token.
-        const reason = error instanceof HttpError ? error.text : 'it is no valid JSON';
-        logger.warn('a file of Consul is not taken over', { path, reason });
+      const read = readConsulFile(await disk.readFile(path), convert);
+      if ('content' in read) {
+        contents.push(read.content);
+        continue;
       }
+      logger.warn('a file of Consul is not taken over', { path, reason: read.problem });
+      if (read.isForeign || folder === TTL_FOLDER) continue;
+      const ownName = read.id ? fileName(read.id) : `${name}.json`;
+      const bytes = new TextEncoder().encode(JSON.stringify(read));
+      await writeFileAtomically(disk, `${ownPath}/${folder}`, ownName, bytes);
     }
     return contents;
   }
@@ -151,8 +157,4 @@ class Reader {
 function split(path: string): readonly [folder: string, name: string] {
   const at = path.lastIndexOf('/');
   return [path.slice(0, at), path.slice(at + 1)];
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -3,7 +3,7 @@ import type { PlainPart } from './plain-fields.js';
 /**
  * The plain fields of a check of this machine. To add one, add a line here; see `PlainField` for
  * its effects. The catalogue stores a check's settings as JSON, so these fields have no field
- * numbers.
+ * numbers. Readers check only the type of a value; `effectiveCheck` applies the bounds.
  */
 export const checkFields = {
   name: ['text', 'Must be given, except inside a service.'],
@@ -14,6 +14,7 @@ export const checkFields = {
     { otherwise: 'the node' },
   ],
   ttlMs: ['duration', 'The check turns critical unless a report arrives within this time.'],
+  http: ['text', 'URL to request. Status 2xx passes, 429 warns, all others are critical.'],
   method: ['text', 'HTTP method of the request.', { otherwise: 'GET' }],
   body: ['text', 'Body of the HTTP request.'],
   disableRedirects: ['flag', 'Do not follow redirects.'],
@@ -46,24 +47,30 @@ export const checkFields = {
     'Time from the end of one run of the check to the start of the next; less than 1s counts as 1s.',
   ],
   timeoutMs: ['duration', 'Time limit of one run.', { otherwise: '10s, and 30s for programs' }],
-  successBeforePassing: [
-    'count',
-    'Good results in a row before it passes.',
-    { otherwise: '1', max: 10_000 },
-  ],
+  successBeforePassing: ['count', 'Good results in a row before it passes.', { otherwise: '1' }],
   failuresBeforeWarning: [
     'count',
     'Bad results in a row before it warns.',
-    { otherwise: 'as `failures_before_critical`', max: 10_000 },
+    { otherwise: 'as `failures_before_critical`' },
   ],
   failuresBeforeCritical: [
     'count',
     'Bad results in a row before it is critical.',
-    { otherwise: '1', max: 10_000 },
+    { otherwise: '1' },
   ],
   deregisterCriticalServiceAfterMs: [
     'duration',
     'The service is removed when the check has been critical for this time, at least a minute.',
+  ],
+  outputBytesMax: [
+    'count',
+    'Bytes kept of its output; more than 1 MiB counts as 1 MiB.',
+    {
+      json: 'OutputMaxSize',
+      key: 'output_max_size',
+      otherwise: '`check_output_max_size`',
+      max: 1_048_576,
+    },
   ],
 } as const;
 

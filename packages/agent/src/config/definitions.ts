@@ -1,4 +1,5 @@
-import type { CheckFields } from './check-fields.js';
+import { type CheckFields, checkFields } from './check-fields.js';
+import { fieldsOf } from './plain-fields.js';
 import type { ServiceFields } from './service-fields.js';
 
 /** A service of this machine, from a file. */
@@ -67,23 +68,53 @@ export interface CheckRegistration extends Partial<CheckFields> {
   /** Default critical. */
   readonly status?: CheckStatus;
   readonly token?: string;
-  readonly http?: string;
   readonly header?: Readonly<Record<string, readonly string[]>>;
   /** Default true. */
   readonly h2pingUseTls?: boolean;
   readonly args?: readonly string[];
-  readonly outputBytesMax?: number;
 }
 
 /** The probes that a check can have, in order of precedence. Source: Consul's agent. */
 const PROBES = ['http', 'tcp', 'udp', 'grpc', 'args', 'h2ping'] as const;
 
-/** Returns a check with a single probe. If it has several, the first one in the order of `PROBES` stays. */
-export function withOneProbe(check: CheckRegistration): CheckRegistration {
-  const [first, ...others] = PROBES.filter((kind) => check[kind] !== undefined);
-  if (first === undefined || others.length === 0) return check;
-  const ignored = new Set<string>(others);
-  return Object.fromEntries(Object.entries(check).filter(([key]) => !ignored.has(key)));
+/** The longest duration of Go, about 292 years, in whole seconds. */
+const DURATION_MS_MAX = 9_223_372_036_000;
+
+/** Whether a check names a way to find its status. */
+export function hasKind(check: CheckRegistration): boolean {
+  const kinds = [...PROBES, 'ttlMs', 'aliasNode', 'aliasService'] as const;
+  return kinds.some((kind) => check[kind] !== undefined);
+}
+
+/**
+ * Returns a check as the agent runs it, whether a file, the API or the data directory gave it. As in
+ * Consul, a number of 0 or less counts as not set, and only the first probe in `PROBES` stays. A
+ * number above its field's bound counts as that bound.
+ */
+export function effectiveCheck(given: CheckRegistration): CheckRegistration {
+  const values = new Map<string, unknown>(Object.entries(given));
+  for (const { name, type, max } of fieldsOf(checkFields)) {
+    const value = values.get(name);
+    if (typeof value !== 'number') continue;
+    if (value <= 0) values.delete(name);
+    else values.set(name, Math.min(value, max ?? (type === 'duration' ? DURATION_MS_MAX : value)));
+  }
+  if (given.args?.length === 0) values.delete('args');
+  const probes = PROBES.filter((kind) => values.get(kind) !== undefined);
+  for (const kind of probes.slice(1)) values.delete(kind);
+  const check: CheckRegistration = Object.fromEntries(values);
+  // A check without a kind is refused, and the error should name the value that was given.
+  return hasKind(check) ? check : given;
+}
+
+/** Describes each number of a check that {@link effectiveCheck} does not take as it is. */
+export function boundNotices(given: CheckRegistration): readonly string[] {
+  return fieldsOf(checkFields).flatMap(({ name, key, max = Number.POSITIVE_INFINITY }) => {
+    const value: unknown = Reflect.get(given, name);
+    if (typeof value !== 'number') return [];
+    if (value < 0) return `${key} is negative, and counts as not set`;
+    return value > max ? `${key} is ${value}, and counts as ${max}` : [];
+  });
 }
 
 /**

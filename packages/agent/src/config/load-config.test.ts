@@ -120,7 +120,7 @@ describe('sources', () => {
     expect(config.retryIntervalMs).toBe(90_000);
     expect(config.performance.leaveDrainTimeMs).toBe(0);
     expect(await problemsOf(hcl('check { name = "c" ttl = 30 }'))).toEqual([
-      'flag -hcl: check[0].ttl: must be a duration such as "10s", 0 or more, got 30 (missing unit; write "30s" for seconds)',
+      'flag -hcl: check[0].ttl: must be a duration such as "10s", got 30 (missing unit; write "30s" for seconds)',
     ]);
   });
 

@@ -40,6 +40,8 @@ interface PlainNotes {
   readonly option?: string;
   /** The field's name in JSON. Set only if it cannot be derived from the name in the model. */
   readonly json?: string;
+  /** The key in configuration files. Set only if it cannot be derived from the name in the model. */
+  readonly key?: string;
   /** Answers leave the field out while it is empty. */
   readonly isLeftOutEmpty?: true;
   /** The default value in words, as the reference page for configuration files shows it. */

@@ -29,6 +29,8 @@ const UNREACHABLE_WAIT_MS_MAX = 250;
 export interface AntiEntropyOptions extends Omit<CatalogSenderOptions, 'node' | 'signal'> {
   readonly state: LocalState;
   readonly timing: SyncTiming;
+  /** Gets the catalogue's entries before each comparison, and may change `state`. */
+  readonly onCatalog: (remote: RemoteCatalog) => void;
   /** Limits the total time for which long-running tasks keep the event loop busy. */
   readonly turns: Turns;
   readonly clock: Clock;
@@ -215,6 +217,7 @@ export class AntiEntropy {
     const remote = await this.#readCatalog();
     this.#sender.compared();
     if (!state.isCompared) state.resumeChecks(remote.checks, clock.nowMs());
+    this.#options.onCatalog(remote);
     const local = state.snapshot();
     const steps = compareInSteps(local, remote);
     for (let count = 1; ; count += 1) {

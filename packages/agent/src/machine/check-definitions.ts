@@ -1,6 +1,6 @@
 import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
 import type { AgentConfig } from '../config/agent-config.js';
-import type { CheckRegistration } from '../config/definitions.js';
+import { boundNotices, type CheckRegistration } from '../config/definitions.js';
 import { serviceDnsWarning } from '../config/dns-name.js';
 import type { Findings } from '../config/findings.js';
 import { CONNECT_PROXY } from '../features/data/catalog/mesh.js';
@@ -58,12 +58,12 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     const text = `waits until service ${JSON.stringify(serviceId)} is registered, which no file does`;
     findings.warning('checks', subject, text);
   }
-  noteUnusedShells(
+  noteUnusedValues(
     'services',
     config.services.flatMap(({ checks = [] }) => checks),
     findings,
   );
-  noteUnusedShells('checks', config.checks, findings);
+  noteUnusedValues('checks', config.checks, findings);
 }
 
 /** Only warns, because another proxy than the built-in one may read the registration. */
@@ -76,14 +76,16 @@ function noteIgnoredSettings(service: ServiceDefinition, findings: Findings): vo
   else if (plan.ignored?.length) warn(`the built-in proxy ignores ${plan.ignored.join(', ')}`);
 }
 
-function noteUnusedShells(
+function noteUnusedValues(
   setting: 'services' | 'checks',
   checks: readonly CheckRegistration[],
   findings: Findings,
 ): void {
-  for (const { name = '', shell, dockerContainerId } of checks) {
-    if (shell === undefined || dockerContainerId !== undefined) continue;
+  for (const check of checks) {
+    const subject = `check ${JSON.stringify(check.name ?? '')}`;
+    for (const text of boundNotices(check)) findings.warning(setting, subject, text);
+    if (check.shell === undefined || check.dockerContainerId !== undefined) continue;
     const text = 'has a shell, which has no effect without docker_container_id';
-    findings.warning(setting, `check ${JSON.stringify(name)}`, text);
+    findings.warning(setting, subject, text);
   }
 }

@@ -1,19 +1,14 @@
 import type { Clock, Logger } from '@konsul/runtime';
+import { AGENT_SERVICES } from '../config/agent-services.js';
 import { AgentError } from '../errors.js';
+import { isSame } from '../store/structural-equality.js';
 import { type ConfiguredDefinitions, configuredChecks, configuredServices } from './definitions.js';
 import type { LocalRegistry } from './local-registry.js';
 import type { PersistedCheck } from './persisted-files.js';
 import type { DefinitionStore, PersistedDefinitions } from './persistence.js';
 import type { RecordMaker, ServiceRecords } from './record-maker.js';
-import {
-  type CheckRecord,
-  isMaintenanceCheckId,
-  isProbed,
-  maintenanceRecordOf,
-} from './records.js';
-
-const SET_ASIDE =
-  'a registration cannot be put in place; its file and the catalogue are left alone';
+import { type CheckRecord, isProbed } from './records.js';
+import { serviceReason } from './unread-checks.js';
 
 /**
  * After a start, all probes run within this time, so that services are soon found healthy again.
@@ -45,6 +40,7 @@ export async function loadDefinitions(options: LoadOptions): Promise<void> {
   for (const { service } of configured.services) {
     registry.putService(service, [], { replacesChecks: false });
   }
+  await Promise.allSettled(removeSuperseded(configured, options.store));
   await loadPersistedServices(options, persisted);
   const saved = new Map(persisted.checks.map((check) => [check.registration.id ?? '', check]));
   const checks = checksWithService(configured, options);
@@ -65,13 +61,13 @@ export async function loadDefinitions(options: LoadOptions): Promise<void> {
  * @throws AgentError `INVALID_CONFIG` for a service or check that cannot be registered; nothing was
  * changed.
  */
-export async function reloadDefinitions(options: Omit<LoadOptions, 'clock'>): Promise<void> {
-  const { config, maker, registry, store, logger } = options;
+export async function reloadDefinitions(options: LoadOptions): Promise<void> {
+  const { config, maker, registry, store } = options;
   const configured = configuredRecords(config, maker);
   const serviceIds = new Set(configured.services.map(({ service }) => service.service.id));
   const checks = checksWithService(configured, options);
   const checkIds = new Set(checks.map(({ check }) => check.checkId));
-  const removals: Promise<void>[] = [];
+  const removals = removeSuperseded(configured, store);
   for (const [id, { origin }] of [...registry.state.checks]) {
     if (origin !== 'file' || checkIds.has(id)) continue;
     registry.removeCheck(id);
@@ -85,12 +81,41 @@ export async function reloadDefinitions(options: Omit<LoadOptions, 'clock'>): Pr
   for (const { service } of configured.services) {
     registry.putService(service, [], { replacesChecks: false });
   }
-  for (const check of checks) registry.refreshCheck(check);
-  // Only log a disk error: the changes are in force, so the rest of the reload must follow.
-  for (const removal of await Promise.allSettled(removals)) {
-    if (removal.status === 'fulfilled') continue;
-    logger.warn('the file of a removed service or check stays', { error: removal.reason });
+  for (const check of checks) {
+    const known = registry.state.checks.get(check.check.checkId);
+    // A reload is no report, so it must not restart the TTL of an unchanged check.
+    if (!isSame(known, { ...check, check: known?.check })) registry.refreshCheck(check);
   }
+  const resumed = [...serviceIds].flatMap((id) => resumeStoredChecks(id, options));
+  // The changes are in force even after a disk error, and the store repeats them.
+  await Promise.allSettled([...removals, ...resumed]);
+}
+
+/** Removes the unusable files of the services and checks that the configuration defines. */
+function removeSuperseded(configured: ConfiguredRecords, store: DefinitionStore): Promise<void>[] {
+  const serviceIds = configured.services.map(({ service }) => service.service.id);
+  const checkIds = configuredChecksOf(configured).map(({ check }) => check.checkId);
+  return [
+    ...serviceIds
+      .filter((id) => store.unread.has('service', id))
+      .map((id) => store.removeService(id)),
+    ...checkIds.filter((id) => store.unread.has('check', id)).map((id) => store.removeCheck(id)),
+  ];
+}
+
+/** Starts the stored checks of a service that was unusable and is registered again. */
+export function resumeStoredChecks(
+  serviceId: string,
+  { maker, registry, store, clock }: LoadOptions,
+): Promise<void>[] {
+  return store.unread.files.flatMap(({ waiting }) => {
+    if (waiting?.registration.serviceId !== serviceId) return [];
+    const made = maker.ofStoredCheck(waiting);
+    if (typeof made === 'string') return [];
+    const { record, remainingMs } = restoreTtl(made, waiting, clock);
+    registry.putCheck(record, remainingMs ?? FIRST_RUN_MS_MIN);
+    return store.saveCheck(waiting);
+  });
 }
 
 interface ConfiguredRecords {
@@ -164,11 +189,9 @@ async function loadPersistedServices(
       await store.removeService(service.id);
       continue;
     }
-    const registration = { service, checks: [], token, replaceExistingChecks: false };
-    const records = maker.ofService(registration, 'api');
+    const records = maker.ofStoredService({ service, token });
     if (typeof records === 'string') {
-      store.setAside('service', service.id);
-      logger.warn(SET_ASIDE, { service: service.id, reason: records });
+      store.setAside({ kind: 'service', id: service.id, token, reason: records });
     } else {
       registry.putService(records.service, [], { replacesChecks: false });
     }
@@ -180,37 +203,32 @@ async function loadPersistedChecks(
   persisted: PersistedDefinitions,
   restore: (check: CheckRecord) => void,
 ): Promise<void> {
-  const { registry, store, logger } = options;
+  const { maker, registry, store, logger } = options;
   for (const found of persisted.checks) {
     const id = found.registration.id ?? '';
     const serviceId = found.registration.serviceId ?? '';
     const known = registry.state.checks.get(id);
     if (known !== undefined && found.origin === 'file') continue;
-    if (store.unread.has('service', serviceId)) continue;
-    const isOrphan = serviceId !== '' && !registry.state.services.has(serviceId);
+    const unreadService = store.unread.get('service', serviceId);
+    const isOrphan = serviceId !== '' && !registry.state.services.has(serviceId) && !unreadService;
     if (known !== undefined || found.origin === 'file' || isOrphan) {
       logger.debug('removing a registered check that has no place any more', { check: id });
       await store.removeCheck(id);
       continue;
     }
-    const record = recordOf(options, found);
-    if (typeof record === 'string') {
-      store.setAside('check', id);
-      logger.warn(SET_ASIDE, { check: id, reason: record });
-      continue;
-    }
-    restore(record);
+    const record = maker.ofStoredCheck(found);
+    const { name } = found.registration;
+    const facts = { kind: 'check', id, serviceId, name, token: found.token } as const;
+    if (typeof record === 'string') store.setAside({ ...facts, reason: record });
+    else if (unreadService === undefined) restore(record);
+    else store.setAside({ ...facts, reason: serviceReason(unreadService.reason), waiting: found });
   }
 }
 
-function recordOf({ maker }: LoadOptions, found: PersistedCheck): CheckRecord | string {
-  const { registration, token } = found;
-  const { id = '', serviceId = '', notes = '' } = registration;
-  if (!isMaintenanceCheckId(id)) return maker.ofCheck(registration, token, 'api');
-  return maintenanceRecordOf({ serviceId, reason: notes }, maker.context(token, 'api'));
-}
-
-/** Restores the last status of a TTL check after a restart, if it has not expired. */
+/**
+ * Restores the last status of a TTL check after a restart. If that has expired, the check is
+ * critical whatever its first status was, unless the agent itself is the one that reports.
+ */
 function restoreTtl(
   record: CheckRecord,
   persisted: PersistedCheck | undefined,
@@ -221,7 +239,10 @@ function restoreTtl(
   if (ttlMs === undefined || ttlState === undefined) return { record };
   const { status, output, expiresAtWallMs } = ttlState;
   const remainingMs = expiresAtWallMs - clock.wallMs();
-  if (remainingMs <= 0) return { record };
+  if (remainingMs <= 0) {
+    if (AGENT_SERVICES.includes(record.check.serviceId)) return { record };
+    return { record: { ...record, check: { ...record.check, status: 'critical' } } };
+  }
   return {
     record: { ...record, check: { ...record.check, status, output } },
     // Limit the remaining time: if the wall clock was set back meanwhile, it would be too long.

@@ -1,9 +1,10 @@
 import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime';
 import { serviceDnsWarning } from '../config/dns-name.js';
 import type { TtlReport } from '../features/data/catalog/local-services.js';
+import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 import type { CheckSupervisor } from './check-supervisor.js';
 import type { LocalState } from './local-state.js';
-import type { CheckRecord, ServiceRecord } from './records.js';
+import { CANNOT_RUN, type CheckRecord, type ServiceRecord } from './records.js';
 
 /**
  * The minimum time in critical status after which a service can be removed automatically, so that a
@@ -131,6 +132,8 @@ export class LocalRegistry {
       const { check, registration } = record;
       const afterMs = registration.deregisterCriticalServiceAfterMs ?? 0;
       if (afterMs <= 0 || check.serviceId === '') continue;
+      // An alias is as critical as the placeholder that it copies, which proves nothing.
+      if (check.type === 'alias' && check.output.includes(CANNOT_RUN)) continue;
       const criticalMs = clock.nowMs() - sinceMs;
       if (criticalMs > Math.max(afterMs, DEREGISTER_AFTER_MS_MIN)) {
         overdue.set(check.serviceId, checkId);
@@ -167,7 +170,7 @@ export class LocalRegistry {
 
   #withStatusSoFar(record: CheckRecord): CheckRecord {
     const before = this.#options.state.checks.get(record.check.checkId)?.check;
-    if (before === undefined) return record;
+    if (before === undefined || before.type === UNREAD_CHECK_TYPE) return record;
     return { ...record, check: { ...record.check, status: before.status, output: before.output } };
   }
 }

@@ -7,6 +7,7 @@ import type {
   ServiceRegistration,
   TtlReport,
 } from '../features/data/catalog/local-services.js';
+import { isRunning } from '../features/data/catalog/local-services.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { unknownCheck, unknownService } from '../features/operations/agent/local-rights.js';
 import { createMachineTrust } from '../outgoing/machine-trust.js';
@@ -18,13 +19,20 @@ import type { AliasSource } from './checks/alias-check.js';
 import { headOf } from './checks/check-output.js';
 import { createRunner } from './checks/create-runner.js';
 import { type ConfiguredDefinitions, localNode, type ReloadedDefinitions } from './definitions.js';
-import { checksWaitingFor, loadDefinitions, reloadDefinitions } from './load-definitions.js';
+import {
+  checksWaitingFor,
+  type LoadOptions,
+  loadDefinitions,
+  reloadDefinitions,
+  resumeStoredChecks,
+} from './load-definitions.js';
 import { LocalRegistry } from './local-registry.js';
 import type { LocalServicesOptions, LocalServicesRuntime } from './local-services-options.js';
 import { LocalState } from './local-state.js';
+import { reasonOf } from './persisted-files.js';
 import {
   createDiskStore,
-  type DefinitionKind,
+  type DefinitionKey,
   type DefinitionStore,
   forgetfulStore,
 } from './persistence.js';
@@ -34,12 +42,11 @@ import {
   maintenanceRecordOf,
   NODE_MAINTENANCE_CHECK_ID,
   serviceMaintenanceCheckId,
-  UNREAD_CHECK_ID,
-  unreadRecordOf,
 } from './records.js';
 import { isStatus } from './registration-rules.js';
 import { sidecarIdsOf, sidecarPortProblem, withSidecar } from './sidecar.js';
 import { createSyncTiming } from './sync-timing.js';
+import { UnreadChecks } from './unread-checks.js';
 
 /** Time between two searches for services that have been critical for too long. */
 const SWEEP_INTERVAL_MS = 30_000;
@@ -56,6 +63,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   readonly #maker: RecordMaker;
   readonly #store: DefinitionStore;
   readonly #antiEntropy: AntiEntropy;
+  readonly #unread: UnreadChecks;
   #configured: ConfiguredDefinitions;
   #cancelSweep: Cancel | undefined;
 
@@ -64,8 +72,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#options = options;
     this.#configured = config;
     this.#maker = new RecordMaker(config);
-    this.#store =
-      dataDirectory === undefined ? forgetfulStore : createDiskStore(dataDirectory, logger);
+    this.#store = dataDirectory === undefined ? forgetfulStore : createDiskStore(dataDirectory);
     const outputIntervalMs = config.checkUpdateIntervalMs;
     const timing = createSyncTiming({ rng, clusterSize, outputIntervalMs });
     this.#state = new LocalState({
@@ -80,8 +87,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       logger,
       discardsOutput: config.discardCheckOutput,
     });
+    this.#unread = new UnreadChecks({ ...options, ...this.#parts });
     this.#antiEntropy = new AntiEntropy({
       ...options,
+      onCatalog: (remote) => this.#unread.compare(remote),
       state: this.#state,
       timing,
       turns: options.turns ?? new Turns(),
@@ -91,27 +100,22 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#registry.onChange(() => this.#antiEntropy.changed());
   }
 
+  get #parts(): LoadOptions {
+    return { ...this.#options, maker: this.#maker, registry: this.#registry, store: this.#store };
+  }
+
   async start(): Promise<void> {
-    await loadDefinitions({
-      ...this.#options,
-      maker: this.#maker,
-      registry: this.#registry,
-      store: this.#store,
-    });
-    this.#reportUnread();
+    await loadDefinitions(this.#parts);
+    this.#unread.refresh();
     this.#antiEntropy.start();
     this.#armSweep();
   }
 
   async reload(config: ReloadedDefinitions): Promise<void> {
-    await reloadDefinitions({
-      ...this.#options,
-      // A change of `ports` takes effect at the next start.
-      config: { ...config, ports: this.#options.config.ports },
-      maker: this.#maker,
-      registry: this.#registry,
-      store: this.#store,
-    });
+    // A change of `ports` takes effect at the next start.
+    const { ports } = this.#options.config;
+    await reloadDefinitions({ ...this.#parts, config: { ...config, ports } });
+    this.#unread.refresh();
     this.#configured = config;
     const settings = { ...this.#options.config, nodeMeta: config.nodeMeta };
     this.#state.setNode(localNode(settings, this.#options.nodeId));
@@ -122,6 +126,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#cancelSweep?.();
     this.#registry.stop();
     await this.#antiEntropy.stop();
+    await this.#store.retry();
     await this.#store.settled();
   }
 
@@ -178,22 +183,23 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   #put({ service, checks }: ServiceRecords, replacesChecks: boolean): readonly Promise<void>[] {
+    const { id } = service.service;
+    const resumed = resumeStoredChecks(id, this.#parts);
     const gone = this.#registry.putService(service, checks, { replacesChecks });
-    const waiting = checksWaitingFor(service.service.id, this.#configured, this.#maker);
+    const waiting = checksWaitingFor(id, this.#configured, this.#maker);
     for (const check of waiting) this.#registry.refreshCheck(check);
+    const kept = this.#state.checkIdsOf(id).map((checkId): DefinitionKey => ['check', checkId]);
     return [
-      this.#store.saveService(service),
+      ...resumed,
       ...checks.map(({ check }) => this.#saveCheck(check.checkId)),
-      ...gone.map((checkId) => this.#store.removeCheck(checkId)),
+      this.#store.saveService(service, kept),
+      ...gone.map((checkId) => this.#store.removeCheck(checkId, kept)),
     ];
   }
 
   async deregisterService(id: string): Promise<void> {
-    if (!this.#state.services.has(id) && this.#store.unread.has('service', id)) {
-      await this.#removeUnread('service', id);
-      return;
-    }
-    this.#demandService(id);
+    if (this.#store.unread.has('service', id)) this.#state.forgetUnread('service', id);
+    else this.#demandService(id);
     await this.#removeService(id);
   }
 
@@ -218,18 +224,17 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   async deregisterCheck(id: string): Promise<void> {
-    if (!this.#state.checks.has(id) && this.#store.unread.has('check', id)) {
-      await this.#removeUnread('check', id);
-      return;
-    }
-    this.#demandCheck(id);
+    if (this.#store.unread.has('check', id)) this.#state.forgetUnread('check', id);
+    else this.#demandCheck(id);
     this.#registry.removeCheck(id);
     await this.#kept([this.#store.removeCheck(id)]);
   }
 
   async updateTtl(id: string, { status, output, isNews }: TtlReport): Promise<void> {
     const { config } = this.#options;
-    const { registration } = this.#demandCheck(id);
+    const { registration, check } = this.#demandCheck(id);
+    // Clients answer this error by registering again, which is the cure.
+    if (!isRunning(check)) throw unknownCheck(id);
     if (!isStatus(status)) throw new RequestError('INVALID', `Invalid check status: '${status}'`);
     if (this.#registry.renewTtl(id) === undefined) {
       throw new RequestError('INVALID', `CheckID "${id}" does not have associated TTL`);
@@ -244,7 +249,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     serviceId: string,
     { isEnabled, reason, token }: MaintenanceRequest,
   ): Promise<void> {
-    if (isEnabled === this.#state.checks.has(checkId)) return;
+    const known = this.#state.checks.get(checkId)?.check;
+    if (isEnabled ? isRunning(known) : known === undefined) return;
     if (!isEnabled) {
       this.#registry.removeCheck(checkId);
       await this.#kept([this.#store.removeCheck(checkId)]);
@@ -259,47 +265,31 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   async #removeService(id: string): Promise<void> {
     const ids = [id, ...sidecarIdsOf(id, this.services())];
     const checkIds = ids.flatMap((each) => this.#registry.removeService(each));
+    for (const { kind, id: checkId, serviceId } of this.#store.unread.files) {
+      if (kind === 'check' && checkId !== undefined && serviceId === id) checkIds.push(checkId);
+    }
+    const services = ids.map((each): DefinitionKey => ['service', each]);
     await this.#kept([
       ...ids.map((each) => this.#store.removeService(each)),
-      ...checkIds.map((checkId) => this.#store.removeCheck(checkId)),
+      ...checkIds.map((checkId) => this.#store.removeCheck(checkId, services)),
     ]);
   }
 
-  /**
-   * Removes a stored registration that this release cannot read. The id is enough for this, so the
-   * file need not be decoded.
-   */
-  async #removeUnread(kind: DefinitionKind, id: string): Promise<void> {
-    this.#state.forgetUnread(kind, id);
-    const isGone = kind === 'service' ? this.#store.removeService(id) : this.#store.removeCheck(id);
-    this.#antiEntropy.changed();
-    await this.#kept([isGone]);
-  }
-
-  /**
-   * Adds a node health check that lists the unreadable registrations, and removes the check once
-   * there are none.
-   */
-  #reportUnread(): void {
-    const { paths } = this.#store.unread;
-    if (paths.length > 0) {
-      this.#registry.putCheck(unreadRecordOf(paths, this.#maker.context('', 'api')));
-    } else if (this.#state.checks.has(UNREAD_CHECK_ID)) {
-      this.#registry.removeCheck(UNREAD_CHECK_ID);
-    }
-  }
-
   async #kept(writes: readonly Promise<void>[]): Promise<void> {
-    // Update the check that lists unreadable registrations, because one of them may just have been
-    // overwritten or removed.
-    if (this.#state.checks.has(UNREAD_CHECK_ID)) this.#reportUnread();
+    // An unusable registration may just have been overwritten or removed.
+    this.#unread.refresh();
     try {
       await Promise.all(writes);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      const detail = `in force, but a restart will not know of it: ${reason}`;
+      this.#reportUnsaved();
+      const detail = `in force, but a restart will not know of it: ${reasonOf(error)}`;
       throw new RequestError('INTERNAL', detail, { cause: error });
     }
+  }
+
+  #reportUnsaved(): void {
+    const evidence = this.#store.failure();
+    this.#options.conditions.replace('registration-unsaved', evidence ? [{ evidence }] : []);
   }
 
   /** Saves a check that was just registered or reported. Both restart the TTL, if it has one. */
@@ -354,6 +344,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     const { clock } = this.#options;
     this.#cancelSweep = clock.schedule(clock.nowMs() + SWEEP_INTERVAL_MS, () => {
       this.#sweep();
+      void this.#store.retry().then(() => this.#reportUnsaved());
       this.#armSweep();
     });
   }

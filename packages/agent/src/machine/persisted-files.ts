@@ -37,12 +37,24 @@ export interface PersistedCheck {
   readonly origin: RegistrationOrigin;
   readonly token: string;
   readonly ttlState?: PersistedTtlState;
+  /** The reason why the definition of a check of Consul could not be taken over. */
+  readonly problem?: string;
+}
+
+/** The parts of a registration that can be found in a file that is unusable as a whole. */
+export interface Salvaged {
+  readonly id?: string | undefined;
+  /** Empty for a check of the node; undefined: unknown. */
+  readonly serviceId?: string | undefined;
+  readonly name?: string | undefined;
+  readonly token?: string | undefined;
 }
 
 const status: z.ZodType<CheckStatus> = z.enum(['passing', 'warning', 'critical']);
 const texts: z.ZodType<string[]> = z.array(z.string());
 const textMap: z.ZodType<Record<string, string>> = z.record(z.string(), z.string());
-const count: z.ZodType<number> = z.number().nonnegative();
+// Only types are checked here. `RecordMaker` has the rules, as for files and the API.
+const count: z.ZodType<number> = z.number();
 const textOrEmpty: z.ZodType<string> = z.string().default('');
 const countOrZero: z.ZodType<number> = count.default(0);
 const optionalText: z.ZodExactOptional<z.ZodString> = z.string().exactOptional();
@@ -110,7 +122,8 @@ const optionalTypes: Readonly<Record<PlainField['type'], z.ZodType>> = {
   text: optionalText,
   flag: optionalFlag,
   count: optionalCount,
-  duration: optionalCount,
+  // Releases have accepted `1e999`, which JSON stores as null.
+  duration: z.exactOptional(count.nullable().transform((ms) => ms ?? Number.POSITIVE_INFINITY)),
   texts: z.exactOptional(texts),
   textMap: z.exactOptional(textMap),
 };
@@ -120,11 +133,9 @@ const registration: z.ZodType<CheckRegistration> = z.object({
   id: z.string().min(1),
   status: z.exactOptional(status),
   token: optionalText,
-  http: optionalText,
   header: z.exactOptional(z.record(z.string(), texts)),
   h2pingUseTls: optionalFlag,
   args: z.exactOptional(texts),
-  outputBytesMax: optionalCount,
 });
 
 const formatVersion: z.ZodType<number> = z.literal(FORMAT_VERSION).default(FORMAT_VERSION);
@@ -140,6 +151,7 @@ const checkFile: z.ZodType<PersistedCheck> = z.object({
   registration,
   origin: z.enum(['api', 'file']).default('api'),
   token: textOrEmpty,
+  problem: optionalText,
   ttlState: z.exactOptional(
     z.object({ status, output: textOrEmpty, expiresAtWallMs: z.number().default(0) }),
   ),
@@ -148,9 +160,17 @@ const checkFile: z.ZodType<PersistedCheck> = z.object({
 /** The bytes of a file for a service or a check. */
 export function writePersisted(content: PersistedService | PersistedCheck): Uint8Array {
   const said =
-    'service' in content ? { ...content, service: withoutSilent(content.service) } : content;
+    'service' in content
+      ? { ...content, service: withoutSilent(content.service) }
+      : ownerFirst(content);
   const text = JSON.stringify({ formatVersion: FORMAT_VERSION, ...said }, undefined, 2);
   return new TextEncoder().encode(`${text}\n`);
+}
+
+/** Puts the ids at the beginning, where a file that is cut short still has them. */
+function ownerFirst({ registration, ...rest }: PersistedCheck): object {
+  const { id, serviceId, ...settings } = registration;
+  return { registration: { id, serviceId, ...settings }, ...rest };
 }
 
 function withoutSilent(definition: ServiceDefinition): Partial<ServiceDefinition> {
@@ -173,8 +193,43 @@ export function readPersistedCheck(bytes: Uint8Array): PersistedCheck {
 }
 
 function read<Content>(schema: z.ZodType<Content>, bytes: Uint8Array): Content {
-  const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  const parsed = schema.safeParse(JSON.parse(text));
-  if (!parsed.success) throw new Error(z.prettifyError(parsed.error));
-  return parsed.data;
+  const content = jsonOf(bytes);
+  if (content === undefined) throw new Error('its file is no valid JSON');
+  const parsed = schema.safeParse(content);
+  if (parsed.success) return parsed.data;
+  const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
+  const { problem = `its file is damaged or of a later release: ${issues.join('; ')}` } =
+    Object(content);
+  throw new Error(problem);
+}
+
+/** Returns undefined in place of the parser's error, which may quote a token. */
+export function jsonOf(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Searches an unusable file of Konsul or Consul for the owner of its registration. */
+export function salvage(bytes: Uint8Array): Salvaged {
+  const text = new TextDecoder().decode(bytes);
+  const all = (key: string): readonly (string | undefined)[] =>
+    Array.from(
+      text.matchAll(new RegExp(String.raw`"${key}": ?("(?:[^"\\]|\\.){0,4096}")`, 'gi')),
+      ([, quoted]) => jsonOf(new TextEncoder().encode(quoted)) as string | undefined,
+    );
+  const isWholeCheck = 'registration' in Object(jsonOf(bytes));
+  return {
+    id: all('(?:check)?id')[0],
+    serviceId: all('serviceId')[0] ?? (isWholeCheck ? '' : undefined),
+    name: all('name')[0],
+    token: all('token').at(-1),
+  };
+}
+
+/** The message of anything that was thrown. */
+export function reasonOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,5 @@
 import { fc, test as property } from '@fast-check/vitest';
-import { type Logger, seededRng, silentLogger } from '@konsul/runtime';
+import { seededRng } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { serviceWith } from '../../test/support/definitions.js';
@@ -10,26 +10,23 @@ const path = '/data';
 const saveService = (store: DefinitionStore, id: string, port: number): Promise<void> =>
   store.saveService({ service: serviceWith({ id, service: id, port }), token: 'secret' });
 
-async function portsOf(
-  disk: VirtualDisk,
-  logger: Logger = silentLogger,
-): Promise<Map<string, number>> {
-  const { services } = await createDiskStore({ path, disk }, logger).load();
+async function portsOf(disk: VirtualDisk): Promise<Map<string, number>> {
+  const { services } = await createDiskStore({ path, disk }).load();
   return new Map(services.map(({ service }) => [service.id, service.port]));
 }
 
 test('ids may contain any characters', async () => {
   const disk = new VirtualDisk({ rng: seededRng(1) });
-  const store = createDiskStore({ path, disk }, silentLogger);
+  const store = createDiskStore({ path, disk });
   await store.load();
   const ids = ['../../etc/passwd', 'a/b', 'ä'.repeat(400), ' '];
   for (const id of ids) await saveService(store, id, 1);
   expect(new Set((await portsOf(disk)).keys())).toEqual(new Set(ids));
 });
 
-test('an unreadable file is skipped, named in the log and not changed', async () => {
+test('an unreadable file is skipped, listed and not changed', async () => {
   const disk = new VirtualDisk({ rng: seededRng(1) });
-  const store = createDiskStore({ path, disk }, silentLogger);
+  const store = createDiskStore({ path, disk });
   await store.load();
   await saveService(store, 'web', 1);
   for (const [name, text] of [
@@ -41,13 +38,12 @@ test('an unreadable file is skipped, named in the log and not changed', async ()
     await file.write(0, new TextEncoder().encode(text));
     await file.close();
   }
-  const warned: unknown[] = [];
-  const logger: Logger = {
-    ...silentLogger,
-    warn: (_, fields) => void warned.push(fields?.['path']),
-  };
-  expect(await portsOf(disk, logger)).toEqual(new Map([['web', 1]]));
-  expect(warned).toEqual([`${path}/services/broken.json`, `${path}/services/later.json`]);
+  expect(await portsOf(disk)).toEqual(new Map([['web', 1]]));
+  await store.load();
+  expect(store.unread.files).toMatchObject([
+    { path: `${path}/services/broken.json`, reason: 'its file is no valid JSON' },
+    { path: `${path}/services/later.json`, reason: expect.stringContaining('formatVersion') },
+  ]);
   const names = await disk.list(`${path}/services`);
   expect(names).toContain('broken.json');
   expect(names).not.toContain('half.json.new');
@@ -55,7 +51,7 @@ test('an unreadable file is skipped, named in the log and not changed', async ()
 
 test('of several changes in quick succession, the last one is stored', async () => {
   const disk = new VirtualDisk({ rng: seededRng(1) });
-  const store = createDiskStore({ path, disk }, silentLogger);
+  const store = createDiskStore({ path, disk });
   await store.load();
   const writes = [1, 2, 3].map((port) => saveService(store, 'web', port));
   writes.push(store.removeService('web'), saveService(store, 'web', 4));
@@ -73,7 +69,7 @@ property.prop([fc.array(step, { maxLength: 12 }), fc.nat(), fc.integer()])(
   'after a crash, every confirmed change is on disk',
   async (steps, promisedCount, seed) => {
     const disk = new VirtualDisk({ rng: seededRng(seed) });
-    const store = createDiskStore({ path, disk: disk.session() }, silentLogger);
+    const store = createDiskStore({ path, disk: disk.session() });
     await store.load();
     const promised = new Map<string, number>();
     const possible = new Map<string, Set<number | undefined>>();

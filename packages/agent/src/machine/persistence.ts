@@ -1,10 +1,14 @@
 import { createHash } from 'node:crypto';
-import { type Disk, type Logger, writeFileAtomically } from '@konsul/runtime';
+import type { Disk } from '@konsul/runtime';
+import { FileWriter } from './file-writer.js';
 import {
   type PersistedCheck,
   type PersistedService,
   readPersistedCheck,
   readPersistedService,
+  reasonOf,
+  type Salvaged,
+  salvage,
   writePersisted,
 } from './persisted-files.js';
 
@@ -17,14 +21,26 @@ export interface PersistedDefinitions {
 /** The kind of a stored registration. A service and a check may have the same id. */
 export type DefinitionKind = 'service' | 'check';
 
+/** Names a stored registration. */
+export type DefinitionKey = readonly [kind: DefinitionKind, id: string];
+
+/** A stored registration that cannot be used, as far as it is known. */
+export interface UnreadFile extends Salvaged {
+  readonly kind: DefinitionKind;
+  readonly path: string;
+  readonly reason: string;
+  /** The check, if it only waits for its service to become usable. */
+  readonly waiting?: PersistedCheck;
+}
+
 /**
  * Stored registrations that this release cannot use: their file is damaged, or a later release
  * wrote it. They still exist, so the catalogue must keep them.
  */
 export interface UnreadDefinitions {
   has(kind: DefinitionKind, id: string): boolean;
-  /** The paths of these files, for operators. */
-  readonly paths: readonly string[];
+  get(kind: DefinitionKind, id: string): UnreadFile | undefined;
+  readonly files: readonly UnreadFile[];
 }
 
 /**
@@ -33,9 +49,7 @@ export interface UnreadDefinitions {
  * quick succession, the intermediate versions may be skipped.
  */
 export interface DefinitionStore {
-  /**
-   * Reads all stored registrations. If a file is unreadable, logs its path and does not change it.
-   */
+  /** Reads all stored registrations. An unreadable file stays as it is. */
   load(): Promise<PersistedDefinitions>;
   /**
    * The unreadable registrations that `load` found. A registration drops out of this set when it is
@@ -46,13 +60,23 @@ export interface DefinitionStore {
    * Marks a registration as unreadable because it cannot be used, even though its file could be
    * loaded.
    */
-  setAside(kind: DefinitionKind, id: string): void;
-  saveService(service: PersistedService): Promise<void>;
+  setAside(file: Omit<UnreadFile, 'path'> & { readonly id: string }): void;
+  /** Adds facts to the unreadable file of this id, if there is one. */
+  identify(kind: DefinitionKind, facts: Salvaged & { readonly id: string }): void;
+  /**
+   * Saves a service once the changes of the registrations `after` are on disk. A service without
+   * checks counts as healthy, so neither a crash nor a full disk may leave it without them.
+   */
+  saveService(service: PersistedService, after?: readonly DefinitionKey[]): Promise<void>;
   saveCheck(check: PersistedCheck): Promise<void>;
   /** Removes a service's file, if there is one. */
   removeService(id: string): Promise<void>;
-  /** Removes a check's file, if there is one. */
-  removeCheck(id: string): Promise<void>;
+  /** Removes a check's file, if there is one, once the changes of `after` are on disk. */
+  removeCheck(id: string, after?: readonly DefinitionKey[]): Promise<void>;
+  /** The error of a change that is still not on disk; undefined: there is none. */
+  failure(): unknown;
+  /** Repeats the failed changes. Never rejects. */
+  retry(): Promise<void>;
   /** Resolves once no file is being written, even if some writes have failed. */
   settled(): Promise<void>;
 }
@@ -60,7 +84,10 @@ export interface DefinitionStore {
 /** A store for agents without a data directory: it stores nothing. */
 export const forgetfulStore: DefinitionStore = {
   load: () => Promise.resolve({ services: [], checks: [] }),
-  unread: { has: () => false, paths: [] },
+  unread: { has: () => false, get: () => undefined, files: [] },
+  identify: () => undefined,
+  failure: () => undefined,
+  retry: () => Promise.resolve(),
   setAside: () => undefined,
   saveService: () => Promise.resolve(),
   saveCheck: () => Promise.resolve(),
@@ -70,29 +97,38 @@ export const forgetfulStore: DefinitionStore = {
 };
 
 /** Stores each service and check in a JSON file of its own under `services/` and `checks/`. */
-export function createDiskStore(
-  { path, disk }: { readonly path: string; readonly disk: Disk },
-  logger: Logger,
-): DefinitionStore {
-  const directories = { service: `${path}/services`, check: `${path}/checks` };
+export function createDiskStore({
+  path: root,
+  disk,
+}: {
+  readonly path: string;
+  readonly disk: Disk;
+}): DefinitionStore {
   const writer = new FileWriter(disk);
-  // The paths of the unreadable files. A registration can still be looked up here, because its
-  // file's name is derived from its id.
-  const unread = new Set<string>();
-  const pathOf = (kind: DefinitionKind, id: string): string =>
-    `${directories[kind]}/${fileName(id)}`;
+  // The unreadable files by path. A registration can still be looked up here, because its file's
+  // name is derived from its id.
+  const unread = new Map<string, UnreadFile>();
+  const pathOf = (kind: DefinitionKind, id: string): string => `${root}/${kind}s/${fileName(id)}`;
   const load = <Content>(
     kind: DefinitionKind,
     read: (bytes: Uint8Array) => Content,
   ): Promise<Content[]> =>
-    loadAll(directories[kind], { disk, logger, read, onUnread: (file) => void unread.add(file) });
-  const replace = async (
-    kind: DefinitionKind,
-    id: string,
+    loadAll(`${root}/${kind}s`, {
+      disk,
+      read,
+      onUnread(path, reason, facts) {
+        const isIdSound = facts.id !== undefined && pathOf(kind, facts.id) === path;
+        unread.set(path, { kind, path, reason, ...(isIdSound && facts) });
+      },
+    });
+  const replace = (
+    key: DefinitionKey,
     bytes: Uint8Array | undefined,
+    after: readonly DefinitionKey[] = [],
   ): Promise<void> => {
-    unread.delete(pathOf(kind, id));
-    await writer.replace(directories[kind], fileName(id), bytes);
+    const path = pathOf(...key);
+    unread.delete(path);
+    return writer.replace({ path, bytes, after: after.map((other) => pathOf(...other)) });
   };
   return {
     load: async () => ({
@@ -100,23 +136,34 @@ export function createDiskStore(
       checks: await load('check', readPersistedCheck),
     }),
     unread: {
-      has: (kind, id) => unread.has(pathOf(kind, id)),
-      get paths() {
-        return [...unread];
+      has: (kind, id) => unread.size > 0 && unread.has(pathOf(kind, id)),
+      get: (kind, id) => unread.get(pathOf(kind, id)),
+      get files() {
+        return [...unread.values()];
       },
     },
-    setAside: (kind, id) => void unread.add(pathOf(kind, id)),
-    saveService: (content) => replace('service', content.service.id, writePersisted(content)),
+    setAside(file) {
+      const path = pathOf(file.kind, file.id);
+      unread.set(path, { path, ...file });
+    },
+    identify(kind, facts) {
+      const file = unread.get(pathOf(kind, facts.id));
+      if (file !== undefined) unread.set(file.path, { ...file, ...facts });
+    },
+    saveService: (content, after) =>
+      replace(['service', content.service.id], writePersisted(content), after),
     saveCheck: (content) =>
-      replace('check', content.registration.id ?? '', writePersisted(content)),
-    removeService: (id) => replace('service', id, undefined),
-    removeCheck: (id) => replace('check', id, undefined),
+      replace(['check', content.registration.id ?? ''], writePersisted(content)),
+    removeService: (id) => replace(['service', id], undefined),
+    removeCheck: (id, after) => replace(['check', id], undefined, after),
+    failure: () => writer.failure,
+    retry: () => writer.retry(),
     settled: () => writer.settled(),
   };
 }
 
 /** The file name for an id: its hash, since an id may contain characters that file names cannot. */
-function fileName(id: string): string {
+export function fileName(id: string): string {
   return `${createHash('sha256').update(id).digest('hex')}.json`;
 }
 
@@ -124,12 +171,11 @@ async function loadAll<Content>(
   directory: string,
   options: {
     readonly disk: Disk;
-    readonly logger: Logger;
     readonly read: (bytes: Uint8Array) => Content;
-    readonly onUnread: (path: string) => void;
+    readonly onUnread: (path: string, reason: string, facts: Salvaged) => void;
   },
 ): Promise<Content[]> {
-  const { disk, logger, read, onUnread } = options;
+  const { disk, read, onUnread } = options;
   await disk.makeDirectory(directory);
   const loaded: Content[] = [];
   for (const name of await disk.list(directory)) {
@@ -137,71 +183,13 @@ async function loadAll<Content>(
     // A crash interrupted the writing of this file, so remove it.
     if (name.endsWith('.json.new')) await disk.remove(path);
     if (!name.endsWith('.json')) continue;
+    let bytes: Uint8Array = new Uint8Array();
     try {
-      loaded.push(read(await disk.readFile(path)));
+      bytes = await disk.readFile(path);
+      loaded.push(read(bytes));
     } catch (error) {
-      onUnread(path);
-      const message = 'a definition cannot be read; its file and the catalogue are left alone';
-      logger.warn(message, { path, error });
+      onUnread(path, reasonOf(error), salvage(bytes));
     }
   }
   return loaded;
-}
-
-interface PendingFile {
-  readonly directory: string;
-  readonly name: string;
-  /** The new content; undefined: remove the file. */
-  bytes: Uint8Array | undefined;
-  readonly waiters: { readonly resolve: () => void; readonly reject: (error: unknown) => void }[];
-}
-
-/**
- * Writes files one after the other. If several contents wait for the same file, only the last one
- * is written.
- */
-class FileWriter {
-  readonly #disk: Disk;
-  readonly #pending = new Map<string, PendingFile>();
-  #writing: Promise<void> | undefined;
-
-  constructor(disk: Disk) {
-    this.#disk = disk;
-  }
-
-  replace(directory: string, name: string, bytes: Uint8Array | undefined): Promise<void> {
-    const key = `${directory}/${name}`;
-    const file = this.#pending.get(key) ?? { directory, name, bytes, waiters: [] };
-    file.bytes = bytes;
-    this.#pending.set(key, file);
-    const isDone = new Promise<void>((resolve, reject) => file.waiters.push({ resolve, reject }));
-    this.#writing ??= this.#writeAll();
-    return isDone;
-  }
-
-  async settled(): Promise<void> {
-    await this.#writing;
-  }
-
-  async #writeAll(): Promise<void> {
-    for (const [key, file] of this.#pending) {
-      this.#pending.delete(key);
-      try {
-        await this.#write(file);
-        for (const { resolve } of file.waiters) resolve();
-      } catch (error) {
-        for (const { reject } of file.waiters) reject(error);
-      }
-    }
-    this.#writing = undefined;
-  }
-
-  async #write({ directory, name, bytes }: PendingFile): Promise<void> {
-    if (bytes !== undefined) {
-      await writeFileAtomically(this.#disk, directory, name, bytes);
-      return;
-    }
-    await this.#disk.remove(`${directory}/${name}`);
-    await this.#disk.syncDirectory(directory);
-  }
 }

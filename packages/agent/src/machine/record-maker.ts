@@ -1,10 +1,13 @@
 import type { AgentConfig } from '../config/agent-config.js';
-import { type CheckRegistration, withOneProbe } from '../config/definitions.js';
+import { type CheckRegistration, effectiveCheck, hasKind } from '../config/definitions.js';
 import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import { completeService } from './definitions.js';
+import type { PersistedCheck, PersistedService } from './persisted-files.js';
 import {
   type CheckRecord,
   checkRecordOf,
+  isMaintenanceCheckId,
+  maintenanceRecordOf,
   namedServiceChecks,
   type RecordContext,
   type RegistrationOrigin,
@@ -52,7 +55,7 @@ export class RecordMaker {
     if (problem !== undefined) return problem;
     const checks: CheckRecord[] = [];
     for (const given of namedServiceChecks(service, registration.checks)) {
-      const check = withOneProbe(given);
+      const check = effectiveCheck(given);
       const checkProblem = serviceCheckProblem(check, limits);
       if (checkProblem !== undefined) return checkProblem;
       checks.push(checkRecordOf(check, this.context(check.token ?? token, origin)));
@@ -67,9 +70,23 @@ export class RecordMaker {
     origin: RegistrationOrigin,
   ): CheckRecord | string {
     const id = given.id ?? '';
-    const check = withOneProbe({ ...given, id: id === '' ? (given.name ?? '') : id });
+    const check = effectiveCheck({ ...given, id: id === '' ? (given.name ?? '') : id });
     const problem = loneCheckProblem(check, this.#limits(origin));
     return problem ?? checkRecordOf(check, this.context(token, origin));
+  }
+
+  /** Like {@link ofService}, for a service in the data directory. */
+  ofStoredService({ service, token }: PersistedService): ServiceRecords | string {
+    return this.ofService({ service, checks: [], token, replaceExistingChecks: false }, 'api');
+  }
+
+  /** Like {@link ofCheck}, for a check or a maintenance in the data directory. */
+  ofStoredCheck({ registration, token, problem }: PersistedCheck): CheckRecord | string {
+    if (problem !== undefined) return problem;
+    const { id = '', serviceId = '', notes = '' } = registration;
+    return isMaintenanceCheckId(id) && !hasKind(registration)
+      ? maintenanceRecordOf({ serviceId, reason: notes }, this.context(token, 'api'))
+      : this.ofCheck(registration, token, 'api');
   }
 
   context(token: string, origin: RegistrationOrigin): RecordContext {

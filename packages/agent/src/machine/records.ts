@@ -7,6 +7,7 @@ import {
   probeFields,
   type ServiceDefinition,
 } from '../features/data/catalog/model.js';
+import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 
 /**
  * The source of a definition: the API or a configuration file. Only definitions from the API are
@@ -50,7 +51,9 @@ export interface RecordContext {
  */
 export const NODE_MAINTENANCE_CHECK_ID = '_node_maintenance';
 /** Id of the check that lists unreadable registration files. It exists while there are any. */
-export const UNREAD_CHECK_ID = '_unread_registrations';
+const UNREAD_CHECK_ID = '_unread_registrations';
+/** Begins the output of the placeholder for a check that cannot run. */
+export const CANNOT_RUN = 'The agent cannot run this check';
 const SERVICE_MAINTENANCE_PREFIX = '_service_maintenance:';
 
 /**
@@ -98,7 +101,7 @@ export function checkRecordOf(
 
 /** Whether the agent finds the status of a check by running a probe at intervals. */
 export function isProbed({ check }: CheckRecord): boolean {
-  return !['ttl', 'alias', 'maintenance', 'unread'].includes(check.type);
+  return !['ttl', 'alias', 'maintenance', UNREAD_CHECK_TYPE].includes(check.type);
 }
 
 /** The record of a maintenance check. */
@@ -129,11 +132,26 @@ export function unreadRecordOf(paths: readonly string[], context: RecordContext)
     { id: UNREAD_CHECK_ID, name: 'Registrations that cannot be read', status: 'passing' },
     context,
   );
-  const output = `The catalogue keeps what it has of these; register or deregister them anew: ${paths.join(', ')}`;
-  return {
-    ...record,
-    check: { ...record.check, type: 'unread', interval: '', timeout: '', output },
-  };
+  const output = `Register or deregister these anew, or remove their files and restart the agent: ${paths.join(', ')}`;
+  return asUnread(record, output);
+}
+
+/**
+ * Makes the critical record that stands for a check that cannot run. It has none of the check's
+ * settings, so it gets no runner and never deregisters its service.
+ */
+export function placeholderOf(
+  check: { id: string; serviceId: string; name?: string | undefined; reason: string },
+  context: RecordContext,
+): CheckRecord {
+  const { id, serviceId, name, reason } = check;
+  const record = checkRecordOf({ id, serviceId, name: name || 'Check that cannot run' }, context);
+  return asUnread(record, `${CANNOT_RUN}: ${reason}`);
+}
+
+function asUnread(record: CheckRecord, output: string): CheckRecord {
+  const check = { ...record.check, type: UNREAD_CHECK_TYPE, interval: '', timeout: '', output };
+  return { ...record, check };
 }
 
 /**

@@ -81,6 +81,14 @@ export const conditionKinds = {
     cure: "Correct the watch's token or its handler, and reload the agent.",
     afterMs: 10_000,
   },
+  'registration-unusable': {
+    text: 'is stored but cannot be used, so its instance is critical',
+    cure: 'Register it again, or deregister it. Or fix the setting or remove the file that the evidence names, and restart the agent.',
+  },
+  'registration-unsaved': {
+    text: 'cannot save its services and checks, so a restart would lose their latest changes',
+    cure: 'Make the data directory writable, and give it space. The agent tries again every 30 s.',
+  },
   'task-failing': {
     text: 'keeps failing',
     cure: 'Fix the problem that the evidence names. The agent tries again by itself.',

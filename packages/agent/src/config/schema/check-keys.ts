@@ -3,11 +3,13 @@ import {
   type CheckRegistration,
   type CheckStatus,
   checkDefinitionProblem,
+  effectiveCheck,
 } from '../definitions.js';
 import { plainKeys } from './plain-keys.js';
 import { type Fragment, idle, section } from './section.js';
 import {
   blocks,
+  durationMs,
   exactTexts,
   flag,
   mapOf,
@@ -15,7 +17,6 @@ import {
   refined,
   secret,
   text,
-  textLike,
   type ValueKind,
   whole,
 } from './values.js';
@@ -25,14 +26,12 @@ const status = (): ValueKind<CheckStatus> => oneOf('passing', 'warning', 'critic
 const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistration>({
   id: ['id', text(), 'Id, unique on this machine.', { otherwise: 'derived from the name' }],
   check_id: ['id', text(), 'Older spelling of `id`.'],
-  ...plainKeys(checkFields),
+  ...plainKeys(checkFields, {
+    count: whole(Number.NEGATIVE_INFINITY),
+    duration: durationMs(Number.NEGATIVE_INFINITY),
+  }),
   status: ['status', status(), 'Status at the beginning.', { otherwise: 'critical' }],
   token: ['token', secret(), 'Token that registers it.', { otherwise: 'that of the agent' }],
-  http: [
-    'http',
-    textLike(/^https?:\/\/./i, 'an http or https URL'),
-    'URL to request. Status 2xx passes, 429 warns, all others are critical.',
-  ],
   header: ['header', mapOf(exactTexts()), 'Headers of the request, each with a list of values.'],
   h2ping_use_tls: ['h2pingUseTls', flag(), 'Connect with TLS.', { otherwise: 'true' }],
   args: [
@@ -45,12 +44,6 @@ const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistrati
     meaning: 'A command line for a shell.',
     refused: 'a program is given with its arguments; for a shell: args = ["sh", "-c", "..."]',
   },
-  output_max_size: [
-    'outputBytesMax',
-    whole(1, 1_048_576),
-    'Bytes kept of its output.',
-    { otherwise: '`check_output_max_size`' },
-  ],
   os_service: {
     meaning: 'A service of the operating system.',
     refused: 'services of the operating system are not looked at; run a program with args',
@@ -64,7 +57,7 @@ const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistrati
 /** A check inside a service. */
 export const check: ValueKind<CheckRegistration> = refined(anyCheck, (schema) =>
   schema.superRefine((definition, context) => {
-    const problem = checkDefinitionProblem(definition);
+    const problem = checkDefinitionProblem(effectiveCheck(definition));
     if (problem !== undefined) context.addIssue({ code: 'custom', message: problem });
   }),
 );

@@ -84,7 +84,7 @@ const failoverTarget: ValueKind<ConfiguredFailover> = section<ConfiguredFailover
   datacenter: ['datacenter', datacenterName(), 'Datacenter to fail over to. Must be given.'],
   targets: [
     'instanceCount',
-    whole(0, 65_535),
+    whole(0),
     'Largest number of instances from a failover datacenter in an answer; 0: all that are known.',
     { otherwise: '0' },
   ],

@@ -17,15 +17,18 @@ import {
 /**
  * Builds the configuration keys for a table of fields or settings. Each key has its name in our
  * model, the validation of its value, and its description for the reference pages.
+ *
+ * @param kinds - replaces the validation for all fields of a type.
  */
 export function plainKeys(
   table: PlainTable | SettingTable,
+  kinds: Partial<Record<PlainField['type'], ValueKind<unknown>>> = {},
 ): Readonly<
   Record<string, readonly [to: never, kind: ValueKind<never>, meaning: string, notes: KeyNotes]>
 > {
   return eachField(table, (field) => {
     const notes: SettingNotes = table[field.name]?.[2] ?? {};
-    const kind = kindOf(field, notes);
+    const kind = kinds[field.type] ?? kindOf(field, notes);
     const checked = notes.keepsEmpty === true ? evenEmpty(kind) : kind;
     return [
       field.key,

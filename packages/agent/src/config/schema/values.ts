@@ -87,7 +87,7 @@ export function flag(): ValueKind<boolean> {
 export function whole(min: number, max: number = Number.MAX_SAFE_INTEGER): ValueKind<number> {
   const upper = max === Number.MAX_SAFE_INTEGER ? `${min} or more` : `from ${min} to ${max}`;
   return value({
-    expected: `a whole number, ${upper}`,
+    expected: Number.isFinite(min) ? `a whole number, ${upper}` : 'a whole number',
     read: (input) => {
       const read = typeof input === 'string' && /^-?\d+$/.test(input) ? Number(input) : input;
       return typeof read === 'number' && Number.isSafeInteger(read) && read >= min && read <= max
@@ -130,9 +130,9 @@ export function shortDuration(durationMs: number): string {
 
 /** Reads a duration in Go's notation as milliseconds. A number without a unit is refused, except 0. */
 export function durationMs(minMs = 0): ValueKind<number> {
-  const bound = minMs === 0 ? '0 or more' : `at least ${shortDuration(minMs)}`;
+  const bound = (): string => (minMs === 0 ? '0 or more' : `at least ${shortDuration(minMs)}`);
   return value({
-    expected: `a duration such as "10s", ${bound}`,
+    expected: `a duration such as "10s"${Number.isFinite(minMs) ? `, ${bound()}` : ''}`,
     read: (input) => {
       const read = parseGoDurationMs(input === 0 ? '0' : typeof input === 'string' ? input : '');
       return read !== undefined && read >= minMs ? read : undefined;

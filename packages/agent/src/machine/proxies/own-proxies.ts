@@ -1,6 +1,7 @@
 import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
 import type { Clock, Logger } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
+import { isRunning } from '../../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
 import type { ServiceDefinition } from '../../features/data/catalog/model.js';
 import { agentServiceView } from '../../features/data/catalog/service-view.js';
@@ -189,7 +190,7 @@ export class OwnProxies {
     } else if (known?.output !== problem) {
       const check = { id, serviceId, name: 'Proxy started by the agent', ttlMs: CHECK_TTL_MS };
       const token = local.tokenOf(serviceId) ?? '';
-      if (known === undefined) changes.push(local.registerCheck(check, token));
+      if (!isRunning(known)) changes.push(local.registerCheck(check, token));
       changes.push(local.updateTtl(id, { status: 'critical', output: problem, isNews: true }));
     }
     Promise.all(changes).catch((error: unknown) =>

@@ -10,15 +10,20 @@ import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { sourceOf } from '../snapshot/import-plan.js';
 import { type Obstacle, obstaclesIn } from './obstacles.js';
 import { expectProgram } from './program-of.js';
+import { problemsInDirectory } from '../../../agent/check-consul-directory.js';
 
 /** `migrate check`. */
 export const migrateCheck: CliCommand = {
   usage: '[options] [FILE_OR_DIRECTORY...]',
-  help: 'Reads a running Consul over HTTP, and the configuration files of one of its agents, and lists everything that would not work with Konsul: Envoy, peers, namespaces, auth methods, keys of the configuration, and data that the import would leave out. Changes nothing. Needs a management token of Consul. Exits with 1 if it finds a problem.',
+  help: 'Reads a running Consul over HTTP, and the configuration files and the data directory of one of its agents, and lists everything that would not work with Konsul: Envoy, peers, namespaces, auth methods, keys of the configuration, checks that cannot run, and data that the import would leave out. Changes nothing. Needs a management token of Consul. Exits with 1 if it finds a problem.',
   flags: [
     ...serverFlags,
     ...formatFlag,
-    ...valueFlags({ 'config-format': 'Format of all files, whatever their names: json or hcl.' }),
+    ...valueFlags({
+      'config-format': 'Format of all files, whatever their names: json or hcl.',
+      'data-dir':
+        "The data directory of this machine's Consul agent. Default: data_dir of the files.",
+    }),
   ],
   async run(context) {
     const { client, flags, host, positionals, say } = context;
@@ -50,20 +55,38 @@ export const migrateCheck: CliCommand = {
   },
 };
 
+const asProblem = (text: string): Obstacle => ({ isProblem: true, text });
+
 async function obstaclesInFiles({
   flags,
   host,
   positionals: paths,
 }: CommandContext): Promise<readonly Obstacle[]> {
-  if (paths.length === 0) return [];
+  const given = flags.text('data-dir');
+  if (paths.length === 0) {
+    if (given === undefined) return [];
+    const settings = { nodeName: '', enableScriptChecks: true, enableLocalScriptChecks: true };
+    const text = 'Script checks are taken as allowed, since no configuration file was given';
+    return [
+      ...problemsInDirectory(given, settings, host.configHost).map(asProblem),
+      { isProblem: false, text },
+    ];
+  }
   const format = readFormat(flags.text('config-format'));
   try {
-    const sources = { paths, ...(format === undefined ? {} : { format }) };
+    const agentFlags = new Map(given === undefined ? [] : [['data-dir', [given]]]);
+    const sources = { paths, flags: agentFlags, ...(format === undefined ? {} : { format }) };
     const options = { host: host.configHost, preparesDataDirectory: false };
-    const { warnings } = await loadAgentConfig(sources, options);
-    return warnings.map((text) => ({ isProblem: false, text }));
+    const config = await loadAgentConfig(sources, options);
+    const directory = given ?? config.consulDirectory;
+    const notes = config.warnings.map((text) => ({ isProblem: false, text }));
+    if (directory !== undefined) {
+      return [...problemsInDirectory(directory, config, host.configHost).map(asProblem), ...notes];
+    }
+    const text = `Services and checks that were registered over the API are not checked, since data_dir "${config.dataDirectory}" is unreadable or not Consul's; run this as Consul's user, or give -data-dir`;
+    return [{ isProblem: false, text }, ...notes];
   } catch (error) {
     if (!isAgentError(error, 'INVALID_CONFIG')) throw error;
-    return error.detail.split('\n').map((text) => ({ isProblem: true, text }));
+    return error.detail.split('\n').map(asProblem);
   }
 }

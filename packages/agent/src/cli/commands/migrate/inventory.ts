@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import type { HttpRequest } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
 import { HIDDEN, RESERVED_ID_PREFIX } from '../../../features/access/acl/built-in.js';
-import { SERVER_SERVICE } from '../../../features/data/catalog/reserved-names.js';
+import {
+  SERVER_SERVICE,
+  UNREAD_CHECK_TYPE,
+} from '../../../features/data/catalog/reserved-names.js';
 import { kindNames } from '../../../features/mesh/config-entries/kinds.js';
 import { INTENTIONS_KIND } from '../../../features/mesh/intentions/model.js';
 import { type CommandClient, unexpected } from '../../http-client.js';
@@ -17,6 +20,9 @@ export type Objects = readonly (readonly [name: string, fields: Fingerprint])[];
 
 /** A datacenter's objects by their kinds, such as `key`. */
 export type Inventory = Readonly<Record<string, Objects>>;
+
+/** The field that marks a check that its agent cannot run, whatever its status was at Consul. */
+export const CANNOT_RUN = 'CannotRun';
 
 /** How many objects are read at a time. */
 const READ_COUNT = 16;
@@ -43,6 +49,7 @@ export async function readInventory(client: CommandClient): Promise<Inventory> {
   const checks = (await api.list('health/state/any')).map((one) => ({
     ...one,
     Path: `${one['Node']}/${one['CheckID']}`,
+    [CANNOT_RUN]: one['Type'] === UNREAD_CHECK_TYPE && one['Status'] === 'critical',
   }));
   const intentions = (await api.list('connect/intentions', NO_MESH)).map((one) => ({
     ...one,
@@ -63,7 +70,7 @@ export async function readInventory(client: CommandClient): Promise<Inventory> {
       'Path',
       'Service Kind Tags Address Port Meta Weights EnableTagOverride Proxy Connect',
     ),
-    check: objects(checks, 'Path', 'Name Status ServiceID Notes'),
+    check: objects(checks, 'Path', `Name Status ServiceID Notes ${CANNOT_RUN}`),
     session: objects(
       await api.list('session/list'),
       'ID',

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { inFederation } from '../../../../test/federation/simulated-calls.js';
 import { hostAt } from '../../../../test/support/agent-commands.js';
 import { consulSnapshot } from '../../../../test/support/consul-snapshot.js';
+import { FakeConfigHost } from '../../../config/testing/fake-config-host.js';
 import { FakeHost } from '../../testing/fake-host.js';
 
 const SNAPSHOT = new URL('../../../../test/fixtures/consul-1.7.3.snap', import.meta.url);
@@ -67,6 +68,32 @@ test('the check names peers, namespaces and auth methods, and passes plain data'
   ]);
 });
 
+test('the check names the stored services and checks that Konsul cannot use', async () => {
+  const stored = (CheckID: string, type: object): string =>
+    JSON.stringify({ Check: { CheckID, Name: CheckID }, ChkType: { Interval: 1e9, ...type } });
+  const problemsOf = async (...words: string[]): Promise<unknown> => {
+    const host = consulWith(consulSnapshot([]));
+    host.configHost = new FakeConfigHost({
+      'c.hcl': 'data_dir = "/consul"',
+      'bare.hcl': 'node_name = "a"',
+      '/consul/node-id': '',
+      [`/consul/services/${'a'.repeat(32)}`]: '{"Token":"secret","Service":{"ID":"web","Se',
+      [`/consul/checks/${'b'.repeat(32)}`]: stored('fine', { TCP: 'db:1', Timeout: -1 }),
+      [`/consul/checks/${'c'.repeat(32)}`]: stored('disk', { ScriptArgs: ['true'] }),
+    });
+    return JSON.parse((await host.run('migrate', 'check', '-format=json', ...words)).stdout)
+      .Problems;
+  };
+  const web = expect.stringMatching(/service "web" would be critical.*no valid JSON$/);
+  const disk = expect.stringMatching(/check "disk" would be critical.*Scripts are disabled/);
+  expect(await problemsOf('c.hcl')).toEqual([web, disk]);
+  expect(await problemsOf('-data-dir=/consul', 'bare.hcl')).toEqual([web, disk]);
+  expect(await problemsOf('-data-dir=/consul')).toEqual([web]);
+  expect(await problemsOf('-data-dir=/other')).toEqual([
+    expect.stringContaining('no data directory of Consul'),
+  ]);
+});
+
 test('the comparison names each missing or changed object, and refuses to compare a program with itself', () =>
   inFederation({ datacenters: ['dc1'] }, async ({ federation, dc1, until }) => {
     const files = { 'c.snap': readFileSync(SNAPSHOT) };
@@ -122,8 +149,12 @@ const withToken = (fields: object): Record<string, object> => ({
 });
 const EXPIRING = withToken({ ExpirationTime: '2026-01-01T13:00:00.123456789+01:00' });
 const intention = { SourceName: 'web', DestinationName: 'db', Action: 'allow' };
+const critical = { Node: 'n', CheckID: 'c', Status: 'critical' };
+const STUCK = { 'health/state/any': [{ ...critical, Type: 'unread' }] };
 
 test.each([
+  ['"n/c" is critical because its agent', { 'health/state/any': [critical] }, STUCK],
+  ['Differences: 1', {}, STUCK],
   ['"a" differs in ExpirationTime', EXPIRING, withToken({})],
   ['All 1 objects', EXPIRING, withToken({ ExpirationTime: '2026-01-01T12:00:00.123Z' })],
   ['"a" differs in AuthMethod', withToken({ AuthMethod: 'ci' }), withToken({})],

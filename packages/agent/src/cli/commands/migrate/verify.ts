@@ -7,7 +7,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { CommandClient } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { readBytes } from '../snapshot/read-image.js';
-import { type Inventory, type Objects, readInventory } from './inventory.js';
+import { CANNOT_RUN, type Inventory, type Objects, readInventory } from './inventory.js';
 import { expectProgram } from './program-of.js';
 
 const RECORD_FORMAT = 'konsul-migrate-record-1';
@@ -40,7 +40,7 @@ export const migrateRecord: CliCommand = {
 /** `migrate verify`. */
 export const migrateVerify: CliCommand = {
   usage: '[options] [FILE]',
-  help: 'Compares the data of Konsul with that of Consul: keys with their indexes and locks, the catalogue with its health, sessions, prepared queries, intentions, config entries, root certificates and access control. Consul\'s side is a file of "konsul migrate record", or the agent that -consul-addr names. Exits with 1 if an object of Consul is missing or differs; objects that only Konsul has are counted. Needs a management token.',
+  help: 'Compares the data of Konsul with that of Consul: keys with their indexes and locks, the catalogue with its health, sessions, prepared queries, intentions, config entries, root certificates and access control. Consul\'s side is a file of "konsul migrate record", or the agent that -consul-addr names. Exits with 1 if an object of Consul is missing or differs, or if an agent cannot run one of its checks; objects that only Konsul has are counted. Needs a management token.',
   flags: [
     ...serverFlags,
     ...formatFlag,
@@ -120,7 +120,13 @@ function compare(Kind: string, consul: Objects, konsul: Objects): Comparison {
     return Fields.length === 0 ? [] : { Name, Fields };
   });
   for (const [name] of consul) own.delete(name);
-  return { Kind, Equal: consul.length - Differences.length, OnlyInKonsul: own.size, Differences };
+  const Equal = consul.length - Differences.length;
+  for (const [Name, fields] of own) {
+    if (!(CANNOT_RUN in fields)) continue;
+    Differences.push({ Name, Fields: [CANNOT_RUN] });
+    own.delete(Name);
+  }
+  return { Kind, Equal, OnlyInKonsul: own.size, Differences };
 }
 
 function linesOf({ Kind, Equal, OnlyInKonsul, Differences }: Comparison): readonly string[] {
@@ -131,7 +137,8 @@ function linesOf({ Kind, Equal, OnlyInKonsul, Differences }: Comparison): readon
     `${Kind}: ${Equal} of ${Equal + Differences.length} equal${extra}`,
     ...Differences.slice(0, SHOWN_COUNT_MAX).map(({ Name, Fields }) => {
       const how = Fields.length === 0 ? 'is missing' : `differs in ${Fields.join(', ')}`;
-      return `  ${JSON.stringify(Name)} ${how}`;
+      const stuck = 'is critical because its agent cannot run it; its output has the reason';
+      return `  ${JSON.stringify(Name)} ${Fields.includes(CANNOT_RUN) ? stuck : how}`;
     }),
     ...(hiddenCount > 0 ? [`  and ${hiddenCount} more; -format=json lists all`] : []),
   ];

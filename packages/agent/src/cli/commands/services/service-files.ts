@@ -86,10 +86,8 @@ function checkOf(check: CheckRegistration): OrUndefined<api.AgentServiceCheck> {
     CheckID: check.id,
     Status: check.status,
     Token: check.token,
-    HTTP: check.http,
     Header: check.header,
     H2PingUseTLS: check.h2pingUseTls,
     Args: check.args,
-    OutputMaxSize: check.outputBytesMax,
   };
 }

@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { checkFields } from '../../../config/check-fields.js';
-import type { CheckRegistration } from '../../../config/definitions.js';
+import { type CheckRegistration, hasKind } from '../../../config/definitions.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
   alias,
@@ -15,7 +15,6 @@ import {
   record,
   text,
   unsupported,
-  whole,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
 import type { CheckStatus } from './model.js';
@@ -25,12 +24,10 @@ const agentCheck = record({
   ID: alias(text, 'CheckID'),
   Status: text,
   Token: text,
-  HTTP: text,
   Header: mapOf(list(text)),
   // Unlike the other flags, this one defaults to true when it is missing.
   H2PingUseTLS: optional(flag),
   ScriptArgs: alias(list(text), 'Args'),
-  OutputMaxSize: whole,
   OSService: unsupported,
   ProxyHTTP: unsupported,
   ProxyGRPC: unsupported,
@@ -85,10 +82,8 @@ function registrationOf(body: AgentCheckBody, status: CheckStatus | undefined): 
     id: body.ID,
     status,
     token: body.Token,
-    http: body.HTTP,
     header: body.Header,
     args: body.ScriptArgs,
-    outputBytesMax: body.OutputMaxSize,
   };
   const said: CheckRegistration = {
     ...Object.fromEntries(Object.entries(given).filter(([, value]) => isSaid(value))),
@@ -97,12 +92,6 @@ function registrationOf(body: AgentCheckBody, status: CheckStatus | undefined): 
   // A check of no other type is a TTL check. Keep its TTL even if it is 0, so that validation
   // reports a missing TTL.
   return hasKind(said) ? said : { ...said, ttlMs: plain.ttlMs };
-}
-
-function hasKind(check: CheckRegistration): boolean {
-  const { http, tcp, udp, grpc, h2ping, args, aliasNode, aliasService } = check;
-  const kinds = [http, tcp, udp, grpc, h2ping, args, aliasNode, aliasService];
-  return kinds.some((kind) => kind !== undefined);
 }
 
 /** Whether the client set a field. In these bodies, an empty value counts as not set. */

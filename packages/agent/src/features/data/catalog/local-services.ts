@@ -1,8 +1,14 @@
 import type { CheckRegistration } from '../../../config/definitions.js';
 import type { CheckStatus, HealthCheck, ServiceDefinition } from './model.js';
+import { UNREAD_CHECK_TYPE } from './reserved-names.js';
 
 /** The current state of a local check. Its `node` is this agent's. */
 export type LocalCheck = Omit<HealthCheck, 'createIndex' | 'modifyIndex'>;
+
+/** Whether a check is registered, and is no placeholder for one that the agent cannot run. */
+export function isRunning(check: Pick<LocalCheck, 'type'> | undefined): boolean {
+  return check !== undefined && check.type !== UNREAD_CHECK_TYPE;
+}
 
 /** The request to register a service on this agent. */
 export interface ServiceRegistration {

@@ -9,3 +9,6 @@ export const SERF_CHECK_ID = 'serfHealth';
  * It lacks the prefix of users' events, so users can neither send nor see it.
  */
 export const RESTORED_EVENT = 'konsul:restored';
+
+/** The type of a check that stands for a registration that its agent holds but cannot use. */
+export const UNREAD_CHECK_TYPE = 'unread';

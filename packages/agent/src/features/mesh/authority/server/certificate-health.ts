@@ -7,6 +7,7 @@ import { isSound, readPem } from '../../../../config/pem-text.js';
 import type { ServerRole } from '../../../../request/server-role.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import type { LocalServices, TtlReport } from '../../../data/catalog/local-services.js';
+import { isRunning } from '../../../data/catalog/local-services.js';
 import type { ServedLeaf, ServedLeaves } from '../leaves/served-leaves.js';
 import { signerTable } from '../table.js';
 import { activeRoot } from '../trusted-roots.js';
@@ -180,7 +181,7 @@ async function report(
   for (const { report, notAfterMs } of certificates) {
     report(metrics, Math.round((notAfterMs - nowMs) / 1000));
   }
-  if (!isKnown) {
+  if (!isRunning(local.checks().get(CHECK_ID))) {
     const check = { id: CHECK_ID, name: 'Certificates', ttlMs: TTL_MS, status: 'passing' } as const;
     await local.registerCheck(check, '');
   }

@@ -156,7 +156,8 @@ class HealthReporter {
     if (isNew && health.status !== 'passing') return;
     const isNews = reported?.status !== health.status || reported.output !== health.output;
     if (isThere && !isNews && nowMs - this.#reportedAtMs < REPORT_INTERVAL_MS) return;
-    if (!isThere) await local.registerService(registrationAs(health));
+    // The first report registers, too, because the stored check may be damaged.
+    if (!isThere || reported === undefined) await local.registerService(registrationAs(health));
     await local.updateTtl(CHECK_ID, { ...health, isNews: true });
     this.#reportedAtMs = nowMs;
     this.#reported = health;
