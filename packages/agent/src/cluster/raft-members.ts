@@ -71,7 +71,8 @@ export class RaftMembers {
     const failures: unknown[] = [];
     const present = this.#options.lanMembers();
     const pruned = this.#options.pruned.missingFrom(present);
-    for (const member of withoutFormerNames([...present, ...pruned])) {
+    const members = withoutFormerNames([...present, ...pruned]);
+    for (const member of withoutClones(members, this.#options.raft.configuration())) {
       if (!this.#work.isLeading) return;
       try {
         await this.#levelServer(member);
@@ -127,6 +128,22 @@ export class RaftMembers {
     this.#options.context.logger.info('removing server from raft', { id });
     await raft.removeServer(id);
   }
+}
+
+/** Keeps one server for each id: the one at the address that Raft has, or else the first. */
+function withoutClones(
+  members: readonly PoolMember[],
+  configuration: Configuration,
+): Iterable<PoolMember> {
+  const addresses = new Map(serversOf(configuration).map(({ id, address }) => [id, address]));
+  const byId = new Map<string, PoolMember>();
+  for (const member of members) {
+    const tags = decodeServerTags(member.tags);
+    if (tags === undefined) continue;
+    const address = formatEndpoint({ host: member.endpoint.host, port: tags.rpcPort });
+    if (!byId.has(tags.id) || addresses.get(tags.id) === address) byId.set(tags.id, member);
+  }
+  return byId.values();
 }
 
 function serversOf({

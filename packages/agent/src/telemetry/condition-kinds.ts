@@ -21,6 +21,12 @@ export interface ConditionKind {
  * come first.
  */
 export const conditionKinds = {
+  'node-conflict': {
+    text: 'is in conflict: two machines claim one node, and the later one is refused',
+    cure: 'Stop the agent of the later machine, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved gets in by itself.',
+    afterMs: 10_000,
+    lifetimeMs: 300_000,
+  },
   'join-failing': {
     text: 'cannot be joined',
     cure: 'Correct the addresses to join, start the agents there, or fix the problem that the evidence names.',
@@ -32,6 +38,11 @@ export const conditionKinds = {
     cure: 'Let the agent reach the server port (ports.server), and give it an agent token with node:write. Until then callers get its instances as they last were.',
     afterMs: 10_000,
     affectsServices: true,
+  },
+  'registration-refused': {
+    text: 'is refused by the catalogue',
+    cure: 'Register it again with a token that may write it, or give its token that right. The node and its own checks need an agent token with node:write.',
+    afterMs: 5000,
   },
   'backup-failing': {
     text: 'cannot make backups',

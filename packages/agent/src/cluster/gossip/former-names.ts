@@ -38,16 +38,19 @@ export function withoutFormerNames<Member extends PoolMember>(
  * in its old pool for days, as failed or left, so its entry with the highest weight is kept.
  *
  * @param pools - the members of each pool, beginning with the LAN pool.
+ * @param isPreferred - decides between entries of equal weight.
  */
 export function withoutFormerSegments<Member extends PoolMember>(
   pools: readonly (readonly Member[])[],
+  isPreferred: (member: Member) => boolean = () => false,
 ): Member[] {
+  const weightOf = (member: Member): number =>
+    WEIGHTS[member.status] + (isPreferred(member) ? 0.5 : 0);
   const byName = new Map<string, Member>();
   for (const member of pools.flat()) {
     const kept = byName.get(member.name);
     const isBetter =
-      kept === undefined ||
-      (WEIGHTS[member.status] > WEIGHTS[kept.status] && !decodeServerTags(member.tags));
+      kept === undefined || (weightOf(member) > weightOf(kept) && !decodeServerTags(member.tags));
     if (isBetter) byName.set(member.name, member);
   }
   return [...byName.values()];

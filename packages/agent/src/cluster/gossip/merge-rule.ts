@@ -1,3 +1,4 @@
+import { formatEndpoint } from '@konsul/runtime';
 import { consulVersionOf, decodeServerTags, POOL_TAG, segmentEndpoint } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 
@@ -31,25 +32,93 @@ export function lanRefusal(
   return isOther ? `${refusal}: its port here is ${listener.port}` : undefined;
 }
 
+/** Two living members with one node id. */
+export interface IdConflict {
+  readonly member: PoolMember;
+  readonly holder: PoolMember;
+}
+
+/** The pool of this agent. Each lookup takes constant time. */
+export interface KnownMembers {
+  readonly own: PoolMember;
+  member(name: string): PoolMember | undefined;
+  namesWith(id: string): Iterable<string>;
+}
+
 /**
- * Checks that no two of the joining members, or one of them and this agent, have the same node id.
- * Returns the reason if they do, and otherwise undefined.
+ * Finds the conflict that forbids a join with a peer that lists these members. Both sides of a
+ * clone's join find it. Conflicts between third parties are left to the catalogue, or one clone
+ * that got in would keep everybody else from joining.
  */
 export function idConflict(
   members: readonly PoolMember[],
-  own: { readonly name: string; readonly id: string },
-): string | undefined {
-  const nameById = new Map([[own.id, own.name]]);
-  for (const { name, tags, status } of members) {
-    const id = tags['id'] ?? '';
-    if (id === '' || status === 'left' || status === 'failed') continue;
-    const holder = nameById.get(id);
-    if (holder !== undefined && holder !== name) {
-      return `Member '${name}' has conflicting node ID '${id}' with member '${holder}'`;
-    }
-    nameById.set(id, name);
+  known: KnownMembers,
+): IdConflict | undefined {
+  const { own } = known;
+  const living = members.filter(isLiving);
+  for (const member of living) {
+    const id = nodeIdOf(member);
+    if (id === '' || (living.length > 1 && id !== nodeIdOf(own))) continue;
+    if (isTwin(member, own)) return { member, holder: own };
+    // A member that returns is no newcomer, even if its clone has joined meanwhile.
+    if (isListed(member, known.member(member.name))) continue;
+    const holder = [
+      own,
+      ...[...known.namesWith(id)].flatMap((name) => known.member(name) ?? []),
+    ].find((other) => isRival(member, other) && !members.some((entry) => isListed(other, entry)));
+    if (holder !== undefined) return { member, holder };
   }
   return undefined;
+}
+
+/** Describes a conflict for the condition `node-conflict`. The text begins like Consul's. */
+export function idConflictFailure({ member, holder }: IdConflict): {
+  readonly subject: string;
+  readonly evidence: string;
+} {
+  const id = nodeIdOf(member);
+  const places = `${formatEndpoint(member.endpoint)} and ${formatEndpoint(holder.endpoint)}`;
+  return {
+    subject: idSubject(id),
+    evidence: `Member '${member.name}' has conflicting node ID '${id}' with member '${holder.name}' (at ${places})`,
+  };
+}
+
+export function idSubject(id: string): string {
+  return `node ID ${id}`;
+}
+
+/** In lower case, as the catalogue compares ids; empty: the member has none. */
+export function nodeIdOf({ tags }: PoolMember): string {
+  return (tags['id'] ?? '').toLowerCase();
+}
+
+export function isLiving({ status }: PoolMember): boolean {
+  return status === 'alive' || status === 'leaving';
+}
+
+/** Two agents cannot listen on one port, so two such members are names of the same machine. */
+export function isSamePlace(one: PoolMember, other: PoolMember): boolean {
+  return one.endpoint.host === other.endpoint.host && one.endpoint.port === other.endpoint.port;
+}
+
+function isRival(member: PoolMember, other: PoolMember): boolean {
+  const isOther = other.name !== member.name && !isSamePlace(member, other);
+  return isOther && isLiving(other) && nodeIdOf(other) === nodeIdOf(member);
+}
+
+/**
+ * Whether two members differ only in their ports. The catalogue refuses a namesake by its address,
+ * and cannot tell these apart.
+ */
+function isTwin(member: PoolMember, own: PoolMember): boolean {
+  return (
+    isListed(member, own) && member.endpoint.host === own.endpoint.host && !isSamePlace(member, own)
+  );
+}
+
+function isListed(member: PoolMember, entry: PoolMember | undefined): boolean {
+  return entry?.name === member.name && nodeIdOf(entry) === nodeIdOf(member);
 }
 
 /**

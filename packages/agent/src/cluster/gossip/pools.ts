@@ -10,7 +10,8 @@ import { lanTags, wideTags } from './agent-tags.js';
 import { clusterConflict, namesakeConflict } from './cluster-identity.js';
 import type { PersistedKeyring } from './keyrings.js';
 import { decodeServerTags, gatewaysOf, isDialOnly } from './member-tags.js';
-import { idConflict, lanRefusal, serverPoolRefusal } from './merge-rule.js';
+import { lanRefusal, serverPoolRefusal } from './merge-rule.js';
+import { NodeIdGuard } from './node-id-guard.js';
 import { createReportedPool } from './reported-pool.js';
 
 /** The router's id for the LAN pool. */
@@ -38,9 +39,10 @@ export function createLanPool(context: AgentContext, { wanPort, clusterId }: Lan
   const { config } = context;
   const segment = config.segments.length > 0 || config.isServer ? '' : config.segment;
   const labels = { network: 'lan', ...(segment === '' ? {} : { segment }) };
+  const ids = new NodeIdGuard(context);
   const pool = createReportedPool(
     {
-      ...lanPoolOptions(context, segment, clusterId),
+      ...lanPoolOptions(context, segment, { clusterId, ids }),
       tags: lanTags(context, wanPort, clusterId()),
       bind: { host: listenHost(config.serfLanBindAddress), port: config.ports.serfLan },
       advertise: { host: config.advertiseAddress, port: 0 },
@@ -49,6 +51,7 @@ export function createLanPool(context: AgentContext, { wanPort, clusterId }: Lan
     },
     { ...context, poolName: 'LAN', labels },
   );
+  ids.watch(pool);
   return confirming(context.keyrings.lan, pool);
 }
 
@@ -59,9 +62,10 @@ export function createSegmentPool(
   clusterId: ClusterIdSource,
 ): Serf {
   const { config } = context;
+  const ids = new NodeIdGuard(context);
   const pool = createReportedPool(
     {
-      ...lanPoolOptions(context, segment.name, clusterId),
+      ...lanPoolOptions(context, segment.name, { clusterId, ids }),
       tags: lanTags(context, undefined, clusterId()),
       bind: { host: listenHost(segment.bindAddress), port: segment.port },
       advertise: { host: segment.advertiseAddress, port: 0 },
@@ -74,6 +78,7 @@ export function createSegmentPool(
       labels: { network: 'lan', segment: segment.name },
     },
   );
+  ids.watch(pool);
   return confirming(context.keyrings.lan, pool);
 }
 
@@ -210,14 +215,13 @@ function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | un
 function lanPoolOptions(
   context: AgentContext,
   segment: string,
-  clusterId: ClusterIdSource,
+  { clusterId, ids }: { readonly clusterId: ClusterIdSource; readonly ids: NodeIdGuard },
 ): SerfOptions {
-  const { config, nodeId, keyrings, clock, rng, logger, metrics } = context;
-  const own = { name: config.nodeName, id: nodeId };
+  const { config, keyrings, clock, rng, logger, metrics } = context;
   const { datacenter } = config;
   const foreignMemberAmong = (members: readonly SerfMember[]): string | undefined =>
     clusterConflict(
-      members.filter(({ name }) => name !== own.name),
+      members.filter(({ name }) => name !== config.nodeName),
       { datacenter, clusterId: clusterId() },
     );
   return {
@@ -226,8 +230,10 @@ function lanPoolOptions(
     tuning: tuningOf(config.reconnectTimeoutMs, config),
     swim: swimTuningOf(config.gossipLan, config.serfLanAllowedCidrs),
     validateMember: (member) =>
-      lanRefusal(member, { datacenter, segment }) ?? foreignMemberAmong([member]),
-    validateMerge: (members) => idConflict(members, own) ?? foreignMemberAmong(members),
+      lanRefusal(member, { datacenter, segment }) ??
+      // Only servers announce a cluster, and a client walks its whole pool to find its own.
+      (decodeServerTags(member.tags) && foreignMemberAmong([member])),
+    validateMerge: (members) => ids.refusalOf(members) ?? foreignMemberAmong(members),
     ...encryptionOf(config, keyrings.lan),
     clock,
     rng,

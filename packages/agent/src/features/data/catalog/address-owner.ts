@@ -86,13 +86,18 @@ function firstName(runs: Filtered<Names>, address: string): string | undefined {
 }
 
 /**
- * The first name of each address. Only addresses with a colon are parsed: only IPv6 addresses have
+ * One spelling for each address. Only addresses with a colon are parsed: only IPv6 addresses have
  * several spellings, and parsing every address would be slow.
  */
+export function canonicalAddress(address: string): string {
+  return address.includes(':') && ipaddr.isValid(address) ? plain(address) : address;
+}
+
+/** The first name of each address. */
 function namesOf(owners: readonly (readonly [address: string, name: string])[]): Names {
   const names = new Map<string, string>();
   for (const [own, name] of owners) {
-    const address = own.includes(':') && ipaddr.isValid(own) ? plain(own) : own;
+    const address = canonicalAddress(own);
     if (!names.has(address)) names.set(address, name);
   }
   return names;

@@ -1,5 +1,5 @@
-import { Pace } from '@konsul/runtime';
-import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
+import { type Cancel, Pace } from '@konsul/runtime';
+import { idConflictFailure } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
@@ -14,6 +14,7 @@ import { SERF_CHECK_ID, SERVER_SERVICE } from '../reserved-names.js';
 import { checkTable, nodeTable, serviceTable } from '../table.js';
 import { commandFor } from './catalog-commands.js';
 import { type CatalogView, catalogActionFor, isSuccessor, reapedNodes } from './catalog-rule.js';
+import { CloneFilter } from './clone-filter.js';
 
 /**
  * How often the leader compares the whole catalogue with the whole gossip pool, even without any
@@ -39,8 +40,7 @@ export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' |
     ServerParts['context'],
     'clock' | 'rng' | 'logger' | 'metrics' | 'turns'
   > & {
-    readonly conditions?: Conditions;
-    readonly conditions?: Conditions;
+    readonly conditions: Conditions;
     readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'>;
   };
   readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
@@ -60,6 +60,8 @@ export class CatalogReconciler {
   readonly #work: LeaderWork;
   readonly #startedAtMs: number;
   readonly #stopListening: () => void;
+  #reservations: ReadonlyMap<string, number> = new Map();
+  #cancelWake: Cancel | undefined;
   #announcedBackupCount = 0;
   #replacedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -96,6 +98,7 @@ export class CatalogReconciler {
   }
 
   end(): void {
+    this.#reservations = new Map();
     this.#work.end();
   }
 
@@ -104,6 +107,7 @@ export class CatalogReconciler {
   }
 
   stop(): void {
+    this.#cancelWake?.();
     this.#stopListening();
     this.#work.stop();
   }
@@ -116,10 +120,12 @@ export class CatalogReconciler {
     const startedAtMs = clock.nowMs();
     const backupCount = this.#parts.backupCount();
     const present = lanMembers();
-    const members = withoutFormerNames(present);
     const commands: CatalogCommand[] = [];
     const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
-    for (const member of members) {
+    const clones = new CloneFilter(holder.state, startedAtMs, this.#reservations);
+    const members: PoolMember[] = [];
+    for (const member of clones.followed(present)) {
+      members.push(member);
       await pace.spend();
       if (!isBelieved(member)) continue;
       const current = catalogViewOf(holder.state, member.name);
@@ -130,6 +136,7 @@ export class CatalogReconciler {
       if (isNew) commands.push(deregistrationOf(member.name, datacenter));
       commands.push(commandFor(action, { datacenter, known: isNew ? undefined : current?.node }));
     }
+    this.#noteClones(clones);
     const hasMetAll = clock.nowMs() - this.#startedAtMs >= MEETING_TIME_MS;
     // Until this server has had time to learn of all members, remove only the nodes of pruned
     // members: any other unlisted member may still be alive.
@@ -151,6 +158,18 @@ export class CatalogReconciler {
     if (backupCount === this.#announcedBackupCount) return;
     await this.#parts.announceRestore();
     this.#announcedBackupCount = backupCount;
+  }
+
+  #noteClones(filter: CloneFilter): void {
+    const { clock, conditions } = this.#parts.context;
+    for (const conflict of filter.conflicts)
+      conditions.raise('node-conflict', idConflictFailure(conflict));
+    this.#reservations = filter.reservations;
+    this.#cancelWake?.();
+    if (filter.reservations.size > 0 && this.#work.isLeading) {
+      const atMs = Math.min(...filter.reservations.values());
+      this.#cancelWake = clock.schedule(atMs, () => this.membersChanged());
+    }
   }
 
   /** Ends the wait for the imported nodes whose agents have joined. */

@@ -1,9 +1,11 @@
+import { withoutFormerSegments } from '../../../../cluster/gossip/former-names.js';
 import { allDone } from '../../../../cluster/promises.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { catalogDatacenters } from '../endpoints.js';
 import { RESTORED_EVENT } from '../reserved-names.js';
-import { CatalogReconciler } from './catalog-reconciler.js';
+import { CatalogReconciler, catalogViewOf } from './catalog-reconciler.js';
+import { isAt } from './clone-filter.js';
 
 /**
  * The part of the catalogue that runs only on servers: registers and removes nodes as gossip
@@ -11,11 +13,17 @@ import { CatalogReconciler } from './catalog-reconciler.js';
  */
 export function catalogServer(server: ServerParts): ServerModule {
   const { datacenters, mayLearn } = server.use(reachServer);
+  const pools = [server.lan, ...server.segments.values()];
   const reconciler = new CatalogReconciler({
     ...server,
+    // Gossip does not notice a name that lives in two segments. The registered machine keeps it.
+    lanMembers: () =>
+      withoutFormerSegments(
+        pools.map((pool) => pool.members()),
+        (member) => isAt(member, catalogViewOf(server.holder.state, member.name)?.node),
+      ),
     backupCount: () => server.group.replicated.backupCount,
     async announceRestore() {
-      const pools = [server.lan, ...server.segments.values()];
       await allDone(pools.map((pool) => pool.userEvent(RESTORED_EVENT, new Uint8Array(0))));
     },
   });

@@ -11,6 +11,7 @@ import type { CommandResult } from '../../../../store/command-failure.js';
 import { allOf } from '../../../../store/filtered.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
+import { silentConditions } from '../../../../telemetry/conditions.js';
 import { stateSchema } from '../../../state-machine.js';
 import { TombstoneReaper } from '../../kv/server/kv-server.js';
 import { dumpNodes } from '../nodes.js';
@@ -85,7 +86,7 @@ beforeEach(() => {
   const config = { datacenter: 'dc1', nodeName: LEADER, tombstoneTtlMs: 60_000 };
   const context = {
     ...{ config, turns, clock, rng: seededRng(1) },
-    ...{ logger: silentLogger, metrics: silentMetrics },
+    ...{ logger: silentLogger, metrics: silentMetrics, conditions: silentConditions },
   };
   const parts = {
     context,
@@ -198,6 +199,17 @@ describe('a leader', () => {
       expect(consensus.removed).toEqual([]);
     },
   );
+
+  test("keeps a server's node and its address in Raft when a clone of it has got into gossip", async () => {
+    members.push(server('b', '10.0.0.2'));
+    duties.begin();
+    await settled();
+    members.unshift({ ...server('b', '10.0.0.3'), name: 'copy' });
+    duties.memberChanged();
+    await settled();
+    expect(consensus.changes).toMatchObject([{ type: 'add-voter', address: '10.0.0.2:8300' }]);
+    expect(nodesInCatalog()).toEqual(['b', LEADER]);
+  });
 
   test('keeps the catalogue up to date while the Raft group cannot be changed, and tries the change again soon', async () => {
     members.push(server('b', '10.0.0.2'), clientMember('c'));
