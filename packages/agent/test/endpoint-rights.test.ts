@@ -236,6 +236,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Health.ChecksInState': instances({ name: 'any' }),
   'Health.ConnectNodes': refused('service:read')({ service: 'x' }),
   'Health.NodeChecks': instances({ name: 'n1' }),
+  'Health.NodeReport': refused('node:write')({ node: registration.node }),
   'Health.ServiceChecks': instances({ name: 'web' }),
   'Health.ServiceNodes': instances({ service: 'web' }),
   'Intention.Apply': refused('intention:write')(intention),

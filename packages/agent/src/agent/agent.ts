@@ -220,6 +220,8 @@ class RunningAgent implements AgentRun {
   async #leaveCluster(member: Server | Client): Promise<void> {
     for (const cancel of this.#cancellations) cancel();
     this.#parts.local?.stopSyncing();
+    // The leave of a clone would be taken for that of the original, and remove its node.
+    if (this.#parts.local?.isNodeTaken()) return;
     await leaveInTime(() => member.leave(), this.#context);
     if (!(member instanceof Server) || this.#stopping !== undefined) return;
     const { clock, config, logger } = this.#context;

@@ -1,12 +1,12 @@
-import type { Cancel, Clock, Metrics } from '@konsul/runtime';
-import { catalogNodeServices } from '../features/data/catalog/endpoints.js';
-import { joinNode } from '../features/data/catalog/messages.js';
-import { healthNodeChecks } from '../features/data/health/endpoints.js';
-import type { ReadOptions } from '../request/requester.js';
+import type { Cancel, Clock, Logger, Metrics } from '@konsul/runtime';
+import { hasReason } from '../request/request-error.js';
 import type { Turns } from '../request/turns.js';
+import type { Conditions } from '../telemetry/conditions.js';
 import { CatalogSender, type CatalogSenderOptions } from './catalog-sender.js';
-import type { LocalState } from './local-state.js';
-import { compareInSteps, planSync, type RemoteCatalog } from './sync-plan.js';
+import { probeLeader } from './leader-probe.js';
+import { readCatalog } from './read-catalog.js';
+import { compareInSteps, planSync, type RemoteCatalog, type SyncOperation } from './sync-plan.js';
+import { SyncRefusals } from './sync-refusals.js';
 import type { SyncTiming } from './sync-timing.js';
 
 /** The maximum staleness of the catalogue data that is read for a comparison. */
@@ -26,8 +26,15 @@ const WAIT_MS_MAX = 2000;
  */
 const UNREACHABLE_WAIT_MS_MAX = 250;
 
-export interface AntiEntropyOptions extends Omit<CatalogSenderOptions, 'node' | 'signal'> {
-  readonly state: LocalState;
+/**
+ * How often a conflict with another node is retried within seconds. A machine that was renamed or
+ * moved has such a conflict with its former node, until the leader has replaced that.
+ */
+const QUICK_RETRY_COUNT_MAX = 40;
+
+export interface AntiEntropyOptions extends Omit<CatalogSenderOptions, 'signal'> {
+  readonly logger: Logger;
+  readonly conditions: Conditions;
   readonly timing: SyncTiming;
   /** Gets the catalogue's entries before each comparison, and may change `state`. */
   readonly onCatalog: (remote: RemoteCatalog) => void;
@@ -47,6 +54,9 @@ export class AntiEntropy {
   readonly #options: AntiEntropyOptions;
   readonly #stopping = new AbortController();
   readonly #sender: CatalogSender;
+  readonly #refusals: SyncRefusals;
+  #conflictCount = 0;
+  #stopProbing: Cancel | undefined;
   #wanted: 'nothing' | 'changes' | 'everything' = 'nothing';
   #running: Promise<void> | undefined;
   #isKickPending = false;
@@ -63,7 +73,12 @@ export class AntiEntropy {
   constructor(options: AntiEntropyOptions) {
     this.#options = options;
     const { signal } = this.#stopping;
-    this.#sender = new CatalogSender({ ...options, signal, node: () => options.state.node });
+    this.#sender = new CatalogSender({ ...options, signal });
+    this.#refusals = new SyncRefusals(options.state, options.logger);
+  }
+
+  get isNodeTaken(): boolean {
+    return this.#conflictCount > 0;
   }
 
   start(): void {
@@ -73,6 +88,7 @@ export class AntiEntropy {
   /** Ends all requests to the catalogue, for good. */
   async stop(): Promise<void> {
     this.#stopping.abort();
+    this.#stopProbing?.();
     this.#fullSync?.cancel();
     this.#cancelOutputTimer?.();
     for (const wake of this.#waiters.splice(0)) wake();
@@ -120,7 +136,7 @@ export class AntiEntropy {
    * different operations.
    */
   tokensChanged(): void {
-    this.#sender.tokensChanged();
+    this.#refusals.tokensChanged();
     this.#want('everything');
   }
 
@@ -157,6 +173,7 @@ export class AntiEntropy {
   async #run(): Promise<void> {
     const { signal } = this.#stopping;
     while (this.#wanted !== 'nothing' && !signal.aborted) {
+      this.#refusals.retry(this.#wanted === 'everything' ? 'all' : 'changed');
       const isFull = this.#wanted === 'everything' || this.#needsComparison();
       this.#wanted = 'nothing';
       const served = this.#waiters;
@@ -170,18 +187,23 @@ export class AntiEntropy {
   }
 
   async #pass(isFull: boolean): Promise<void> {
-    const { clock, timing, logger, metrics } = this.#options;
+    const { state, clock, timing, logger, metrics, conditions } = this.#options;
     const startedAtMs = clock.nowMs();
     let isInSync = false;
     try {
       if (isFull) await this.#compare();
-      isInSync = await this.#push();
+      const operations = planSync(state, state.outOfSync);
+      isInSync = await this.#push(operations);
       this.#isReachable = true;
+      if (isFull || operations.length > 0) this.#noteContact();
     } catch (error) {
       if (this.#stopping.signal.aborted) return;
       this.#isReachable = false;
-      logger.warn('failed to sync with the catalogue', { error, isFull });
+      if (this.#conflictCount === 0)
+        logger.warn('failed to sync with the catalogue', { error, isFull });
+      this.#noteFailure(error);
     }
+    conditions.replace('registration-refused', this.#refusals.failures());
     metrics.sample('local.sync', clock.nowMs() - startedAtMs);
     if (!isInSync) {
       metrics.increment('local.sync.failed');
@@ -193,6 +215,32 @@ export class AntiEntropy {
       const delayMs = isOutdated ? timing.restoredDelayMs() : timing.fullSyncDelayMs();
       this.#scheduleFullSync(clock.nowMs() + delayMs);
     }
+  }
+
+  #noteContact(): void {
+    const { conditions } = this.#options;
+    this.#stopProbing?.();
+    this.#stopProbing = undefined;
+    this.#conflictCount = 0;
+    conditions.clear('node-conflict');
+    const evidence = this.#refusals.whyHealthIsLost();
+    conditions.replace('health-out-of-date', evidence === undefined ? [] : [{ evidence }]);
+  }
+
+  #noteFailure(evidence: unknown): void {
+    const { conditions, clock, timing } = this.#options;
+    if (hasReason(evidence, 'CONFLICT')) {
+      conditions.raise('node-conflict', { evidence });
+      conditions.clear('health-out-of-date');
+      this.#conflictCount += 1;
+      if (this.#conflictCount > QUICK_RETRY_COUNT_MAX) return;
+      this.#scheduleFullSync(clock.nowMs() + timing.probeDelayMs());
+      return;
+    }
+    conditions.raise('health-out-of-date', { evidence });
+    if (hasReason(evidence, 'RATE_LIMITED', 'LEADER_RATE_LIMITED')) return;
+    const { signal } = this.#stopping;
+    this.#stopProbing ??= probeLeader({ signal, ...this.#options }, () => this.#want('everything'));
   }
 
   /**
@@ -215,7 +263,6 @@ export class AntiEntropy {
   async #compare(): Promise<void> {
     const { state, clock } = this.#options;
     const remote = await this.#readCatalog();
-    this.#sender.compared();
     if (!state.isCompared) state.resumeChecks(remote.checks, clock.nowMs());
     this.#options.onCatalog(remote);
     const local = state.snapshot();
@@ -228,43 +275,39 @@ export class AntiEntropy {
   }
 
   async #readCatalog(): Promise<RemoteCatalog> {
-    const { state, requester, agentToken } = this.#options;
-    const request = { name: state.node.node };
     const restoreCount = this.#uncomparedRestoreCount;
-    const options: ReadOptions = {
+    const remote = await readCatalog(this.#options, {
       // Ask the leader after a restore: a follower may still have the former catalogue.
       consistency: restoreCount > 0 ? 'default' : 'stale',
       maxStaleMs: READ_STALENESS_MS_MAX,
-      token: agentToken(),
       signal: this.#stopping.signal,
-    };
-    const [found, checks] = await Promise.all([
-      requester.read(catalogNodeServices, request, options),
-      requester.read(healthNodeChecks, request, options),
-    ]);
+    });
     this.#uncomparedRestoreCount -= restoreCount;
-    const { node, services = [] } = joinNode(found.value) ?? {};
-    return { node, services, checks: checks.value };
+    return remote;
   }
 
   /**
    * Sends the known differences.
-   * @returns whether nothing is left to retry: every operation was either accepted or denied for
-   * lack of rights.
+   * @returns whether nothing needs an early retry: every operation was either accepted or denied
+   * for lack of rights, and no denial leaves a wrong health in the catalogue.
    */
-  async #push(): Promise<boolean> {
+  async #push(operations: readonly SyncOperation[]): Promise<boolean> {
     const { state } = this.#options;
     let isInSync = true;
-    for (const operation of planSync(state, state.outOfSync)) {
+    for (const operation of operations) {
       this.#stopping.signal.throwIfAborted();
-      const outcome = await this.#sender.send(operation);
-      // Count an operation that was denied for lack of rights as settled. Otherwise every agent
-      // would retry it forever, with the same result.
-      if (outcome !== 'refused') state.settle(operation);
+      const refusal = await this.#sender.send(operation);
+      this.#refusals.record(operation, refusal);
+      // Count an operation that was denied for lack of rights as settled. Otherwise every change
+      // would repeat it, with the same result.
+      if (refusal === undefined || refusal.error.code === 'DENIED') state.settle(operation);
       else isInSync = false;
+      // The agent's token may be new, and not have reached these servers yet.
+      if (refusal !== undefined && operation.type === 'register-node')
+        isInSync &&= !hasReason(refusal.error, 'UNKNOWN_TOKEN', 'RIGHTS_UNKNOWN');
     }
     this.#armOutputTimer();
-    return isInSync;
+    return isInSync && !this.#refusals.isHealthWrong;
   }
 
   /** Schedules a full comparison, unless an earlier one is scheduled. */

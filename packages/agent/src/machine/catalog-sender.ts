@@ -1,10 +1,12 @@
-import type { Logger } from '@konsul/runtime';
 import { AGENT_SERVICES } from '../config/agent-services.js';
 import type { DeregisterCommand, RegisterCommand } from '../features/data/catalog/commands.js';
 import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
 import type { NodeDefinition } from '../features/data/catalog/model.js';
-import { RequestError, type RequestErrorCode } from '../request/request-error.js';
+import { healthNodeReport } from '../features/data/health/node-report.js';
+import { hasReason, RequestError, type RequestErrorCode } from '../request/request-error.js';
 import type { Requester } from '../request/requester.js';
+import { tableKey } from '../store/byte-string.js';
+import type { LocalState } from './local-state.js';
 import type { SyncOperation } from './sync-plan.js';
 
 /** Error codes that concern a single operation. The following operations can still be sent. */
@@ -14,99 +16,118 @@ const refusals: ReadonlySet<string> = new Set<RequestErrorCode>([
   'NOT_FOUND',
   'INTERNAL',
   'TOO_LARGE',
+  'TOKEN_LIMITED',
 ]);
 
 export interface CatalogSenderOptions {
   readonly requester: Requester;
-  /** This machine's entry in the catalogue. */
-  readonly node: () => NodeDefinition;
+  readonly state: LocalState;
   /** The secret of the agent's own token; empty: it has none. */
   readonly agentToken: () => string;
   /** The secret for services and their checks if they have no token of their own; empty: none. */
   readonly defaultToken: () => string;
-  readonly logger: Logger;
   /** Aborts when the agent stops. */
   readonly signal: AbortSignal;
 }
 
+/** The catalogue's refusal of an operation with its own token. */
+export interface Refusal {
+  readonly error: RequestError;
+  /**
+   * What became of the health in the operation. `current`: another token wrote it. `limited`: the
+   * agent's token was accepted, but may not write this status. `lost`: no token was accepted.
+   */
+  readonly health: 'unaffected' | 'current' | 'limited' | 'lost';
+  /** The reason for `lost`. It names no service. */
+  readonly whyLost?: string;
+}
+
+type Registering = SyncOperation & { readonly type: 'register' };
+
 /** Sends the changes of this machine's services and checks to the catalogue, each with its token. */
 export class CatalogSender {
   readonly #options: CatalogSenderOptions;
-  /**
-   * The last error of the catalogue for each service and check. The same error is only logged once.
-   */
-  #refusals = new Map<string, string>();
-  /** The errors from before the last comparison. */
-  #formerRefusals = new Map<string, string>();
 
   constructor(options: CatalogSenderOptions) {
     this.#options = options;
   }
 
-  /** Called when the agent's rights have changed. */
-  tokensChanged(): void {
-    this.#refusals.clear();
-    this.#formerRefusals.clear();
-  }
-
   /**
-   * Called after each comparison with the catalogue. A comparison repeats all refused operations,
-   * so an error that did not return is about a service or check that is gone.
-   */
-  compared(): void {
-    this.#formerRefusals = this.#refusals;
-    this.#refusals = new Map();
-  }
-
-  /**
-   * Sends one operation.
+   * Sends one operation. If it is refused, sends its checks' results with the agent's other tokens.
    *
-   * @returns `done`, `denied` if the token lacks a right, or `refused` for any other error that
-   * concerns only this operation.
+   * @returns undefined if the catalogue has accepted it.
    * @throws an error that is not specific to this operation, since further operations would fail as
    * well.
    */
-  async send(operation: SyncOperation): Promise<'done' | 'denied' | 'refused'> {
-    try {
-      await this.#try(operation);
-      const subject = subjectOf(operation);
-      this.#refusals.delete(subject);
-      this.#formerRefusals.delete(subject);
-      return 'done';
-    } catch (error) {
-      if (!(error instanceof RequestError) || !isRefusal(error, operation)) throw error;
-      this.#reportRefusal(operation, error);
-      return error.code === 'DENIED' ? 'denied' : 'refused';
+  async send(operation: SyncOperation): Promise<Refusal | undefined> {
+    const error = await this.#sendAsAny(this.#tokensFor(operation), operation);
+    if (error === undefined) return undefined;
+    if (operation.type === 'register') return { error, ...(await this.#sendTrusted(operation)) };
+    if (operation.type !== 'register-node') {
+      return {
+        error,
+        health: 'lost',
+        whyLost: 'the servers refuse the removal of a service or check',
+      };
     }
+    // Another machine may be using the node's name, so do not go on to its services and checks.
+    if (error.code !== 'DENIED') throw error;
+    return { error, health: 'unaffected' };
   }
 
   /**
-   * Logs an error from the catalogue, including any missing rights that it names. An error that is
-   * the same as last time is not logged, since every comparison would repeat it.
+   * Leaves out the failures of aliases that read the catalogue with the refused token. They fail
+   * because of that token, whatever the health of their targets.
    */
-  #reportRefusal(operation: SyncOperation, error: RequestError): void {
-    const subject = subjectOf(operation);
-    const last = this.#refusals.get(subject) ?? this.#formerRefusals.get(subject);
-    this.#refusals.set(subject, error.detail);
-    if (last === error.detail) return;
-    const { logger } = this.#options;
-    logger.warn('the catalogue refused a registration', { error, ...describe(operation) });
+  async #sendTrusted(operation: Registering): Promise<Omit<Refusal, 'error'>> {
+    // Take the present records: a first result may have arrived since the operation was planned.
+    const present = operation.checks.flatMap(
+      ({ check }) => this.#options.state.checks.get(check.checkId) ?? [],
+    );
+    const checks = present.filter(
+      ({ registration, token, check }) =>
+        tableKey(registration.aliasNode || check.node) === tableKey(check.node) ||
+        token !== operation.token ||
+        check.status !== 'critical',
+    );
+    const outcome = await this.#sendHealth({ ...operation, checks });
+    if (checks.length === present.length) return outcome;
+    return { health: 'lost', whyLost: 'the token with which an alias check reads is refused' };
   }
 
-  async #try(operation: SyncOperation): Promise<void> {
-    const [first = '', second] = this.#tokensFor(operation);
-    try {
-      await this.#sendAs(first, operation);
-    } catch (error) {
-      const isDenied = error instanceof RequestError && error.code === 'DENIED';
-      if (!isDenied || second === undefined) throw error;
-      await this.#sendAs(second, operation);
+  async #sendHealth(operation: Registering): Promise<Omit<Refusal, 'error'>> {
+    const { state, requester, signal, agentToken, defaultToken } = this.#options;
+    const checks = operation.checks
+      .map(({ check }) => check)
+      .filter(({ checkId }) => !state.lacksResult(checkId));
+    if (checks.length === 0) return { health: 'unaffected' };
+    const { service } = operation;
+    const nodeTokens = [agentToken(), defaultToken() || agentToken()];
+    if (checks.every(({ serviceId }) => serviceId === '')) {
+      const error = await this.#sendAsAny(nodeTokens, operation);
+      return error === undefined ? { health: 'current' } : lostBy(error);
     }
+    if (service !== undefined && service.token !== operation.token) {
+      const tokens = this.#tokensFor({ ...operation, token: service.token });
+      if ((await this.#sendAsAny(tokens, operation)) === undefined) return { health: 'current' };
+    }
+    const differing = await tryTokens(nodeTokens, (token) =>
+      requester.serve(healthNodeReport, { node: state.node, checks }, { token, signal }),
+    );
+    if (differing instanceof RequestError) return lostBy(differing);
+    return { health: differing.length === 0 ? 'current' : 'limited' };
   }
 
-  async #sendAs(token: string, operation: SyncOperation): Promise<void> {
+  #sendAsAny(
+    tokens: readonly string[],
+    operation: SyncOperation,
+  ): Promise<RequestError | undefined> {
+    return tryTokens(tokens, (token) => this.#sendAs(token, operation));
+  }
+
+  async #sendAs(token: string, operation: SyncOperation): Promise<undefined> {
     const { requester, signal } = this.#options;
-    const node = this.#options.node();
+    const { node } = this.#options.state;
     const options = { token, signal };
     if (operation.type === 'register' || operation.type === 'register-node') {
       const command = registerCommand(node, operation);
@@ -129,19 +150,37 @@ export class CatalogSender {
       if (token !== '') return [token];
       if (service === undefined) return [agentToken()];
       const isOwn = AGENT_SERVICES.includes(service.service.service);
-      return isOwn ? [...new Set([agentToken(), defaultToken()])] : [defaultToken()];
+      return isOwn ? [agentToken(), defaultToken()] : [defaultToken()];
     }
-    const tokens =
-      operation.token === '' ? [agentToken(), defaultToken()] : [operation.token, agentToken()];
-    return [...new Set(tokens)];
+    return operation.token === ''
+      ? [agentToken(), defaultToken()]
+      : [operation.token, agentToken()];
   }
 }
 
-/** Whether the error concerns only this operation, so that the next ones can be sent. */
-function isRefusal({ code }: RequestError, { type }: SyncOperation): boolean {
-  // If the node cannot be registered, another machine may be using its name, so do not go on to
-  // send its services and checks. The exception is a denial for missing rights.
-  return type === 'register-node' ? code === 'DENIED' : refusals.has(code);
+/**
+ * Makes a call with one token after the other, until one is not denied.
+ * @returns its answer, or the last refusal.
+ */
+async function tryTokens<Answer>(
+  [token = '', ...others]: readonly string[],
+  call: (token: string) => Promise<Answer>,
+): Promise<Answer | RequestError> {
+  try {
+    return await call(token);
+  } catch (error) {
+    if (!(error instanceof RequestError) || !refusals.has(error.code)) throw error;
+    if (hasReason(error, 'CONFLICT')) throw error;
+    const untried = others.filter((other) => other !== token);
+    return error.code === 'DENIED' && untried.length > 0 ? await tryTokens(untried, call) : error;
+  }
+}
+
+function lostBy(error: RequestError): Omit<Refusal, 'error'> {
+  const cause = hasReason(error, 'UNSUPPORTED')
+    ? "the servers must be upgraded to take its status with the agent's token"
+    : `so is the agent's token: ${error.detail}`;
+  return { health: 'lost', whyLost: `the token of a check is refused, and ${cause}` };
 }
 
 function registerCommand(
@@ -171,24 +210,4 @@ function deregisterCommand(
     checkId: type === 'deregister-check' ? id : '',
     datacenter: node.datacenter,
   };
-}
-
-/** The service, check or node that an operation concerns, as a key. */
-function subjectOf(operation: SyncOperation): string {
-  return JSON.stringify(describe(operation));
-}
-
-function describe(operation: SyncOperation): Readonly<Record<string, unknown>> {
-  switch (operation.type) {
-    case 'register-node':
-      return { operation: operation.type };
-    case 'register':
-      return {
-        operation: operation.type,
-        service: operation.service?.service.id,
-        checks: operation.checks.map(({ check }) => check.checkId),
-      };
-    default:
-      return { operation: operation.type, id: operation.id };
-  }
 }

@@ -84,6 +84,8 @@ export interface LocalServicesRuntime extends LocalServices {
    * remove its node, and any later write would put the node back, with nobody to keep it current.
    */
   stopSyncing(): void;
+  /** Whether the catalogue refuses this agent because another machine has its name or node id. */
+  isNodeTaken(): boolean;
   /** Updates the catalogue soon, because a new server can be reached. */
   serverAppeared(): void;
   /** Compares everything with the catalogue again, because a backup has replaced it. */

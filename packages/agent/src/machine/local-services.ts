@@ -134,6 +134,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     void this.#antiEntropy.stop();
   }
 
+  isNodeTaken(): boolean {
+    return this.#antiEntropy.isNodeTaken;
+  }
+
   serverAppeared(): void {
     this.#antiEntropy.serverAppeared();
   }

@@ -1,4 +1,5 @@
 import type { LocalCheck, TtlReport } from '../features/data/catalog/local-services.js';
+import { withoutLoweringNote } from '../features/data/catalog/lowered-checks.js';
 import type {
   CheckDefinition,
   NodeDefinition,
@@ -160,7 +161,18 @@ export class LocalState implements IndexedCatalog {
    * unreadable, of which this state has no record.
    */
   forgetUnread(kind: 'service' | 'check', id: string): void {
-    (kind === 'service' ? this.#goneServices : this.#goneChecks).set(id, '');
+    this.markGone(kind, id, '');
+  }
+
+  /** Has the next sync remove a service or check, of which this state has no record. */
+  markGone(kind: 'service' | 'check', id: string, token: string): void {
+    (kind === 'service' ? this.#goneServices : this.#goneChecks).set(id, token);
+  }
+
+  /** Has the next sync send a record, although it has not changed. */
+  markStale(kind: 'node' | 'service' | 'check', id: string): void {
+    if (kind === 'node') this.#isNodeStale = true;
+    else (kind === 'service' ? this.#staleServices : this.#staleChecks).add(id);
   }
 
   /** Removes a check. */
@@ -186,6 +198,7 @@ export class LocalState implements IndexedCatalog {
     const record = this.#checks.get(id);
     if (record === undefined) return false;
     const { check } = record;
+    if (this.lacksResult(id)) this.#staleChecks.add(id);
     const isFirst = this.#untested.delete(id);
     if (check.status === status && check.output === output) return isFirst;
     this.#setCheck({ ...record, check: { ...check, status, output } }, nowMs);
@@ -207,13 +220,20 @@ export class LocalState implements IndexedCatalog {
     return !this.#isCompared && this.#untested.has(id) && record !== undefined && isProbed(record);
   }
 
+  /** Whether the status of a check is only its initial one, which its first run will replace. */
+  lacksResult(id: string): boolean {
+    const record = this.#checks.get(id);
+    if (record === undefined || !this.#untested.has(id)) return false;
+    return record.check.output === '' && (isProbed(record) || record.check.type === 'alias');
+  }
+
   /**
    * Gives the checks that have not run since the start their last results from the catalogue, so
    * that a restart does not mark healthy services as critical. TTL checks are left alone: their
    * results expire, so they are restored from the data directory.
    */
   resumeChecks(remote: readonly CheckDefinition[], nowMs: number): void {
-    for (const { checkId, serviceId, type, status, output } of remote) {
+    for (const { checkId, serviceId, type, status, output } of remote.map(withoutLoweringNote)) {
       const record = this.#checks.get(checkId);
       if (record === undefined || !this.#untested.has(checkId)) continue;
       const { check } = record;

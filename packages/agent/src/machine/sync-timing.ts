@@ -2,6 +2,7 @@ import { type Rng, randomRatio } from '@konsul/runtime';
 
 const FULL_SYNC_INTERVAL_MS = 60_000;
 const RETRY_INTERVAL_MS = 15_000;
+const PROBE_INTERVAL_MS = 2000;
 const SERVER_APPEARED_STAGGER_MS = 3000;
 const UNSCALED_NODE_COUNT = 128;
 
@@ -17,6 +18,8 @@ export interface SyncTiming {
   fullSyncDelayMs(): number;
   /** Time from a failed attempt to the next one. */
   retryDelayMs(): number;
+  /** Time between two cheap tests of whether a failed attempt is worth repeating early. */
+  probeDelayMs(): number;
   /** Time from the appearance of a server to a comparison. */
   serverAppearedDelayMs(): number;
   /** Time from a restore to a comparison; 0 up to 128 nodes, since services may be missing. */
@@ -40,6 +43,7 @@ export function createSyncTiming(options: {
   return {
     fullSyncDelayMs: () => FULL_SYNC_INTERVAL_MS + staggerMs(FULL_SYNC_INTERVAL_MS),
     retryDelayMs: () => RETRY_INTERVAL_MS + staggerMs(RETRY_INTERVAL_MS),
+    probeDelayMs: () => PROBE_INTERVAL_MS + staggerMs(PROBE_INTERVAL_MS),
     serverAppearedDelayMs: () => staggerMs(SERVER_APPEARED_STAGGER_MS),
     restoredDelayMs: () =>
       clusterSize() <= UNSCALED_NODE_COUNT ? 0 : staggerMs(SERVER_APPEARED_STAGGER_MS),

@@ -14,8 +14,13 @@ const failureCodes: Readonly<Record<CommandFailureCode, RequestErrorCode>> = {
   UNSUPPORTED: 'INTERNAL',
 };
 
+const failureReasons: Readonly<Partial<Record<CommandFailureCode, RequestError['reason']>>> = {
+  NODE_CONFLICT: 'CONFLICT',
+  UNSUPPORTED: 'UNSUPPORTED',
+};
+
 /** The error for the caller of a refused command. A primary of a later release may use other codes. */
 export function commandError({ code, message }: CommandFailure): RequestError {
-  const options = code === 'UNSUPPORTED' ? { reason: code } : {};
-  return new RequestError(failureCodes[code] ?? 'INTERNAL', message, options);
+  const reason = failureReasons[code];
+  return new RequestError(failureCodes[code] ?? 'INTERNAL', message, reason && { reason });
 }

@@ -1,8 +1,10 @@
 import type { HealthCheck, NodeService } from '../../src/features/data/catalog/model.js';
 import { dumpNodes, type NodeDump } from '../../src/features/data/catalog/nodes.js';
 import { servicesOfNode } from '../../src/features/data/catalog/services.js';
+import { healthNodeReport, type NodeReport } from '../../src/features/data/health/node-report.js';
+import { applyReport } from '../../src/features/data/health/server/health-server.js';
 import { stateSchema } from '../../src/features/state-machine.js';
-import type { ReadEndpoint, WriteEndpoint } from '../../src/request/endpoint.js';
+import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../src/request/endpoint.js';
 import { isList } from '../../src/request/long-answer.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type {
@@ -11,6 +13,7 @@ import type {
   Requester,
   RequestOptions,
 } from '../../src/request/requester.js';
+import type { CommandResult } from '../../src/store/command-failure.js';
 import { allOf } from '../../src/store/filtered.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import { ignoredWatches } from '../../src/store/watch-set.js';
@@ -53,8 +56,24 @@ export class CatalogRequester implements Requester {
     return this.apply(endpoint, request);
   }
 
-  serve<Response>(): Promise<Response> {
-    return Promise.reject(new Error('nothing is served here'));
+  async serve<Request, Response>(
+    { name }: ServerEndpoint<Request, Response>,
+    request: Request,
+    options: RequestOptions = {},
+  ): Promise<Response> {
+    this.#failIfPlanned(name, request, options.token);
+    if (name === 'Status.Leader') return '10.0.0.9:8300' as Response;
+    if (name !== healthNodeReport.name) throw new Error(`${name} is not served here`);
+    return (await applyReport(
+      { holder: this.holder, consensus: this },
+      request as NodeReport,
+    )) as Response;
+  }
+
+  async propose(command: Uint8Array): Promise<CommandResult> {
+    await this.gate;
+    this.#index += 1;
+    return this.holder.apply(command, this.#index);
   }
 
   /** Writes to the catalogue directly, as another client would. */

@@ -33,6 +33,7 @@ import {
 } from './commands.js';
 import { failoverProblem } from './failover-targets.js';
 import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
+import { withoutLoweringNote } from './lowered-checks.js';
 import { meshProblem } from './mesh.js';
 import {
   type NodePart,
@@ -48,6 +49,7 @@ import {
 } from './messages.js';
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
+import { claimFailure } from './node-claims.js';
 import { sortByDistance } from './node-order.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
@@ -219,7 +221,11 @@ export const catalogRegister: WriteEndpoint<RegisterCommand, boolean> = {
   command: (request, _facts, state) =>
     validateRegistration(request) ??
     shapeFailure(request.service) ??
-    registerCodec.encode(state === undefined ? request : withKnownName(request, state)),
+    (state && claimFailure(state, request.node)) ??
+    registerCodec.encode({
+      ...(state === undefined ? request : withKnownName(request, state)),
+      checks: request.checks.map(withoutLoweringNote),
+    }),
   answer: outcomeOf,
 };
 

@@ -6,7 +6,9 @@ import {
   healthServiceChecks,
   healthServiceNodes,
 } from './endpoints.js';
+import { healthNodeReport } from './node-report.js';
 import { healthRoutes } from './routes.js';
+import { healthServer } from './server/health-server.js';
 
 /** The health of services and nodes. */
 export const health: Feature = defineFeature({
@@ -14,8 +16,10 @@ export const health: Feature = defineFeature({
     healthChecksInState,
     healthConnectNodes,
     healthNodeChecks,
+    healthNodeReport,
     healthServiceChecks,
     healthServiceNodes,
   ],
   routes: healthRoutes,
+  server: healthServer,
 });

@@ -4,6 +4,7 @@ import { refusalFor } from '../../../request/access-rule.js';
 import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
 import { entryOf } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
+import { withoutLoweringNote } from '../catalog/lowered-checks.js';
 import { lockedWriteOf } from '../kv/global-write.js';
 import { txnCommand } from './commands.js';
 import { globalTxnRule } from './global-txn.js';
@@ -52,7 +53,14 @@ export const txnApply: GlobalWriteEndpoint<LoggedTxn, readonly TxnItem[]> = {
     response: txnItemsCodec,
   }),
   command: (request, facts) =>
-    entryOf(txnCommand, { ...request, datacenter: facts?.datacenter ?? '' }),
+    entryOf(txnCommand, {
+      operations: request.operations.map((operation) =>
+        operation.check === undefined
+          ? operation
+          : { ...operation, check: withoutLoweringNote(operation.check) },
+      ),
+      datacenter: facts?.datacenter ?? '',
+    }),
   global: globalTxnRule,
   lockedGlobal: ({ operations }) =>
     operations.flatMap(({ verb, kv }) =>
