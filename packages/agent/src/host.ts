@@ -11,8 +11,8 @@ import {
 /**
  * The machine under an agent. Each part that is left out is that of the real machine.
  *
- * Configuration files, certificates, check probes, scripts, proxies, and requests to other programs
- * always use the real machine.
+ * Configuration files, certificates, scripts, proxies, and requests to other programs always
+ * use the real machine.
  */
 export interface AgentHost {
   readonly clock?: Clock | undefined;
@@ -22,6 +22,8 @@ export interface AgentHost {
   readonly disk?: Disk | undefined;
   /** Carries gossip, the server port, HTTP and DNS. Addresses must be IP addresses, not names. */
   readonly network?: Network | undefined;
+  /** Carries the probes of HTTP and TCP checks without TLS. Other probes use the real machine. */
+  readonly probeNetwork?: Network | undefined;
   /** Runs work that waits for Node's thread pool. A simulation stops its time meanwhile. */
   readonly offload?: (<Value>(work: () => Promise<Value>) => Promise<Value>) | undefined;
 }
@@ -32,6 +34,7 @@ export interface Host {
   readonly rng: Rng;
   readonly disk: Disk;
   readonly network: Network | undefined;
+  readonly probeNetwork?: Network | undefined;
   readonly offload: <Value>(work: () => Promise<Value>) => Promise<Value>;
 }
 
@@ -42,6 +45,7 @@ export function resolveHost(host: AgentHost = {}): Host {
     rng: host.rng ?? createSystemRng(),
     disk: host.disk ?? nodeDisk,
     network: host.network,
+    probeNetwork: host.probeNetwork,
     offload: (work) => host.offload?.(work) ?? work(),
   };
 }

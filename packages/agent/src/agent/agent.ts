@@ -144,6 +144,7 @@ class RunningAgent implements AgentRun {
       config,
       nodeId: this.nodeId,
       requester,
+      probeNetwork: this.#options.host.probeNetwork,
       clusterSize: () => member.lan.memberCount,
       turns: this.#context.turns,
       clock,

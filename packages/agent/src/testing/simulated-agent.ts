@@ -110,7 +110,7 @@ export function addAgent(
       },
     });
     try {
-      started = await startAgent(config, { logger, host: node });
+      started = await startAgent(config, { logger, host: { ...node, probeNetwork: node.network } });
       exit(node, await endOf(started), '');
     } catch (error) {
       exit(node, 1, error instanceof Error ? error.message : String(error));
