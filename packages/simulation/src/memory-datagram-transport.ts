@@ -98,7 +98,7 @@ export class MemoryDatagramTransport implements DatagramTransport {
 
   #arrive({ target, from, to, bytes }: Flight): void {
     const fabric = this.#fabric;
-    if (!fabric.canPass(this.#host, target)) {
+    if (!fabric.canPass(this.#host, target, to.port)) {
       fabric.note('datagram-dropped', from, to, { bytes, reason: blockedReason(target) });
       return;
     }

@@ -45,9 +45,13 @@ export class MemoryNetwork {
     return this.cut(oneWayCut(from, to));
   }
 
-  /** Cuts every path for which the function returns true, until it is undone. */
-  cut(cut: Cut): Undo {
-    const undo = this.#fabric.faults.cut(cut);
+  /**
+   * Cuts every path for which the function returns true, until it is undone.
+   *
+   * @param port - cuts only the datagrams and streams to this listening port, as a firewall does.
+   */
+  cut(cut: Cut, port?: number): Undo {
+    const undo = this.#fabric.faults.cut(cut, port);
     return () => {
       undo();
       this.#fabric.wakeStalled();

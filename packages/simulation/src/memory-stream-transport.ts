@@ -91,7 +91,7 @@ export class MemoryStreamTransport implements StreamTransport {
     const atMs = clock.nowMs() + this.#fabric.segmentMs(this.#host, target, 0);
     clock.schedule(atMs, () => {
       if (!this.#dials.has(dial) || !this.#isAlive()) return;
-      if (this.#fabric.canPass(this.#host, target)) this.#answer(dial, target);
+      if (this.#fabric.canPass(this.#host, target, dial.to.port)) this.#answer(dial, target);
     });
   }
 

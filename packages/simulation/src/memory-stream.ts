@@ -77,6 +77,8 @@ export class MemoryStream implements HostedStream {
       fabric,
       from: host,
       to: peer.#options.host,
+      fromPort: peer.remote.port,
+      toPort: this.remote.port,
       target: peer,
       onEmptied: () => this.#onEmptied(),
       onStallTimeout: () => {
@@ -267,7 +269,7 @@ export class MemoryStream implements HostedStream {
     const target = peer.#options.host;
     const atMs = fabric.clock.nowMs() + fabric.segmentMs(host, target, 0);
     fabric.clock.schedule(atMs, () => {
-      if (fabric.canPass(host, target)) peer.receive({ type: 'reset' });
+      if (fabric.canPass(host, target, this.remote.port)) peer.receive({ type: 'reset' });
     });
   }
 

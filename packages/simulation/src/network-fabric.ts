@@ -64,9 +64,9 @@ export class NetworkFabric {
     return this.#hosts.get(address);
   }
 
-  canPass(from: NetworkHost, to: NetworkHost): boolean {
+  canPass(from: NetworkHost, to: NetworkHost, toPort?: number): boolean {
     if (!from.isUp || !to.isUp) return false;
-    return from === to || !this.faults.isCut(from.address, to.address);
+    return from === to || !this.faults.isCut(from.address, to.address, toPort);
   }
 
   linkOf(from: NetworkHost, to: NetworkHost): ResolvedLink {

@@ -6,6 +6,8 @@ export type Undo = () => void;
 /** Tells whether packets from one host to another are cut off. Must be pure. */
 export type Cut = (from: string, to: string) => boolean;
 
+type PortCut = (from: string, to: string, toPort: number | undefined) => boolean;
+
 /** The links that an override applies to, by direction. A side that is left out means all hosts. */
 export interface LinkScope {
   readonly from?: string | readonly string[];
@@ -24,7 +26,7 @@ interface LinkLayer {
 
 /** The present cuts and overrides of links. Each can be undone separately, in any order. */
 export class NetworkFaults {
-  #cuts: Cut[] = [];
+  #cuts: PortCut[] = [];
   #layers: LinkLayer[] = [];
   #defaultLink: ResolvedLink;
   #hasScopes = false;
@@ -51,15 +53,16 @@ export class NetworkFaults {
     this.#setLayers(this.#layers);
   }
 
-  isCut(from: string, to: string): boolean {
-    for (const cut of this.#cuts) if (cut(from, to)) return true;
+  isCut(from: string, to: string, toPort?: number): boolean {
+    for (const cut of this.#cuts) if (cut(from, to, toPort)) return true;
     return false;
   }
 
-  cut(cut: Cut): Undo {
+  cut(cut: Cut, port?: number): Undo {
     // Wrap the function to give this cut its own identity. Two cuts with the same function can then
     // be undone separately.
-    const own: Cut = (from, to) => cut(from, to);
+    const own: PortCut = (from, to, toPort) =>
+      (port === undefined || port === toPort) && cut(from, to);
     this.#cuts.push(own);
     return () => {
       this.#cuts = this.#cuts.filter((other) => other !== own);

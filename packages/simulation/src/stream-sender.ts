@@ -18,6 +18,8 @@ export interface StreamSenderOptions {
   readonly fabric: NetworkFabric;
   readonly from: NetworkHost;
   readonly to: NetworkHost;
+  readonly fromPort: number;
+  readonly toPort: number;
   readonly target: SegmentTarget;
   /** Called when all queued bytes have been sent, and the end of the stream too if it was requested. */
   readonly onEmptied: () => void;
@@ -185,8 +187,8 @@ export class StreamSender {
    * because acknowledgements must come back.
    */
   #canPass(): boolean {
-    const { fabric, from, to } = this.#options;
-    return fabric.canPass(from, to) && fabric.canPass(to, from);
+    const { fabric, from, to, fromPort, toPort } = this.#options;
+    return fabric.canPass(from, to, toPort) && fabric.canPass(to, from, fromPort);
   }
 
   #stall(): void {
