@@ -39,6 +39,7 @@ const serviceSteps = [
   services.switchMaintenance,
   services.surveyFederation,
   services.readAsDeveloper,
+  services.readWithoutNodes,
 ];
 
 const outageSteps = [

@@ -28,7 +28,14 @@ export async function findCause(visitor, { servers }) {
   await visitor.sees(OUTPUT);
   await visitor.sees('konsul global undo global/web/pool-size');
   await visitor.sees('Health page is critical, was passing');
+  await visitor.sees('None applies. The service mesh denies callers that no intention names.');
+  assert.deepEqual(
+    await visitor.page.locator('main section:not(.explanation) > h2').allTextContents(),
+    ['Instances', 'Latest changes Show all', 'Intentions Edit', 'Maintenance'],
+  );
   await visitor.takePicture('web-service');
+  await visitor.turnTo('intentions');
+  await visitor.sees('There is no intention. The service mesh denies callers');
 }
 
 /** Markup in the names and the output of a check stays text, on every page that shows them. */
@@ -48,6 +55,10 @@ export async function showMarkup(visitor, { servers: [agent] }) {
   }
   await agent.put('/v1/agent/service/deregister/odd');
   await visitor.sees('Callers get no address');
+  await visitor.sees('lost its last instance');
+  await agent.put('/v1/agent/service/register', { ID: 'odd', Name: MARKUP });
+  await visitor.page.locator('.changes li').first().getByText('has an instance again').waitFor();
+  await agent.put('/v1/agent/service/deregister/odd');
 }
 
 /** An agent with an old certificate joins; the first page warns of it. */

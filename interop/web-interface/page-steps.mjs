@@ -100,7 +100,7 @@ export async function showManyInstances(visitor, { servers: [agent] }) {
     await agent.put('/v1/txn', [node, ...services]);
   }
   await visitor.sees('All 10,000 instances work.');
-  // The verdict has a request of its own, and may come before the last rows.
+  await visitor.press('Show all 10,000 instances');
   await page.locator(`table[aria-rowcount="${INSTANCE_COUNT + 1}"]`).waitFor();
   const seconds = (performance.now() - beganAtMs) / 1000;
   assert(readCount <= seconds + 1, `${readCount} reads in ${seconds} s`);

@@ -163,3 +163,15 @@ export async function readAsDeveloper(visitor, { servers: [server] }) {
   await visitor.press('Begin maintenance');
   await visitor.sees('Permission denied');
 }
+
+/** A token without node:read sees no instance, and the page does not take that for an outage. */
+export async function readWithoutNodes(visitor, { servers: [server] }) {
+  const Rules = 'service_prefix "" { policy = "read" }';
+  await server.put('/v1/acl/policy', { Name: 'services', Rules });
+  const token = await server.put('/v1/acl/token', { Policies: [{ Name: 'services' }] });
+  await visitor.logIn(JSON.parse(token).SecretID);
+  await visitor.turnTo('services/web');
+  await visitor.sees('web cannot be judged with this token');
+  await checkPage(visitor, 'services-hidden');
+  assert.equal(await visitor.page.getByText('Callers get no address').count(), 0);
+}

@@ -10,6 +10,7 @@ import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
 import { changeIntention, keyOf, queryOf } from './intention-writes';
 import { NewIntention } from './new-intention';
+import { OtherCallers } from './other-callers';
 import { Rule } from './rule';
 
 /** The result of checking a connection. */
@@ -59,7 +60,10 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
         </>
       )}
       {live.value?.length === 0 && (
-        <Empty>There is no intention, so the default decides about every connection.</Empty>
+        <Empty>
+          {live.caveat === undefined ? 'There is no intention.' : 'No intention is visible.'}{' '}
+          <OtherCallers destination="*" version={live.asOfMs} />
+        </Empty>
       )}
       <Problem action={action} />
       {all.length > 0 && (

@@ -35,7 +35,7 @@ async function readDetours(name: string, signal: AbortSignal): Promise<Detours> 
 export function detourText(name: string, { failover, working }: Detours): string {
   if (failover.length > 0) return `Callers are sent to ${failover.join(', ')} meanwhile.`;
   if (working.length === 0)
-    return 'Callers get no address: no other datacenter has a working instance.';
+    return 'Callers get no address here, and no working instance is visible in another datacenter.';
   return `Callers get no address here. Those who ask for its global name are sent to ${working.join(', ')}; a failover block in the definition of ${name} sends all callers there.`;
 }
 

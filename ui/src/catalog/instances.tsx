@@ -2,7 +2,7 @@ import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { linkTo } from '../data/place';
-import { matching } from '../data/words';
+import { countOf, matching } from '../data/words';
 import { Search } from '../parts/controls';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Rows } from '../parts/rows';
@@ -13,11 +13,22 @@ interface InstancesProps {
   readonly by: 'Node' | 'Service';
   /** True if all instances are on one node and that node is down, whatever their checks say. */
   readonly isNodeDown?: boolean;
+  /** Shows only the first rows until the visitor asks for all, so that later sections stay near. */
+  readonly isFolded?: boolean;
 }
 
+/** A list of this length needs neither a search nor folding. */
+const SHORT_COUNT_MAX = 10;
+
 /** A table of instances, those in trouble first. */
-export function Instances({ instances, by, isNodeDown }: InstancesProps): JSX.Element | null {
+export function Instances({
+  instances,
+  by,
+  isNodeDown,
+  isFolded,
+}: InstancesProps): JSX.Element | null {
   const [sought, setSought] = useState('');
+  const [showsAll, setShowsAll] = useState(!isFolded);
   if (instances.length === 0) return null;
   const found = matching(
     instances,
@@ -27,10 +38,12 @@ export function Instances({ instances, by, isNodeDown }: InstancesProps): JSX.El
   return (
     <section>
       <h2>Instances</h2>
-      <Search label="Search instances" value={sought} onChange={setSought} />
+      {(instances.length > SHORT_COUNT_MAX || sought !== '') && (
+        <Search label="Search instances" value={sought} onChange={setSought} />
+      )}
       <Rows
         label="Instances"
-        items={found.sort(worstFirst)}
+        items={found.sort(worstFirst).slice(0, showsAll ? undefined : SHORT_COUNT_MAX)}
         keyOf={({ Node, ID }) => `${Node}/${ID}`}
         columns={[
           {
@@ -48,6 +61,11 @@ export function Instances({ instances, by, isNodeDown }: InstancesProps): JSX.El
           { title: 'Address', cell: addressOf, isExtra: true },
         ]}
       />
+      {!showsAll && found.length > SHORT_COUNT_MAX && (
+        <button type="button" onClick={() => setShowsAll(true)}>
+          Show all {countOf(found.length, 'instance')}
+        </button>
+      )}
     </section>
   );
 }

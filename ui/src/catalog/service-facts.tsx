@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
+import { OtherCallers } from '../access/other-callers';
 import { Rule } from '../access/rule';
 import { client, isDenied, reasonOf } from '../data/api';
 import { useOnce } from '../data/once';
@@ -17,8 +18,8 @@ interface FactsProps {
 export function ServiceFacts({ name, detail, version }: FactsProps): JSX.Element {
   return (
     <div class="panels">
-      <Labels detail={detail} />
-      <Upstreams upstreams={detail.Upstreams} />
+      {detail.Labels.length > 0 && <Labels detail={detail} />}
+      {detail.Upstreams.length > 0 && <Upstreams upstreams={detail.Upstreams} />}
       <IntentionsOf name={name} version={version} />
       <InstanceMaintenance detail={detail} />
     </div>
@@ -39,7 +40,6 @@ function Labels({ detail }: { readonly detail: api.UiServiceDetail }): JSX.Eleme
   return (
     <section>
       <h2>Tags and metadata</h2>
-      {all.length === 0 && <p class="small">Its instances have neither.</p>}
       {tags.length > 0 && (
         <ul class="tags" aria-label="Tags">
           {tags.map((tag) => (
@@ -77,21 +77,17 @@ function Upstreams({ upstreams }: { readonly upstreams: readonly api.UiUpstream[
   return (
     <section>
       <h2>Upstreams</h2>
-      {upstreams.length === 0 ? (
-        <p class="small">None. Upstreams are the services that it calls through its proxy.</p>
-      ) : (
-        <ul class="entries">
-          {upstreams.map(({ Name, IsQuery, Datacenter, Address }) => (
-            <li key={`${Name}/${IsQuery}/${Datacenter}/${Address}`}>
-              <span>
-                {IsQuery ? `query ${Name}` : <a href={serviceLink(Name, Datacenter)}>{Name}</a>}
-                {Datacenter !== '' && ` in ${Datacenter}`}
-              </span>
-              {Address !== '' && <span class="small">through {Address}</span>}
-            </li>
-          ))}
-        </ul>
-      )}
+      <ul class="entries">
+        {upstreams.map(({ Name, IsQuery, Datacenter, Address }) => (
+          <li key={`${Name}/${IsQuery}/${Datacenter}/${Address}`}>
+            <span>
+              {IsQuery ? `query ${Name}` : <a href={serviceLink(Name, Datacenter)}>{Name}</a>}
+              {Datacenter !== '' && ` in ${Datacenter}`}
+            </span>
+            {Address !== '' && <span class="small">through {Address}</span>}
+          </li>
+        ))}
+      </ul>
     </section>
   );
 }
@@ -127,9 +123,6 @@ function IntentionsOf({ name, version }: Omit<FactsProps, 'detail'>): JSX.Elemen
       {error !== undefined && (
         <p class="small">{isDenied(error) ? 'Your token may not read them.' : reasonOf(error)}</p>
       )}
-      {value?.length === 0 && (
-        <p class="small">None applies, so the default policy decides who may call it.</p>
-      )}
       {value !== undefined && value.length > 0 && (
         <ul class="entries">
           {value.map((one) => (
@@ -139,6 +132,15 @@ function IntentionsOf({ name, version }: Omit<FactsProps, 'detail'>): JSX.Elemen
             </li>
           ))}
         </ul>
+      )}
+      {value?.every(
+        ({ SourceName, DestinationName }) =>
+          SourceName !== '*' || ![name, '*'].includes(DestinationName),
+      ) && (
+        <p class="small">
+          {value.length === 0 && 'None applies. '}
+          <OtherCallers destination={name} version={version} />
+        </p>
       )}
     </section>
   );

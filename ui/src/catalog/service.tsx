@@ -35,6 +35,8 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
   const examination = useExamination({ kind: 'service', name, quick: detail?.Verdict, isWanted });
   const { verdict } = examination;
   const working = all.filter(({ Status }) => Status !== 'critical').length;
+  // The verdict is `unknown` if the token hides instances, which may work.
+  const isDown = live.value !== undefined && working === 0 && detail?.Verdict.Status === 'critical';
   const reasons = reasonsOf(all);
   const history = useHistory('service', name, live.asOfMs);
   // Find the earliest failure that still persists. The start page measures the duration of the
@@ -53,9 +55,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
       <Head title={name} within={['services', 'Services']} live={live}>
         {verdict && <VerdictLine examination={examination} />}
       </Head>
-      {live.value !== undefined && working === 0 && chosenDatacenter() === '' && (
-        <Elsewhere name={name} />
-      )}
+      {isDown && chosenDatacenter() === '' && <Elsewhere name={name} />}
       {reasons.length > 0 && (
         <ol class="causes">
           {reasons.map((reason) => (
@@ -70,11 +70,11 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
           hint !== '' && <p>{hint}</p>
         )}
       </Explain>
+      <Instances instances={all} by="Node" isFolded />
+      <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
       {detail !== undefined && detail.InstanceCount > 0 && (
         <ServiceFacts name={name} detail={detail} version={round} />
       )}
-      <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
-      <Instances instances={all} by="Node" />
     </>
   );
 }

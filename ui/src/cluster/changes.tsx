@@ -18,13 +18,14 @@ const TONES: Readonly<Record<string, Tone>> = {
   warning: 'warning',
   gone: 'warning',
   passing: 'good',
+  back: 'good',
   alive: 'good',
   elected: 'good',
   reached: 'good',
 };
 
 const KINDS: Readonly<Record<string, readonly string[]>> = {
-  Checks: ['check', 'service'],
+  Checks: ['check', 'service', 'instance'],
   Members: ['member'],
   Leaders: ['leader'],
   Links: ['link'],
@@ -192,6 +193,8 @@ export function sentenceOf({ Kind, Subject, Node, Service, Before, After }: api.
       return `Rollout ${Subject} is ${After}`;
     case 'service':
       return `${Service} lost its last instance, on ${Node}`;
+    case 'instance':
+      return `${Service} has an instance again, on ${Node}`;
     default: {
       const place = Service === '' ? `Node ${Node}` : `${Service} on ${Node}`;
       if (After === 'removed') return `${place}: ${Subject} was removed`;

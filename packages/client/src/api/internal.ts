@@ -264,7 +264,7 @@ export interface UiDatacenter {
 /** Something that happened in the cluster. */
 export interface UiChange {
   readonly Time: Timestamp;
-  /** `check`, `service`, `member`, `leader`, `link`, `key`, `entry` or `rollout`. */
+  /** `check`, `service`, `instance`, `member`, `leader`, `link`, `key`, `entry` or `rollout`. */
   readonly Kind: string;
   /** The name of what changed. For a config entry, its kind. */
   readonly Subject: string;

@@ -6,7 +6,7 @@ import { tableKey, toByteString } from '../../../store/byte-string.js';
 import { allOf } from '../../../store/filtered.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
-import { checkTable } from '../../data/catalog/table.js';
+import { checkTable, serviceTable } from '../../data/catalog/table.js';
 import { kvTable } from '../../data/kv/table.js';
 import { certificateHealth } from '../../mesh/authority/server/certificate-health.js';
 import { explainService } from '../explain/explain-service.js';
@@ -107,6 +107,22 @@ test('a check that turns critical is remembered once, and one that begins well i
   const found = changesOfEntry(before, log.state, touched);
   expect(found).toMatchObject([
     { node: 'a', before: 'passing', after: 'critical', detail: 'gone' },
+  ]);
+});
+
+test('the return of a service is remembered once, and only after its loss', () => {
+  const [empty, full] = [new StateLog().state, troubledState().state];
+  const touched = [
+    { table: serviceTable.name, keys: [tableKey('a', 'web'), tableKey('b', 'web')] },
+  ];
+  const recent = new RecentChanges();
+  recent.add(changesOfEntry(empty, full, touched), 1);
+  expect(recent.newestFirst).toEqual([]);
+  recent.add(changesOfEntry(full, empty, touched), 2);
+  recent.add(changesOfEntry(empty, full, touched), 3);
+  expect(historyOfService(recent.newestFirst, 'web').slice(0, 2)).toMatchObject([
+    { kind: 'instance', after: 'back', node: 'a' },
+    { kind: 'service', after: 'gone' },
   ]);
 });
 

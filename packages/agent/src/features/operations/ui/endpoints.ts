@@ -105,6 +105,7 @@ function demandsFor({ kind, subject, node, service }: Change): readonly AclDeman
   switch (kind) {
     case 'check':
     case 'service':
+    case 'instance':
       return [read('node', node), ...(service === '' ? [] : [read('service', service)])];
     case 'member':
     case 'leader':

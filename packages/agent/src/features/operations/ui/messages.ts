@@ -115,14 +115,14 @@ export const shortInstanceCodec: Codec<ShortInstance> = messageCodec<ShortInstan
 export interface Change {
   /** Milliseconds since 1970, on the clock of the server that noticed it. */
   readonly atMs: number;
-  /** `check`, `service`, `member`, `leader`, `link`, `key`, `entry` or `rollout`. */
+  /** `check`, `service`, `instance`, `member`, `leader`, `link`, `key`, `entry` or `rollout`. */
   readonly kind: string;
   /**
    * The name of the check, service, member, leader, datacenter, key or rollout that changed. For a
    * config entry, this is the entry's kind.
    */
   readonly subject: string;
-  /** For a check, its node. For a service that is gone, the node of its last instance. */
+  /** For a check, its node. For a service that is gone or back, the node of the instance. */
   readonly node: string;
   /**
    * For a check, its service, which is empty for a node check. For a config entry, the entry's

@@ -17,8 +17,8 @@ export type Untimed = Omit<Change, 'atMs'>;
  * flapping check cannot push an election out of the list.
  */
 const KIND_COUNT_MAX = 200;
-/** One log entry adds at most this many changes, since it may change thousands of checks. */
-const PER_ENTRY_MAX = 50;
+/** One log entry adds at most this many changes of a table, since it may change thousands of checks. */
+const PER_TABLE_MAX = 50;
 const OUTPUT_LENGTH_MAX = 200;
 const SUSPECT_MS = 60_000;
 
@@ -29,8 +29,12 @@ export class RecentChanges {
 
   add(changes: readonly Untimed[], atMs: number): void {
     for (const change of changes) {
-      const ring = this.#byKind.get(change.kind) ?? [];
-      this.#byKind.set(change.kind, ring);
+      const isArrival = change.kind === 'instance';
+      const kind = isArrival ? 'service' : change.kind;
+      const ring = this.#byKind.get(kind) ?? [];
+      // An arrival matters only as the end of a remembered loss.
+      if (isArrival && !isLost(ring, change.service)) continue;
+      this.#byKind.set(kind, ring);
       this.#count += 1;
       ring.push({ number: this.#count, change: { atMs: Math.round(atMs), ...change } });
       if (ring.length > KIND_COUNT_MAX) ring.shift();
@@ -44,6 +48,12 @@ export class RecentChanges {
   }
 }
 
+function isLost(ring: readonly { readonly change: Change }[], service: string): boolean {
+  const name = foldCase(service);
+  const own = ring.filter(({ change }) => foldCase(change.service) === name);
+  return own.at(-1)?.change.after === 'gone';
+}
+
 /** Creates a change whose other fields are empty. */
 export function changeOf(kind: string, subject: string, after: string): Untimed {
   return { kind, subject, node: '', service: '', before: '', after, detail: '' };
@@ -52,9 +62,13 @@ export function changeOf(kind: string, subject: string, after: string): Untimed 
 /**
  * Describes the change of one row. Returns undefined if the change does not matter to operators.
  */
-type Describe = (before: State, after: State, key: ByteString) => Untimed | undefined;
+type Describe = (
+  before: State,
+  after: State,
+  key: ByteString,
+) => Untimed | readonly Untimed[] | undefined;
 
-const describers: ReadonlyMap<string, Describe> = new Map([
+const describers: ReadonlyMap<string, Describe> = new Map<string, Describe>([
   [checkTable.name, checkChange],
   [serviceTable.name, serviceChange],
   [kvTable.name, keyChange],
@@ -62,7 +76,7 @@ const describers: ReadonlyMap<string, Describe> = new Map([
   [rolloutTable.name, rolloutChange],
 ]);
 
-/** The changes of a log entry: checks, services that are gone, global keys, config entries and rollouts. */
+/** The changes of a log entry: checks, services that are gone or back, global keys, config entries and rollouts. */
 export function changesOfEntry(
   before: State,
   after: State,
@@ -72,10 +86,11 @@ export function changesOfEntry(
   for (const { table, keys } of touched) {
     const describe = describers.get(table);
     if (describe === undefined) continue;
+    const countMax = found.length + PER_TABLE_MAX;
     for (const key of keys) {
-      if (found.length === PER_ENTRY_MAX) return found;
+      if (found.length >= countMax) break;
       const change = describe(before, after, key);
-      if (change !== undefined) found.push(change);
+      if (change !== undefined) found.push(...[change].flat());
     }
   }
   return found;
@@ -104,15 +119,22 @@ function checkChange(before: State, after: State, key: ByteString): Untimed | un
 }
 
 /**
- * Describes the removal of a service's last instance. No check turns critical in that case, so no
- * other change would reveal it.
+ * Describes the removal of a service's last instance, and the arrival of its first. No check needs
+ * to change in these cases. The arrival has a kind of its own, because the pages of older agents
+ * show every change of the kind `service` as a loss.
  */
-function serviceChange(before: State, after: State, key: ByteString): Untimed | undefined {
-  const was = treeOf(before, serviceTable).get(key);
-  if (was === undefined) return undefined;
-  const { node, service } = was;
-  if (treeOf(after, serviceTable, 'service').count(tableKey(service)) > 0) return undefined;
-  return { ...changeOf('service', service, 'gone'), node, service };
+function serviceChange(before: State, after: State, key: ByteString): readonly Untimed[] {
+  const onlyIn = (state: State, other: State, kind: string, word: string): readonly Untimed[] => {
+    const instance = treeOf(state, serviceTable).get(key);
+    if (instance === undefined) return [];
+    const { node, service } = instance;
+    if (treeOf(other, serviceTable, 'service').count(tableKey(service)) > 0) return [];
+    return [{ ...changeOf(kind, service, word), node, service }];
+  };
+  return [
+    ...onlyIn(before, after, 'service', 'gone'),
+    ...onlyIn(after, before, 'instance', 'back'),
+  ];
 }
 
 function keyChange(before: State, after: State, key: ByteString): Untimed | undefined {
