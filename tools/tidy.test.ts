@@ -49,7 +49,7 @@ const ALLOWED_ARROWS: Record<string, readonly string[]> = {
  */
 const AGENT_ARROWS: Record<string, readonly string[]> = {
   store: [],
-  config: [],
+  config: ['certificates'],
   certificates: [],
   outgoing: [],
   clouds: ['config', 'outgoing'],

@@ -21,6 +21,8 @@ import { reportCertificates } from '../features/mesh/authority/server/certificat
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { ConditionReporter } from '../features/operations/conditions/condition-reporter.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
+import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
+import { dialsWithTls } from '../config/tls-material.js';
 import { linkFailure } from '../features/operations/explain/server/link-cause.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
@@ -300,6 +302,7 @@ export interface HealthParts {
   readonly requester: Requester;
   readonly local: LocalServicesRuntime;
   readonly servedLeaves: ServedLeaves;
+  readonly onReloaded: (listener: () => void) => void;
   readonly dataDirectory: DataDirectory | undefined;
 }
 
@@ -312,11 +315,16 @@ export interface HealthParts {
  */
 export function reportOwnHealth(
   context: AgentContext,
-  { member, requester, local, servedLeaves, dataDirectory }: HealthParts,
+  { member, requester, local, servedLeaves, dataDirectory, onReloaded }: HealthParts,
 ): readonly (() => void)[] {
   const role = member instanceof Server ? member.role : undefined;
-  const certificates = reportCertificates({ ...context, local, role, servedLeaves });
-  const linkCauseOf = (error: unknown): string => linkFailure(error).cause;
+  const certificates = reportCertificates({ ...context, local, role, servedLeaves, onReloaded });
+  const { config, clock } = context;
+  const linkCauseOf = (error: unknown): string => {
+    const failure = linkFailure(error);
+    if (!dialsWithTls(config)) return failure.cause;
+    return withOwnCertificate(failure, config.tls.internalRpc, clock.wallMs()).cause;
+  };
   const reporter = new ConditionReporter({ ...context, requester, lan: member.lan, linkCauseOf });
   const gauges = measureConditions(context.conditions, context.metrics);
   const shared = [certificates, gauges, () => reporter.stop()];

@@ -97,6 +97,7 @@ class RunningAgent implements AgentRun {
   readonly stopped: Promise<number>;
   readonly #context: AgentContext;
   readonly #options: AgentInsides;
+  readonly #reloadListeners: (() => void)[] = [];
   readonly #cancellations: (() => void)[] = [];
   /** Functions that end the drain time after a leave early. */
   readonly #drainEnds: (() => void)[] = [];
@@ -172,8 +173,10 @@ class RunningAgent implements AgentRun {
     await member.start(requests);
     this.#parts = { ...this.#parts, local };
     await local.start();
+    const onReloaded = (listener: () => void): void => void this.#reloadListeners.push(listener);
+    const health = { member, requester, local, servedLeaves, dataDirectory, onReloaded };
     this.#cancellations.push(
-      ...reportOwnHealth(this.#context, { member, requester, local, servedLeaves, dataDirectory }),
+      ...reportOwnHealth(this.#context, health),
       sendCoordinates(this.#context, { member, requester, local }),
       compareClocks(this.#context, transport),
     );
@@ -251,6 +254,7 @@ class RunningAgent implements AgentRun {
       const parts = { config: live, logger, conditions, local, http, watches, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
+      for (const listener of this.#reloadListeners) listener();
     } finally {
       report('ready');
     }

@@ -1,3 +1,5 @@
+import { X509Certificate } from 'node:crypto';
+import { issuersOf, parseCertificates, ttlBelow } from './certificate-chain.js';
 import { type CertificateLife, lifeFrom } from './certificate-life.js';
 import { issueCertificate, type Signer } from './issue.js';
 import { createKey, publicKeyOf } from './keys.js';
@@ -72,10 +74,19 @@ export function agentName({ role, datacenter, domain }: AgentIdentity): string {
   return `${role}.${datacenter}.${domain}`;
 }
 
-/** Makes a key, and a certificate for it that proves an agent's role and datacenter. */
+/** The authority that signs for agents. */
+export interface AgentSigner extends Required<Signer> {
+  /** The trusted roots, if the signer may be an intermediate below one of them. */
+  readonly rootPems?: readonly string[];
+}
+
+/**
+ * Makes a key, and a certificate for it that proves an agent's role and datacenter. The certificate
+ * ends with its authority at the latest. Rejects if that has expired.
+ */
 export async function createAgentCertificate(
   identity: AgentIdentity,
-  signer: Required<Signer>,
+  signer: AgentSigner,
   life: Days,
 ): Promise<KeyedCertificate> {
   const privateKeyPem = await createKey();
@@ -87,7 +98,7 @@ export async function createAgentCertificate(
 /** Issues a certificate as {@link createAgentCertificate} does, but for an existing public key. */
 export async function issueAgentCertificate(
   identity: AgentIdentity,
-  by: { readonly signer: Required<Signer>; readonly life: Days; readonly publicKeyPem: string },
+  by: { readonly signer: AgentSigner; readonly life: Days; readonly publicKeyPem: string },
 ): Promise<string> {
   const { role, nodeName, dnsNames = [], ips = [] } = identity;
   const commonName = agentName(identity);
@@ -105,8 +116,13 @@ export async function issueAgentCertificate(
   ];
   const names = { dns, ips: [...ips, ...(own({ ips: ['127.0.0.1'] }) ? ['127.0.0.1'] : [])] };
   const use = isAgent ? 'peer' : 'none';
+  const { nowMs, days } = by.life;
+  const trusted = parseCertificates(by.signer.rootPems?.join('\n'));
+  const signer = new X509Certificate(certificatePem);
+  const issuers = [signer, ...issuersOf(signer, { sent: [], trusted })];
+  const ttlMs = ttlBelow(issuers, { nowMs, ttlMs: days * DAY_MS });
   return await issueCertificate(
-    { ...lifeOf(by.life), commonName, names, use },
+    { ...lifeFrom(nowMs, ttlMs), commonName, names, use },
     by.publicKeyPem,
     by.signer,
   );

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { systemClock } from '@konsul/runtime';
+import { lifeOf, ownChainOf, subjectText } from '../certificates/certificate-chain.js';
 import { AgentError } from '../errors.js';
 import type { TlsConfig } from './agent-config.js';
 import { type ConfigHost, nodeConfigHost } from './config-host.js';
@@ -186,7 +187,7 @@ function checkListenerFiles(
     const text = `${damagedCount} of its certificates cannot be read, and nobody is trusted by them`;
     findings.warning('tls', 'ca_file', text);
   }
-  if (pem.cert !== undefined && pem.key !== undefined) checkPair(pem.cert, pem.key, findings);
+  if (pem.cert !== undefined && pem.key !== undefined) checkPair(pem, findings);
   return pem;
 }
 
@@ -206,12 +207,14 @@ function isIssued(cert: string, ca: string): boolean {
   }
 }
 
-function checkPair(cert: string, key: string, findings: Findings): void {
+function checkPair(pem: ListenerPem, findings: Findings): void {
   try {
-    createSecureContext({ cert, key });
-    const { validTo } = new X509Certificate(cert);
-    if (Date.parse(validTo) < systemClock.wallMs()) {
-      findings.warning('tls', 'cert_file', `the certificate has expired on ${validTo}`);
+    createSecureContext({ cert: pem.cert, key: pem.key });
+    const { own, authority } = ownChainOf(pem) ?? {};
+    for (const one of [own, authority]) {
+      if (one === undefined || lifeOf(one).notAfterMs >= systemClock.wallMs()) continue;
+      const name = one === own ? 'the certificate' : `its authority ${subjectText(one)}`;
+      findings.warning('tls', 'cert_file', `${name} has expired on ${one.validTo}`);
     }
   } catch (error) {
     findings.problem('tls', 'cert_file', `cannot be used with key_file: ${reasonOf(error)}`);

@@ -12,6 +12,7 @@ import type { AgentConfig } from '../config/agent-config.js';
 import { fetchCertificate } from '../features/mesh/authority/server/fetch-certificate.js';
 import { Admission } from '../request/admission.js';
 import type { Requester } from '../request/requester.js';
+import type { Conditions } from '../telemetry/conditions.js';
 import { CertificateStore } from './certificate-store.js';
 import type { CertifiedAgent } from './closed-cluster-certificate.js';
 import { isCertificateDue, isCertificateUsable } from './fetched-certificate-rule.js';
@@ -33,6 +34,7 @@ export interface ClientCertificateWorld {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions: Conditions;
   readonly disk?: Disk;
 }
 
@@ -106,7 +108,10 @@ export class ClientCertificate {
       onError: (error) => {
         const cause = error instanceof Error ? error.message : String(error);
         if (this.admission.refusal !== undefined) this.admission.deny(`${WAITING}: ${cause}`);
-        log.warn(cause, 'the servers give this agent no certificate', { cause });
+        this.#world.conditions.raise('certificate-renewal-failing', { evidence: cause });
+        // A starting agent waits for its certificate, so its log gives the reason at once.
+        if (this.admission.refusal !== undefined)
+          log.warn(cause, 'the servers give this agent no certificate', { cause });
       },
     });
     this.#repeater = repeater;
@@ -122,17 +127,19 @@ export class ClientCertificate {
   }
 
   async #renewIfDue(agent: CertifiedAgent): Promise<void> {
-    const { clock, logger } = this.#world;
+    const { clock, logger, conditions } = this.#world;
     const { config } = agent;
     const { refusal } = this.admission;
     const current = await this.#store.read();
-    if (refusal === undefined && !isCertificateDue(current, config, clock.wallMs())) return;
+    if (refusal === undefined && !isCertificateDue(current, config, clock.wallMs())) {
+      conditions.clear('certificate-renewal-failing');
+      return;
+    }
     const cluster = this.#cluster;
     const servers = cluster?.router.servers(LAN_AREA_ID, config.datacenter) ?? [];
     if (cluster === undefined || servers.length === 0) {
-      // No server is known yet. Log nothing, because the join has already logged that it reached no
-      // member.
       if (refusal !== undefined) this.admission.deny(NOBODY_TO_ASK);
+      conditions.raise('certificate-renewal-failing', { evidence: 'no server is known to ask' });
       return;
     }
     const ageMs = clock.nowMs() - (this.#fetchedAtMs ?? Number.NEGATIVE_INFINITY);
@@ -150,6 +157,7 @@ export class ClientCertificate {
     this.#fetchedAtMs = clock.nowMs();
     await agent.reload(config);
     this.admission.grant();
+    conditions.clear('certificate-renewal-failing');
     logger.info('this agent has a new certificate');
   }
 }

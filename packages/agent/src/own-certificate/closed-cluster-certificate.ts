@@ -12,6 +12,7 @@ import type { SecurityFile } from '../config/security-file-fields.js';
 import { agentCertify } from '../features/mesh/authority/endpoints.js';
 import { issueOwnCertificate } from '../features/mesh/authority/server/agent-signer.js';
 import type { Requester } from '../request/requester.js';
+import type { Conditions } from '../telemetry/conditions.js';
 import { CertificateStore } from './certificate-store.js';
 
 const LOOK_INTERVAL_MS = 10_000;
@@ -21,6 +22,7 @@ export interface CertificateWorld {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions: Conditions;
   readonly disk?: Disk;
 }
 
@@ -47,8 +49,14 @@ export async function prepareCertificates(
   const current = await store.read();
   const nowMs = world.clock.wallMs();
   if (file.role === 'server') {
-    if (isDue(current, file, nowMs) || !isNamed(current, config))
-      await store.write(await issueOwnCertificate(file, config, nowMs));
+    if (!isDue(current, file, nowMs) && isNamed(current, config)) return;
+    const issued = await issueOwnCertificate(file, config, nowMs).catch((error: unknown) => {
+      // An expired authority must not keep a server from its data. The renewals report it.
+      const isOver = [file.certificate, ...file.roots].some((pem) => !isValid(pem, nowMs));
+      if (current === undefined || !isOver) throw error;
+      return current;
+    });
+    await store.write(issued);
   } else if (!isValid(current, nowMs)) await store.write(`${file.certificate}\n${file.key}`);
 }
 
@@ -60,22 +68,15 @@ export function renewCertificates(agent: CertifiedAgent, world: CertificateWorld
   // A configured address that is missing from the certificate triggers at most one renewal. The
   // servers may refuse to include that address, and the agent would otherwise renew forever.
   let isNameDue = !agent.config.isServer;
-  // Do not log the first failure of a client, since it sends its request before it has joined the
-  // cluster.
-  let isFailureExpected = !agent.config.isServer;
   const repeater = createRepeater({
     ...world,
     intervalMs: LOOK_INTERVAL_MS,
     async task() {
       await renewIfDue(agent, world, isNameDue);
       isNameDue = false;
+      world.conditions.clear('certificate-renewal-failing');
     },
-    onError(error) {
-      if (!isFailureExpected) {
-        world.logger.warn('the certificate of this agent is not renewed', { error });
-      }
-      isFailureExpected = false;
-    },
+    onError: (evidence) => world.conditions.raise('certificate-renewal-failing', { evidence }),
   });
   repeater.trigger();
   return () => repeater.stop();

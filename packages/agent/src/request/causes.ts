@@ -15,6 +15,9 @@ export type CauseName =
   | 'denied'
   | 'disk-full'
   | 'clock'
+  | 'issuer-expired'
+  | 'own-certificate-purpose'
+  | 'certificate-purpose'
   | 'own-certificate-expired'
   | 'certificate-expired'
   | 'certificate-early'
@@ -101,6 +104,18 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   clock: {
     text: 'has a clock that differs from the others',
     cure: 'Synchronise the clocks by NTP. Until then certificates and tokens may be refused.',
+  },
+  'issuer-expired': {
+    text: 'cannot be reached, because a certificate authority has expired',
+    cure: 'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. Update ca_file and cert_file, or the security files, and reload the agents.',
+  },
+  'own-certificate-purpose': {
+    text: 'refuses the certificate of this side, which lacks an extended key usage',
+    cure: 'Issue the certificate of this agent with both serverAuth and clientAuth, and reload this agent.',
+  },
+  'certificate-purpose': {
+    text: 'shows a certificate that lacks an extended key usage',
+    cure: 'Issue its certificate with both serverAuth and clientAuth, and reload the agent there.',
   },
   'own-certificate-expired': {
     text: 'refuses the certificate of this side, which has expired',

@@ -16,6 +16,11 @@ export interface ConditionKind {
   readonly namesDatacenters?: boolean;
 }
 
+const NEW_AUTHORITY =
+  'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. Update ca_file and cert_file, or the security files, and reload the agents. Remove an authority that is not in use.';
+const NEW_CERTIFICATE = 'Issue a new certificate (konsul tls cert create) and reload the agent.';
+const NEW_ROOT = 'Make a new root: run "konsul connect ca rotate" in the primary datacenter.';
+
 /**
  * All kinds of conditions by their names, on which programs can rely. Kinds that can lead to others
  * come first.
@@ -26,6 +31,22 @@ export const conditionKinds = {
     cure: 'Stop the agent of the later machine, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved gets in by itself.',
     afterMs: 10_000,
     lifetimeMs: 300_000,
+  },
+  'authority-expired': {
+    text: 'depends on a certificate authority that has expired',
+    cure: NEW_AUTHORITY as string,
+  },
+  'cert-file-expired': {
+    text: 'uses a certificate that has expired',
+    cure: NEW_CERTIFICATE as string,
+  },
+  'cert-file-usage': {
+    text: 'uses a certificate without clientAuth, so servers refuse its calls',
+    cure: 'Issue the certificate with the extended key usages serverAuth and clientAuth, and reload the agent.',
+  },
+  'service-root-expired': {
+    text: 'issues no certificates to services, because their root has expired',
+    cure: NEW_ROOT as string,
   },
   'join-failing': {
     text: 'cannot be joined',
@@ -43,6 +64,33 @@ export const conditionKinds = {
     text: 'is refused by the catalogue',
     cure: 'Register it again with a token that may write it, or give its token that right. The node and its own checks need an agent token with node:write.',
     afterMs: 5000,
+  },
+  'certificate-renewal-failing': {
+    text: 'cannot renew its certificate',
+    cure: 'Fix the problem that the evidence names. A client agent needs a server and a valid token, and every agent a valid authority and a writable data directory.',
+    afterMs: 20_000,
+  },
+  'service-authority-failing': {
+    text: 'cannot renew the authority for services',
+    cure: 'Let the leader reach the primary datacenter, with a valid acl.tokens.replication; it then renews the authority by itself.',
+    afterMs: 60_000,
+  },
+  'service-certificate-failing': {
+    text: 'gets no new certificate',
+    cure: 'Fix the problem that the evidence names. A renewal needs a server, a valid root and a token with service:write.',
+    afterMs: 45_000,
+  },
+  'authority-expiring': {
+    text: 'depends on a certificate authority that expires soon',
+    cure: NEW_AUTHORITY as string,
+  },
+  'cert-file-expiring': {
+    text: 'uses a certificate that expires soon',
+    cure: NEW_CERTIFICATE as string,
+  },
+  'service-root-expiring': {
+    text: 'issues the certificates of services below a root that expires soon',
+    cure: NEW_ROOT as string,
   },
   'backup-failing': {
     text: 'cannot make backups',

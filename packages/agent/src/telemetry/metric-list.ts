@@ -86,7 +86,7 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', 's', [
     [
       'agent.tls.cert.expiry',
-      'Remaining life of the certificates that this agent presents or trusts.',
+      'Remaining life of the certificates that this agent presents or trusts, or of an authority above them that ends sooner.',
       'file',
     ],
     [

@@ -7,6 +7,7 @@ import {
   caSignIntermediate,
 } from '../../src/features/mesh/authority/endpoints.js';
 import { Authority } from '../../src/features/mesh/authority/server/authority.js';
+import { silentConditions } from '../../src/telemetry/conditions.js';
 import { type HarnessOptions, HttpHarness } from './http-harness.js';
 
 export interface AuthorityHarnessOptions extends HarnessOptions {
@@ -39,6 +40,7 @@ export class AuthorityHarness extends HttpHarness {
       clock,
       rng: seededRng(2),
       logger: silentLogger,
+      conditions: silentConditions,
     });
     requester.served.set(caFound.name, () => this.authority.found());
     requester.served.set(caConfigure.name, (change: never) => this.authority.configure(change));

@@ -28,6 +28,7 @@ import {
   gatewayRefusal,
   helloRefused,
 } from './dial-error.js';
+import { nameExpiredAuthority } from './expired-authority.js';
 import { prepareSocket, stopReading, streamOf } from './sockets.js';
 import type { TlsCredentials } from './tls-options.js';
 import { isUnauthenticated } from './unauthenticated-peers.js';
@@ -201,6 +202,7 @@ class Dial {
     const routed = servername === undefined ? {} : { servername };
     const secured = connectTls({ ...named, ...options, ...routed, socket: this.#raw });
     secured.on('error', () => undefined);
+    nameExpiredAuthority(secured, () => this.#options.clock.wallMs());
     this.#watch(secured);
     secured.once('secureConnect', () => this.#attempt(() => this.#sayHello(secured)));
   }

@@ -44,7 +44,7 @@ export async function createClientFile(
   // servers, which then issue a certificate for each client.
   const { certificatePem: certificate, privateKeyPem: key } = await createAgentCertificate(
     { role: 'client', datacenter: 'joining', domain },
-    { certificatePem: server.certificate, privateKeyPem: server.key },
+    { certificatePem: server.certificate, privateKeyPem: server.key, rootPems: roots },
     life,
   );
   return { format, gossip_key, roots, bridges, join_token, role: 'client', certificate, key };

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { booleanFlags, type FlagValues, listFlags, valueFlags } from '@konsul/runtime/command-line';
 import type { AgentIdentity, AgentRole } from '../../../certificates/agent-certificates.js';
+import { readCertificate } from '../../../certificates/read-certificate.js';
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';
 import { type PemBlocks, readPem } from '../../../config/pem-text.js';
 import { AgentError } from '../../../errors.js';
@@ -59,6 +60,10 @@ export const tlsCertCreate: CliCommand = {
     const name = await freeName(host, `${datacenter}-${role}-${domain}`);
     if (role === 'server') say(WARNING);
     say(`==> Using ${ca} and ${key}`);
+    const { notAfterMs } = readCertificate(signer.certificatePem);
+    if (readCertificate(made.certificatePem).notAfterMs === notAfterMs) {
+      say(`==> The certificate ends with its authority, on ${new Date(notAfterMs).toISOString()}`);
+    }
     const files = [
       { path: `${name}.pem`, content: made.certificatePem, isSecret: false },
       { path: `${name}-key.pem`, content: made.privateKeyPem, isSecret: true },

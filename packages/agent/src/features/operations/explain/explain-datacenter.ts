@@ -15,6 +15,9 @@ const APART_MS_MIN = 3000;
  * This table translates such a cause to this server's point of view.
  */
 const BACKWARDS: Readonly<Record<string, CauseName | undefined>> = {
+  'issuer-expired': 'issuer-expired',
+  'certificate-purpose': 'own-certificate-purpose',
+  'own-certificate-purpose': 'certificate-purpose',
   'certificate-expired': 'own-certificate-expired',
   'certificate-foreign': 'certificate-refused',
   'certificate-name': 'certificate-refused',

@@ -1,4 +1,4 @@
-import { Cancellation, type Logger, type Rng, randomBetween } from '@konsul/runtime';
+import { Cancellation, type Rng, randomBetween } from '@konsul/runtime';
 import { issuedAtMs as startOf } from '../../../../certificates/certificate-life.js';
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { RequestError } from '../../../../request/request-error.js';
@@ -43,6 +43,7 @@ interface CacheEntry {
   leaf: Leaf | undefined;
   renewAtMs: number;
   pending: Promise<Leaf> | undefined;
+  renewalError?: unknown;
 }
 
 /** Ids of all trusted roots and of the root that signs; empty if no server answers. */
@@ -55,7 +56,6 @@ interface KnownIds {
 /** The parts of the agent that {@link Leaves} needs. */
 export interface LeavesWorld extends RootsContext {
   readonly rng: Rng;
-  readonly logger?: Logger;
   /** Notes every certificate that is given to a service. */
   readonly served?: ServedLeaves;
 }
@@ -88,7 +88,7 @@ export class Leaves {
       cached.renewAtMs = this.#considerRoots(cached, roots);
       const leaf = await this.#current(cached, service, options);
       const isNewEnough = minIndex === 0 || leaf.index !== minIndex;
-      this.#world.served?.note(leaf, clock.nowMs());
+      this.#world.served?.note({ renewalError: cached.renewalError, ...leaf }, clock.nowMs());
       if (isNewEnough || clock.nowMs() >= endAtMs || options.signal?.aborted === true) return leaf;
       const untilMs = Math.min(endAtMs, cached.renewAtMs);
       await this.#pause(untilMs, roots.index, options);
@@ -136,16 +136,17 @@ export class Leaves {
     try {
       const issued = await cached.pending;
       if (cached.leaf !== leaf) return cached.leaf ?? issued;
+      cached.renewalError = undefined;
       cached.renewAtMs = renewalAtMs(issued, rng);
       cached.leaf = { ...issued, index: Math.max(issued.index, (leaf?.index ?? 0) + 1) };
       return cached.leaf;
     } catch (error) {
+      cached.renewalError = error;
+      if (leaf) this.#world.served?.note({ renewalError: error, ...leaf }, clock.nowMs());
       const isRefused = error instanceof RequestError && error.code === 'DENIED';
       if (isRefused) cached.leaf = undefined;
       if (isRefused || leaf === undefined || clock.wallMs() >= leaf.notAfterMs) throw error;
-      cached.renewAtMs = clock.nowMs() + RETRY_MS;
-      const text = 'the certificate of a service is not renewed yet';
-      this.#world.logger?.warn(text, { service, error });
+      cached.renewAtMs = clock.nowMs() + Math.min(RETRY_MS, leaf.notAfterMs - clock.wallMs());
       return leaf;
     }
   }

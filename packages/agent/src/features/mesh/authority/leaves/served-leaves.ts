@@ -9,6 +9,8 @@ export interface ServedLeaf {
   readonly service: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** Why the last attempt to renew it failed; absent if it did not. */
+  readonly renewalError?: unknown;
 }
 
 /**
@@ -17,8 +19,8 @@ export interface ServedLeaf {
 export class ServedLeaves {
   readonly #asked = new Map<string, ServedLeaf & { readonly askedAtMs: number }>();
 
-  note({ service, notBeforeMs, notAfterMs }: ServedLeaf, askedAtMs: number): void {
-    this.#asked.set(service, { service, notBeforeMs, notAfterMs, askedAtMs });
+  note({ service, notBeforeMs, notAfterMs, renewalError }: ServedLeaf, askedAtMs: number): void {
+    this.#asked.set(service, { service, notBeforeMs, notAfterMs, renewalError, askedAtMs });
   }
 
   /** Returns the certificates in use, and forgets all others. */

@@ -37,7 +37,11 @@ export async function issueOwnCertificate(
 ): Promise<string> {
   const ips = reachedAddresses(config, nodeConfigHost);
   const identity = { role: 'server', nodeName: config.nodeName, ...placeOf(config), ips } as const;
-  const signer = { certificatePem: file.certificate, privateKeyPem: file.key };
+  const signer = {
+    certificatePem: file.certificate,
+    privateKeyPem: file.key,
+    rootPems: file.roots,
+  };
   const life = { nowMs, days: config.certificateTtlMs / DAY_MS };
   const made = await createAgentCertificate(identity, signer, life);
   return `${made.certificatePem}${chainOf(file)}${made.privateKeyPem}`;
@@ -99,7 +103,7 @@ export async function certifyClient(
       ips: ips.filter((ip) => !isOfAnother(ip)),
     },
     {
-      signer: { certificatePem: file.certificate, privateKeyPem: file.key },
+      signer: { certificatePem: file.certificate, privateKeyPem: file.key, rootPems: file.roots },
       life: { nowMs, days: config.certificateTtlMs / DAY_MS },
       publicKeyPem,
     },

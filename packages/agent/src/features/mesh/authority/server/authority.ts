@@ -8,6 +8,7 @@ import type { Requester } from '../../../../request/requester.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
+import type { Conditions } from '../../../../telemetry/conditions.js';
 import type { OwnWrite } from '../../../global/federation/requests/own-write.js';
 import { accepted, type GlobalLog } from '../../../global/federation/server/write-everywhere.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
@@ -47,6 +48,7 @@ export interface AuthorityOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly conditions: Conditions;
 }
 
 /**
@@ -67,7 +69,7 @@ export class Authority {
 
   constructor(options: AuthorityOptions) {
     this.#options = options;
-    const { clock, rng, logger } = options;
+    const { clock, rng, conditions } = options;
     this.signing = new SigningHandler({
       ...options,
       found: async (isHere) => {
@@ -79,11 +81,8 @@ export class Authority {
       intervalMs: LOOK_INTERVAL_MS,
       clock,
       rng,
-      task: () => this.#look(),
-      onError: (error) => {
-        if (options.isLeading())
-          logger.warn('failed to maintain the certificate authority', { error });
-      },
+      task: () => this.#look().then(() => conditions.clear('service-authority-failing')),
+      onError: (evidence) => conditions.raise('service-authority-failing', { evidence }),
     });
   }
 

@@ -5,6 +5,7 @@ import { lifeFrom } from '../../../../certificates/certificate-life.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { StateHolder } from '../../../../store/state-holder.js';
+import { silentConditions } from '../../../../telemetry/conditions.js';
 import type { TtlReport } from '../../../data/catalog/local-services.js';
 import { stateSchema } from '../../../state-machine.js';
 import { activateRoot } from '../commands.js';
@@ -51,6 +52,8 @@ describe('the check of the certificates', () => {
       clock,
       rng: seededRng(1),
       logger: silentLogger,
+      conditions: silentConditions,
+      onReloaded: () => undefined,
       metrics: {
         increment: () => undefined,
         sample: () => undefined,

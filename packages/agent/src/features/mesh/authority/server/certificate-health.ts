@@ -1,41 +1,24 @@
-import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import type { Clock, Logger, Metrics, Rng } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
-import { isSound, readPem } from '../../../../config/pem-text.js';
 import type { ServerRole } from '../../../../request/server-role.js';
-import { type State, treeOf } from '../../../../store/state.js';
+import type { Conditions } from '../../../../telemetry/conditions.js';
 import type { LocalServices, TtlReport } from '../../../data/catalog/local-services.js';
 import { isRunning } from '../../../data/catalog/local-services.js';
-import type { ServedLeaf, ServedLeaves } from '../leaves/served-leaves.js';
-import { signerTable } from '../table.js';
-import { activeRoot } from '../trusted-roots.js';
+import type { ServedLeaves } from '../leaves/served-leaves.js';
+import { raiseCertificateConditions } from './certificate-conditions.js';
+import {
+  authorityInUse,
+  filesInUse,
+  leavesInUse,
+  type UsedCertificate,
+} from './certificates-in-use.js';
 
 const CHECK_ID = 'konsul-certificates';
 const REPORT_INTERVAL_MS = 30_000;
 const TTL_MS = 600_000;
 /** A certificate with less than this fraction of its lifetime left is overdue for renewal. */
 const LIFE_LEFT_RATIO_MIN = 0.2;
-/** Lower for the certificates of services, whose regular renewal may come with a tenth left. */
-const LEAF_LIFE_LEFT_RATIO_MIN = 0.05;
-
-interface Life {
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-}
-
-/**
- * A certificate in use: the agent presents it, signs with it, gives it to a service, or verifies
- * others with it.
- */
-export interface UsedCertificate extends Life {
-  /** The configuration key that names the certificate's file, or a description. */
-  readonly name: string;
-  /** The check warns below this fraction of the lifetime. Default: a fifth. */
-  readonly leftRatioMin?: number;
-  readonly report: (metrics: Metrics, secondsLeft: number) => void;
-}
 
 /**
  * The status and output of the certificates' health check: `warning` if any certificate is overdue
@@ -43,7 +26,7 @@ export interface UsedCertificate extends Life {
  * the machine's services out of use.
  */
 export function certificateHealth(
-  certificates: readonly Omit<UsedCertificate, 'report'>[],
+  certificates: readonly UsedCertificate[],
   nowMs: number,
 ): TtlReport {
   const lines = certificates.map((certificate) => {
@@ -55,73 +38,6 @@ export function certificateHealth(
   });
   const status = lines.some(({ isLate }) => isLate) ? 'warning' : 'passing';
   return { status, output: lines.map(({ text }) => text).join('\n') };
-}
-
-/**
- * The certificates in the configured files that are watched for expiry: the first certificate in a
- * `cert_file`, and the one that expires first in a `ca_file`.
- */
-function filesInUse({ tls, listeners }: AgentConfig): readonly UsedCertificate[] {
-  const { internalRpc, https } = tls;
-  const files = [
-    ['tls.internal_rpc.cert_file', internalRpc.certFile],
-    ['tls.internal_rpc.ca_file', internalRpc.caFile],
-    ['tls.https.cert_file', listeners.https.length === 0 ? undefined : https.certFile],
-  ] as const;
-  return files.flatMap(([name, path]) => {
-    if (path === undefined) return [];
-    const { certificates } = readPem(readFileSync(path));
-    const [first, ...others] = certificates.filter(isSound).map(lifeOf);
-    if (first === undefined) return [];
-    const ended = name.endsWith('ca_file') ? others.reduce(sooner, first) : first;
-    const lifetimeSeconds = (ended.notAfterMs - ended.notBeforeMs) / 1000;
-    const report: UsedCertificate['report'] = (metrics, secondsLeft) => {
-      metrics.gauge('agent.tls.cert.expiry', secondsLeft, { file: name });
-      const lifetime = Number.isNaN(secondsLeft) ? Number.NaN : lifetimeSeconds;
-      metrics.gauge('agent.tls.cert.lifetime', lifetime, { file: name });
-    };
-    return [{ name, report, ...ended }];
-  });
-}
-
-function lifeOf(pem: string): Life {
-  const { validFrom, validTo } = new X509Certificate(pem);
-  return { notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
-}
-
-function sooner(one: Life, other: Life): Life {
-  return other.notAfterMs < one.notAfterMs ? other : one;
-}
-
-/**
- * The root certificate for services and the certificate that signs for them. In the datacenter that
- * made the root, the two are the same.
- */
-function authorityInUse(state: State): readonly UsedCertificate[] {
-  const signer = treeOf(state, signerTable).get('');
-  const root = activeRoot(state);
-  if (root === undefined) return [];
-  const { notBeforeMs, notAfterMs } = root;
-  const own = { name: 'root of services', notBeforeMs, notAfterMs };
-  const signing =
-    signer === undefined || signer.certificatePem === root.certificatePem
-      ? own
-      : { name: 'intermediate of services', ...lifeOf(signer.certificatePem) };
-  return [
-    { ...own, report: (metrics, left) => metrics.gauge('mesh.active-root-ca.expiry', left) },
-    { ...signing, report: (metrics, left) => metrics.gauge('mesh.active-signing-ca.expiry', left) },
-  ];
-}
-
-/** The certificates of local services. */
-function leavesInUse(leaves: readonly ServedLeaf[]): readonly UsedCertificate[] {
-  return leaves.map(({ service, ...life }) => ({
-    name: `certificate of service ${service}`,
-    leftRatioMin: LEAF_LIFE_LEFT_RATIO_MIN,
-    report: (metrics, secondsLeft) =>
-      metrics.gauge('leaf-certs.cert_expiry', secondsLeft, { service }),
-    ...life,
-  }));
 }
 
 export interface CertificateHealthOptions {
@@ -136,39 +52,41 @@ export interface CertificateHealthOptions {
   readonly rng: Rng;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly conditions: Conditions;
+  readonly onReloaded: (listener: () => void) => void;
 }
 
 /**
- * Keeps a health check and metrics up to date that show when the certificates in use expire.
+ * Keeps a health check, metrics and conditions up to date that show when the certificates in use expire.
  *
  * @returns a function that stops the reports.
  */
 export function reportCertificates(options: CertificateHealthOptions): () => void {
+  const { config, role, servedLeaves, clock, conditions } = options;
+  // A renewed file has no effect until a reload, so it is not read before one.
+  let files: readonly UsedCertificate[] | undefined;
   let reported: readonly UsedCertificate[] = [];
   const repeater = createRepeater({
     ...options,
     intervalMs: REPORT_INTERVAL_MS,
     async task() {
       // Clear the old metrics first: another server may lead by now, or a service may be gone.
-      for (const { report } of reported) report(options.metrics, Number.NaN);
-      reported = inUse(options);
+      for (const { report } of reported) report?.(options.metrics, Number.NaN);
+      files ??= filesInUse(config);
+      const leaves = servedLeaves.inUse(clock.nowMs());
+      const authority = role?.isReadyLeader === true ? authorityInUse(role.state) : [];
+      reported = [...files, ...authority, ...leavesInUse(leaves)];
+      raiseCertificateConditions(conditions, { certificates: reported, leaves }, clock.wallMs());
       await report(options, reported);
     },
     onError: (error) => options.logger.warn('failed to check the certificates in use', { error }),
   });
+  options.onReloaded(() => {
+    files = undefined;
+    repeater.trigger();
+  });
   repeater.trigger();
   return () => repeater.stop();
-}
-
-function inUse({
-  config,
-  role,
-  servedLeaves,
-  clock,
-}: CertificateHealthOptions): readonly UsedCertificate[] {
-  const leaves = leavesInUse(servedLeaves.inUse(clock.nowMs()));
-  const authority = role?.isReadyLeader === true ? authorityInUse(role.state) : [];
-  return [...filesInUse(config), ...authority, ...leaves];
 }
 
 async function report(
@@ -179,7 +97,7 @@ async function report(
   if (certificates.length === 0 && !isKnown) return;
   const nowMs = clock.wallMs();
   for (const { report, notAfterMs } of certificates) {
-    report(metrics, Math.round((notAfterMs - nowMs) / 1000));
+    report?.(metrics, Math.round((notAfterMs - nowMs) / 1000));
   }
   if (!isRunning(local.checks().get(CHECK_ID))) {
     const check = { id: CHECK_ID, name: 'Certificates', ttlMs: TTL_MS, status: 'passing' } as const;

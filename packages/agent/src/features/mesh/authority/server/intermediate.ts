@@ -10,6 +10,7 @@ import type { Requester } from '../../../../request/requester.js';
 import { caSignIntermediate } from '../endpoints.js';
 import type { SigningRequest } from '../messages.js';
 import type { AuthoritySettings, Root, SignerDefinition } from '../table.js';
+import { signingLife } from './signing-life.js';
 
 /**
  * Makes a new signing key and lets the primary datacenter issue its certificate. The key stays in
@@ -49,7 +50,7 @@ export async function signIntermediate(
     const reason = error instanceof Error ? error.message : String(error);
     throw new RequestError('INVALID', `the certificate request cannot be read: ${reason}`);
   });
-  const life = { nowMs, ttlMs: settings.intermediateTtlMs };
+  const life = signingLife(root, signer, { nowMs, ttlMs: settings.intermediateTtlMs });
   const identity = { trustDomain: root.trustDomain, datacenter };
   return await issueIntermediate(identity, { signer, life, publicKeyPem });
 }

@@ -41,8 +41,12 @@ export async function makeRoot(
   const { certificatePem, privateKeyPem } =
     own ?? (await createRoot(trustDomain, { nowMs, ttlMs: rootTtlMs }, kind));
   const facts = readCertificate(certificatePem);
-  const vouched = await vouchFor(certificatePem, former, lifeFrom(nowMs, intermediateTtlMs));
-  if (former.roots.length > 0 && vouched.length === 0 && !isForced) {
+  // An expired authority signs nothing, and has no valid certificates left to protect.
+  const isOver = hasExpired(former, nowMs);
+  const vouched = isOver
+    ? []
+    : await vouchFor(certificatePem, former, lifeFrom(nowMs, intermediateTtlMs));
+  if (former.roots.length > 0 && vouched.length === 0 && !isForced && !isOver) {
     throw new RequestError(
       'INVALID',
       'the former root cannot sign the new one, and services would lose their connections; set ForceWithoutCrossSigning to go on',
@@ -64,6 +68,12 @@ export async function makeRoot(
     },
     signer: { rootId: id, certificatePem, privateKeyPem, keyId },
   };
+}
+
+function hasExpired({ signer, roots }: FormerAuthority, nowMs: number): boolean {
+  const root = roots.find(({ id }) => id === signer?.rootId);
+  if (signer === undefined || root === undefined) return false;
+  return Math.min(root.notAfterMs, readCertificate(signer.certificatePem).notAfterMs) <= nowMs;
 }
 
 /**

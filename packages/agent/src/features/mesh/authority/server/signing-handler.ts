@@ -16,6 +16,7 @@ import { authoritySettings } from '../settings.js';
 import { type Root, rootKey, rootTable, signerTable } from '../table.js';
 import { rootPemsOf } from '../trusted-roots.js';
 import type { SigningPlace } from './sign-request.js';
+import { signingLife } from './signing-life.js';
 import { SigningTurns } from './signing-turns.js';
 
 export interface SigningHandlerOptions {
@@ -101,7 +102,10 @@ export class SigningHandler {
       signer,
       trustDomain: root.trustDomain,
       datacenter: config.datacenter,
-      life: { nowMs: clock.wallMs(), ttlMs: authoritySettings(state).leafTtlMs },
+      life: signingLife(root, signer, {
+        nowMs: clock.wallMs(),
+        ttlMs: authoritySettings(state).leafTtlMs,
+      }),
     };
     return { state, root, place, chain: [...between, ...root.intermediatePems] };
   }

@@ -1,5 +1,3 @@
-import { X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { FederationRouter, RouterServer } from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
@@ -28,6 +26,7 @@ import type {
   ServerFinding,
 } from '../findings.js';
 import { linkFailure } from './link-cause.js';
+import { withOwnCertificate } from './own-certificate-cause.js';
 
 const DIAL_TIMEOUT_MS = 2000;
 /**
@@ -42,27 +41,6 @@ const JOIN_TIMEOUT_MS = 3000;
 const LOOK_TIMEOUT_MS = 4500;
 /** The most servers and addresses of a datacenter that are tried. */
 const TRIED_COUNT_MAX = 9;
-
-/**
- * Finds the cause when a server closes the connection right after TLS has begun. A server does
- * this, without giving a reason, when it refuses our certificate.
- */
-async function certificateFailure(
-  { cause, detail }: LinkFailure,
-  { config, clock }: ProberParts['context'],
-): Promise<LinkFailure> {
-  const { certFile } = config.tls.internalRpc;
-  if (!/hello/.test(detail)) return { cause, detail };
-  if (certFile === undefined) return { cause: 'certificate-refused', detail };
-  try {
-    const { validTo } = new X509Certificate(await readFile(certFile));
-    const isExpired = Date.parse(validTo) < clock.wallMs();
-    const end = `${detail}; ${certFile} is valid until ${validTo}`;
-    return { cause: isExpired ? 'own-certificate-expired' : 'certificate-refused', detail: end };
-  } catch {
-    return { cause: 'certificate-refused', detail };
-  }
-}
 
 /**
  * A gossip pool and the addresses through which a datacenter can be joined. `pool` is undefined
@@ -192,13 +170,19 @@ export class Prober {
       stream.destroy();
       return undefined;
     } catch (error) {
-      const failure = linkFailure(error);
-      if (failure.cause === 'interrupted' && this.#parts.usesTls)
-        return await certificateFailure(failure, context);
+      const failure = this.#failureOf(error);
       const isSilent = failure.cause === 'no-answer' && server.endpoint.name === undefined;
       if (!isSilent || (await touch(server.endpoint, context, TOUCH_TIMEOUT_MS))) return failure;
       return { cause: 'overloaded', detail: `${failure.detail}, though the port is open` };
     }
+  }
+
+  #failureOf(error: unknown): LinkFailure {
+    const { config, clock } = this.#parts.context;
+    const failure = linkFailure(error);
+    return this.#parts.usesTls
+      ? withOwnCertificate(failure, config.tls.internalRpc, clock.wallMs())
+      : failure;
   }
 
   /** Known servers of a datacenter, each once, although several areas may lead to it. */
@@ -285,7 +269,7 @@ export class Prober {
         await answerWithin(JOIN_TIMEOUT_MS, clock, async () => finding?.join([address]));
         return [];
       } catch (error) {
-        const failure = linkFailure(error);
+        const failure = this.#failureOf(error);
         const mayBeGateway =
           joinTargets.includes(joinTarget) && isOfAddress(failure) && !isJoinQuery(address);
         const detail = mayBeGateway ? withGatewayHint(failure.detail, address) : failure.detail;

@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import type { KeyedCertificate } from '../../src/certificates/agent-certificates.js';
+import { dated, writeChain } from '../support/dated-certificates.js';
+import { start, stopAgentsAfterEach, type TestAgent, temporaryDirectory } from './agents.js';
+
+stopAgentsAfterEach();
+
+const NAME = 'server.dc1.consul';
+const root = await dated('root', 1000);
+const sound = [await dated(NAME, 365, { by: root }), root];
+
+async function below(days: number): Promise<KeyedCertificate[]> {
+  const middle = await dated('middle', days, { by: root });
+  return [await dated(NAME, 365, { by: middle }), middle, root];
+}
+
+async function serverWith(number: number, chain: readonly KeyedCertificate[]): Promise<TestAgent> {
+  const hcl = await writeChain(await temporaryDirectory(), chain);
+  return await start({ host: `127.0.97.${number}`, datacenter: `dc${number}`, hcl });
+}
+
+test('metric, check and condition follow the issuer in cert_file, until a reload brings a new one', async () => {
+  const folder = await temporaryDirectory();
+  const hcl = `${await writeChain(folder, await below(2))}
+    telemetry { prometheus_retention_time = "1h" }`;
+  const server = await start({ host: '127.0.97.1', hcl });
+  const check = async () =>
+    (await server.get<Record<string, object>>('/v1/agent/checks'))['konsul-certificates'];
+  const daysLeft = async (): Promise<number> => {
+    const { text } = await server.ask('/v1/agent/metrics?format=prometheus');
+    return Math.round(Number(/cert_expiry\w*\{.*cert_file.*\} (\S+)/.exec(text)?.[1]) / 86_400);
+  };
+  await expect.poll(check).toMatchObject({
+    Status: 'warning',
+    Output: expect.stringContaining('authority of tls.internal_rpc.cert_file expires soon'),
+  });
+  expect(await daysLeft()).toBe(2);
+  expect(server.log()).toMatch(/authority-expiring.*CN=middle/);
+
+  await writeChain(folder, await below(500));
+  await server.agent.reload(server.agent.config);
+  await expect.poll(check).toMatchObject({ Status: 'passing' });
+  expect(await daysLeft()).toBe(365);
+  expect(server.log()).toMatch(/condition has ended.*authority-expiring/);
+});
+
+const ended = await dated('ended', -1);
+const belowEnded = [await dated(NAME, 365, { by: ended }), ended];
+const only = async (usage: 'serverAuth' | 'clientAuth') => [
+  await dated(NAME, 365, { by: root, usages: [usage] }),
+  root,
+];
+
+test.each([
+  ['an expired root', 'issuer-expired', belowEnded, belowEnded],
+  ['an expired intermediate there', 'issuer-expired', sound, await below(-1)],
+  ['an expired intermediate here', 'issuer-expired', await below(-1), sound],
+  [
+    'an expired leaf there',
+    'certificate-expired',
+    sound,
+    [await dated(NAME, -1, { by: root }), root],
+  ],
+  ['a leaf without clientAuth here', 'own-certificate-purpose', await only('serverAuth'), sound],
+  ['a leaf without serverAuth there', 'certificate-purpose', sound, await only('clientAuth')],
+])('explain names %s as %s', async (_fault, cause, here, there) => {
+  const [near, far] = await Promise.all([serverWith(1, here), serverWith(2, there)]);
+  await expect
+    .poll(async () => (await near.put(`/v1/agent/join/${far.host}?wan=1`)).status)
+    .toBe(200);
+  await expect
+    .poll(async () => (await near.ask('/v1/internal/explain/dc2')).text)
+    .toContain(`"${cause}"`);
+});
