@@ -9,9 +9,11 @@ import { reportLeadership } from '../cluster/raft-metrics.js';
 import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
+import { dialsWithTls } from '../config/tls-material.js';
 import { withRecovery } from '../control/agent-recovery.js';
+import { awaitingSetup, awaitSetup } from '../control/await-access-setup.js';
 import { RemoteAuthorizer } from '../control/remote-authorizer.js';
-import { aclAuthorizer } from '../features/access/acl/authorizer.js';
+import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authorizer.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
 import { reachServer } from '../features/links/reach/server/reach-server.js';
@@ -21,9 +23,8 @@ import { reportCertificates } from '../features/mesh/authority/server/certificat
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { ConditionReporter } from '../features/operations/conditions/condition-reporter.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
-import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
-import { dialsWithTls } from '../config/tls-material.js';
 import { linkFailure } from '../features/operations/explain/server/link-cause.js';
+import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
@@ -56,7 +57,7 @@ export function createAgentAuthorizer(
   if (config.acl.isEnabled !== true) return openAuthorizer;
   const authorizer =
     member instanceof Server
-      ? serverAuthorizer(context, member)
+      ? awaitingSetup(serverAuthorizer(context, member))
       : remoteAuthorizer(context, requester);
   return withRecovery(authorizer, {
     nodeName: config.nodeName,
@@ -183,6 +184,12 @@ export function serverAuthorizer(
   const { acl, datacenter } = config;
   if (acl.isEnabled !== true) return openAuthorizer;
   const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
+  const blocker = (): string | undefined => server.use(federationServer).federation.blocker;
+  const isUnderWay = (): boolean =>
+    isAwaitingTokens(server.role.state, datacenter) &&
+    server.role.isLeaderKnown &&
+    blocker() === undefined;
+  const setup = { clock, holdTimeoutMs: config.performance.rpcHoldTimeoutMs, isUnderWay };
   const authorizer = aclAuthorizer({
     datacenter,
     isSetupSecret: (secret) =>
@@ -191,10 +198,11 @@ export function serverAuthorizer(
     isListingGuarded: acl.enableKeyListPolicy,
     state: () => server.role.state,
     wallMs: () => clock.wallMs(),
-    blocker: () => server.use(federationServer).federation.blocker,
+    blocker,
   });
   return {
     ...authorizer,
+    awaitSetup: (error) => awaitSetup(error, setup),
     permissionsOf(secretId) {
       const startedAtMs = clock.nowMs();
       const may = authorizer.permissionsOf(secretId);

@@ -5,6 +5,11 @@ import type { AclPermissions } from './access-rule.js';
 export interface Authorizer {
   /** Throws RequestError DENIED for a token that does not exist. */
   permissionsOf(token: string): AclPermissions;
+  /**
+   * Takes the error of a request. Resolves when the request may be repeated, if it came just before
+   * the datacenter's first tokens. Rejects with the error otherwise.
+   */
+  awaitSetup?(error: unknown): Promise<void>;
   /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
   /**

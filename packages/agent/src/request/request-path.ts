@@ -293,7 +293,7 @@ export class RequestPath implements Requester {
    */
   #answerHere(local: LocalService, call: Call): Promise<Answer> {
     const { minIndex, maxStaleMs } = call.options;
-    const answering = local.answer(call);
+    const answering = this.#answerWithTokens(local, call);
     if (minIndex === 0 || maxStaleMs === 0) return answering;
     return answering.then((answer) =>
       answer.metadata.lastContactMs > maxStaleMs ? this.#send(call.with({ minIndex: 0 })) : answer,
@@ -346,7 +346,15 @@ export class RequestPath implements Requester {
     leader: NetworkEndpoint | undefined,
   ): Promise<Answer> {
     const answer = leader && (await this.#forwarder.toLeaderOnce(call, leader));
-    return answer ?? (await local.answer(call));
+    return answer ?? (await this.#answerWithTokens(local, call));
+  }
+
+  /** Waits for the datacenter's first tokens. Calls for the leader are repeated by the forwarder. */
+  #answerWithTokens(local: LocalService, call: Call): Promise<Answer> {
+    return local.answer(call).catch(async (error: unknown) => {
+      await (this.#options.authorizer?.awaitSetup?.(error) ?? Promise.reject(error));
+      return await local.answer(call);
+    });
   }
 }
 
