@@ -19,6 +19,7 @@ import {
   outsiderOf,
   type Region,
   refusalBy,
+  regionText,
 } from './region.js';
 import { subjectsOf } from './subjects.js';
 import { enforcedRegions, pinTable } from './table.js';
@@ -79,7 +80,9 @@ class Border implements Residency {
       // Global data is in every datacenter, so regions take no right on it.
       globally: () => globalPermissions(may),
       withheld: {
-        id: JSON.stringify(left),
+        get id(): string {
+          return `[${left.map(regionText).join()}]`;
+        },
         refusalOf(demand: AclDemand): string | undefined {
           const region = regionOf(demand);
           return region && refusal(subjectText(demand), region);

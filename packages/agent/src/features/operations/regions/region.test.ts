@@ -47,3 +47,25 @@ test.each([
 ])('%j loosens the region: %s', (more, isLooser) => {
   expect(loosens(regionOf(entry(more)), regionOf(entry({})))).toBe(isLooser);
 });
+
+test('a comparison of two large regions reads each item a few times', () => {
+  const items = Array.from({ length: 1000 }, (_, at) => `c${at}-`);
+  let readCount = 0;
+  const counted = (list: readonly string[]): readonly string[] =>
+    new Proxy(list, {
+      get(target, key) {
+        readCount += 1;
+        return Reflect.get(target, key);
+      },
+    });
+  const large = () => ({
+    name: 'eu',
+    datacenters: counted(items),
+    keyPrefixes: counted(items),
+    services: counted(items.map((one) => `${one}*`)),
+  });
+  const region = large();
+  expect(loosens(region, large())).toBe(false);
+  expect(items.every((key) => hasKey(region, key) && isInside(region, key))).toBe(true);
+  expect(readCount).toBeLessThan(30 * items.length);
+});

@@ -2,6 +2,7 @@ import { REGION_REFUSAL } from '../../../request/access-rule.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import type { EntryDefinition } from '../../mesh/config-entries/table.js';
+import { PatternSet, PrefixSet } from './name-sets.js';
 
 /** Datacenters, and the data that stays among them. All names are in lower case. */
 export interface Region {
@@ -14,10 +15,27 @@ export interface Region {
 }
 
 const LISTS = ['Datacenters', 'KeyPrefixes', 'Services'] as const;
-const PATTERN = /^[^\s*,]*\*?[^\s*,]*$/;
+const PATTERN = /^[^\s*,]*(?:\*[^\s*,]*)?$/;
+
+/** Computes a result once for each object. Entries and regions never change. */
+function cached<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+  const known = new WeakMap<Key, Value>();
+  return (key) => {
+    if (!known.has(key)) known.set(key, compute(key));
+    return known.get(key) as Value;
+  };
+}
+
+const patternsOf = cached((patterns: readonly string[]) => new PatternSet(patterns));
+const prefixesOf = cached((prefixes: readonly string[]) => new PrefixSet(prefixes));
+const bytePrefixesOf = cached(
+  (prefixes: readonly string[]) => new PrefixSet(prefixes.map(toByteString)),
+);
 
 /** Reads a config entry. It accepts any content, since a copy of global data is never refused. */
-export function regionOf({ name, content }: EntryDefinition): Region {
+export const regionOf: (entry: EntryDefinition) => Region = cached(readRegion);
+
+function readRegion({ name, content }: EntryDefinition): Region {
   const list = (field: (typeof LISTS)[number], clean: (text: string) => string): string[] => [
     ...new Set(
       [content[field]].flat().flatMap((one) => (typeof one === 'string' ? clean(one) : [])),
@@ -56,16 +74,9 @@ export function regionProblem(entry: EntryDefinition): string | undefined {
   );
 }
 
-function matches(pattern: string, name: string): boolean {
-  const star = pattern.indexOf('*');
-  if (star < 0) return pattern === name;
-  const [start, end] = [pattern.slice(0, star), pattern.slice(star + 1)];
-  return name.length >= start.length + end.length && name.startsWith(start) && name.endsWith(end);
-}
-
 /** Whether a datacenter belongs to a region. */
 export function isInside({ datacenters }: Region, datacenter: string): boolean {
-  return datacenters.some((pattern) => matches(pattern, datacenter.toLowerCase()));
+  return patternsOf(datacenters).matches(datacenter.toLowerCase());
 }
 
 /** The first datacenter of a route that is outside of a region. */
@@ -75,26 +86,24 @@ export function outsiderOf(region: Region, route: readonly string[]): string | u
 
 /** Whether a region names a service. The catalogue ignores the letter case of names. */
 export function hasService({ services }: Region, service: string): boolean {
-  return services.some((pattern) => matches(pattern, service.toLowerCase()));
+  return patternsOf(services).matches(service.toLowerCase());
 }
 
 /** Whether a key, or all keys below it, belong to a region. Global keys belong to none. */
 export function hasKey({ keyPrefixes }: Region, key: string): boolean {
   if (key.startsWith(GLOBAL_PREFIX)) return false;
-  return keyPrefixes.some((prefix) => key.startsWith(toByteString(prefix)));
+  return bytePrefixesOf(keyPrefixes).covers(key);
 }
 
 /** Whether some of the keys below a prefix belong to a region. */
 export function hasKeyBelow(region: Region, tree: string): boolean {
-  return (
-    hasKey(region, tree) || region.keyPrefixes.some((one) => toByteString(one).startsWith(tree))
-  );
+  return hasKey(region, tree) || bytePrefixesOf(region.keyPrefixes).continues(tree);
 }
 
 /** Whether `one` has all the keys and services of `other`. */
 export function hasDataOf(one: Region, other: Region): boolean {
   return (
-    other.keyPrefixes.every((prefix) => one.keyPrefixes.some((own) => prefix.startsWith(own))) &&
+    other.keyPrefixes.every((prefix) => prefixesOf(one.keyPrefixes).covers(prefix)) &&
     // The star of the other's pattern is an ordinary letter here, which only a star matches.
     other.services.every((pattern) => hasService(one, pattern))
   );
@@ -106,12 +115,15 @@ export function hasDataOf(one: Region, other: Region): boolean {
  */
 export function loosens(wanted: Region | undefined, present: Region): boolean {
   if (wanted === undefined || !hasDataOf(wanted, present)) return true;
-  const { datacenters } = wanted;
+  const datacenters = new Set(wanted.datacenters);
   return (
-    datacenters.length !== present.datacenters.length ||
-    !present.datacenters.every((one) => datacenters.includes(one))
+    wanted.datacenters.length !== present.datacenters.length ||
+    !present.datacenters.every((one) => datacenters.has(one))
   );
 }
+
+/** A text that differs for different regions. */
+export const regionText: (region: Region) => string = cached((region) => JSON.stringify(region));
 
 /** Names a key in a message. */
 export function keyText(key: string): string {
