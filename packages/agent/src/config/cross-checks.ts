@@ -2,6 +2,7 @@ import ipaddr from 'ipaddr.js';
 import type { Findings } from './findings.js';
 import { readHostPattern } from './host-pattern.js';
 import { otlpTracesUrl, receiverEndpoint } from './receiver-endpoint.js';
+import { tagProblem } from './server-settings.js';
 import type { AgentSettings } from './settings.js';
 
 /** Largest number of segments that one server can connect. */
@@ -29,6 +30,7 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkBackup(settings, findings);
   checkFailover(settings, findings);
   checkLimits(settings, findings);
+  checkAutopilot(settings, findings);
   checkDefinitions(settings, findings);
 }
 
@@ -217,6 +219,19 @@ function checkBackup(settings: AgentSettings, findings: Findings): void {
     findings.warning('backup', 'backup', 'has no effect here, because clients hold no state');
   } else if (!backup.directory && !dataDirectory) {
     findings.problem('backup', 'backup.directory', 'must be given where there is no data_dir');
+  }
+}
+
+/** Only warns, so that an agent with such a file still starts. */
+function checkAutopilot({ autopilot }: AgentSettings, findings: Findings): void {
+  const tags = {
+    redundancy_zone_tag: autopilot.redundancyZoneTag,
+    upgrade_version_tag: autopilot.upgradeVersionTag,
+  };
+  for (const [key, tag] of Object.entries(tags)) {
+    const problem = tagProblem(tag);
+    if (problem)
+      findings.warning('autopilot', `autopilot.${key}`, `has no effect, because it ${problem}`);
   }
 }
 

@@ -26,8 +26,8 @@ export const autopilotFields = {
   cleanupDeadServers: ['flag', 'Remove failed servers from the Raft group.', { default: true }],
   lastContactThresholdMs: [
     'duration',
-    'A server without contact to the leader for longer counts as unhealthy.',
-    { default: '200ms', min: '1ms' },
+    'A server without contact to the leader for longer counts as unhealthy. Two heartbeats of Raft are always allowed.',
+    { default: '200ms' },
   ],
   trailingLogCountMax: [
     'count',
@@ -58,6 +58,18 @@ export const autopilotFields = {
 } as const;
 
 export type AutopilotSettings = SettingsOf<typeof autopilotFields>;
+
+/** Applies the bound of `min_quorum` to settings that come from the API or from an import. */
+export function minQuorumProblem(minQuorum: number): string | undefined {
+  const { max } = autopilotFields.minQuorum[2];
+  return minQuorum > max ? `MinQuorum must be from 0 to ${max}, got ${minQuorum}` : undefined;
+}
+
+/** Checks a tag of autopilot. A key that no node can have would silently match nothing. */
+export function tagProblem(key: string): string | undefined {
+  if (/^[\w-]{0,128}$/.test(key)) return undefined;
+  return 'must be a key of node_meta: at most 128 letters, digits, "_" and "-"';
+}
 
 /** `backup`: copies of the replicated state that a server makes regularly. */
 export const backupFields = {

@@ -94,10 +94,15 @@ export class ApiRequest {
 
   /** A variable part of the path, by its name in the route. */
   parameter(name: string): string {
-    const value = fromByteString(percentDecode(this.#parts.parameters[name] ?? '') ?? '');
+    const value = this.uncheckedParameter(name);
     // NUL separates the names in a table's key, so one name could pass for two.
     if (!value.includes('\0')) return value;
     throw new HttpError(400, 'Invalid URL path: a name cannot contain U+0000');
+  }
+
+  /** Like {@link parameter}, but it may contain NUL. That is safe only as the last part of a whole key. */
+  uncheckedParameter(name: string): string {
+    return fromByteString(percentDecode(this.#parts.parameters[name] ?? '') ?? '');
   }
 
   /** The first value of a query parameter; empty if there is none. */

@@ -14,7 +14,7 @@ const KEY_BYTES_MAX = 16_384;
 export async function refuseLongKey(
   key: ByteString,
   requester: Requester,
-  request: ApiRequest,
+  request: Pick<ApiRequest, 'options'>,
 ): Promise<void> {
   if (key.length <= KEY_BYTES_MAX) return;
   const { value } = await requester.read(kvGet, { key }, request.options);

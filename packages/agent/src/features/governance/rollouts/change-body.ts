@@ -14,6 +14,7 @@ import {
   roleUpdate,
 } from '../../access/acl/write-endpoints.js';
 import { kvApply } from '../../data/kv/endpoints.js';
+import { refuseLongKey } from '../../data/kv/key-length.js';
 import { configApply, configDelete } from '../../mesh/config-entries/endpoints.js';
 import { checkedIntention } from '../../mesh/intentions/body.js';
 import { settingOf } from '../../mesh/intentions/commands.js';
@@ -57,7 +58,7 @@ export async function writeOf(change: ChangeBody, context: ChangeContext): Promi
   if ([key, entry, intention, policy, role].filter((one) => one !== undefined).length > 1) {
     throw invalid('a change has only one of Key, ConfigEntry, Intention, Policy and Role');
   }
-  if (key !== undefined) return keyWrite(key, change, context);
+  if (key !== undefined) return await keyWrite(key, change, context);
   if (change.Value !== undefined || change.Index !== undefined || change.Flags || change.Recurse) {
     throw invalid('Value, Flags, Index and Recurse need a Key');
   }
@@ -81,7 +82,11 @@ export async function writeOf(change: ChangeBody, context: ChangeContext): Promi
   throw invalid('a change needs one of Key, ConfigEntry, Intention, Policy and Role');
 }
 
-function keyWrite(name: string, change: ChangeBody, context: ChangeContext): RequestedWrite {
+async function keyWrite(
+  name: string,
+  change: ChangeBody,
+  context: ChangeContext,
+): Promise<RequestedWrite> {
   const { Value: value = new Uint8Array(0), Flags: flags, Index: expectedIndex } = change;
   const key = toByteString(name.replace(/^\/+/, ''));
   if (change.Recurse && (!change.Delete || expectedIndex !== undefined)) {
@@ -95,6 +100,7 @@ function keyWrite(name: string, change: ChangeBody, context: ChangeContext): Req
       ? requestedWrite(kvApply, { type: 'kv-delete', key })
       : requestedWrite(kvApply, { type: 'kv-delete-cas', key, expectedIndex });
   }
+  await refuseLongKey(key, context.requester, context);
   if (value.length > context.valueBytesMax) {
     const size = `${value.length} bytes, more than ${context.valueBytesMax}`;
     throw new HttpError(

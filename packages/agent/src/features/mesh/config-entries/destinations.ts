@@ -9,6 +9,8 @@ export interface NamedDestination extends Destination {
   readonly field: string;
   /** The service that is meant: the entry's own if the field names none. */
   readonly service: string;
+  /** For a failover target: the subset whose failover it is, or `*`. */
+  readonly failoverOf: string | undefined;
 }
 
 /** The destinations of a resolver, splitter or router. The entry need not be valid. */
@@ -20,21 +22,25 @@ export function destinationsOf({
   if (!ROUTING_KINDS.includes(kind)) return [];
   const { Redirect, Failover, Splits, Routes } = content;
   const failovers = Object.entries(objectOf(Failover)).flatMap(([key, failover]) => [
-    [`Failover.${key}`, failover] as const,
-    ...itemsOf(`Failover.${key}.Targets`, objectOf(failover)['Targets']),
+    [`Failover.${key}`, failover, key] as const,
+    ...itemsOf(`Failover.${key}.Targets`, objectOf(failover)['Targets']).map(
+      ([field, target]) => [field, target, key] as const,
+    ),
   ]);
   const routes = itemsOf('Routes', Routes).map(
     ([field, route]) => [`${field}.Destination`, objectOf(route)['Destination']] as const,
   );
-  const all = [
+  const all: (readonly [field: string, value: unknown, failoverOf?: string])[] = [
     ['Redirect', Redirect] as const,
     ...failovers,
     ...itemsOf('Splits', Splits),
     ...routes,
   ];
-  return all.flatMap(([field, value]) => {
+  return all.flatMap(([field, value, failoverOf]) => {
     const destination: Destination = objectOf(value);
-    return value ? { ...destination, field, service: String(destination.Service || name) } : [];
+    return value
+      ? { ...destination, field, failoverOf, service: String(destination.Service || name) }
+      : [];
   });
 }
 

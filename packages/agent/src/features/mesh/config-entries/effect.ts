@@ -28,11 +28,38 @@ const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
  */
 const DEFAULTS = ['proxy-defaults', 'service-defaults'];
 
+/** Parts of a region's lists that are valid, but most likely a slip that leaves data unprotected. */
+const REGION_SLIPS: readonly (readonly [field: string, slip: RegExp, effect: string])[] = [
+  [
+    'KeyPrefixes',
+    /^\/?\s|\s$/,
+    'begins or ends with white space, and protects only keys that have it',
+  ],
+  [
+    'KeyPrefixes',
+    /[\p{Cc}\p{Cf}]/u,
+    'has an invisible character, and protects only keys that have it',
+  ],
+  [
+    'KeyPrefixes',
+    /\*|\/,|\/\//,
+    'has "*", "/," or "//", and protects only keys that have the same characters',
+  ],
+  [
+    'Services',
+    /(?!\s)[\p{Cc}\p{Cf}]/u,
+    'has an invisible character, and protects only services that have it',
+  ],
+  ['Datacenters', /[^\s\w*-]|[\w-]{64}/, 'cannot match the name of a datacenter'],
+];
+
 /**
  * Returns a notice that tells the writer of an entry which of its parts have no effect, or
  * undefined if all parts have an effect.
+ *
+ * @param further - a notice that depends on other entries.
  */
-export function noEffectNotice(entry: EntryDefinition): string | undefined {
+export function noEffectNotice(entry: EntryDefinition, further?: string): string | undefined {
   const { kind, content } = entry;
   const used = fieldsIn(content);
   if (DEFAULTS.includes(kind) && used.includes('MeshGateway')) {
@@ -45,8 +72,17 @@ export function noEffectNotice(entry: EntryDefinition): string | undefined {
     ...(idle.length === 0 ? [] : [`nothing here acts on ${idle.join(', ')}`]),
     ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
     ...(destinationsOf(entry).some(isForeign) ? [FOREIGN_DESTINATIONS] : []),
+    ...(kind === 'region' ? regionSlips(content) : []),
+    ...(further === undefined ? [] : [further]),
   ];
   return notices.length === 0 ? undefined : `in effect, but ${notices.join(', and ')}`;
+}
+
+function regionSlips(content: JsonObject): readonly string[] {
+  return REGION_SLIPS.flatMap(([field, slip, effect]) => {
+    const at = [content[field] ?? []].flat().findIndex((one) => slip.test(String(one)));
+    return at < 0 ? [] : `${field}[${at}] ${effect}`;
+  });
 }
 
 function hasForeignSource({ Sources: sources }: JsonObject): boolean {

@@ -76,6 +76,7 @@ export function shapeProblem(
   if (found === undefined) return kindProblem(kind);
   const { onlyName, fields } = found;
   if (name === '') return commandFailure('ENTRY_INVALID', 'Name is required');
+  if (name.includes('\0')) return commandFailure('ENTRY_INVALID', 'Name cannot contain U+0000');
   if (onlyName !== undefined && name !== onlyName) {
     return commandFailure(
       'ENTRY_INVALID',

@@ -11,6 +11,7 @@ import { noEffectNotice } from './effect.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
 import { entryBody } from './entry-body.js';
 import { kindNamed } from './kinds.js';
+import { missingSubsetNotice } from './missing-subsets.js';
 import { REGION_KIND, regionWrite } from './region-entry.js';
 import { configEntrySchema, entryView } from './view.js';
 
@@ -28,7 +29,8 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
           const isDone = await (entry.kind === REGION_KIND
             ? requester.serve(regionWrite, { ...change, isDeleted: false }, request.options)
             : requester.write(configApply, change, request.options));
-          const notice = noEffectNotice(entry);
+          const missing = await missingSubsetNotice(entry, requester, request.options);
+          const notice = noEffectNotice(entry, missing);
           return json(isDone, notice === undefined ? {} : { 'X-Konsul-No-Effect': notice });
         },
       },
@@ -47,7 +49,8 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
         GET: (request) => readEntry(context, request),
         DELETE: async (request) => {
           const condition = conditionOf(request);
-          const named = { kind: kindOf(request), name: request.parameter('name') };
+          // Earlier releases stored names with NUL.
+          const named = { kind: kindOf(request), name: request.uncheckedParameter('name') };
           const change = { entry: { ...named, content: {} }, ...condition, isDeleted: true };
           const isDone = await (named.kind === REGION_KIND
             ? requester.serve(regionWrite, change, request.options)

@@ -42,11 +42,13 @@ export function entriesIn(state: State): KnownEntries {
  */
 export function routingProblem(entry: EntryDefinition, known: KnownEntries): string | undefined {
   const { kind, name, content } = entry;
-  const problem = scopeProblem(content, known.get(kind, name)?.content ?? {});
+  const present = known.get(kind, name);
+  const problem =
+    scopeProblem(content, present?.content ?? {}) ?? (present ? undefined : wildcardProblem(entry));
   if (problem !== undefined || (kind !== RESOLVER && kind !== SPLITTER)) return problem;
   const get: KnownEntries['get'] = (otherKind, other) =>
     otherKind === kind && isSameName(other, name) ? entry : known.get(otherKind, other);
-  const missing = ownDestinationsOf(entry).find((one) =>
+  const missing = usedDestinationsOf(entry, known).find((one) =>
     lacksSubset(get(RESOLVER, one.service), one),
   );
   if (missing !== undefined) {
@@ -75,6 +77,12 @@ function scopeProblem(content: JsonObject, present: JsonObject): string | undefi
     (one) => !isLocal(content[one]) && content[one] !== present[one],
   );
   return field && `${field} other than "default" is a Consul Enterprise feature`;
+}
+
+/** Intentions match a destination by its whole name, so those for `db-*` would deny nothing. */
+function wildcardProblem({ kind, name }: EntryDefinition): string | undefined {
+  if (kind !== 'service-intentions' || name === '*' || !name.includes('*')) return undefined;
+  return "Name: wildcard character '*' cannot be used with partial values";
 }
 
 function weightsProblem({ Splits: splits }: JsonObject): string | undefined {
@@ -132,7 +140,7 @@ function usedSubsetProblem(
   if (lost.length === 0) return undefined;
   for (const user of known.subsetUsersOf(name)) {
     if (user.kind === RESOLVER && isSameName(user.name, name)) continue;
-    const use = ownDestinationsOf(user).find(
+    const use = usedDestinationsOf(user, known).find(
       ({ service, ServiceSubset = '' }) =>
         isSameName(service, name) && lost.includes(ServiceSubset),
     );
@@ -142,7 +150,7 @@ function usedSubsetProblem(
   return undefined;
 }
 
-function lacksSubset(
+export function lacksSubset(
   resolver: EntryDefinition | undefined,
   { ServiceSubset }: NamedDestination,
 ): boolean {
@@ -153,8 +161,33 @@ function subsetsOf(resolver: EntryDefinition | undefined): readonly string[] {
   return Object.keys((resolver?.content as ResolverEntry | undefined)?.Subsets ?? {});
 }
 
+/**
+ * Leaves out the failover of subsets to which no entry sends callers. Consul validates only the ways
+ * that callers can take, so such a failover may name a subset that does not exist.
+ */
+function usedDestinationsOf(
+  entry: EntryDefinition,
+  known: KnownEntries,
+): readonly NamedDestination[] {
+  const all = ownDestinationsOf(entry);
+  if (!all.some(({ failoverOf, ServiceSubset }) => failoverOf !== undefined && ServiceSubset))
+    return all;
+  const { DefaultSubset, Failover = {} } = entry.content as ResolverEntry;
+  const called = known
+    .subsetUsersOf(entry.name)
+    .flatMap(ownDestinationsOf)
+    .filter((one) => one.failoverOf === undefined && isSameName(one.service, entry.name))
+    .flatMap(({ ServiceSubset }) => ServiceSubset || []);
+  const used = new Set(
+    [DefaultSubset ?? '', ...called].map((subset) =>
+      Object.hasOwn(Failover, subset) ? subset : '*',
+    ),
+  );
+  return all.filter(({ failoverOf }) => failoverOf === undefined || used.has(failoverOf));
+}
+
 /** The destinations within this cluster. */
-function ownDestinationsOf(entry: EntryDefinition): readonly NamedDestination[] {
+export function ownDestinationsOf(entry: EntryDefinition): readonly NamedDestination[] {
   return destinationsOf(entry).filter((one) => !isForeign(one));
 }
 

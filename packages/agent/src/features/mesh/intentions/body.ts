@@ -85,6 +85,7 @@ export async function readDefinition(
 export function checkedIntention(definition: IntentionDefinition): IntentionDefinition {
   const { source, destination, action, permissions } = definition;
   for (const name of [source, destination]) {
+    if (name.includes('\0')) throw new HttpError(400, 'a name cannot contain U+0000');
     if (name !== '*' && name.includes('*')) {
       throw new HttpError(
         400,

@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { defaultSettings } from '../../../config/defaults.js';
+import { minQuorumProblem, tagProblem } from '../../../config/server-settings.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { errorHeader, HttpError } from '../../../kit/http/http-error.js';
@@ -32,13 +33,13 @@ function notNegative(reader: JsonReader<number>): JsonReader<number | undefined>
   });
 }
 
-/** Reads the key of a node's metadata. A key that no node can have would silently match nothing. */
+/** Reads the key of a node's metadata. */
 const metaKey: JsonReader<string> = {
   zero: '',
   read(value, field) {
     const key = text.read(value, field);
-    if (/^[\w-]{0,128}$/.test(key)) return key;
-    const rule = 'must be a key of node_meta: at most 128 letters, digits, "_" and "-"';
+    const rule = tagProblem(key);
+    if (rule === undefined) return key;
     throw new HttpError(400, `Invalid ${field} ${JSON.stringify(key.slice(0, 200))}: ${rule}`);
   },
 };
@@ -111,6 +112,8 @@ async function changeSettings(
   const isConditional = request.query.has('cas');
   const expected = isConditional ? indexParameter(request, 'cas', 'Error parsing cas value') : 0;
   const body = await request.json(settingsBody);
+  const problem = minQuorumProblem(body.MinQuorum ?? 0);
+  if (problem !== undefined) throw new HttpError(400, problem);
   const defaults = defaultSettings.autopilot;
   const isDone = await requester.write(
     autopilotApply,

@@ -1,5 +1,6 @@
 import { defaultSettings } from '../../../../config/defaults.js';
 import { jsonNamesOf } from '../../../../config/plain-fields.js';
+import { minQuorumProblem } from '../../../../config/server-settings.js';
 import { type ByteString, byteStringOf } from '../../../../store/byte-string.js';
 import { kvTable, tombstoneTable } from '../../../data/kv/table.js';
 import { queryOfJson } from '../../../data/queries/body.js';
@@ -115,5 +116,9 @@ export function convertAutopilot(into: Conversion, record: Packed): void {
     ...indexes,
   };
   const counts = { 'settings of autopilot': 1 };
-  into.add({ kind: 'settings of', name: 'autopilot' }, [autopilotTable, settings], { counts });
+  const subject = { kind: 'settings of', name: 'autopilot' };
+  into.attempt(subject, record, () => {
+    demandValid(minQuorumProblem(settings.minQuorum));
+    into.add(subject, [autopilotTable, settings], { counts });
+  });
 }
