@@ -98,6 +98,7 @@ class RunningAgent implements AgentRun {
   readonly #context: AgentContext;
   readonly #options: AgentInsides;
   readonly #reloadListeners: (() => void)[] = [];
+  readonly #onReloaded = (listener: () => void): void => void this.#reloadListeners.push(listener);
   readonly #cancellations: (() => void)[] = [];
   /** Functions that end the drain time after a leave early. */
   readonly #drainEnds: (() => void)[] = [];
@@ -173,10 +174,9 @@ class RunningAgent implements AgentRun {
     await member.start(requests);
     this.#parts = { ...this.#parts, local };
     await local.start();
-    const onReloaded = (listener: () => void): void => void this.#reloadListeners.push(listener);
-    const health = { member, requester, local, servedLeaves, dataDirectory, onReloaded };
+    const health = { member, requester, local, servedLeaves, dataDirectory };
     this.#cancellations.push(
-      ...reportOwnHealth(this.#context, health),
+      ...reportOwnHealth(this.#context, { ...health, onReloaded: this.#onReloaded }),
       sendCoordinates(this.#context, { member, requester, local }),
       compareClocks(this.#context, transport),
     );
