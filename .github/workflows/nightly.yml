@@ -25,6 +25,7 @@ jobs:
       - run: npm run sim:federation -- --seeds 300
       - run: npm run sim:federation -- --seeds 30 --shape large
       - run: npm run sim:federation -- --seeds 300 --shape elections
+      - run: npm run sim:federation -- --seeds 200 --shape discovery
       - run: npm run sim:federation -- --mistakes
       - run: npm run fuzz
       - run: npm run raft-kv:faults

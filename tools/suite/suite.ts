@@ -28,6 +28,7 @@ export const PROCESS_TESTS = [
 export const FEDERATION_TESTS = [
   'packages/agent/test/{promotion,regions,rollouts,sim}/*.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
+  'packages/agent/test/campaign/discovery/scripts.test.ts',
   'packages/agent/test/federation/{closed-areas,explain-hubs,global-rights,global-writes}.test.ts',
   'packages/agent/test/federation/{hubs,shared-access,write-paths,writes-in-rollouts}.test.ts',
 ];

@@ -14,6 +14,7 @@ const USAGE = `${COMMAND} [options]
   --seeds 20 --from 1   how many seeds, and the first
   --shape small|large   three datacenters of one server, or of three servers and a client agent
   --shape elections     three to five datacenters that elect their primary
+  --shape discovery     two datacenters whose services fail; lookups are compared with the truth
   --workloads a,b       choose among these workloads only
   --script FILE         run a script instead of seeds
   --seconds N           begin no further seed after this time
@@ -70,9 +71,10 @@ const [seedCount, firstSeed, jobCount, seconds] = ['seeds', 'from', 'jobs', 'sec
       : refuse(`--${name} must be a whole number above 0, not ${values[name]}`),
 );
 const { shape } = values;
-if (!['small', 'large', 'elections'].includes(shape))
-  refuse(`--shape must be small, large or elections, not ${shape}`);
-if (shape === 'elections' && values.workloads) refuse('--shape elections has one workload only');
+if (!['small', 'large', 'elections', 'discovery'].includes(shape))
+  refuse(`--shape must be small, large, elections or discovery, not ${shape}`);
+const hasOwnFolder = ['elections', 'discovery'].includes(shape);
+if (hasOwnFolder && values.workloads) refuse(`--shape ${shape} has one workload only`);
 
 if (values['check-mistakes']) {
   await Promise.all(mistakes.map(plantedSources));
@@ -195,7 +197,7 @@ async function runCampaign() {
     await runAll(program, [{ script: first.script, shrinkFor: first.broken[0] }], (short) => {
       console.log(`${short.report}\n\n${short.script}`);
       console.log(
-        'Save these lines in packages/agent/test/campaign/scripts/, where they run as a test.',
+        `Save these lines in packages/agent/test/campaign/${hasOwnFolder ? `${shape}/` : ''}scripts/, where they run as a test.`,
       );
     });
   }

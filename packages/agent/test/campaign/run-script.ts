@@ -3,6 +3,8 @@ import { SimulationError } from '@konsul/simulation';
 import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
 import { simulateFederation } from '../../src/testing/index.js';
 import { Client } from './client.js';
+import { playDiscovery } from './discovery/discovery.js';
+import { settingsOf } from './discovery/layout.js';
 import { Elections, settingOf } from './elections/elections.js';
 import { inflict } from './faults.js';
 import { backUpAndRestore, promote, switchTo } from './operator.js';
@@ -13,7 +15,7 @@ import type { Check, Violation, WorkloadContext } from './workload.js';
 import { workloadNamed } from './workloads/all.js';
 
 const START_MS_MAX = 100;
-const RUN_MS_MAX = 300_000;
+const RUN_MS_MAX = 400_000;
 const FALLBACK = 'global_data { primary_executes = "off" }';
 const NO_FAILURE = 'no agent fails or hangs';
 
@@ -32,15 +34,15 @@ export interface RunOptions {
 
 /** Runs a script against whole simulated agents, and checks the promises of its workloads. */
 export async function runScript(script: Script, { onLine }: RunOptions = {}): Promise<RunResult> {
-  const { delayMs, isFallback, parts, ...shape } = script.shape;
+  const { delayMs, isFallback, parts, isDiscovery, ...shape } = script.shape;
   const federation = await simulateFederation({
     seed: script.seed,
     datacenters: datacentersOf(script.shape),
     ...shape,
-    config: ({ isServer, datacenter }) =>
-      isServer
-        ? [isFallback ? FALLBACK : '', settingOf(script.shape, datacenter)].join('\n').trim()
-        : '',
+    config: ({ name, isServer, datacenter }) => {
+      if (!isServer) return isDiscovery && settingsOf(name);
+      return [isFallback ? FALLBACK : '', settingOf(script.shape, datacenter)].join('\n').trim();
+    },
     // The times of the calls and of the agents' log lines tell runs apart, and cost much less.
     world: { tracesNetwork: false },
     latency: { type: 'uniform', minMs: delayMs * 0.8, maxMs: delayMs * 1.2 },
@@ -49,7 +51,10 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
   const { world } = federation;
   const run = new Run(federation, script.shape, onLine);
   try {
-    await federation.run(() => run.play(script.steps), RUN_MS_MAX);
+    await federation.run(
+      () => (isDiscovery ? run.discover(script.steps) : run.play(script.steps)),
+      RUN_MS_MAX,
+    );
   } catch (error) {
     if (!(error instanceof SimulationError)) throw error;
     run.violations.push({ promise: NO_FAILURE, detail: error.message, calls: [] });
@@ -61,6 +66,8 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
       // "An agent cannot start on a full disk."
       const fullDisks = run.timeline.of('disk-error', atMs - START_MS_MAX, atMs);
       if (reason !== '' && fullDisks.some(({ targets }) => targets.includes(name))) continue;
+      const leaves = run.timeline.of('leave', atMs, atMs);
+      if (reason === '' && leaves.some(({ targets }) => targets.includes(name))) continue;
       const detail = `${name} ended by itself at ${atMs.toFixed(0)} ms. ${reason}`;
       violations.push({ promise: NO_FAILURE, detail, calls: [] });
     }
@@ -86,6 +93,11 @@ class Run {
     });
     this.#elections =
       shape.parts && new Elections(this.#contextOf('observer', 'elections', 0), shape);
+  }
+
+  async discover(steps: readonly Step[]): Promise<void> {
+    const contextOf = (concern: string, heading: string) => this.#contextOf(concern, heading, 0);
+    this.violations.push(...(await playDiscovery(steps, contextOf, this.#onLine)));
   }
 
   async play(steps: readonly Step[]): Promise<void> {
@@ -127,6 +139,7 @@ class Run {
       const workload = this.#elections?.workloadNamed(action.name) ?? workloadNamed(action.name);
       return await workload.run(this.#contextOf(concern, action.name, durationMs));
     }
+    if (action.type === 'event') throw new Error(`${action.event} needs a shape for discovery`);
     const context = this.#contextOf(concern, action.type === 'fault' ? 'faults' : 'operator', 0);
     const note = (result: boolean | Violation): undefined => {
       if (typeof result !== 'boolean') this.violations.push(result);

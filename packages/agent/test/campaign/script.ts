@@ -1,4 +1,5 @@
 import { type Fault, formatFaultPlan, parseFaultPlan } from '@konsul/simulation';
+import { EVENTS, type Event, isTargetOf } from './discovery/layout.js';
 
 export const DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
 export const TOPOLOGIES = ['wan', 'areas', 'hub'] as const;
@@ -29,6 +30,8 @@ export interface Shape {
   readonly isFallback: boolean;
   /** One for each datacenter. Absent: there are three datacenters, and no elections. */
   readonly parts?: readonly Part[];
+  /** Two datacenters with the services of `discovery/`, in place of workloads. */
+  readonly isDiscovery?: true;
 }
 
 export interface Step {
@@ -40,6 +43,8 @@ export interface Step {
 
 export type Action =
   | { readonly type: 'workload'; readonly name: string }
+  /** Needs a shape for discovery. */
+  | { readonly type: 'event'; readonly event: Event; readonly target: string }
   /** A datacenter's name stands for all its agents. `elections/names.ts` has further names. */
   | { readonly type: 'fault'; readonly fault: Fault }
   /**
@@ -50,10 +55,14 @@ export type Action =
 
 const SEED_LINE = /^seed (\d+)$/;
 const SHAPE_LINE =
-  /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms( fallback)?(?: elections=(\S+))?$/;
-const ACTION_LINE = /^at (\d+)ms for (\d+)ms (\w+) (\S+)$/;
+  /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms( fallback)?(?: elections=(\S+)|( discovery))?$/;
+const ACTION_LINE = /^at (\d+)ms for (\d+)ms ([\w-]+) (\S+)$/;
 
-export function datacentersOf({ parts }: Pick<Shape, 'parts'>): readonly string[] {
+export function datacentersOf({
+  parts,
+  isDiscovery,
+}: Pick<Shape, 'parts' | 'isDiscovery'>): readonly string[] {
+  if (isDiscovery) return DATACENTERS.slice(0, 2);
   return parts?.map((_, at) => `dc${at + 1}`) ?? DATACENTERS;
 }
 
@@ -62,7 +71,7 @@ export function formatScript({ seed, shape, steps }: Script): string {
   const elections = parts === undefined ? '' : ` elections=${parts.join(',')}`;
   return [
     `seed ${seed}`,
-    `shape ${topology} servers=${serverCount} clients=${clientCount} delay=${delayMs}ms${isFallback ? ' fallback' : ''}${elections}`,
+    `shape ${topology} servers=${serverCount} clients=${clientCount} delay=${delayMs}ms${isFallback ? ' fallback' : ''}${elections}${shape.isDiscovery ? ' discovery' : ''}`,
     ...steps.map(formatStep),
     '',
   ].join('\n');
@@ -72,8 +81,10 @@ export function formatStep({ atMs, durationMs, action }: Step): string {
   if (action.type === 'fault') {
     return formatFaultPlan([{ atMs, durationMs, fault: action.fault }]).trimEnd();
   }
+  const times = `at ${atMs}ms for ${durationMs}ms`;
+  if (action.type === 'event') return `${times} ${action.event} ${action.target}`;
   const subject = action.type === 'workload' ? action.name : action.datacenter;
-  return `at ${atMs}ms for ${durationMs}ms ${action.type} ${subject}`;
+  return `${times} ${action.type} ${subject}`;
 }
 
 /** Reads the text of `formatScript`. Empty lines and lines that begin with `#` are ignored. */
@@ -89,11 +100,12 @@ export function parseScript(text: string): Script {
 }
 
 function parseShape(line: string): Shape {
-  const [, name, servers, clients, delay, fallback, elections] = SHAPE_LINE.exec(line) ?? [];
+  const [, name, servers, clients, delay, fallback, elections, discovery] =
+    SHAPE_LINE.exec(line) ?? [];
   const topology = TOPOLOGIES.find((one) => one === name);
   const parts = elections?.split(',') as Part[] | undefined;
   if (topology === undefined || parts?.some((part) => !PARTS.includes(part))) {
-    const form = `shape ${TOPOLOGIES.join('|')} servers=1 clients=0 delay=20ms [fallback] [elections=${PARTS.join(',')}]`;
+    const form = `shape ${TOPOLOGIES.join('|')} servers=1 clients=0 delay=20ms [fallback] [elections=${PARTS.join(',')} | discovery]`;
     throw new Error(`expected "${form}", not "${line}"`);
   }
   const [serverCount, clientCount] = [Number(servers), Number(clients)];
@@ -104,6 +116,7 @@ function parseShape(line: string): Shape {
     delayMs: Number(delay),
     isFallback: fallback !== undefined,
     ...(parts && { parts }),
+    ...(discovery && { isDiscovery: true }),
   };
 }
 
@@ -111,6 +124,11 @@ function parseStep(line: string, shape: Shape): readonly Step[] {
   const [, at, duration, type, subject = ''] = ACTION_LINE.exec(line) ?? [];
   const times = { atMs: Number(at), durationMs: Number(duration) };
   if (type === 'workload') return [{ ...times, action: { type, name: subject } }];
+  const event = shape.isDiscovery && EVENTS.find((one) => one === type);
+  if (event !== undefined) {
+    if (!isTargetOf(event, subject)) throw new Error(`${event} cannot hit ${subject} in "${line}"`);
+    return [{ ...times, action: { type: 'event', event, target: subject } }];
+  }
   const operation = OPERATIONS.find((one) => one === type);
   if (operation !== undefined) {
     const isRole = shape.parts !== undefined && /^(primary|secondary\d)$/.test(subject);

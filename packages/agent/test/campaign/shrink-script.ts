@@ -13,7 +13,12 @@ export async function shrinkScript(
 ): Promise<Script> {
   let { shape } = script;
   for (const simplification of SIMPLIFICATIONS) {
-    const simpler = { ...shape, ...simplification };
+    const simpler = {
+      ...shape,
+      ...simplification,
+      // The services of discovery run on the client agents.
+      ...(shape.isDiscovery && { clientCount: shape.clientCount }),
+    };
     const isOther = JSON.stringify(simpler) !== JSON.stringify(shape);
     if (isOther && fitsInto(script, simpler) && (await fails({ ...script, shape: simpler })))
       shape = simpler;

@@ -9,7 +9,7 @@ const REPLICATION_MS = 1000;
 
 /** A fault or an operator's action, as it really ran. Times are those of the world's clock. */
 export interface Disturbance {
-  readonly type: FaultType | Operation;
+  readonly type: FaultType | Operation | 'leave';
   /** The agent of a fault of one machine, or the datacenter of an operator's action. */
   readonly targets: readonly string[];
   /** A fault as the script has it: a datacenter's name stands for all its agents. */

@@ -1,4 +1,5 @@
 // A process of `campaign.mjs`. It runs each job that it is sent, and replies with the result.
+import { generateDiscovery } from './discovery/generate-discovery.js';
 import { generateElections } from './elections/generate-elections.js';
 import { playScene } from './elections/scenes.js';
 import { generateScript, type Size } from './generate-script.js';
@@ -12,7 +13,7 @@ interface Job {
   /** The text of a script. Without it, the script is made from the next three fields. */
   readonly script?: string;
   readonly seed: number;
-  readonly shape: Size | 'elections';
+  readonly shape: Size | 'elections' | 'discovery';
   readonly workloads?: readonly string[];
   /** Shrinks the script as long as it breaks this promise. */
   readonly shrinkFor?: string;
@@ -26,6 +27,7 @@ interface Job {
 function scriptOf(job: Job): Script {
   if (job.script !== undefined) return parseScript(job.script);
   if (job.shape === 'elections') return generateElections(job.seed);
+  if (job.shape === 'discovery') return generateDiscovery(job.seed);
   return generateScript(job.seed, job.shape, job.workloads?.map(workloadNamed) ?? workloads);
 }
 
