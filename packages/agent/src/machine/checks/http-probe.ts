@@ -1,16 +1,19 @@
+import { Buffer } from 'node:buffer';
 import {
   type ClientRequest,
   type IncomingMessage,
   request as requestHttp,
   STATUS_CODES,
 } from 'node:http';
-import { request as requestHttps } from 'node:https';
-import type { ConnectionOptions } from 'node:tls';
+import { connect as connectTcp, type Socket } from 'node:net';
+import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { type Network, systemReason } from '@konsul/runtime';
 import type { CheckStatus } from '../../features/data/catalog/model.js';
 import { OutputTail } from './check-output.js';
+import { HEAD_BYTES_MAX, lenientConnection } from './lenient-answer.js';
 import type { Probe, ProbeResult } from './probe.js';
 import { dialOver } from './probe-dial.js';
+import { parseProbeUrl } from './probe-target.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 
 const REDIRECT_COUNT_MAX = 10;
@@ -50,7 +53,7 @@ export function createHttpProbe(target: HttpTarget): Probe {
   return async (signal) => {
     const { url, body, header } = target;
     const method = target.method === '' ? 'GET' : target.method.toUpperCase();
-    let hop: Hop = { url: new URL(url), method, header, body };
+    let hop: Hop = { url: parseProbeUrl(url) ?? new URL(url), method, header, body };
     for (let redirectCount = 0; ; redirectCount += 1) {
       const response = await exchange(hop, target, signal);
       const next = target.followsRedirects ? redirectOf(hop, response) : undefined;
@@ -83,7 +86,7 @@ async function exchange(
     // Also reject on `close`: if the server switches to another protocol, the request closes
     // without an error event.
     request.once('close', () => reject(new Error(`HTTP ${hop.method} ${hop.url.href}: closed`)));
-    request.end(hop.body === '' ? undefined : hop.body);
+    request.end(hop.body === '' ? undefined : Buffer.from(hop.body));
   });
 }
 
@@ -93,42 +96,48 @@ function openRequest(
   signal: AbortSignal,
   network: Network | undefined,
 ): ClientRequest {
-  const options = {
+  const defaultPort = secured === undefined ? 80 : 443;
+  const host = hop.url.hostname.replace(/^\[|\]$/g, '');
+  const to = { host, port: Number(hop.url.port || defaultPort) };
+  const dial = (): Socket => {
+    if (secured !== undefined) return connectTls({ ...to, ...secured });
+    return network === undefined ? connectTcp(to) : dialOver(network, to);
+  };
+  return requestHttp(hop.url, {
+    // `dial` does the encryption.
+    protocol: 'http:',
+    defaultPort,
     method: hop.method,
     headers: headersOf(hop),
+    maxHeaderSize: HEAD_BYTES_MAX,
+    // For chunks whose lines end in LF.
+    insecureHTTPParser: true,
     // Open a new connection each time: a reused connection could keep working while the service
     // refuses new ones.
-    agent: false as const,
+    createConnection: () => lenientConnection(dial()),
     signal,
-  };
-  if (secured !== undefined) return requestHttps(hop.url, { ...secured, ...options });
-  if (network === undefined) return requestHttp(hop.url, options);
-  const to = { host: hop.url.hostname, port: Number(hop.url.port || 80) };
-  return requestHttp(hop.url, {
-    ...options,
-    agent: undefined,
-    createConnection: () => dialOver(network, to),
   });
 }
 
+/** Names keep their capitals, and values are sent as UTF-8. Of two equal names, Node sends the last. */
 function headersOf({ header, body }: Hop): Record<string, string | string[]> {
-  const headers: Record<string, string | string[]> = {
-    'user-agent': 'Konsul Health Check',
-    accept: 'text/plain, text/*, */*',
-    ...(body === '' ? {} : { 'content-length': String(new TextEncoder().encode(body).length) }),
-  };
-  for (const [name, values] of Object.entries(header)) {
-    const key = name.toLowerCase();
+  const headers = new Map<string, string | string[]>([
+    ['User-Agent', 'Konsul Health Check'],
+    ['Accept', 'text/plain, text/*, */*'],
+  ]);
+  if (body !== '') headers.set('Content-Length', String(Buffer.byteLength(body)));
+  for (const [name, texts] of Object.entries(header)) {
+    const values = texts.map((text) => Buffer.from(text).toString('latin1'));
     const [first = ''] = values;
-    headers[key] = values.length === 1 || key === 'host' ? first : [...values];
+    headers.set(name, values.length === 1 || name.toLowerCase() === 'host' ? first : values);
   }
-  return headers;
+  return Object.fromEntries(headers);
 }
 
 function redirectOf(hop: Hop, { statusCode = 0, headers }: IncomingMessage): Hop | undefined {
   const isRedirect = [301, 302, 303, 307, 308].includes(statusCode);
   if (!isRedirect || headers.location === undefined) return undefined;
-  const url = new URL(headers.location, hop.url);
+  const url = new URL(Buffer.from(headers.location, 'latin1').toString(), hop.url);
   if (url.protocol !== 'http:' && url.protocol !== 'https:') return undefined;
   const header = url.host === hop.url.host ? hop.header : withoutSecrets(hop.header);
   if (statusCode === 307 || statusCode === 308 || ['GET', 'HEAD'].includes(hop.method)) {

@@ -7,9 +7,23 @@ export interface GrpcAddress {
   readonly service: string;
 }
 
-/** Reads `host:port`. @returns undefined for any other text. */
+/** The host of an address that names none, as in Go. */
+const THIS_MACHINE = '127.0.0.1';
+/** Common ports that Go takes by name. Source: IANA's registry of service names. */
+const NAMED_PORTS: ReadonlyMap<string, number> = new Map(
+  Object.entries({
+    ...{ ftp: 21, ssh: 22, telnet: 23, smtp: 25, domain: 53, http: 80, ntp: 123, imap: 143 },
+    ...{ ldap: 389, https: 443, imaps: 993, mysql: 3306, postgresql: 5432, redis: 6379 },
+  }),
+);
+
+/** Reads `host:port` or `:port`. @returns undefined for any other text. */
 export function parseProbeAddress(text: string): Endpoint | undefined {
-  const endpoint = parseEndpoint(text, 0);
+  const plain = text
+    .replace(/^\[([^:]*)\]/, '$1')
+    .replace(/^(?=:\w+$)/, THIS_MACHINE)
+    .replace(/(?<=:)[a-z]+$/, (name) => String(NAMED_PORTS.get(name) ?? name));
+  const endpoint = parseEndpoint(plain, 0);
   return endpoint === undefined || endpoint.port === 0 ? undefined : endpoint;
 }
 
@@ -21,10 +35,12 @@ export function parseGrpcAddress(text: string): GrpcAddress | undefined {
   return { endpoint, service: slash < 0 ? '' : text.slice(slash + 1) };
 }
 
-/** Reads an `http` or `https` URL. @returns undefined for any other text. */
-function parseProbeUrl(text: string): URL | undefined {
+/** Reads an `http` or `https` URL, which may lack its host. @returns undefined for any other text. */
+export function parseProbeUrl(text: string): URL | undefined {
   try {
-    const url = new URL(text);
+    const url = new URL(
+      text.replace(/^\w+:\/\/(?:[^/?#]*@)?(?=:\d+(?:[/?#]|$))/, `$&${THIS_MACHINE}`),
+    );
     return url.protocol === 'http:' || url.protocol === 'https:' ? url : undefined;
   } catch {
     return undefined;

@@ -24,6 +24,7 @@ import type { CheckRegistration } from '../../config/definitions.js';
 import { createMachineTrust } from '../../outgoing/machine-trust.js';
 import { createProbe } from './create-probe.js';
 import type { ProbeResult } from './probe.js';
+import { targetProblem } from './probe-target.js';
 
 const cleanups: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -150,7 +151,29 @@ describe('HTTP', () => {
   });
 });
 
+test('an address without a host means this machine', async () => {
+  const port = await serve((_, response) => response.end());
+  const h2Port = await listen(createHttp2Server((_, response) => void response.end()));
+  const h2ping = { h2ping: `:${h2Port}`, h2pingUseTls: false };
+  for (const check of [{ tcp: `:${port}` }, { http: `http://:${port}/` }, h2ping]) {
+    expect([targetProblem(check), (await look(check)).status]).toEqual([undefined, 'passing']);
+  }
+  const closed = await freePort();
+  for (const check of [{ udp: `:${closed}` }, { grpc: `:${closed}/app` }]) {
+    expect((await look(check)).output).toContain(`127.0.0.1:${closed}`);
+  }
+});
+
 describe('unusual HTTP answers', () => {
+  test('pass with lines that end in LF', async () => {
+    const port = await listen(
+      createTcpServer((socket) => void socket.end('HTTP/1.1 200 OK\n\nok')),
+    );
+    const http = `http://127.0.0.1:${port}/`;
+    const output = `HTTP GET ${http}: 200 OK Output: ok`;
+    expect(await look({ http })).toEqual({ status: 'passing', output });
+  });
+
   test('count by their status line, even if the body never ends or is cut off', async () => {
     const controller = new AbortController();
     const onAnswer = (): void => controller.abort();
