@@ -14,9 +14,17 @@ export const checkFields = {
     { otherwise: 'the node' },
   ],
   ttlMs: ['duration', 'The check turns critical unless a report arrives within this time.'],
-  http: ['text', 'URL to request. Status 2xx passes, 429 warns, all others are critical.'],
+  http: [
+    'text',
+    'URL to request. By default status 2xx passes, 429 warns, all others are critical.',
+  ],
   method: ['text', 'HTTP method of the request.', { otherwise: 'GET' }],
   body: ['text', 'Body of the HTTP request.'],
+  expectedText: [
+    'text',
+    'A text that the body of the HTTP answer must contain, with the same capitals.',
+    { otherwise: 'any body' },
+  ],
   disableRedirects: ['flag', 'Do not follow redirects.'],
   tlsSkipVerify: ['flag', 'Accept any certificate.'],
   tlsServerName: [
@@ -24,7 +32,10 @@ export const checkFields = {
     'The name that the certificate must be for.',
     { otherwise: 'that of the address' },
   ],
-  tcp: ['text', '`host:port`; passes when it can be connected to.'],
+  tcp: [
+    'text',
+    '`host:port`; passes when it can be connected to. In all checks, a missing host means this machine.',
+  ],
   tcpUseTls: ['flag', 'Connect with TLS.'],
   udp: ['text', '`host:port`; critical when the host reports that the port is closed.'],
   grpc: ['text', "`host:port/service`; gRPC's own health check."],

@@ -69,6 +69,8 @@ export interface CheckRegistration extends Partial<CheckFields> {
   readonly status?: CheckStatus;
   readonly token?: string;
   readonly header?: Readonly<Record<string, readonly string[]>>;
+  /** The HTTP statuses that pass. Default: 200 to 299. */
+  readonly expectedStatuses?: readonly number[];
   /** Default true. */
   readonly h2pingUseTls?: boolean;
   readonly args?: readonly string[];
@@ -99,7 +101,9 @@ export function effectiveCheck(given: CheckRegistration): CheckRegistration {
     if (value <= 0) values.delete(name);
     else values.set(name, Math.min(value, max ?? (type === 'duration' ? DURATION_MS_MAX : value)));
   }
-  if (given.args?.length === 0) values.delete('args');
+  for (const [name, value] of values) {
+    if (Array.isArray(value) && value.length === 0) values.delete(name);
+  }
   const probes = PROBES.filter((kind) => values.get(kind) !== undefined);
   for (const kind of probes.slice(1)) values.delete(kind);
   const check: CheckRegistration = Object.fromEntries(values);
@@ -133,5 +137,24 @@ export function checkDefinitionProblem(check: CheckRegistration): string | undef
   if (isProbe && (check.intervalMs ?? 0) <= 0) {
     return 'Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or GRPC checks';
   }
-  return undefined;
+  return expectationProblem(check);
+}
+
+/** The text is part of a failing check's output, which every server stores. */
+const EXPECTED_TEXT_LENGTH_MAX = 1024;
+
+function expectationProblem(check: CheckRegistration): string | undefined {
+  const { expectedStatuses: statuses = [], expectedText: text = '' } = check;
+  if (check.http === undefined && (statuses.length > 0 || text !== '')) {
+    return 'expected statuses and an expected text are only for HTTP checks';
+  }
+  const odd = statuses.find((status) => status < 200 || status > 599);
+  if (odd !== undefined) return `an expected status must be from 200 to 599, got ${odd}`;
+  if (text.length > EXPECTED_TEXT_LENGTH_MAX) {
+    return `the expected text must have at most ${EXPECTED_TEXT_LENGTH_MAX} characters, got ${text.length}`;
+  }
+  const isHead = check.method?.toUpperCase() === 'HEAD';
+  return isHead && text !== ''
+    ? 'a text is expected, but the answer to HEAD has no body'
+    : undefined;
 }

@@ -134,6 +134,7 @@ const registration: z.ZodType<CheckRegistration> = z.object({
   status: z.exactOptional(status),
   token: optionalText,
   header: z.exactOptional(z.record(z.string(), texts)),
+  expectedStatuses: z.exactOptional(z.array(count)),
   h2pingUseTls: optionalFlag,
   args: z.exactOptional(texts),
 });

@@ -45,6 +45,7 @@ function varied(
 
 const probes = [
   { HTTP: 'http://127.0.0.1:1/' },
+  { HTTP: 'http://:1/', ExpectedStatuses: [401], ExpectedText: 'up' },
   { Args: ['true'] },
   ...['TCP', 'UDP', 'GRPC', 'H2PING'].map((kind) => ({ [kind]: '127.0.0.1:1' })),
 ].map((probe) => ({ Interval: '10s', ...probe }));
@@ -53,6 +54,7 @@ const check = varied([{ TTL: '1m' }, { AliasService: 'db' }, ...probes], {
   ID: fc.oneof(text, fc.constantFrom('_node_maintenance', '_unread_registrations')),
   Status: fc.constantFrom('passing', 'warning'),
   Header: fc.constant({ 'X-A': ['1', ''] }),
+  ExpectedStatuses: fc.subarray([0, 204, 401]),
   H2PingUseTLS: fc.boolean(),
 });
 const service = varied([{ Port: 80 }], {

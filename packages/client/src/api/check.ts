@@ -91,6 +91,10 @@ export interface AgentServiceCheck extends CheckProbe {
   readonly TTL?: Duration;
   /** The program to run, with its arguments. */
   readonly Args?: readonly string[];
+  /** The statuses with which an HTTP check passes. Default: 200 to 299. Consul lacks this field. */
+  readonly ExpectedStatuses?: readonly number[];
+  /** A text that the body of the HTTP answer must contain. Consul lacks this field. */
+  readonly ExpectedText?: string;
   /** The number of good results in a row before the check passes. */
   readonly SuccessBeforePassing?: number;
   /** The number of bad results in a row before the check warns. */

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { checkFields } from '../check-fields.js';
 import {
   type CheckRegistration,
@@ -23,6 +24,11 @@ import {
 
 const status = (): ValueKind<CheckStatus> => oneOf('passing', 'warning', 'critical');
 
+const statuses: ValueKind<readonly number[]> = {
+  schema: z.preprocess((input) => [input].flat(), z.array(whole(Number.NEGATIVE_INFINITY).schema)),
+  expected: 'a list of whole numbers, or one',
+};
+
 const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistration>({
   id: ['id', text(), 'Id, unique on this machine.', { otherwise: 'derived from the name' }],
   check_id: ['id', text(), 'Older spelling of `id`.'],
@@ -33,6 +39,12 @@ const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistrati
   status: ['status', status(), 'Status at the beginning.', { otherwise: 'critical' }],
   token: ['token', secret(), 'Token that registers it.', { otherwise: 'that of the agent' }],
   header: ['header', mapOf(exactTexts()), 'Headers of the request, each with a list of values.'],
+  expected_statuses: [
+    'expectedStatuses',
+    statuses,
+    'The HTTP statuses that pass, from 200 to 599. A redirect with such a status is not followed.',
+    { otherwise: '200 to 299' },
+  ],
   h2ping_use_tls: ['h2pingUseTls', flag(), 'Connect with TLS.', { otherwise: 'true' }],
   args: [
     'args',

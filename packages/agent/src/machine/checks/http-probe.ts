@@ -1,39 +1,30 @@
 import { Buffer } from 'node:buffer';
-import {
-  type ClientRequest,
-  type IncomingMessage,
-  request as requestHttp,
-  STATUS_CODES,
-} from 'node:http';
+import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { type Network, systemReason } from '@konsul/runtime';
-import type { CheckStatus } from '../../features/data/catalog/model.js';
-import { OutputTail } from './check-output.js';
+import { type HttpExpectation, resultOf } from './http-result.js';
 import { HEAD_BYTES_MAX, lenientConnection } from './lenient-answer.js';
-import type { Probe, ProbeResult } from './probe.js';
+import type { Probe } from './probe.js';
 import { dialOver } from './probe-dial.js';
 import { parseProbeUrl } from './probe-target.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 
 const REDIRECT_COUNT_MAX = 10;
-const TOO_MANY_REQUESTS = 429;
-/** Maximum number of bytes of a body that are read. */
-const BODY_BYTES_MAX = 16 * 1024 * 1024;
 
 /** The request that an HTTP check sends. */
-export interface HttpTarget {
+export interface HttpTarget extends HttpExpectation {
   readonly url: string;
   /** The request method. Default GET. */
   readonly method: string;
   readonly header: Readonly<Record<string, readonly string[]>>;
   readonly body: string;
   readonly followsRedirects: boolean;
+  /** Whether to take the loose answers that Go's client takes. Default false. */
+  readonly isLenient?: boolean;
   readonly tls: ProbeTls;
   /** Carries requests without TLS. Default: the real machine's network. */
   readonly network?: Network | undefined;
-  /** How many bytes to keep from the end of an answer. */
-  readonly outputBytesMax: number;
 }
 
 /** One request of a probe. A redirect leads to another one. */
@@ -45,7 +36,7 @@ interface Hop {
 }
 
 /**
- * Sends an HTTP request: passing on status 2xx, warning on 429, critical on everything else.
+ * Sends an HTTP request, and follows redirects unless their status is an expected one.
  *
  * Source: Consul's documentation of HTTP checks; redirects follow RFC 9110 section 15.4.
  */
@@ -56,7 +47,8 @@ export function createHttpProbe(target: HttpTarget): Probe {
     let hop: Hop = { url: parseProbeUrl(url) ?? new URL(url), method, header, body };
     for (let redirectCount = 0; ; redirectCount += 1) {
       const response = await exchange(hop, target, signal);
-      const next = target.followsRedirects ? redirectOf(hop, response) : undefined;
+      const isExpected = target.expectedStatuses?.includes(response.statusCode ?? 0);
+      const next = target.followsRedirects && !isExpected ? redirectOf(hop, response) : undefined;
       if (next === undefined) return await resultOf(`HTTP ${method} ${url}`, response, target);
       response.destroy();
       if (redirectCount === REDIRECT_COUNT_MAX) {
@@ -69,14 +61,14 @@ export function createHttpProbe(target: HttpTarget): Probe {
 
 async function exchange(
   hop: Hop,
-  { tls, network }: HttpTarget,
+  target: HttpTarget,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   // The options name the server, or Node would use the name in the header `Host`.
   const secured =
-    hop.url.protocol === 'https:' ? await tlsOptionsOf(tls, hop.url.hostname) : undefined;
+    hop.url.protocol === 'https:' ? await tlsOptionsOf(target.tls, hop.url.hostname) : undefined;
   return await new Promise((resolve, reject) => {
-    const request = openRequest(hop, secured, signal, network);
+    const request = openRequest(hop, secured, signal, target);
     request.once('response', resolve);
     // Keep this listener even after the response has arrived. A later error is irrelevant, but
     // without a listener it would crash the process.
@@ -94,7 +86,7 @@ function openRequest(
   hop: Hop,
   secured: ConnectionOptions | undefined,
   signal: AbortSignal,
-  network: Network | undefined,
+  { network, isLenient = false }: HttpTarget,
 ): ClientRequest {
   const defaultPort = secured === undefined ? 80 : 443;
   const host = hop.url.hostname.replace(/^\[|\]$/g, '');
@@ -111,10 +103,10 @@ function openRequest(
     headers: headersOf(hop),
     maxHeaderSize: HEAD_BYTES_MAX,
     // For chunks whose lines end in LF.
-    insecureHTTPParser: true,
+    insecureHTTPParser: isLenient,
     // Open a new connection each time: a reused connection could keep working while the service
     // refuses new ones.
-    createConnection: () => lenientConnection(dial()),
+    createConnection: () => (isLenient ? lenientConnection(dial()) : dial()),
     signal,
   });
 }
@@ -154,32 +146,4 @@ function withoutSecrets(header: Hop['header']): Hop['header'] {
   return Object.fromEntries(
     Object.entries(header).filter(([name]) => !secret.includes(name.toLowerCase())),
   );
-}
-
-async function resultOf(
-  label: string,
-  response: IncomingMessage,
-  { outputBytesMax }: HttpTarget,
-): Promise<ProbeResult> {
-  const tail = new OutputTail(outputBytesMax);
-  try {
-    for await (const chunk of response) {
-      tail.add(chunk as Uint8Array);
-      if (tail.totalBytes > BODY_BYTES_MAX) break;
-    }
-  } catch {
-    // Ignore errors of the body: the status is known already, and the body may be an endless
-    // stream.
-  }
-  const { statusCode = 0, statusMessage = '' } = response;
-  const phrase = statusMessage === '' ? (STATUS_CODES[statusCode] ?? '') : statusMessage;
-  return {
-    status: statusOf(statusCode),
-    output: `${label}: ${statusCode} ${phrase} Output: ${tail.text()}`,
-  };
-}
-
-function statusOf(statusCode: number): CheckStatus {
-  if (statusCode >= 200 && statusCode <= 299) return 'passing';
-  return statusCode === TOO_MANY_REQUESTS ? 'warning' : 'critical';
 }

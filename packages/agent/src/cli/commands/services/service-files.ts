@@ -86,6 +86,7 @@ function checkOf(check: CheckRegistration): OrUndefined<api.AgentServiceCheck> {
     CheckID: check.id,
     Status: check.status,
     Token: check.token,
+    ExpectedStatuses: check.expectedStatuses,
     Header: check.header,
     H2PingUseTLS: check.h2pingUseTls,
     Args: check.args,

@@ -15,6 +15,7 @@ import {
   record,
   text,
   unsupported,
+  whole,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
 import type { CheckStatus } from './model.js';
@@ -24,6 +25,7 @@ const agentCheck = record({
   ID: alias(text, 'CheckID'),
   Status: text,
   Token: text,
+  ExpectedStatuses: list(whole),
   Header: mapOf(list(text)),
   // Unlike the other flags, this one defaults to true when it is missing.
   H2PingUseTLS: optional(flag),
@@ -82,6 +84,7 @@ function registrationOf(body: AgentCheckBody, status: CheckStatus | undefined): 
     id: body.ID,
     status,
     token: body.Token,
+    expectedStatuses: body.ExpectedStatuses,
     header: body.Header,
     args: body.ScriptArgs,
   };
