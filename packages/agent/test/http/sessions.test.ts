@@ -96,6 +96,19 @@ describe('a session', () => {
     expect(await info(id)).toHaveLength(fate === 'ends' ? 0 : 1);
   });
 
+  test('on an external node needs the gossip check only if it names it', async () => {
+    const Check = { CheckID: 'c', Name: 'c', Status: 'passing' };
+    await api.put('/v1/catalog/register', { Node: 'ext', Address: '10.0.0.9', Check });
+    const body = { Node: 'ext', Checks: ['c'] };
+    const id = await create(body);
+    expect(await info(id)).toMatchObject([body]);
+    for (const named of [{ NodeChecks: ['serfHealth'] }, { Checks: ['c', 'serfHealth'] }]) {
+      expect((await api.put('/v1/session/create', { ...body, ...named })).status).toBe(500);
+    }
+    await api.put('/v1/catalog/deregister', { Node: 'ext', CheckID: 'c' });
+    expect(await info(id)).toEqual([]);
+  });
+
   test('is created in spite of unknown fields, which a header names', async () => {
     const answer = await api.put('/v1/session/create', { Name: 'a', dc: 'dc1', 'é\n': 1 });
     expect(answer.headers['X-Konsul-No-Effect']).toBe('unknown fields: dc, %C3%A9%0A');

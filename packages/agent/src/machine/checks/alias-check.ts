@@ -150,7 +150,9 @@ export class RemoteAliasCheck implements CheckRunner {
     const found = await requester.read(catalogNodeServices, request, options);
     if (this.#stopping.signal.aborted) return checks.index;
     const isServiceKnown = found.value.some(
-      (part) => part.type === 'service' && tableKey(part.service.id) === tableKey(serviceId),
+      (part) =>
+        part.type === 'service' &&
+        tableKey(part.service.node, part.service.id) === tableKey(node, serviceId),
     );
     report(aliasResult({ serviceId, isServiceKnown, node }, checks.value));
     return checks.index;

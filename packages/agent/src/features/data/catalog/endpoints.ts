@@ -125,7 +125,7 @@ export const catalogServiceNodes: ReadEndpoint<
   },
 };
 
-/** A node, followed by its services; an empty list if no node has the name. */
+/** A node, followed by its services; an empty list if no node has the name or id. */
 export const catalogNodeServices: ReadEndpoint<
   NameRequest,
   readonly NodePart[],
@@ -142,7 +142,7 @@ export const catalogNodeServices: ReadEndpoint<
   response: nodePartsCodec,
   read(state, { name }, watch) {
     const node = getNode(state, name, watch).value;
-    const { index, value: services } = servicesOfNode(state, name, watch);
+    const { index, value: services } = servicesOfNode(state, node?.node ?? name, watch);
     return { index, value: node === undefined ? [] : partsOfNode(node, services) };
   },
 };

@@ -135,13 +135,15 @@ export function listNodes(
   return { index, value: keep(value, filter) };
 }
 
-/** One node, by name. */
+/** One node, by name or else by id. */
 export function getNode(
   state: State,
   name: string,
   watch: WatchSet,
 ): QueryAnswer<CatalogNode | undefined> {
-  const value = treeOf(state, nodeTable).getWatched(tableKey(name), watch);
+  const value =
+    treeOf(state, nodeTable).getWatched(tableKey(name), watch) ??
+    treeOf(state, nodeTable, 'id').getWatched(tableKey(name), watch);
   return { index: tablesIndex(state, nodeTable), value };
 }
 

@@ -67,7 +67,7 @@ export function createSession(
   for (const checkId of checksOfSession(definition)) {
     const check = transaction.table(checkTable).get(tableKey(node, checkId));
     if (check === undefined) {
-      return commandFailure('INVALID', `Missing check '${checkId}' registration`);
+      return commandFailure('INVALID', missingCheckText(checkId));
     }
     // Allow a critical check of the type `session`: it cannot pass until this session exists.
     if (check.status === 'critical' && check.type !== 'session') {
@@ -78,4 +78,9 @@ export function createSession(
   sessions.put(withFields(definition, { createIndex: index, modifyIndex: index }));
   updateSessionChecks(transaction, definition, true);
   return undefined;
+}
+
+/** Consul's text, which the servers of all releases answer with. */
+export function missingCheckText(checkId: string): string {
+  return `Missing check '${checkId}' registration`;
 }

@@ -8,7 +8,10 @@ import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { unknownFieldsNotice } from '../../../kit/http/unknown-fields.js';
 import { uuidProblem } from '../../../kit/http/uuid.js';
 import { plainView } from '../../../kit/plain-views.js';
+import { RequestError } from '../../../request/request-error.js';
 import type { RouteContext } from '../../route-context.js';
+import { SERF_CHECK_ID } from '../catalog/reserved-names.js';
+import { missingCheckText } from './commands.js';
 import { sessionApply, sessionGet, sessionList, sessionRenew } from './endpoints.js';
 import { sessionReader } from './session-body.js';
 import { type Session, sessionFields } from './table.js';
@@ -85,15 +88,25 @@ async function createSession(
   { requester, config, rng }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/session/create'>> {
-  const { unknownFields, ...definition } = await request.optionalJson(
+  const { unknownFields, isGossipCheckAdded, ...definition } = await request.optionalJson(
     sessionReader(config.nodeName),
   );
   const id = randomUuid(rng);
-  await requester.write(
-    sessionApply,
-    { type: 'session-create', id, ...definition },
-    request.options,
-  );
+  const create = (nodeChecks: readonly string[]): Promise<boolean> =>
+    requester.write(
+      sessionApply,
+      { type: 'session-create', id, ...definition, nodeChecks },
+      request.options,
+    );
+  try {
+    await create(definition.nodeChecks);
+  } catch (error) {
+    // An external node has no gossip check. Only the refusal tells: the caller may not read nodes.
+    const isExternal =
+      error instanceof RequestError && error.detail.endsWith(missingCheckText(SERF_CHECK_ID));
+    if (!isGossipCheckAdded || !isExternal) throw error;
+    await create([]);
+  }
   return json({ ID: id }, unknownFieldsNotice(unknownFields));
 }
 

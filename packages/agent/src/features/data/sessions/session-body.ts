@@ -51,6 +51,8 @@ const sessionBody = openRecord({
 
 /** The body that creates a session. */
 export interface SessionBody extends Omit<SessionDefinition, 'id'> {
+  /** Whether the gossip check was only added to `Checks`, so that a node may lack it. */
+  readonly isGossipCheckAdded: boolean;
   /** The names of fields that were ignored. */
   readonly unknownFields: readonly string[];
 }
@@ -67,6 +69,7 @@ export function sessionReader(nodeName: string): JsonReader<SessionBody> {
     // Checks in the older field add to the gossip check, or a lock would outlive its machine. Only
     // an empty list there asks for a session without checks.
     nodeChecks: body.NodeChecks ?? (body.Checks?.length === 0 ? [] : [SERF_CHECK_ID]),
+    isGossipCheckAdded: body.NodeChecks === undefined && (body.Checks ?? []).length > 0,
     serviceChecks: body.ServiceChecks.map(({ ID }) => ({ id: ID, namespace: '' })),
     olderChecks: body.Checks ?? [],
     lockDelayNs: body.LockDelay,

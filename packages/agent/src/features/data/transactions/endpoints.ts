@@ -2,12 +2,13 @@ import { writeEndpoint } from '../../../kit/write-endpoint.js';
 import type { AccessRule, AclDemand, AclPermissions } from '../../../request/access-rule.js';
 import { refusalFor } from '../../../request/access-rule.js';
 import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
+import { isFailure } from '../../../store/apply-entry.js';
 import { entryOf } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
-import { withoutLoweringNote } from '../catalog/lowered-checks.js';
 import { lockedWriteOf } from '../kv/global-write.js';
 import { txnCommand } from './commands.js';
 import { globalTxnRule } from './global-txn.js';
+import { loggedOperations, withoutGuards } from './logged-operations.js';
 import {
   type LoggedTxn,
   type TxnItem,
@@ -45,22 +46,24 @@ export const txnRead: ReadEndpoint<TxnRequest, readonly TxnItem[], Filtered<TxnI
   read: (state, { operations }, watch) => readTxn(state, operations, watch),
 };
 
+const plainApply = writeEndpoint<LoggedTxn, readonly TxnItem[]>(txnCommand, {
+  name: 'Txn.Apply',
+  rule,
+  response: txnItemsCodec,
+});
+
 /** A transaction that changes something. */
 export const txnApply: GlobalWriteEndpoint<LoggedTxn, readonly TxnItem[]> = {
-  ...writeEndpoint<LoggedTxn, readonly TxnItem[]>(txnCommand, {
-    name: 'Txn.Apply',
-    rule,
-    response: txnItemsCodec,
-  }),
-  command: (request, facts) =>
+  ...plainApply,
+  command: ({ operations }, facts, state) =>
     entryOf(txnCommand, {
-      operations: request.operations.map((operation) =>
-        operation.check === undefined
-          ? operation
-          : { ...operation, check: withoutLoweringNote(operation.check) },
-      ),
+      operations: operations.flatMap((operation) => loggedOperations(operation, state)),
       datacenter: facts?.datacenter ?? '',
     }),
+  answer(result, request) {
+    const items = plainApply.answer(result);
+    return isFailure(items) ? items : withoutGuards(items, request?.operations ?? []);
+  },
   global: globalTxnRule,
   lockedGlobal: ({ operations }) =>
     operations.flatMap(({ verb, kv }) =>
