@@ -13,6 +13,7 @@ import { differencesOf } from './consul/differences.mjs';
 import { dnsOperations } from './consul/dns-operations.mjs';
 import { keyOperations } from './consul/key-operations.mjs';
 import { knownDifferences } from './consul/known-differences.mjs';
+import { nodeIdOperations } from './consul/node-id-operations.mjs';
 import { Side } from './consul/side.mjs';
 import { unusualOperations } from './consul/unusual-operations.mjs';
 import { ip, isInOwnNetwork } from './federation/separate-network.mjs';
@@ -22,6 +23,7 @@ import { endProgram, ownCheckout } from './releases/agent-process.mjs';
 const KINDS = {
   ...keyOperations,
   ...catalogOperations,
+  ...nodeIdOperations,
   ...accessOperations,
   ...dnsOperations,
   ...commandOperations,
@@ -60,7 +62,9 @@ async function compare(sides, count) {
   const unexplained = new Map();
   for (const operation of operationsOf(choices, count)) {
     const [consul, konsul] = await Promise.all(
-      sides.map((side) => side.run(operation, operation.number)),
+      [{ ...operation, ...operation.forConsul }, operation].map((own, at) =>
+        sides[at].run(own, operation.number),
+      ),
     );
     const tally = tallies.get(operation.kind);
     tally.ran += 1;

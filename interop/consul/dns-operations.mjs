@@ -1,5 +1,6 @@
 // DNS questions for every form of name.
 import { askedQuery, node, service, tag } from './catalog-operations.mjs';
+import { nodeId } from './node-id-operations.mjs';
 
 const domain = (c) => c.pick('consul', 'consul', 'consul', 'dc1.consul', 'CONSUL');
 const REVERSE_OF_N3 = `3.${'0.'.repeat(29)}d.f.ip6.arpa`;
@@ -19,7 +20,11 @@ function asking(share, nameOf, ...types) {
 const TYPES = ['A', 'A', 'AAAA', 'SRV', 'SRV', 'ANY', 'TXT'];
 
 export const dnsOperations = {
-  'dns node': asking(50, (c) => `${c.pick(node(c), 'N1', 'none')}.node.${domain(c)}`, ...TYPES),
+  'dns node': asking(
+    50,
+    (c) => `${c.pick(node(c), 'N1', 'none', nodeId(c))}.node.${domain(c)}`,
+    ...TYPES,
+  ),
   'dns service': asking(90, (c) => `${c.pick(service(c), 'own')}.service.${domain(c)}`, ...TYPES),
   'dns tag': asking(40, (c) => `${tag(c)}.${service(c)}.service.${domain(c)}`, ...TYPES),
   'dns rfc 2782': asking(

@@ -58,7 +58,6 @@ function session(c) {
     { Node: node(c), NodeChecks: [] },
     { Node: node(c), Checks: [] },
     { Node: node(c), NodeChecks: ['disk'] },
-    { Node: node(c), Checks: ['disk'] },
     { Node: node(c), NodeChecks: [], ServiceChecks: [{ ID: 'web-1-up' }] },
   );
   return {
@@ -70,6 +69,20 @@ function session(c) {
     ...c.maybe(30, { TTL: c.pick('24h', '3600s', '25h', 'soon') }),
     ...c.maybe(10, { Unheard: 1 }),
   };
+}
+
+/** Consul demands `serfHealth` beside `Checks`, so it is asked in words that mean what Konsul does. */
+function externalSession(c) {
+  const [Node, checks, ID] = [node(c), [c.pick('disk', 'load')], c.fresh('external')];
+  return put(
+    'session/create',
+    { Node, Checks: checks },
+    {
+      forConsul: { body: { Node, NodeChecks: checks } },
+      creates: { ID },
+      undo: [put(`session/destroy/${ID}`)],
+    },
+  );
 }
 
 const locking = (verb) => (c) =>
@@ -91,6 +104,7 @@ export const keyOperations = {
     35,
     (c) => put('session/create', session(c), { creates: { ID: c.fresh('session') } }),
   ],
+  'session create external': [15, externalSession],
   'session destroy': [25, (c) => put(`session/destroy/${c.surplus('session')}`)],
   'session renew': [10, (c) => put(`session/renew/${c.recent('session')}`)],
   'session info': [20, (c) => get(`session/info/${c.recent('session')}`)],

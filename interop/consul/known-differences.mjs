@@ -143,14 +143,14 @@ const forms = [
   },
   {
     reason: 'an invalid request of a caller without the right is refused for the other fault',
-    kind: /^(session create|query (create|update)|intention create|catalog deregister|config write)$/,
+    kind: /^(session create( external)?|query (create|update)|intention create|catalog (de)?register|config write)$/,
     path: STATUS,
     when: ({ consul, konsul }) =>
       [consul, konsul].includes(403) && [consul, konsul].some((one) => [400, 500].includes(one)),
   },
   {
     reason: "Consul's index stays or falls although the answer has changed",
-    kind: /^(catalog node|(intention|token|role) \w+|query explain|unusual)$/,
+    kind: /^(catalog node( by id)?|(intention|token|role) \w+|query explain|unusual)$/,
     path: /^index$/,
     when: ({ konsul, answers }) => konsul === 'rose' && !answers.konsul.isRepeated,
   },
