@@ -1,13 +1,14 @@
 import { writeFileAtomically } from '@konsul/runtime';
-import { isDone, jsonOf } from '../call.js';
+import { type Call, isDone, jsonOf } from '../call.js';
 import { type End, type Fleet, serverOf } from './fleet.js';
-import { type Instance, type InstanceEvent, SERVICE, sha256 } from './layout.js';
+import { type Instance, type InstanceEvent, SERVICE, sha256, TIMEOUT_MS } from './layout.js';
 import { reload, whileDown } from './machine-faults.js';
 import { BOUNDS_MS, STAYS_REGISTERED } from './promises.js';
-import { overlaps } from './truth.js';
+import { overlaps, type Span } from './truth.js';
 
 /** The shortest life that a token can be given. */
 export const TOKEN_LIFE_MS = 60_000;
+const DEFAULT_TIMEOUT_MS = 10_000;
 
 type Play = (fleet: Fleet, instance: Instance, durationMs: number) => Promise<void>;
 
@@ -65,9 +66,16 @@ export const instanceEvents: Readonly<Record<InstanceEvent, Play>> = {
 
   /** The agent may refuse this check. If it accepts it, it must still run it after a restart. */
   async 'negative-timeout'(fleet, instance, durationMs) {
-    const call = await fleet.register(instance, { Timeout: '-1s' });
-    await fleet.context.sleep(durationMs);
-    if (isDone(call)) await fleet.register(instance);
+    const { nowMs, sleep } = fleet.context;
+    const change = async (odd?: object): Promise<Call> => {
+      const end = fleet.note({ kind: 'late', reason: 'a changed check', place: instance.id });
+      return await fleet.register(instance, odd).finally(end);
+    };
+    const fromMs = nowMs();
+    if (!isDone(await change({ Timeout: '-1s' }))) return;
+    await sleep(durationMs);
+    await change();
+    allowDefaultTimeout(fleet, instance, { fromMs, untilMs: nowMs() });
   },
 
   'damage-service': unreadable('services', (text) => text.slice(0, text.length / 2)),
@@ -84,6 +92,17 @@ function outage(kind: 'fail' | 'hang'): Play {
     await fleet.context.sleep(durationMs);
     end();
   };
+}
+
+/** A negative timeout counts as not set, so probes notice the start and the end of a hang later. */
+function allowDefaultTimeout({ facts }: Fleet, { id: place }: Instance, span: Span): void {
+  const edges = facts
+    .filter((fact) => fact.place === place && fact.reason === 'hang' && overlaps(fact, span))
+    .flatMap(({ fromMs, untilMs }) => [Math.max(fromMs, span.fromMs), untilMs]);
+  for (const fromMs of edges.filter((atMs) => atMs < span.untilMs)) {
+    const untilMs = Math.min(span.untilMs, fromMs + DEFAULT_TIMEOUT_MS - TIMEOUT_MS);
+    facts.push({ kind: 'late', reason: 'the default timeout', place, fromMs, untilMs });
+  }
 }
 
 export async function registerWithNewToken(fleet: Fleet, instance: Instance): Promise<void> {
