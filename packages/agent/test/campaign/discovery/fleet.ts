@@ -38,12 +38,15 @@ export class Fleet {
   }
 
   async start(): Promise<void> {
+    const reason = 'not registered yet';
+    const end = this.note(...NODES.map((place) => ({ kind: 'missing' as const, reason, place })));
     const owners = [...NODES, ...INSTANCES.map(({ id }) => id)];
     await Promise.all(owners.map((owner) => this.#createToken(owner, owner)));
     await Promise.all(NODES.map((node) => this.giveAgentToken(node)));
     await Promise.all(
       INSTANCES.filter(({ kind }) => kind !== 'tcp').map((one) => this.register(one)),
     );
+    end();
     for (const instance of INSTANCES)
       if (instance.kind === 'ttl') void this.#sendHeartbeats(instance);
   }
