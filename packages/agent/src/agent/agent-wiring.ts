@@ -21,7 +21,7 @@ import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leav
 import { authorityServer } from '../features/mesh/authority/server/authority-server.js';
 import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
-import { ConditionReporter } from '../features/operations/conditions/condition-reporter.js';
+import { ConditionReporter } from '../features/operations/conditions/agent/condition-reporter.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
 import { linkFailure } from '../features/operations/explain/server/link-cause.js';
 import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';

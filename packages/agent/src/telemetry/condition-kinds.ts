@@ -1,3 +1,12 @@
+/** A failure that has lasted long enough to count. */
+export interface Condition {
+  readonly name: string;
+  readonly subject: string;
+  readonly service: string;
+  readonly evidence: string;
+  readonly sinceWallMs: number;
+}
+
 /** The texts and times of one kind of condition. */
 export interface ConditionKind {
   /** Continues a sentence that begins with the node's name, or with "SUBJECT on NODE". */

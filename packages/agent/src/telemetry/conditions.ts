@@ -5,7 +5,12 @@ import {
   type Logger,
   type OccasionalLog,
 } from '@konsul/runtime';
-import { type ConditionKind, type ConditionName, conditionKinds } from './condition-kinds.js';
+import {
+  type Condition,
+  type ConditionKind,
+  type ConditionName,
+  conditionKinds,
+} from './condition-kinds.js';
 
 /** Further failures of a kind are left out until they are raised again and there is room. */
 const KIND_COUNT_MAX = 100;
@@ -19,15 +24,6 @@ export interface Failure {
   readonly service?: string | undefined;
   /** A text or an error. Tokens with `operator:read` see it, so it must hold no secret. */
   readonly evidence: unknown;
-}
-
-/** A failure that has lasted long enough to count. */
-export interface Condition {
-  readonly name: string;
-  readonly subject: string;
-  readonly service: string;
-  readonly evidence: string;
-  readonly sinceWallMs: number;
 }
 
 /** Takes the lasting failures of the agent's parts. Repeated calls are cheap, and log nothing. */

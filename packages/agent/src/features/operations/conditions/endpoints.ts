@@ -2,7 +2,7 @@ import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
 import { demandAll } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { count, many, messageCodec, text, texts } from '../../../store/message.js';
-import type { Condition } from '../../../telemetry/conditions.js';
+import type { Condition } from '../../../telemetry/condition-kinds.js';
 
 /** All conditions of one agent. It replaces the agent's former report. */
 export interface ConditionReport {

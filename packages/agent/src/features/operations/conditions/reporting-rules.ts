@@ -1,6 +1,9 @@
-import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
-import type { ConditionName } from '../../../telemetry/condition-kinds.js';
-import type { Condition } from '../../../telemetry/conditions.js';
+import type { Condition, ConditionName } from '../../../telemetry/condition-kinds.js';
+
+interface TaggedMember {
+  readonly status: string;
+  readonly tags: Readonly<Record<string, string>>;
+}
 
 /** The time over which agents spread their reports, so that a pool sends 50 a second. */
 export function reportSpreadMs(memberCount: number): number {
@@ -43,12 +46,12 @@ export function encodeFailingTag(reason: string, conditions: readonly Condition[
 }
 
 /** Whether a living member has the tag. A failed member keeps its last tags. */
-export function isAnnouncing({ status, tags }: PoolMember): boolean {
+export function isAnnouncing({ status, tags }: TaggedMember): boolean {
   return status === 'alive' && tags[FAILING_TAG] !== undefined;
 }
 
 /** Whether one more member may set the tag. Lesser conditions take no room from outdated health. */
-export function hasRoomFor(tag: string, members: readonly PoolMember[]): boolean {
+export function hasRoomFor(tag: string, members: readonly TaggedMember[]): boolean {
   const others = members.filter(isAnnouncing).map(({ tags }) => tags[FAILING_TAG] ?? '');
   const rivals = others.filter(
     (other) => other.includes(OUT_OF_DATE) || !tag.includes(OUT_OF_DATE),
@@ -56,7 +59,7 @@ export function hasRoomFor(tag: string, members: readonly PoolMember[]): boolean
   return rivals.length < ANNOUNCING_COUNT_MAX;
 }
 
-export function announcedConditions({ tags }: PoolMember): readonly Condition[] {
+export function announcedConditions({ tags }: TaggedMember): readonly Condition[] {
   const [reason, ...names] = (tags[FAILING_TAG] ?? '').split(',');
   const why =
     reason === 'denied'

@@ -1,4 +1,4 @@
-import type { Condition } from '../../../../telemetry/conditions.js';
+import type { Condition } from '../../../../telemetry/condition-kinds.js';
 import type { ConditionReport } from '../endpoints.js';
 
 const BYTES_MAX = 16 * 1024 * 1024;

@@ -1,10 +1,10 @@
 import { type Cancel, randomBetween } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
-import type { AgentContext } from '../../../cluster/agent-context.js';
-import { agentTokenOf } from '../../../config/own-tokens.js';
-import { RequestError, type RequestErrorCode } from '../../../request/request-error.js';
-import type { Requester } from '../../../request/requester.js';
-import { type ConditionReport, conditionsReport } from './endpoints.js';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
+import { agentTokenOf } from '../../../../config/own-tokens.js';
+import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
+import type { Requester } from '../../../../request/requester.js';
+import { type ConditionReport, conditionsReport } from '../endpoints.js';
 import {
   encodeFailingTag,
   FAILING_TAG,
@@ -12,7 +12,7 @@ import {
   reportIntervalMs,
   reportLifetimeMs,
   reportSpreadMs,
-} from './reporting-rules.js';
+} from '../reporting-rules.js';
 
 /** Longer than the request path's own retries, so that its error can give the reason. */
 const REPORT_TIMEOUT_MS = 9000;
