@@ -1,10 +1,10 @@
 import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime';
 import { serviceDnsWarning } from '../config/dns-name.js';
 import type { TtlReport } from '../features/data/catalog/local-services.js';
-import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
+import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 import type { CheckSupervisor } from './check-supervisor.js';
 import type { LocalState } from './local-state.js';
-import { CANNOT_RUN, type CheckRecord, type ServiceRecord } from './records.js';
+import type { CheckRecord, ServiceRecord } from './records.js';
 
 /**
  * The minimum time in critical status after which a service can be removed automatically, so that a
@@ -133,7 +133,7 @@ export class LocalRegistry {
       const afterMs = registration.deregisterCriticalServiceAfterMs ?? 0;
       if (afterMs <= 0 || check.serviceId === '') continue;
       // An alias is as critical as the placeholder that it copies, which proves nothing.
-      if (check.type === 'alias' && check.output.includes(CANNOT_RUN)) continue;
+      if (check.type === 'alias' && check.output.includes(CANNOT_RUN_OUTPUT)) continue;
       const criticalMs = clock.nowMs() - sinceMs;
       if (criticalMs > Math.max(afterMs, DEREGISTER_AFTER_MS_MIN)) {
         overdue.set(check.serviceId, checkId);

@@ -106,7 +106,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
 
   async start(): Promise<void> {
     await loadDefinitions(this.#parts);
-    this.#unread.refresh();
+    this.#unread.start();
     this.#antiEntropy.start();
     this.#armSweep();
   }

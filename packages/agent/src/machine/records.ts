@@ -7,7 +7,7 @@ import {
   probeFields,
   type ServiceDefinition,
 } from '../features/data/catalog/model.js';
-import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
+import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 
 /**
  * The source of a definition: the API or a configuration file. Only definitions from the API are
@@ -52,8 +52,6 @@ export interface RecordContext {
 export const NODE_MAINTENANCE_CHECK_ID = '_node_maintenance';
 /** Id of the check that lists unreadable registration files. It exists while there are any. */
 const UNREAD_CHECK_ID = '_unread_registrations';
-/** Begins the output of the placeholder for a check that cannot run. */
-export const CANNOT_RUN = 'The agent cannot run this check';
 const SERVICE_MAINTENANCE_PREFIX = '_service_maintenance:';
 
 /**
@@ -146,7 +144,7 @@ export function placeholderOf(
 ): CheckRecord {
   const { id, serviceId, name, reason } = check;
   const record = checkRecordOf({ id, serviceId, name: name || 'Check that cannot run' }, context);
-  return asUnread(record, `${CANNOT_RUN}: ${reason}`);
+  return asUnread(record, `${CANNOT_RUN_OUTPUT}: ${reason}`);
 }
 
 function asUnread(record: CheckRecord, output: string): CheckRecord {

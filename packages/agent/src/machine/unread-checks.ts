@@ -42,18 +42,23 @@ export class UnreadChecks {
     this.#options = options;
   }
 
-  /** Finds the owners of damaged files among the catalogue's entries and the default ids. */
-  compare({ services, checks }: RemoteCatalog): void {
+  /** Finds the owners of damaged files by the default ids of checks, once the files are loaded. */
+  start(): void {
     const { store, registry } = this.#options;
     if (store.unread.files.length === 0) return;
-    if (this.#listed === undefined) {
-      store.identify('check', { id: NODE_MAINTENANCE_CHECK_ID, serviceId: '' });
-      for (const serviceId of registry.state.services.keys()) {
-        const ids = DEFAULT_SUFFIXES.map((suffix) => `service:${serviceId}${suffix}`);
-        ids.push(serviceMaintenanceCheckId(serviceId));
-        for (const id of ids) store.identify('check', { id, serviceId });
-      }
+    store.identify('check', { id: NODE_MAINTENANCE_CHECK_ID, serviceId: '' });
+    for (const serviceId of registry.state.services.keys()) {
+      const ids = DEFAULT_SUFFIXES.map((suffix) => `service:${serviceId}${suffix}`);
+      ids.push(serviceMaintenanceCheckId(serviceId));
+      for (const id of ids) store.identify('check', { id, serviceId });
     }
+    this.refresh();
+  }
+
+  /** Finds the owners of damaged files among the catalogue's entries. */
+  compare({ services, checks }: RemoteCatalog): void {
+    const { store } = this.#options;
+    if (store.unread.files.length === 0) return;
     this.#listed = new Map(services.map(({ id, service }) => [id, service]));
     for (const { id } of services) store.identify('service', { id });
     for (const { checkId: id, serviceId, name } of checks) {

@@ -154,6 +154,16 @@ describe.each([
   });
 });
 
+test('an empty file of a check with a default id is critical before any server answers', async () => {
+  const before = await restart();
+  await before.registerService(registrationOf({ service: 'db' }, [{ ttlMs: 1000 }]));
+  await before.stop();
+  await rewrite('checks', 'service:db', () => '');
+  const local = rig.create({ dataDirectory });
+  await local.start();
+  expect(local.checks().get('service:db')).toMatchObject({ serviceId: 'db', status: 'critical' });
+});
+
 test('an alias of a check that cannot run does not deregister its service', async () => {
   await rewrite('checks', 'web-up', () => '');
   const local = await restart();

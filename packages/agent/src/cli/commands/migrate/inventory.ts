@@ -3,8 +3,8 @@ import type { HttpRequest } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
 import { HIDDEN, RESERVED_ID_PREFIX } from '../../../features/access/acl/built-in.js';
 import {
+  CANNOT_RUN_OUTPUT,
   SERVER_SERVICE,
-  UNREAD_CHECK_TYPE,
 } from '../../../features/data/catalog/reserved-names.js';
 import { kindNames } from '../../../features/mesh/config-entries/kinds.js';
 import { INTENTIONS_KIND } from '../../../features/mesh/intentions/model.js';
@@ -49,7 +49,8 @@ export async function readInventory(client: CommandClient): Promise<Inventory> {
   const checks = (await api.list('health/state/any')).map((one) => ({
     ...one,
     Path: `${one['Node']}/${one['CheckID']}`,
-    [CANNOT_RUN]: one['Type'] === UNREAD_CHECK_TYPE && one['Status'] === 'critical',
+    // The type does not tell: a write with the node's token changes only status and output.
+    [CANNOT_RUN]: one['Type'] !== 'alias' && String(one['Output']).includes(CANNOT_RUN_OUTPUT),
   }));
   const intentions = (await api.list('connect/intentions', NO_MESH)).map((one) => ({
     ...one,

@@ -150,7 +150,9 @@ const withToken = (fields: object): Record<string, object> => ({
 const EXPIRING = withToken({ ExpirationTime: '2026-01-01T13:00:00.123456789+01:00' });
 const intention = { SourceName: 'web', DestinationName: 'db', Action: 'allow' };
 const critical = { Node: 'n', CheckID: 'c', Status: 'critical' };
-const STUCK = { 'health/state/any': [{ ...critical, Type: 'unread' }] };
+const STUCK = {
+  'health/state/any': [{ ...critical, Output: 'The agent cannot run this check: why' }],
+};
 
 test.each([
   ['"n/c" is critical because its agent', { 'health/state/any': [critical] }, STUCK],

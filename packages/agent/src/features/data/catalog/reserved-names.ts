@@ -12,3 +12,6 @@ export const RESTORED_EVENT = 'konsul:restored';
 
 /** The type of a check that stands for a registration that its agent holds but cannot use. */
 export const UNREAD_CHECK_TYPE = 'unread';
+
+/** Begins the output of the placeholder for a check that cannot run. */
+export const CANNOT_RUN_OUTPUT = 'The agent cannot run this check';
