@@ -58,6 +58,15 @@ function oneOf(events: readonly Event[], restartPercent = 0): Incident {
   };
 }
 
+/** Adds a failure after the bound of the incident's restart, and lets its event outlast that. */
+function withLateFailure(incident: Incident): Incident {
+  return (draft, node, atMs) => {
+    const [event, ...others] = incident(draft, node, atMs);
+    const failure = eventStep(atMs + 13_000, 8000, 'fail', `${node}-http`);
+    return [{ ...(event as Step), durationMs: 22_000 }, ...others, failure];
+  };
+}
+
 /** One step with an outage beside it. */
 function single(make: (...given: Parameters<Incident>) => Step): Incident {
   return (draft, node, atMs) => [make(draft, node, atMs), outage(draft, node, atMs)];
@@ -71,7 +80,7 @@ const COMMON: readonly Incident[] = [
   oneOf(['delete-token'], 30),
   oneOf(['revoke-rights'], 30),
   oneOf(['damage-service', 'damage-check', 'forbid-check'], 20),
-  oneOf(['negative-timeout'], 100),
+  withLateFailure(oneOf(['negative-timeout'], 100)),
   oneOf(['clone', 'clone-with-name']),
   oneOf(['stop'], 30),
   oneOf(['reload', 'leave']),
