@@ -11,7 +11,7 @@ export interface Elected extends Scenario {
   status(datacenter: string): Promise<api.FederationStatus | undefined>;
   /** Waits until one of these datacenters accepts global writes. @returns its name. */
   primaryOf(...datacenters: readonly string[]): Promise<string>;
-  /** Waits until the primary reaches exactly these voters. */
+  /** Waits until the primary reaches exactly these voters, and they know it. */
   untilVoters(...datacenters: readonly string[]): Promise<void>;
   /** Each returns a function that ends the fault. */
   crash(...datacenters: readonly string[]): () => void;
@@ -63,7 +63,10 @@ export function electedOf(scenario: Scenario): Elected {
       until(async () => {
         const voters = (await findOpen(all))?.Election?.Voters ?? [];
         const isSame = voters.map(({ Datacenter }) => Datacenter).join() === names.join();
-        return isSame && voters.every(({ Reachable }) => Reachable);
+        if (!isSame || !voters.every(({ Reachable }) => Reachable)) return false;
+        // The primary lists a voter from the moment of its proposal, before the others have that.
+        const views = await Promise.all(names.map(status));
+        return views.every((view) => view?.Election?.Voters.length === names.length);
       }),
     crash(...names) {
       for (const name of federation.namesIn(...names)) world.crash(name);
