@@ -72,3 +72,15 @@ test.each([
 ])('an expectation that cannot work is refused (%#)', async (fields, text) => {
   expect(await outcomeOf(fields, (response) => response.end())).toContain(text);
 });
+
+test('a probe closes its connection, even if the server would keep it open', async () => {
+  let isClosed = false;
+  const answer: Answer = ({ socket }) => {
+    socket?.once('close', () => {
+      isClosed = true;
+    });
+    socket?.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nup');
+  };
+  expect(await outcomeOf({}, answer)).toMatch(/^passing/);
+  await expect.poll(() => isClosed).toBe(true);
+});

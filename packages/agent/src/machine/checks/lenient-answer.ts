@@ -23,6 +23,8 @@ export function lenientConnection(socket: Duplex): Duplex {
       done(error);
     },
   });
+  // Node ends the connection after a whole answer, and the server may never close its side.
+  connection.once('finish', () => connection.destroy());
   socket.on('data', (chunk: Buffer) => {
     try {
       const bytes = rewriter.take(chunk);
