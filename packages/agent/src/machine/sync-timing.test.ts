@@ -1,5 +1,6 @@
+import { seededRng } from '@konsul/runtime';
 import { expect, test } from 'vitest';
-import { scaleFactor } from './sync-timing.js';
+import { createSyncTiming, scaleFactor } from './sync-timing.js';
 
 test.each([
   [0, 1],
@@ -11,4 +12,15 @@ test.each([
   [8192, 7],
 ])('a cluster of %i nodes spreads by %i', (nodeCount, factor) => {
   expect(scaleFactor(nodeCount)).toBe(factor);
+});
+
+test('10,000 agents spread their probes, and so their syncs after an outage, over 50 s', () => {
+  const timing = createSyncTiming({
+    rng: seededRng(1),
+    clusterSize: () => 10_000,
+    outputIntervalMs: 0,
+  });
+  const delaysMs = Array.from({ length: 10_000 }, () => timing.probeDelayMs());
+  expect(delaysMs.filter((ms) => ms < 12_000).length).toBeLessThan(2200);
+  expect(Math.max(...delaysMs)).toBeLessThan(52_000);
 });

@@ -3,6 +3,8 @@ import { type Rng, randomRatio } from '@konsul/runtime';
 const FULL_SYNC_INTERVAL_MS = 60_000;
 const RETRY_INTERVAL_MS = 15_000;
 const PROBE_INTERVAL_MS = 2000;
+/** Bounds the probes of a whole pool, and the syncs that follow them, to about 400 a second. */
+const PROBE_SPAN_MS_PER_NODE = 5;
 const SERVER_APPEARED_STAGGER_MS = 3000;
 const UNSCALED_NODE_COUNT = 128;
 
@@ -43,7 +45,9 @@ export function createSyncTiming(options: {
   return {
     fullSyncDelayMs: () => FULL_SYNC_INTERVAL_MS + staggerMs(FULL_SYNC_INTERVAL_MS),
     retryDelayMs: () => RETRY_INTERVAL_MS + staggerMs(RETRY_INTERVAL_MS),
-    probeDelayMs: () => PROBE_INTERVAL_MS + staggerMs(PROBE_INTERVAL_MS),
+    probeDelayMs: () =>
+      PROBE_INTERVAL_MS +
+      randomRatio(rng) * Math.max(PROBE_INTERVAL_MS, clusterSize() * PROBE_SPAN_MS_PER_NODE),
     serverAppearedDelayMs: () => staggerMs(SERVER_APPEARED_STAGGER_MS),
     restoredDelayMs: () =>
       clusterSize() <= UNSCALED_NODE_COUNT ? 0 : staggerMs(SERVER_APPEARED_STAGGER_MS),
