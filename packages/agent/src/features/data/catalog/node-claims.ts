@@ -18,10 +18,10 @@ export function claimFailure(state: State, claim: NodeDefinition): CommandFailur
   if (claim.id === '' || !isAgent(claim)) return undefined;
   const holder = treeOf(state, nodeTable, 'id').get(tableKey(claim.id));
   if (holder === undefined) return undefined;
-  const isSameMachine =
-    tableKey(holder.node) === tableKey(claim.node) &&
-    canonicalAddress(holder.address) === canonicalAddress(claim.address);
-  if (isSameMachine) return undefined;
+  // An address that another program has written says nothing about the machine.
+  const isElsewhere =
+    isAgent(holder) && canonicalAddress(holder.address) !== canonicalAddress(claim.address);
+  if (tableKey(holder.node) === tableKey(claim.node) && !isElsewhere) return undefined;
   const gossipCheck = treeOf(state, checkTable).get(tableKey(holder.node, SERF_CHECK_ID));
   // Without that check, the reconciler may never care for the node.
   if (gossipCheck === undefined) return undefined;
@@ -31,6 +31,6 @@ export function claimFailure(state: State, claim: NodeDefinition): CommandFailur
   );
 }
 
-function isAgent({ meta }: NodeDefinition): boolean {
-  return meta[SEGMENT_META_KEY] !== undefined;
+function isAgent({ address, meta }: NodeDefinition): boolean {
+  return address !== '' && meta[SEGMENT_META_KEY] !== undefined;
 }
