@@ -5,6 +5,8 @@ import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoin
 import { isFailure } from '../../../store/apply-entry.js';
 import { entryOf } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
+import { meshProblem } from '../catalog/mesh.js';
+import { portsProblem } from '../catalog/named-ports.js';
 import { lockedWriteOf } from '../kv/global-write.js';
 import { txnCommand } from './commands.js';
 import { globalTxnRule } from './global-txn.js';
@@ -12,6 +14,7 @@ import { loggedOperations, withoutGuards } from './logged-operations.js';
 import {
   type LoggedTxn,
   type TxnItem,
+  type TxnOperation,
   type TxnRecord,
   type TxnRequest,
   txnItemsCodec,
@@ -25,7 +28,7 @@ const rule: AccessRule<TxnRequest, readonly TxnItem[]> = {
   authorise: () => undefined,
   denials({ operations }, state, may) {
     const refused = operations.flatMap((operation, at) => {
-      const refusal = refusalFor(txnDemands(operation, state), may);
+      const refusal = refusalFor(txnDemands(operation, state), may) ?? serviceProblem(operation);
       return refusal === undefined ? [] : [txnError(at, refusal)];
     });
     return refused.length === 0 ? undefined : refused;
@@ -70,6 +73,12 @@ export const txnApply: GlobalWriteEndpoint<LoggedTxn, readonly TxnItem[]> = {
       kv !== undefined && ['set', 'cas', 'lock'].includes(verb) ? lockedWriteOf(kv) : [],
     ),
 };
+
+/** The reducer cannot apply these rules: old logs hold services that break them. */
+function serviceProblem({ verb, service }: TxnOperation): string | undefined {
+  if (service === undefined || (verb !== 'set' && verb !== 'cas')) return undefined;
+  return portsProblem(service) ?? meshProblem(service);
+}
 
 function maySee({ kv, node, service, check }: TxnRecord, may: AclPermissions): boolean {
   const isVisible = (resource: AclDemand['resource'], name: string): boolean =>
