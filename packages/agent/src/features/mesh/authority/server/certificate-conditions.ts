@@ -4,7 +4,7 @@ import type { UsedCertificate } from './certificates-in-use.js';
 
 const DAY_MS = 86_400_000;
 /** No end counts as near before this, however long the lifetime is. */
-const NOTICE_MS_MAX = 30 * DAY_MS;
+export const NOTICE_MS_MAX: number = 30 * DAY_MS;
 /** Replacing an authority takes several steps on every machine, even if its lifetime was short. */
 const AUTHORITY_NOTICE_MS_MIN = 7 * DAY_MS;
 

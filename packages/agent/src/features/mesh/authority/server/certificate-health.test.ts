@@ -27,6 +27,14 @@ describe('the check of the certificates', () => {
     });
   });
 
+  it.each([
+    [365, 'passing'],
+    [29, 'warning'],
+  ])('with %i days left of an authority for ten years is %s', (days, status) => {
+    const authority = { ...life, kind: 'authority', notAfterMs: 3650 * 86_400_000 } as const;
+    expect(certificateHealth([authority], (3650 - days) * 86_400_000).status).toBe(status);
+  });
+
   it('covers the certificates of services and the authorities that sign them, while these are in use', async () => {
     const clock = new VirtualClock();
     const startMs = clock.wallMs();

@@ -6,7 +6,7 @@ import type { Conditions } from '../../../../telemetry/conditions.js';
 import type { LocalServices, TtlReport } from '../../../data/catalog/local-services.js';
 import { isRunning } from '../../../data/catalog/local-services.js';
 import type { ServedLeaves } from '../leaves/served-leaves.js';
-import { raiseCertificateConditions } from './certificate-conditions.js';
+import { NOTICE_MS_MAX, raiseCertificateConditions } from './certificate-conditions.js';
 import {
   authorityInUse,
   filesInUse,
@@ -31,7 +31,10 @@ export function certificateHealth(
 ): TtlReport {
   const lines = certificates.map((certificate) => {
     const { name, notBeforeMs, notAfterMs, leftRatioMin = LIFE_LEFT_RATIO_MIN } = certificate;
-    const isLate = notAfterMs - nowMs < leftRatioMin * (notAfterMs - notBeforeMs);
+    const leftMs = notAfterMs - nowMs;
+    // All agents share an authority, so its warning takes a whole fleet out of `?passing`.
+    const isFar = certificate.kind === 'authority' && leftMs >= NOTICE_MS_MAX;
+    const isLate = !isFar && leftMs < leftRatioMin * (notAfterMs - notBeforeMs);
     const verb =
       notAfterMs <= nowMs ? 'has expired on' : isLate ? 'expires soon, on' : 'expires on';
     return { isLate, text: `${name} ${verb} ${new Date(notAfterMs).toISOString()}` };
