@@ -72,3 +72,13 @@ test.each([
     .poll(async () => (await near.ask('/v1/internal/explain/dc2')).text)
     .toContain(`"${cause}"`);
 });
+
+test('a certificate without clientAuth is a condition, until a reload brings a new one', async () => {
+  const folder = await temporaryDirectory();
+  const hcl = await writeChain(folder, await only('serverAuth'));
+  const { agent, log } = await start({ host: '127.0.97.1', hcl });
+  await expect.poll(log).toMatch(/cert-file-usage.*tls.internal_rpc.cert_file/);
+  await writeChain(folder, sound);
+  await agent.reload(agent.config);
+  await expect.poll(log).toMatch(/condition has ended.*cert-file-usage/);
+});

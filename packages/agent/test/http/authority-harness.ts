@@ -7,7 +7,7 @@ import {
   caSignIntermediate,
 } from '../../src/features/mesh/authority/endpoints.js';
 import { Authority } from '../../src/features/mesh/authority/server/authority.js';
-import { silentConditions } from '../../src/telemetry/conditions.js';
+import { AgentConditions } from '../../src/telemetry/conditions.js';
 import { type HarnessOptions, HttpHarness } from './http-harness.js';
 
 export interface AuthorityHarnessOptions extends HarnessOptions {
@@ -18,6 +18,10 @@ export interface AuthorityHarnessOptions extends HarnessOptions {
 /** The HTTP API with a certificate authority behind it. */
 export class AuthorityHarness extends HttpHarness {
   readonly authority: Authority;
+  readonly conditions: AgentConditions = new AgentConditions({
+    clock: this.clock,
+    logger: silentLogger,
+  });
 
   constructor(options: AuthorityHarnessOptions = {}) {
     super(options);
@@ -40,7 +44,7 @@ export class AuthorityHarness extends HttpHarness {
       clock,
       rng: seededRng(2),
       logger: silentLogger,
-      conditions: silentConditions,
+      conditions: this.conditions,
     });
     requester.served.set(caFound.name, () => this.authority.found());
     requester.served.set(caConfigure.name, (change: never) => this.authority.configure(change));
