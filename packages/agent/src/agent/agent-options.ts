@@ -17,6 +17,11 @@ export interface AgentOptions {
    */
   readonly loadConfig?: () => Promise<AgentConfig>;
   /**
+   * Called every 30 s to find changes that await a reload; the result is not applied. It may resolve
+   * to undefined if nothing has changed since its last call. Default: the agent does not look.
+   */
+  readonly loadChangedConfig?: (() => Promise<AgentConfig | undefined>) | undefined;
+  /**
    * Called when the agent is ready (it answers, and has joined its pool if that is configured), at
    * the beginning and end of each reload, and when the agent begins to stop.
    */

@@ -254,7 +254,7 @@ class RunningAgent implements AgentRun {
     const report = this.#isReady ? onPhase : () => undefined;
     report('reloading');
     try {
-      const parts = { config: live, logger, conditions, local, http, watches, tls: this.#tls };
+      const parts = { config: live, logger, local, http, watches, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
       for (const listener of this.#reloadListeners) listener();

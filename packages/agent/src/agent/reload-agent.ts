@@ -8,14 +8,12 @@ import type { LiveConfig } from '../control/live-config.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import type { HttpListeners } from '../surfaces/http/http-listeners.js';
 import type { AgentLogger } from '../telemetry/agent-logger.js';
-import type { Conditions } from '../telemetry/conditions.js';
 import type { Watches } from '../watch/watches.js';
 
 /** The parts of an agent to which a reload applies. */
 export interface ReloadedParts {
   readonly config: LiveConfig;
   readonly logger: AgentLogger;
-  readonly conditions: Conditions;
   readonly local: LocalServicesRuntime | undefined;
   readonly http: HttpListeners | undefined;
   readonly watches: Watches | undefined;
@@ -54,7 +52,6 @@ export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Pr
   logger.setLevel?.(next.logLevel);
   for (const warning of next.warnings) logger.warn(warning);
   logger.info('configuration reloaded', { changed: reloaded.join(', ') || 'no settings' });
-  if (needRestart.length === 0) return parts.conditions.clear('restart-needed');
-  parts.conditions.raise('restart-needed', { evidence: needRestart.join(', ') });
+  if (needRestart.length === 0) return;
   logger.warn('some changed keys count from the next start only', { keys: needRestart.join(', ') });
 }

@@ -1,5 +1,6 @@
 import { recoverServer } from '../cluster/recover-server.js';
 import type { AgentConfig } from '../config/agent-config.js';
+import { changedKeys } from '../config/changed-keys.js';
 import { nodeConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
 import { resolveHost } from '../host.js';
@@ -17,6 +18,7 @@ import type {
   ReloadOptions,
   RunOptions,
 } from './agent-options.js';
+import { watchUnloadedChanges } from './unloaded-changes.js';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -63,6 +65,8 @@ class LastingAgent implements Agent {
   #recovering: Promise<void> | undefined;
   #certificate: ClientCertificate | undefined;
   #stopRenewing: () => void = () => undefined;
+  #stopWatchingFiles: () => void = () => undefined;
+  #reloaded: AgentConfig | undefined;
   #isStopped = false;
   #finish: (exitCode: number) => void = () => undefined;
 
@@ -87,6 +91,15 @@ class LastingAgent implements Agent {
     const renewed = this.#renewed();
     this.#stopRenewing =
       this.#certificate?.renew(renewed) ?? (await this.#certificates.renew(renewed));
+    const { host, conditions, loadChangedConfig } = this.#options;
+    if (loadChangedConfig === undefined) return;
+    this.#stopWatchingFiles = watchUnloadedChanges({
+      clock: host.clock,
+      conditions,
+      loadChangedConfig,
+      loaded: () => (this.#reloaded ?? config).settings,
+    });
+    void this.stopped.then(this.#stopWatchingFiles);
   }
 
   async run(config: AgentConfig): Promise<void> {
@@ -158,6 +171,12 @@ class LastingAgent implements Agent {
     if (!isForced) await this.#certificates.refuseForeign(config, this.#running);
     await this.#certificates.prepare(config);
     await this.#running.reload(config);
+    this.#reloaded = config;
+    // The inner reload cannot do this: a renewed certificate runs it with the settings in force.
+    const { conditions } = this.#options;
+    const evidence = changedKeys(this.config.settings, config.settings).needRestart.join(', ');
+    conditions.replace('restart-needed', evidence === '' ? [] : [{ evidence }]);
+    conditions.replace('reload-needed', []);
   }
 
   /**
@@ -183,6 +202,7 @@ class LastingAgent implements Agent {
   #end(): void {
     this.#isStopped = true;
     this.#stopRenewing();
+    this.#stopWatchingFiles();
     this.#options.conditions.stop();
   }
 

@@ -82,6 +82,7 @@ export interface CliHost extends CommandProcess, Timers {
   readonly startAgent: (
     config: AgentConfig,
     load: () => Promise<AgentConfig>,
+    loadChanged?: () => Promise<AgentConfig | undefined>,
   ) => Promise<RunningAgent>;
 }
 

@@ -70,8 +70,8 @@ function machineHost(around: CommandProcess): CliHost {
     pause,
     ...terminal(),
     runProgram,
-    startAgent: async (config, load) =>
-      await (await import('./process-agent.js')).startProcessAgent(config, load),
+    startAgent: async (...given) =>
+      await (await import('./process-agent.js')).startProcessAgent(...given),
   };
 }
 

@@ -15,6 +15,7 @@ import { heapLimitBytes } from './heap/v8-heap.js';
 export async function startProcessAgent(
   config: AgentConfig,
   loadConfig: () => Promise<AgentConfig>,
+  loadChangedConfig?: () => Promise<AgentConfig | undefined>,
 ): Promise<RunningAgent> {
   const logFile = await openLogFile(config, {
     clock: systemClock,
@@ -44,7 +45,7 @@ export async function startProcessAgent(
   // restart already run during the startup.
   const guard = guardProcess({ source: process, logger, clock: systemClock });
   try {
-    const agent = await startAgent(config, { logger, loadConfig, onPhase });
+    const agent = await startAgent(config, { logger, loadConfig, loadChangedConfig, onPhase });
     applyHeapPlan(plan);
     return guarded(agent, guard, answers);
   } catch (error) {

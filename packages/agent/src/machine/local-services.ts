@@ -354,8 +354,13 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   #sweep(): void {
-    const { logger } = this.#options;
+    const { logger, conditions } = this.#options;
+    for (const { service } of this.services().values())
+      conditions.clear('service-removed', service);
     for (const { serviceId, checkId } of this.#registry.overdueServices()) {
+      const service = this.services().get(serviceId)?.service;
+      const evidence = `${checkId} was critical for longer than deregister_critical_service_after`;
+      if (service) conditions.raise('service-removed', { subject: service, service, evidence });
       logger.info('deregistering a service that has been critical for too long', {
         service: serviceId,
         check: checkId,

@@ -19,6 +19,10 @@ export interface ConditionKind {
    * Default: it lasts until it is cleared.
    */
   readonly lifetimeMs?: number;
+  /** Whether it counts only if it is raised again after `afterMs`, since one failure proves little. */
+  readonly needsRepeat?: boolean;
+  /** Whether it is no fault by itself. It then only explains why a service is missing. */
+  readonly isRoutine?: boolean;
   /** Whether it concerns every service of the node, so that their explanations show it. */
   readonly affectsServices?: boolean;
   /** Whether its subject or evidence can name other datacenters. Those then stay in this one. */
@@ -68,6 +72,7 @@ export const conditionKinds = {
     cure: 'Let the agent reach the server port (ports.server), and give it an agent token with node:write. Until then callers get its instances as they last were.',
     afterMs: 10_000,
     affectsServices: true,
+    namesDatacenters: true,
   },
   'registration-refused': {
     text: 'is refused by the catalogue',
@@ -78,16 +83,19 @@ export const conditionKinds = {
     text: 'cannot renew its certificate',
     cure: 'Fix the problem that the evidence names. A client agent needs a server and a valid token, and every agent a valid authority and a writable data directory.',
     afterMs: 20_000,
+    namesDatacenters: true,
   },
   'service-authority-failing': {
-    text: 'cannot renew the authority for services',
+    text: 'cannot get or renew the authority for services',
     cure: 'Let the leader reach the primary datacenter, with a valid acl.tokens.replication; it then renews the authority by itself.',
-    afterMs: 60_000,
+    afterMs: 20_000,
+    namesDatacenters: true,
   },
   'service-certificate-failing': {
     text: 'gets no new certificate',
     cure: 'Fix the problem that the evidence names. A renewal needs a server, a valid root and a token with service:write.',
     afterMs: 45_000,
+    namesDatacenters: true,
   },
   'authority-expiring': {
     text: 'depends on a certificate authority that expires soon',
@@ -119,6 +127,11 @@ export const conditionKinds = {
     text: 'has refused its new configuration, and runs with the former one',
     cure: 'Correct the configuration (konsul validate), and reload. The agent may not start with the files as they are.',
   },
+  'reload-needed': {
+    text: 'has changes in its configuration files that are not loaded',
+    cure: 'Run konsul reload on that machine, or undo the changes.',
+    afterMs: 10_000,
+  },
   'restart-needed': {
     text: 'has changed settings that only a restart applies',
     cure: 'Restart the agent, or undo the change and reload.',
@@ -131,6 +144,7 @@ export const conditionKinds = {
   'recursors-failing': {
     text: 'gets no answer from its DNS recursors',
     cure: 'Correct the setting recursors, or let this machine reach those name servers.',
+    needsRepeat: true,
     afterMs: 5000,
     lifetimeMs: 300_000,
   },
@@ -143,6 +157,7 @@ export const conditionKinds = {
     text: 'does not run as it is registered',
     cure: 'Fix the problem that the evidence names, such as a port that is in use.',
     afterMs: 5000,
+    namesDatacenters: true,
   },
   'watch-failing': {
     text: 'fails, so changes are missed',
@@ -163,6 +178,12 @@ export const conditionKinds = {
     afterMs: 20_000,
     namesDatacenters: true,
   },
+  'service-removed': {
+    text: 'was deregistered in the last hour, because a check stayed critical',
+    cure: 'Register it again, or reload the agent if a file defines it; it does not return by itself. To keep it during outages, raise or remove deregister_critical_service_after.',
+    lifetimeMs: 3_600_000,
+    isRoutine: true,
+  },
 } as const;
 
 export type ConditionName = keyof typeof conditionKinds;
@@ -170,4 +191,9 @@ export type ConditionName = keyof typeof conditionKinds;
 /** Returns undefined for a name that only another release knows. */
 export function conditionKindOf(name: string): ConditionKind | undefined {
   return Object.hasOwn(conditionKinds, name) ? conditionKinds[name as ConditionName] : undefined;
+}
+
+/** Whether a condition counts in the datacenter's metrics, in gossip, and against its node. */
+export function isFault({ name }: Pick<Condition, 'name'>): boolean {
+  return conditionKindOf(name)?.isRoutine !== true;
 }

@@ -57,3 +57,12 @@ test('a counted refusal is a condition and a gauge until a minute after the last
   const labels = { condition: 'limit-reached' };
   expect(gauge.mock.calls).toEqual([1, 0].map((value) => ['conditions.own', value, labels]));
 });
+
+test('one lost answer of the recursors is no condition, even if no query follows', () => {
+  const { clock, conditions } = setUp();
+  for (const count of [0, 1]) {
+    conditions.raise('recursors-failing', { evidence: '' });
+    clock.advanceBy(60_000);
+    expect(conditions.list()).toHaveLength(count);
+  }
+});

@@ -59,6 +59,7 @@ export function conditionOf(
 interface Entry {
   condition: Condition;
   isActive: boolean;
+  readonly raisedAtMs: number;
   cancelStart?: Cancel;
   cancelEnd?: Cancel;
 }
@@ -86,17 +87,19 @@ export class AgentConditions implements Conditions {
     if (known === undefined && entries.size >= KIND_COUNT_MAX) return;
     const sinceWallMs = known?.condition.sinceWallMs ?? Math.round(this.#clock.wallMs());
     const condition = { name, subject, service, evidence: textOf(evidence), sinceWallMs };
-    const entry: Entry = known ?? { condition, isActive: false };
+    const nowMs = this.#clock.nowMs();
+    const entry: Entry = known ?? { condition, isActive: false, raisedAtMs: nowMs };
     entry.condition = condition;
     entries.set(subject, entry);
-    const { afterMs = 0, lifetimeMs }: ConditionKind = conditionKinds[name];
+    const { afterMs = 0, lifetimeMs, needsRepeat }: ConditionKind = conditionKinds[name];
     if (lifetimeMs !== undefined) {
       entry.cancelEnd?.();
       entry.cancelEnd = this.#after(lifetimeMs, () => this.clear(name, subject));
     }
-    if (known !== undefined) return;
-    if (afterMs === 0) this.#activate(name, entry);
-    else entry.cancelStart = this.#after(afterMs, () => this.#activate(name, entry));
+    if (entry.isActive || entry.cancelStart !== undefined) return;
+    if (nowMs - entry.raisedAtMs >= afterMs) this.#activate(name, entry);
+    else if (needsRepeat !== true)
+      entry.cancelStart = this.#after(afterMs, () => this.#activate(name, entry));
   }
 
   clear(name: ConditionName, subject = ''): void {

@@ -88,6 +88,9 @@ test('a secured cluster changes its authority and renews its certificates withou
     const trusted = await readFile(join(dataDirectory, 'certificates', 'ca.pem'), 'utf8');
     expect(trusted.match(/BEGIN/g)).toHaveLength(2);
   }
+  const configPath = join(cluster.directory, `${client.name}.json`);
+  const settings = JSON.parse(await readFile(configPath, 'utf8')) as object;
+  await writeFile(configPath, JSON.stringify({ ...settings, disable_coordinates: true }));
   await change((_, { certificate, key }) => ({ certificate, key }), next);
   const authority = new X509Certificate((await readSecurity(pathOf('server'))).certificate);
   await eventually(async () => {
@@ -97,6 +100,8 @@ test('a secured cluster changes its authority and renews its certificates withou
     }
     expect((await certificateOf(client)).subjectAltName).toContain('DNS:client.dc1.consul');
   }, 120_000);
+  // A renewal applies no changed setting, so the restart is still needed.
+  expect((await client.command('explain', client.name)).stdout).toContain('(restart-needed)');
   await change((_, { roots }) => ({ roots }), next);
   const soFar = writeCount;
   await eventually(() => expect(writeCount).toBeGreaterThan(soFar + 50));

@@ -190,7 +190,12 @@ test('explain names the datacenters of a service to a token that may read it', a
   expect(
     await expectCauses(dc1, `api?token=${SecretID}`, 'refused d.dc3', 'service-cut-off api'),
   ).toMatch(/dc3 last answered \w+ ago; healthy instances at that time: 1$/);
-  await expectCauses(dc1, 'refused?token=root', 'not-registered refused on a');
+  await expectCauses(
+    dc1,
+    'refused?token=root',
+    'registration-refused service refused on a',
+    'not-registered refused on a',
+  );
   await expectCauses(dc1, `secret?token=${SecretID}`, 'name-hidden secret', 'unknown secret');
 });
 

@@ -59,6 +59,7 @@ test("a client's condition shows everywhere, outlasts the leader, and ends with 
     const failed = [`reload-failed ${CLIENT}`];
     expect(await causes(SERVER, '')).toEqual(failed);
     expect(await causes(CLIENT, CLIENT)).toEqual(failed);
+    expect(await causes(CLIENT, 'new')).toEqual(['unknown new', ...failed]);
     expect(await causes('dc2-client1', 'dc1')).toEqual(failed);
     expect(await causes('dc2-client1', `${CLIENT}?dc=dc1`)).toEqual(failed);
     expect([await causes(CLIENT, SERVER), await causes(CLIENT, 'dc2')]).toEqual([[], []]);
@@ -119,7 +120,10 @@ test('explain follows the lookup of a service', () =>
     await register('db', { Address: '127.0.0.1' });
     expect(await causes(SERVER, 'db')).toEqual([`address-loopback db on ${CLIENT}`]);
 
+    const nodeName = `${SERVER}.node.consul`;
+    expect(await causes(CLIENT, nodeName)).toEqual([]);
     await call(CLIENT, 'PUT agent/token/dns', { Token: '' });
+    expect(await causes(CLIENT, nodeName)).toEqual([`dns-denied ${nodeName}`]);
     expect((await explain(CLIENT, 'web')).Causes).toMatchObject([
       { Cause: 'dns-denied', Evidence: [expect.stringContaining('the anonymous token')] },
     ]);
@@ -174,4 +178,57 @@ test('an agent without a working token says by gossip that its health is out of 
     await scenario.federation.sleep(12_000);
     expect(await causes(SERVER, CLIENT)).toEqual([]);
     expect(await nodesWith('health-out-of-date')).toBe(0);
+  }));
+
+test('a service that was removed for being critical is named, but is no fault of its node', () =>
+  inFederation(ONE, async (scenario) => {
+    const { call, causes, register, nodesWith } = toolsOf(scenario);
+    await register('web', { Check: { TTL: '1s', DeregisterCriticalServiceAfter: '1m' } });
+    await scenario.federation.sleep(105_000);
+    for (const at of [SERVER, CLIENT]) {
+      expect(await causes(at, 'web')).toEqual([`service-removed web on ${CLIENT}`]);
+      expect([await causes(at, ''), await causes(at, CLIENT)]).toEqual([[], []]);
+    }
+    expect(await nodesWith('service-removed')).toBe(0);
+    await call(SERVER, 'PUT agent/service/register', { Name: 'web' });
+    expect([await causes(SERVER, 'web'), await causes(CLIENT, 'web')]).toEqual([[], []]);
+  }));
+
+test('an upstream that intentions deny is named for both services', () =>
+  inFederation(ONE, async (scenario) => {
+    const { causes, register, tokenWith } = toolsOf(scenario);
+    await register('web');
+    await register('db');
+    const Upstreams = [{ DestinationName: 'db', LocalBindPort: 5432 }];
+    await register('proxy', {
+      Kind: 'connect-proxy',
+      Proxy: { DestinationServiceName: 'web', Upstreams },
+    });
+    const denied = [`upstream-denied proxy on ${CLIENT}`];
+    expect(await causes(CLIENT, 'db')).toEqual(denied);
+    for (const [Action, found] of [
+      ['allow', []],
+      ['deny', denied],
+    ] as const) {
+      await scenario.dc1.ok('PUT connect/intentions/exact?source=web&destination=db', { Action });
+      expect([await causes(CLIENT, 'web'), await causes(CLIENT, 'db')]).toEqual([found, found]);
+    }
+    const { SecretID } = await tokenWith(
+      'operator = "read"\nnode_prefix "" { policy = "read" }\nservice "db" { policy = "read" }',
+    );
+    expect(await causes(CLIENT, 'db', SecretID)).toEqual([]);
+  }));
+
+test('a secondary judges names by their lookup', () =>
+  inFederation({ clientCount: 1 }, async (scenario) => {
+    const { federation } = scenario;
+    const { causes, explain, register } = toolsOf(scenario);
+    const at = 'dc2-server1';
+    await register('web');
+    await federation.sleep(5000);
+    expect(await causes(at, 'web.service.global.consul')).toEqual([]);
+    expect((await explain(at, 'web.service.consul')).Causes).toMatchObject([
+      { Cause: 'service-elsewhere' },
+      { Cause: 'dns-empty', Evidence: ['dc2 has no instance of it'] },
+    ]);
   }));

@@ -61,16 +61,25 @@ async function runAgent(context: CommandContext, wasReloadAsked: () => boolean):
   const { host, say } = context;
   const sources = sourcesOf(context);
   let latest: AgentConfig;
+  let comparedDigest: string | undefined;
   const load = async (): Promise<AgentConfig> => {
     latest = await loadAgentConfig(sources, { host: host.configHost });
+    comparedDigest = undefined;
     return latest;
   };
   const config = await load();
   const digest = (): string => digestOf(sources, latest, host.configHost);
   // Compute the digest before the start, which may take long: files can change meanwhile.
-  const change = new SettledChange(digest());
+  comparedDigest = digest();
+  const change = new SettledChange(comparedDigest);
+  const loadChanged = async (): Promise<AgentConfig | undefined> => {
+    const former = comparedDigest;
+    comparedDigest = digest();
+    if (comparedDigest === former) return undefined;
+    return await loadAgentConfig(sources, { host: host.configHost, preparesDataDirectory: false });
+  };
   say(`==> Starting ${PRODUCT_NAME} agent...`);
-  const agent = await host.startAgent(config, load);
+  const agent = await host.startAgent(config, load, loadChanged);
   const { pidFile } = config;
   if (pidFile !== undefined) {
     try {

@@ -24,6 +24,13 @@ export function createDnsTrial(
     const own = token === undefined ? {} : { token: () => token };
     const backend = createCatalogBackend({ requester, clock, ...backendSettings(config), ...own });
     if (lookup.type === 'service') return await tryService(backend, lookup, config);
+    if (lookup.type === 'node') {
+      const found = await backend.node(lookup);
+      if (found.type === 'failed') return notFound(found);
+      const nodes = found.type === 'found' ? [found.value] : [];
+      const instances = nodes.map(({ node, address }) => ({ node, host: address, port: 0 }));
+      return { service: '', instances, filters: ['the name asks for a node'] };
+    }
     if (lookup.type !== 'query') return NOTHING;
     const outcome = await backend.preparedQuery({ ...lookup, clientAddress: '' });
     if (outcome.type !== 'found') return notFound(outcome);

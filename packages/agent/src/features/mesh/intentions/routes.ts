@@ -1,6 +1,5 @@
 import type * as api from '@konsul/client/api';
 import { parseIdentity } from '@konsul/mesh/core';
-import type { AclSettings, ConnectSettings } from '../../../config/access-settings.js';
 import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
@@ -21,6 +20,7 @@ import { conditionOf } from '../config-entries/routes.js';
 import { readDefinition, serviceName } from './body.js';
 import { editIntention } from './change-entry.js';
 import { type Ends, type IntentionCommand, settingOf } from './commands.js';
+import { defaultDecision } from './default-decision.js';
 import {
   EVERY_INTENTION,
   intentionApply,
@@ -248,33 +248,4 @@ async function authorize(
       DefaultAllow: isAllowed,
     } satisfies Partial<api.AgentAuthorize>);
   return json({ Authorized: action === 'allow', Reason: reasonOf(first), ...rules });
-}
-
-/** Whether services may connect if no intention applies, and why. */
-export interface DefaultDecision {
-  readonly isAllowed: boolean;
-  readonly reason: string;
-}
-
-/**
- * Decides whether services may connect when no intention applies. Uses `default_intention_policy`
- * if it is set, or else the default policy of access control.
- */
-function defaultDecision({
-  acl,
-  connect,
-}: {
-  readonly acl: Pick<AclSettings, 'isEnabled' | 'defaultPolicy'>;
-  readonly connect: Pick<ConnectSettings, 'defaultIntentionPolicy'>;
-}): DefaultDecision {
-  const { defaultIntentionPolicy } = connect;
-  if (defaultIntentionPolicy !== undefined) {
-    const reason = 'Default behavior configured by default_intention_policy';
-    return { isAllowed: defaultIntentionPolicy === 'allow', reason };
-  }
-  if (acl.isEnabled !== true) {
-    return { isAllowed: true, reason: 'ACLs disabled, access is allowed by default' };
-  }
-  const reason = 'Default behavior configured by ACLs';
-  return { isAllowed: acl.defaultPolicy === 'allow', reason };
 }

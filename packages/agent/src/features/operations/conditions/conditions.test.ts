@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { conditionKinds } from '../../../telemetry/condition-kinds.js';
 import { announcedConditions, encodeFailingTag, hasRoomFor } from './reporting-rules.js';
-import { selectConditions } from './select-conditions.js';
+import { forOutsiders, selectConditions } from './select-conditions.js';
 import { ReportStore } from './server/report-store.js';
 
 const conditionOf = (name: string, more = {}) => ({
@@ -63,3 +63,14 @@ test('a name selects its own conditions, and one that may not be read looks unkn
   expect(select('web', 'n1')).toEqual([[0, 2], 0]);
   expect(select('secret')).toEqual(select('nothing'));
 });
+
+test.each(['health-out-of-date', 'service-authority-failing', 'service-certificate-failing'])(
+  'the error in %s does not tell other datacenters the name of the primary',
+  (name) => {
+    const condition = conditionOf(name, {
+      evidence: 'it has yet to join "hidden"',
+      sinceWallMs: 1,
+    });
+    expect(JSON.stringify(forOutsiders(condition))).not.toContain('hidden');
+  },
+);

@@ -1,5 +1,5 @@
 import type { AclPermissions } from '../../../request/access-rule.js';
-import { conditionKindOf } from '../../../telemetry/condition-kinds.js';
+import { conditionKindOf, isFault } from '../../../telemetry/condition-kinds.js';
 import type { ConditionList, NodeCondition } from './endpoints.js';
 
 /** The most conditions of one kind in an answer. */
@@ -32,7 +32,10 @@ export function selectConditions(
         ? conditionKindOf(condition.name)?.affectsServices && hosts.has(node.toLowerCase())
         : service.toLowerCase() === name && mayRead('service', service);
     const isOfNode = node.toLowerCase() === name && mayRead('node', node);
-    if (!isDatacenter && !isOfNode && !isOfService) continue;
+    const isShown = isFault(condition)
+      ? isDatacenter || isOfNode || isOfService
+      : isOfService && hosts.size === 0;
+    if (!isShown) continue;
     if (!mayRead('node', node) || (service !== '' && !mayRead('service', service))) {
       isAnyHidden = true;
       continue;
@@ -46,4 +49,14 @@ export function selectConditions(
     .map(([kind, count]) => `${count - SHOWN_COUNT_MAX} more reports of ${kind}`);
   if (isAnyHidden) unchecked.push('reports about nodes or services that this token may not read');
   return { conditions, unchecked };
+}
+
+/** Removes texts that can name datacenters which a hub hides from the caller's. */
+export function forOutsiders(condition: NodeCondition): NodeCondition {
+  const { name, service, subject, sinceWallMs } = condition;
+  const kind = conditionKindOf(name);
+  const isFromGossip = sinceWallMs === 0;
+  if (isFromGossip || (kind !== undefined && kind.namesDatacenters !== true)) return condition;
+  const evidence = 'an agent of that datacenter tells more';
+  return { ...condition, subject: service === '' ? '' : subject, evidence };
 }

@@ -35,6 +35,8 @@ export interface Evidence {
   readonly unchecked?: readonly string[];
   /** Whether callers get nothing that works. */
   readonly isBroken?: boolean;
+  /** Whether DNS answers the name with an address. */
+  readonly isResolved?: boolean;
 }
 
 /** Adds evidence, which can make the verdicts worse, but never better. */

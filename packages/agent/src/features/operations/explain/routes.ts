@@ -3,8 +3,14 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { RequestError } from '../../../request/request-error.js';
-import { ownConditions, reportedConditions } from './agent/condition-evidence.js';
-import { followLookup } from './agent/follow-lookup.js';
+import {
+  onlyFaults,
+  ownConditions,
+  refusedReload,
+  reportedConditions,
+} from './agent/condition-evidence.js';
+import { deniedUpstreams } from './agent/denied-upstreams.js';
+import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
 import { compareOwnInstances } from './agent/own-instances.js';
 import { explainName } from './endpoints.js';
@@ -51,22 +57,44 @@ async function explain(context: ExplainContext, request: ApiRequest): Promise<Ex
   const place = isDatacenter ? explanation.name.toLowerCase() : datacenter;
   const inquiry = { ...asked, name: explanation.name, datacenter: place };
   if (!isAnswer) return withEvidence(explanation, [await ownConditions(inquiry)]);
-  const isFound = explanation.kinds.includes('service') && explanation.isWorking;
-  const isLookedUp = isFound && (dnsName !== undefined || !isElsewhere(explanation));
-  const evidence = await Promise.all([
+  const [lookup, intentions, ...told] = await Promise.all([
+    lookUp(asked, explanation, { dnsName, isDialling }),
+    explanation.kinds.includes('service') ? deniedUpstreams(asked) : {},
     ownConditions(inquiry),
     isDatacenter && !explanation.isWorking ? {} : reportedConditions(inquiry),
     compareOwnInstances(asked),
-    isLookedUp ? followLookup(asked, { dnsName, isDialling }) : {},
   ]);
+  const isUnknown = explanation.kinds.length === 0;
+  const ofAgents = isUnknown ? told : told.map(onlyFaults);
+  const evidence = [...ofAgents, lookup, intentions];
   // An agent has told of a service that the catalogue lacks, so the name is not unknown.
   const isUnregistered =
-    (explanation.kinds.length === 0 || (isElsewhere(explanation) && !isDatacenter)) &&
-    evidence.slice(0, 3).some(({ causes = [] }: Evidence) => causes.length > 0);
-  return withEvidence(
-    isUnregistered ? explanationOf(name, ['service'], []) : explanation,
-    evidence,
+    (isUnknown || (isElsewhere(explanation) && !isDatacenter)) &&
+    ofAgents.some(({ causes = [] }: Evidence) => causes.length > 0);
+  if (isUnregistered) return withEvidence(explanationOf(name, ['service'], []), evidence);
+  if (isUnknown) evidence.push(await refusedReload(inquiry));
+  // A name that leads to the other datacenters is already the cure of `service-elsewhere`.
+  const causes = explanation.causes.filter(
+    ({ cause }) => !lookup.isResolved || cause !== 'service-elsewhere',
   );
+  return withEvidence({ ...explanation, causes }, evidence);
+}
+
+/** Follows the lookup of a name that works according to the servers. */
+async function lookUp(
+  inquiry: Inquiry,
+  explanation: Explanation,
+  lookup: Omit<Lookup, 'isElsewhere'>,
+): Promise<Evidence> {
+  const { kinds, isWorking } = explanation;
+  const isAway = isElsewhere(explanation);
+  const isFollowed =
+    lookup.dnsName === undefined
+      ? kinds.includes('service') && !isAway
+      : kinds.includes('service') || kinds.includes('node');
+  return isWorking && isFollowed
+    ? await followLookup(inquiry, { ...lookup, isElsewhere: isAway })
+    : {};
 }
 
 /** The service of a prepared query's DNS name. Empty for any other name, or if the lookup fails. */

@@ -4,6 +4,7 @@ import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { agentTokenOf } from '../../../../config/own-tokens.js';
 import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
+import { isFault } from '../../../../telemetry/condition-kinds.js';
 import { type ConditionReport, conditionsReport } from '../endpoints.js';
 import {
   encodeFailingTag,
@@ -114,7 +115,7 @@ export class ConditionReporter {
 
   async #announce(failure: string | undefined): Promise<void> {
     const { conditions, lan } = this.#parts;
-    const current = conditions.list();
+    const current = conditions.list().filter(isFault);
     const { [FAILING_TAG]: announced, ...tags } = lan.localMember().tags;
     if (failure === undefined || current.length === 0) {
       if (announced !== undefined) await lan.setTags(tags);

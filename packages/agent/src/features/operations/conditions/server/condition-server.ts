@@ -12,7 +12,7 @@ import { RequestError } from '../../../../request/request-error.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { allOf } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
-import { conditionKindOf, conditionKinds } from '../../../../telemetry/condition-kinds.js';
+import { conditionKinds, isFault } from '../../../../telemetry/condition-kinds.js';
 import { isVisibleInstance } from '../../../data/catalog/instance-query.js';
 import { instancesOfService } from '../../../data/catalog/services.js';
 import {
@@ -29,7 +29,7 @@ import {
   reportIntervalMs,
   reportLifetimeMs,
 } from '../reporting-rules.js';
-import { type ConditionScope, selectConditions } from '../select-conditions.js';
+import { type ConditionScope, forOutsiders, selectConditions } from '../select-conditions.js';
 import { ReportStore } from './report-store.js';
 
 const MEASURE_INTERVAL_MS = 10_000;
@@ -127,7 +127,7 @@ class ConditionServer implements ServerModule {
   #measure(): void {
     this.#reports.expire(this.#server.context.clock.nowMs());
     const nodesByName = new Map<string, Set<string>>();
-    for (const { name, node } of this.#conditionsOf(this.#livingMembers())) {
+    for (const { name, node } of this.#conditionsOf(this.#livingMembers()).filter(isFault)) {
       nodesByName.set(name, (nodesByName.get(name) ?? new Set<string>()).add(node));
     }
     this.#setGauges((name) => nodesByName.get(name)?.size ?? 0);
@@ -155,11 +155,4 @@ function isOlderClient({ tags }: PoolMember): boolean {
 function isInScope(node: string, { name, isDatacenter, hosts, may }: ConditionScope): boolean {
   const isAsked = isDatacenter || node.toLowerCase() === name || hosts.has(node.toLowerCase());
   return isAsked && may({ resource: 'node', name: node, access: 'read' });
-}
-
-/** Removes texts that can name datacenters which a hub hides from the caller's. */
-function forOutsiders(condition: NodeCondition): NodeCondition {
-  const kind = conditionKindOf(condition.name);
-  if (kind !== undefined && kind.namesDatacenters !== true) return condition;
-  return { ...condition, subject: '', evidence: 'an agent of that datacenter tells more' };
 }

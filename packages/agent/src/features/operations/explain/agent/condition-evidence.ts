@@ -1,5 +1,5 @@
 import { RequestError } from '../../../../request/request-error.js';
-import { conditionKindOf, conditionKinds } from '../../../../telemetry/condition-kinds.js';
+import { conditionKindOf, conditionKinds, isFault } from '../../../../telemetry/condition-kinds.js';
 import {
   type ConditionList,
   conditionsList,
@@ -65,4 +65,18 @@ function causeOf({ name, node, subject: part, evidence, sinceWallMs }: NodeCondi
   // Unlike `toISOString`, this does not throw for a time out of range.
   const since = sinceWallMs > 0 ? [`since ${new Date(sinceWallMs).toJSON()}`] : [];
   return { cause: name, subject, text: `${subject} ${text}`, cure, evidence: [evidence, ...since] };
+}
+
+/** The refused reload of the asked agent, whose files may define a name that nobody knows. */
+export async function refusedReload(inquiry: Inquiry): Promise<Evidence> {
+  const { causes = [] } = await ownConditions({
+    ...inquiry,
+    name: inquiry.context.config.nodeName,
+  });
+  return { causes: causes.filter(({ cause }) => cause === 'reload-failed') };
+}
+
+export function onlyFaults(evidence: Evidence): Evidence {
+  const { causes = [] } = evidence;
+  return { ...evidence, causes: causes.filter(({ cause }) => isFault({ name: cause })) };
 }

@@ -14,14 +14,19 @@ export interface Lookup {
   readonly dnsName: string | undefined;
   /** Whether to connect to the addresses that the lookup gives. */
   readonly isDialling: boolean;
+  /** Whether only other datacenters have the service. */
+  readonly isElsewhere: boolean;
 }
 
 /**
- * Looks a working service up as a caller on this machine would. It asks with the token of DNS and
- * with the caller's, and shows only what the latter finds.
+ * Looks a working service or node up as a caller on this machine would. It asks with the token of
+ * DNS and with the caller's, and shows only what the latter finds.
  */
-export function followLookup(inquiry: Inquiry, { dnsName, isDialling }: Lookup): Promise<Evidence> {
-  const { context, name, datacenter, token } = inquiry;
+export function followLookup(
+  inquiry: Inquiry,
+  { dnsName, isDialling, isElsewhere }: Lookup,
+): Promise<Evidence> {
+  const { context, name, datacenter } = inquiry;
   const { config, local } = context;
   const place = datacenter === config.datacenter ? '' : `${datacenter}.`;
   const host = dnsName ?? `${name}.service.${place}${config.domain.replace(/\.$/, '')}`;
@@ -34,22 +39,13 @@ export function followLookup(inquiry: Inquiry, { dnsName, isDialling }: Lookup):
       const causes = hasDns ? [lookupCause('no-dns-name', name, problem)] : [];
       return { causes, unchecked: ['whether the instances accept connections'] };
     }
-    const [seen, served] = await Promise.all([
-      local.dns.lookUp(host, token),
-      local.dns.lookUp(host),
-    ]);
-    const dialled = isDialling
-      ? await dial(inquiry, seen.instances)
-      : {
-          unchecked: [
-            'whether the instances accept connections from here; konsul explain -dial tries them',
-          ],
-        };
+    const { seen, served } = await lookUpWithBothTokens(inquiry, host);
+    const dialled = isDialling ? await dial(inquiry, seen.instances) : undialled(seen.instances);
     if (!hasDns && dnsName === undefined) return dialled;
     const cause = hasDns
-      ? dnsCause(inquiry, host, { seen, served })
+      ? dnsCause(inquiry, host, { seen, served }, isElsewhere)
       : lookupCause('dns-off', config.nodeName, 'ports.dns is turned off');
-    if (cause === undefined) return dialled;
+    if (cause === undefined) return { ...dialled, isResolved: true };
     const isUnanswered = dnsName !== undefined && (!hasDns || served.instances.length === 0);
     return {
       ...dialled,
@@ -59,10 +55,34 @@ export function followLookup(inquiry: Inquiry, { dnsName, isDialling }: Lookup):
   });
 }
 
+/** The results of one lookup with the caller's token, and of one with that of DNS. */
+interface Trials {
+  readonly seen: DnsTrial;
+  readonly served: DnsTrial;
+}
+
+/** Repeats lookups that disagree, since an instance may have changed between the two. */
+async function lookUpWithBothTokens({ context, token }: Inquiry, host: string): Promise<Trials> {
+  const { dns } = context.local;
+  const look = async (): Promise<Trials> => {
+    const [seen, served] = await Promise.all([dns.lookUp(host, token), dns.lookUp(host)]);
+    return { seen, served };
+  };
+  const first = await look();
+  return first.served.instances.length < first.seen.instances.length ? await look() : first;
+}
+
+function undialled(instances: readonly FoundInstance[]): Evidence {
+  const what =
+    'whether the instances accept connections from here; konsul explain -dial tries them';
+  return instances.some(({ port }) => port > 0) ? { unchecked: [what] } : {};
+}
+
 function dnsCause(
-  { context: { config, local }, name }: Inquiry,
+  { context: { config, local }, name, datacenter }: Inquiry,
   host: string,
-  { seen, served }: { readonly seen: DnsTrial; readonly served: DnsTrial },
+  { seen, served }: Trials,
+  isElsewhere: boolean,
 ): SentCause | undefined {
   const [seenCount, servedCount] = [seen.instances.length, served.instances.length];
   if (servedCount < seenCount && config.acl.isEnabled === true) {
@@ -72,6 +92,8 @@ function dnsCause(
   }
   if (servedCount > 0) return undefined;
   if (seen.failure !== undefined) return lookupCause('dns-failing', host, seen.failure);
+  if (isElsewhere)
+    return lookupCause('dns-empty', host, `${datacenter} has no instance of it`, ...seen.filters);
   const resolver = `a service-resolver may redirect it or select a subset: konsul config read -kind=service-resolver -name=${name}`;
   return lookupCause('dns-empty', host, ...(seen.filters.length > 0 ? seen.filters : [resolver]));
 }

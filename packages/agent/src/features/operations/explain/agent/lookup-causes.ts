@@ -30,6 +30,10 @@ export const lookupCauses = {
     text: 'is given to callers, but accepts no TCP connection from this agent',
     cure: 'Compare its registered address and port with those that it listens on, and with the firewalls. Give it a check of that address.',
   },
+  'upstream-denied': {
+    text: 'has an upstream that it may not connect to',
+    cure: 'Allow the connection (konsul intention create -replace SOURCE DESTINATION), or remove the upstream.',
+  },
 } as const;
 
 export function lookupCause(
