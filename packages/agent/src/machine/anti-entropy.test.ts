@@ -46,6 +46,16 @@ describe('at the start of the agent', () => {
     });
   });
 
+  test('the node is registered soon after the leader has become ready', async () => {
+    rig.requester.failure = (name) =>
+      name === 'Status.Leader' ? undefined : new RequestError('NOT_READY', 'no tokens yet');
+    await rig.start();
+    await rig.pass(5000);
+    rig.requester.failure = () => undefined;
+    await rig.pass(5000);
+    expect(rig.requester.node('n1')).toBeDefined();
+  });
+
   test('metadata that is reloaded while the node is being registered is sent at once', async () => {
     let open = (): void => undefined;
     rig.requester.gate = new Promise((resolve) => {

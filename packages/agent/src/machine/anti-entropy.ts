@@ -31,6 +31,7 @@ const UNREACHABLE_WAIT_MS_MAX = 250;
  * moved has such a conflict with its former node, until the leader has replaced that.
  */
 const QUICK_RETRY_COUNT_MAX = 40;
+const UNREADY_RETRY_COUNT_MAX = 5;
 
 export interface AntiEntropyOptions extends Omit<CatalogSenderOptions, 'signal'> {
   readonly logger: Logger;
@@ -56,6 +57,7 @@ export class AntiEntropy {
   readonly #sender: CatalogSender;
   readonly #refusals: SyncRefusals;
   #conflictCount = 0;
+  #unreadyCount = 0;
   #stopProbing: Cancel | undefined;
   #wanted: 'nothing' | 'changes' | 'everything' = 'nothing';
   #running: Promise<void> | undefined;
@@ -222,6 +224,7 @@ export class AntiEntropy {
     this.#stopProbing?.();
     this.#stopProbing = undefined;
     this.#conflictCount = 0;
+    this.#unreadyCount = 0;
     conditions.clear('node-conflict');
     const evidence = this.#refusals.whyHealthIsLost();
     conditions.replace('health-out-of-date', evidence === undefined ? [] : [{ evidence }]);
@@ -238,6 +241,11 @@ export class AntiEntropy {
       return;
     }
     conditions.raise('health-out-of-date', { evidence });
+    // A new secondary has a leader a few seconds before it has tokens, so the probe notices nothing.
+    if (hasReason(evidence, 'NOT_READY') && this.#unreadyCount < UNREADY_RETRY_COUNT_MAX) {
+      this.#unreadyCount += 1;
+      this.#scheduleFullSync(clock.nowMs() + timing.probeDelayMs());
+    }
     if (hasReason(evidence, 'RATE_LIMITED', 'LEADER_RATE_LIMITED')) return;
     const { signal } = this.#stopping;
     this.#stopProbing ??= probeLeader({ signal, ...this.#options }, () => this.#want('everything'));
