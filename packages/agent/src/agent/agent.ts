@@ -27,7 +27,6 @@ import { Turns } from '../request/turns.js';
 import { createDnsListeners, type DnsListeners } from '../surfaces/dns/dns-listeners.js';
 import { createHttpListeners, type HttpListeners } from '../surfaces/http/http-listeners.js';
 import { raisingLimits } from '../telemetry/condition-metrics.js';
-import { silentConditions } from '../telemetry/conditions.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
 import type { Watches } from '../watch/watches.js';
 import type { AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
@@ -246,8 +245,6 @@ class RunningAgent implements AgentRun {
 
   async #takeOver(config: AgentConfig): Promise<void> {
     const { live, tokens, logger, onPhase = () => undefined } = this.#options;
-    // The renewal of a certificate passes the settings in force, which say nothing about the files.
-    const conditions = config === live.view ? silentConditions : this.#options.conditions;
     const { local, http, watches } = this.#parts;
     // Do not call `onPhase` until the agent has been ready once. Otherwise the end of a reload
     // would report `ready` before the agent has joined its pool.

@@ -171,8 +171,9 @@ class LastingAgent implements Agent {
     if (!isForced) await this.#certificates.refuseForeign(config, this.#running);
     await this.#certificates.prepare(config);
     await this.#running.reload(config);
+    // The settings in force say nothing about the files.
+    if (config === this.config) return;
     this.#reloaded = config;
-    // The inner reload cannot do this: a renewed certificate runs it with the settings in force.
     const { conditions } = this.#options;
     const evidence = changedKeys(this.config.settings, config.settings).needRestart.join(', ');
     conditions.replace('restart-needed', evidence === '' ? [] : [{ evidence }]);
