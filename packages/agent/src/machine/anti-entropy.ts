@@ -1,11 +1,18 @@
 import type { Cancel, Clock, Logger, Metrics } from '@konsul/runtime';
+import { isElsewhere } from '../features/data/catalog/node-claims.js';
 import { hasReason } from '../request/request-error.js';
 import type { Turns } from '../request/turns.js';
 import type { Conditions } from '../telemetry/conditions.js';
 import { CatalogSender, type CatalogSenderOptions } from './catalog-sender.js';
 import { probeLeader } from './leader-probe.js';
 import { readCatalog } from './read-catalog.js';
-import { compareInSteps, planSync, type RemoteCatalog, type SyncOperation } from './sync-plan.js';
+import {
+  compareInSteps,
+  type LocalCatalog,
+  planSync,
+  type RemoteCatalog,
+  type SyncOperation,
+} from './sync-plan.js';
 import { SyncRefusals } from './sync-refusals.js';
 import type { SyncTiming } from './sync-timing.js';
 
@@ -274,7 +281,9 @@ export class AntiEntropy {
     if (!state.isCompared) state.resumeChecks(remote.checks, clock.nowMs());
     this.#options.onCatalog(remote);
     const local = state.snapshot();
-    const steps = compareInSteps(local, remote);
+    // A removal names no address, so the servers would not refuse that of a clone.
+    const isForeign = remote.node !== undefined && isElsewhere(remote.node, state.node);
+    const steps = compareInSteps(local, isForeign ? ownPart(remote, state) : remote);
     for (let count = 1; ; count += 1) {
       const step = steps.next();
       if (step.done === true) return state.applyComparison(step.value, local);
@@ -341,4 +350,12 @@ export class AntiEntropy {
       this.changed();
     });
   }
+}
+
+function ownPart({ node, services, checks }: RemoteCatalog, own: LocalCatalog): RemoteCatalog {
+  return {
+    node,
+    services: services.filter(({ id }) => own.services.has(id)),
+    checks: checks.filter(({ checkId }) => own.checks.has(checkId)),
+  };
 }

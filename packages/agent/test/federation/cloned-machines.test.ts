@@ -62,6 +62,23 @@ test.each([
   },
 );
 
+test('a clone that may write services but not its node removes none of the original', async () => {
+  const { original, clone, pass, call, instances } = await startDatacenter();
+  await original.start('web1', settings(SERVER));
+  await pass(10);
+  const before = await instances();
+  const { SecretID } = await call<{ SecretID: string }>('PUT acl/token', {
+    ServiceIdentities: [{ ServiceName: 'web' }],
+  });
+  await clone.start(
+    'web1',
+    `${settings(CLIENT, 'other')}\nacl { tokens { agent = "${SecretID}" } }`,
+  );
+  await pass(30);
+  expect(before).toHaveLength(1);
+  expect(await instances()).toEqual(before);
+});
+
 test('one of two clones that start at once gets the node, and keeps it under a new leader', async () => {
   const { federation, original, clone, pass, instances } = await startDatacenter();
   await original.start('web1', settings(SERVER));

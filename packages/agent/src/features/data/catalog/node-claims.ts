@@ -18,10 +18,8 @@ export function claimFailure(state: State, claim: NodeDefinition): CommandFailur
   if (claim.id === '' || !isAgent(claim)) return undefined;
   const holder = treeOf(state, nodeTable, 'id').get(tableKey(claim.id));
   if (holder === undefined) return undefined;
-  // An address that another program has written says nothing about the machine.
-  const isElsewhere =
-    isAgent(holder) && canonicalAddress(holder.address) !== canonicalAddress(claim.address);
-  if (tableKey(holder.node) === tableKey(claim.node) && !isElsewhere) return undefined;
+  if (tableKey(holder.node) === tableKey(claim.node) && !isElsewhere(holder, claim))
+    return undefined;
   const gossipCheck = treeOf(state, checkTable).get(tableKey(holder.node, SERF_CHECK_ID));
   // Without that check, the reconciler may never care for the node.
   if (gossipCheck === undefined) return undefined;
@@ -29,6 +27,11 @@ export function claimFailure(state: State, claim: NodeDefinition): CommandFailur
     'NODE_CONFLICT',
     `Node '${claim.node}' at ${claim.address} has conflicting node ID '${claim.id}' with node '${holder.node}' at ${holder.address}`,
   );
+}
+
+/** Whether a node is an agent's at another address. One that a program wrote proves nothing. */
+export function isElsewhere(holder: NodeDefinition, claim: NodeDefinition): boolean {
+  return isAgent(holder) && canonicalAddress(holder.address) !== canonicalAddress(claim.address);
 }
 
 function isAgent({ address, meta }: NodeDefinition): boolean {
