@@ -118,7 +118,7 @@ test('explain follows the lookup of a service', () =>
     await register('com.acme.sales');
     expect(await causes(SERVER, 'com.acme.sales')).toEqual(['no-dns-name com.acme.sales']);
     await register('db', { Address: '127.0.0.1' });
-    expect(await causes(SERVER, 'db')).toEqual([`address-loopback db on ${CLIENT}`]);
+    expect(await causes(SERVER, 'db?dial')).toEqual([`address-loopback db on ${CLIENT}`]);
 
     const nodeName = `${SERVER}.node.consul`;
     expect(await causes(CLIENT, nodeName)).toEqual([]);

@@ -8,6 +8,7 @@ import { type DnsTrial, type FoundInstance, gather, type Inquiry } from './inqui
 import { lookupCause } from './lookup-causes.js';
 
 const DIALLED_COUNT_MAX = 16;
+const OWN_HOSTS: readonly string[] = ['127.0.0.1', '::1', 'localhost'];
 
 export interface Lookup {
   /** The DNS name that the caller has given, if any. The service then works only if it resolves. */
@@ -99,7 +100,10 @@ function dnsCause(
 }
 
 async function dial({ context, name }: Inquiry, all: readonly FoundInstance[]): Promise<Evidence> {
-  const tried = all.filter(({ port }) => port > 0 && port <= 65_535).slice(0, DIALLED_COUNT_MAX);
+  // The loopback address of another node, as behind a proxy, would lead to this machine.
+  const isReachable = ({ node, host, port }: FoundInstance): boolean =>
+    port > 0 && port <= 65_535 && (node === context.config.nodeName || !OWN_HOSTS.includes(host));
+  const tried = all.filter(isReachable).slice(0, DIALLED_COUNT_MAX);
   const outcomes = await Promise.all(
     tried.map(async (instance) => {
       const failure = await context.local.prober.touch(instance);
@@ -109,7 +113,7 @@ async function dial({ context, name }: Inquiry, all: readonly FoundInstance[]): 
     }),
   );
   const causes = outcomes.flat();
-  const rest = `connections to ${countOf(all.length - tried.length, 'instance')}; -dial tries ${DIALLED_COUNT_MAX} that have a port`;
+  const rest = `connections to ${countOf(all.length - tried.length, 'instance')}; -dial tries ${DIALLED_COUNT_MAX} that have a port, and none on another node's loopback`;
   return {
     causes,
     unchecked: tried.length < all.length ? [rest] : [],
