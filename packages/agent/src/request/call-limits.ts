@@ -11,3 +11,9 @@ export const CALL_LIMITS: { readonly callCountMax: number; readonly requestBytes
   callCountMax: 2 * WAITING_COUNT_MAX,
   requestBytesMax: 2 * WAITING_COUNT_MAX * WAITING_BYTES,
 };
+
+/**
+ * The most bytes of `heldParts` in an agent's unanswered calls: half of the room that blocking
+ * queries leave in a connection. Further calls name no parts.
+ */
+export const HELD_PARTS_BYTES_MAX: number = (WAITING_COUNT_MAX * WAITING_BYTES) / 2;

@@ -102,8 +102,9 @@ export class Call {
   }
 
   /** The same call with other options, to be sent to another agent. */
-  with(options: Partial<CallOptions>): Call {
-    const call = new Call(this.endpoint, Object.assign({}, this.options, options), this);
+  with(options: Partial<CallOptions>, longAnswerUse: LongAnswerUse = this.longAnswerUse): Call {
+    const caller = { signal: this.signal, longAnswerUse };
+    const call = new Call(this.endpoint, Object.assign({}, this.options, options), caller);
     call.#request = this.#request;
     call.#body = this.#body;
     return call;
@@ -124,14 +125,19 @@ export class Call {
     return this.#request;
   }
 
+  /** The encoded request. */
+  get body(): Uint8Array {
+    this.#body ??= this.endpoint.request.encode(this.#request);
+    return this.#body;
+  }
+
   /** The request in the form in which it is sent to another agent. */
   envelope(): RequestEnvelope {
-    this.#body ??= this.endpoint.request.encode(this.#request);
     const takesLong = this.longAnswerUse !== 'whole';
     return {
       endpoint: this.endpoint.name,
       ...this.options,
-      body: this.#body,
+      body: this.body,
       ...(takesLong ? { takesLong } : {}),
     };
   }
@@ -202,6 +208,10 @@ export class Answer {
     return new Answer(endpoint, metadata, long);
   }
 
+  get isNotice(): boolean {
+    return this.#isNotice;
+  }
+
   /** Returns the same answer with one more datacenter added to the route that it came through. */
   through(datacenter: string): Answer {
     const route = [datacenter, ...(this.metadata.route ?? [])];
@@ -235,9 +245,9 @@ export class Answer {
    * The answer in the form in which it is sent to another agent. For a long answer, this may be
    * only a notice that it is long.
    */
-  async envelope(use: LongAnswerUse): Promise<AnswerEnvelope> {
+  async envelope(use: LongAnswerUse, signal?: CancelSignal): Promise<AnswerEnvelope> {
     const bytesMax = use === 'whole' ? MESSAGE_BYTES_MAX : WHOLE_BYTES_MAX;
-    const body = this.#isNotice ? undefined : await this.#wholeBody(bytesMax);
+    const body = this.#isNotice ? undefined : await this.#wholeBody(bytesMax, signal);
     if (body !== undefined && (use === 'whole' || body.length <= bytesMax)) {
       return { body, ...this.metadata };
     }
@@ -254,9 +264,9 @@ export class Answer {
     else yield* this.long.messages();
   }
 
-  async #wholeBody(bytesMax: number): Promise<Uint8Array | undefined> {
+  async #wholeBody(bytesMax: number, signal?: CancelSignal): Promise<Uint8Array | undefined> {
     const isWhole = this.long === undefined || this.#body !== undefined;
-    return isWhole ? this.#ownBody() : await wholeMessage(this.long, bytesMax);
+    return isWhole ? this.#ownBody() : await wholeMessage(this.long, bytesMax, signal);
   }
 
   #ownBody(): Uint8Array {

@@ -42,6 +42,8 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   subscriber: maybe(text(16)),
   answerId: maybe(count(17)),
   isDurable: maybe(flag(20)),
+  takesParts: maybe(flag(22)),
+  heldParts: maybe(passingBytes(23)),
 });
 
 /** Codec of answers between agents. */
@@ -60,4 +62,5 @@ export const answerEnvelopeCodec: Codec<AnswerEnvelope> = messageCodec<AnswerEnv
   rolloutId: maybe(text(12)),
   session: maybe(text(16)),
   validMs: maybe(count(17)),
+  isInParts: maybe(flag(22)),
 });

@@ -18,6 +18,10 @@ export interface RequestEnvelope {
    * to this request; the reply only says that it is long.
    */
   readonly takesLong?: boolean;
+  /** Whether the caller can put a list together from shared parts. */
+  readonly takesParts?: boolean;
+  /** The hashes of the parts that the caller holds, one after the other. */
+  readonly heldParts?: Uint8Array;
   /** The other datacenters that passed the call on, the nearest one last; absent: none. */
   readonly route?: readonly string[];
   /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */
@@ -67,6 +71,8 @@ export interface AnswerMetadata {
    * expires.
    */
   readonly validMs?: number;
+  /** The body has the steps that put a list together (`lists/wire.ts`), and not the list itself. */
+  readonly isInParts?: boolean;
 }
 
 /** An answer that one agent sends back to another. */

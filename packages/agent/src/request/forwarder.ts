@@ -18,9 +18,11 @@ import { isMalformed } from '../store/codec.js';
 import type { Admission } from './admission.js';
 import { Answer, type Call, isRepeatable } from './call.js';
 import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
+import { isShared } from './endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { FarCallMetrics } from './far-call-metrics.js';
 import { FarCalls, type FarCallsOptions } from './far-calls.js';
+import type { ListCalls } from './lists/list-calls.js';
 import { cancelled } from './local-read.js';
 import { askForParts } from './long-call.js';
 import type { Relays } from './relays.js';
@@ -52,6 +54,7 @@ export interface ForwarderOptions {
   readonly callTimeoutMs: () => number;
   readonly usesTls: boolean;
   readonly turns: Turns;
+  readonly lists: ListCalls;
   /**
    * Tracks whether the servers accept this agent's calls. Only set on a client agent that gets its
    * certificate from the servers.
@@ -324,7 +327,14 @@ export class Forwarder {
     return this.#writes.attempt(call, tracer.hop(hop, ask));
   }
 
-  async #ask(
+  #ask(call: Call, peer: Peer, attempt: Partial<Attempt>): Promise<Answer> {
+    if (!isShared(call.endpoint)) return this.#exchange(call, peer, attempt);
+    const send = (asked: Call): Promise<Answer> => this.#exchange(asked, peer, attempt);
+    const signal = attempt.cancellation ?? call.signal;
+    return this.#options.lists.ask(call, { peer, signal, send });
+  }
+
+  async #exchange(
     call: Call,
     peer: Peer,
     { cancellation: signal = call.signal, onSent }: Partial<Attempt>,

@@ -1,8 +1,10 @@
+import type { CancelSignal } from '@konsul/runtime';
 import type { Codec } from '../store/codec.js';
 import { isMalformed } from '../store/codec.js';
 import { filteredOut } from '../store/filtered.js';
 import { concatenate } from '../store/snapshot.js';
 import { cutRepeated } from './cut-repeated.js';
+import { cancelled } from './local-read.js';
 import { RequestError } from './request-error.js';
 import type { ReadAnswer } from './requester.js';
 import type { Turns } from './turns.js';
@@ -19,10 +21,11 @@ export interface LongAnswer {
    */
   values(): AsyncIterable<unknown>;
   /**
-   * Yields the encoded messages of the answer. The endpoint's codec can decode each message
-   * independently.
+   * Yields the encoded messages of the answer. Each can be decoded independently.
    */
   messages(): AsyncIterable<Uint8Array>;
+  /** The messages have at least this many bytes. Absent if only making them tells. */
+  readonly bytesMin?: number;
 }
 
 /** Whether a value is a list, or another iterable of items. */
@@ -40,7 +43,7 @@ export function isList(value: unknown): value is Iterable<unknown> {
  * The weight of an item that is examined and skipped. Skipping an item takes about as long as
  * processing this many bytes of an answer.
  */
-const PASSED_OVER_WEIGHT = 128;
+export const PASSED_OVER_WEIGHT = 128;
 
 /** Cuts a list into parts that are small enough for one turn of the event loop. */
 export class ListParts {
@@ -155,6 +158,17 @@ export async function forgoRest({ rest }: Pick<ReadAnswer<unknown>, 'rest'>): Pr
   await rest?.[Symbol.asyncIterator]().return?.();
 }
 
+/** The first part of a list, and the rest of it. */
+export async function firstPart(
+  answer: LongAnswer,
+): Promise<{ readonly value: unknown; readonly rest: AsyncIterable<unknown> | undefined }> {
+  const parts = answer.values()[Symbol.asyncIterator]();
+  const { value } = await parts.next();
+  // Stop if the value is not a list or the first part is empty, since no further part can follow.
+  if (!Array.isArray(value) || value.length === 0) return { value, rest: undefined };
+  return { value, rest: { [Symbol.asyncIterator]: () => parts } };
+}
+
 /** Joins a long answer into one value. */
 export async function wholeValue(answer: LongAnswer): Promise<unknown> {
   const items: unknown[] = [];
@@ -169,10 +183,13 @@ export async function wholeValue(answer: LongAnswer): Promise<unknown> {
 export async function wholeMessage(
   answer: LongAnswer,
   bytesMax: number,
+  signal?: CancelSignal,
 ): Promise<Uint8Array | undefined> {
+  if ((answer.bytesMin ?? 0) > bytesMax) return undefined;
   const messages: Uint8Array[] = [];
   let bytes = 0;
   for await (const message of answer.messages()) {
+    if (signal?.aborted === true) throw cancelled();
     bytes += message.length;
     if (bytes > bytesMax) return undefined;
     messages.push(message);

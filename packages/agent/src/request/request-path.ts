@@ -13,8 +13,9 @@ import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './en
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
+import { ListCalls } from './lists/list-calls.js';
 import { LocalService } from './local-service.js';
-import type { LongAnswer } from './long-answer.js';
+import { firstPart } from './long-answer.js';
 import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
 import {
   notDurable,
@@ -35,7 +36,8 @@ import { Turns } from './turns.js';
 import { WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
-export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'exitRefusal'> {
+export interface RequestPathOptions
+  extends Omit<ForwarderOptions, 'turns' | 'exitRefusal' | 'lists'> {
   /** Every endpoint that this release knows, by name. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** Only servers have a role. */
@@ -106,7 +108,10 @@ export class RequestPath implements Requester {
           );
     const exitRefusal = (call: Call, to: string): string | undefined =>
       role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
-    this.#forwarder = new Forwarder({ ...options, turns, exitRefusal });
+    const isOutside = (other: string): boolean =>
+      (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
+    const lists = new ListCalls({ isOutside, ...parts });
+    this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
@@ -177,7 +182,7 @@ export class RequestPath implements Requester {
   /** Answers the request of another agent in one message. Rejects with a RequestError. */
   async answerEnvelope(bytes: Uint8Array, caller: Caller): Promise<AnswerEnvelope> {
     const { answer, use } = await this.#answerBytes(bytes, caller);
-    return await answer.envelope(use);
+    return await answer.envelope(use, caller.signal);
   }
 
   /** Like {@link answerEnvelope}, for an answer of any length. */
@@ -367,17 +372,6 @@ function report({ metadata }: Answer, { onRoute, onTrimmed }: RequestOptions): v
 function standsInForLeader({ endpoint, options }: Call): boolean {
   const isMeant = endpoint.kind === 'server' && endpoint.standsIn === 'no-leader';
   return isMeant && options.consistency !== 'consistent';
-}
-
-/** The first part of a list, and the rest of it. */
-async function firstPart(
-  answer: LongAnswer,
-): Promise<{ readonly value: unknown; readonly rest: AsyncIterable<unknown> | undefined }> {
-  const parts = answer.values()[Symbol.asyncIterator]();
-  const { value } = await parts.next();
-  // Stop if the value is not a list or the first part is empty, since no further part can follow.
-  if (!Array.isArray(value) || value.length === 0) return { value, rest: undefined };
-  return { value, rest: { [Symbol.asyncIterator]: () => parts } };
 }
 
 function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerRole): boolean {

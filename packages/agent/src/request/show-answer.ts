@@ -1,6 +1,8 @@
-import type { AclPermissions, Visible } from './access-rule.js';
+import type { CancelSignal } from '@konsul/runtime';
+import type { AccessRule, AclPermissions, Visible } from './access-rule.js';
 import { Answer, type Call } from './call.js';
 import type { AnswerMetadata } from './envelope.js';
+import { cancelled } from './local-read.js';
 import { isList, ListParts, ownLongList } from './long-answer.js';
 import type { Turns } from './turns.js';
 
@@ -20,10 +22,12 @@ export interface Found {
    */
   readonly again?: () => unknown;
   readonly metadata: AnswerMetadata;
+  /** Gives the answer instead, if the value turns out to be a long list. */
+  readonly share?: (() => Promise<Answer>) | undefined;
 }
 
 /** The report of hidden items. */
-type Mark = Pick<AnswerMetadata, 'isTrimmed' | 'isByRegion'>;
+export type Mark = Pick<AnswerMetadata, 'isTrimmed' | 'isByRegion'>;
 
 /**
  * Builds the answer, with only those items that the caller may see. A list that is too large for
@@ -32,39 +36,33 @@ type Mark = Pick<AnswerMetadata, 'isTrimmed' | 'isByRegion'>;
  */
 export async function showAnswer(
   call: Call,
-  { value, again, metadata }: Found,
+  { value, again, metadata, share }: Found,
   { may, parts }: { readonly may: AclPermissions; readonly parts: PartOptions },
 ): Promise<Answer> {
   const { endpoint } = call;
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
-  // Report hidden items without regard to the caller's `?filter=`. If only hidden items that match
-  // the filter were reported, a caller could find out their contents by trying filters.
-  const markOf = (part: unknown, { isTrimmed }: Visible<unknown>): Mark | undefined => {
-    if (!isTrimmed) return undefined;
-    const granted = may.withheld?.granted;
-    const isByRegion = granted !== undefined && !endpoint.rule.show(part, granted).isTrimmed;
-    if (isByRegion) return { isTrimmed, isByRegion };
-    return isTold(may) ? { isTrimmed } : undefined;
-  };
+  const markIn = (part: unknown, { isTrimmed }: Visible<unknown>): Mark | undefined =>
+    isTrimmed ? markOf(endpoint.rule, part, may) : undefined;
   const marked = (mark: Mark | undefined): AnswerMetadata =>
     mark === undefined ? metadata : { ...metadata, ...mark };
   if (!isList(value)) {
     const shown = show(value);
-    return Answer.ofValue(endpoint, shown.value, marked(markOf(value, shown)));
+    return Answer.ofValue(endpoint, shown.value, marked(markIn(value, shown)));
   }
   const { turns, partWeightMax } = parts;
   const rest = new ListParts(value, partWeightMax);
   const first = rest.take();
+  if (!rest.isDone && share !== undefined) return await share();
   const shown = show(first);
-  const firstMark = markOf(first, shown);
+  const firstMark = markIn(first, shown);
   if (rest.isDone) return Answer.ofValue(endpoint, shown.value, marked(firstMark));
   const laterMark = async (): Promise<Mark | undefined> => {
     if (!isTold(may) && may.withheld === undefined) return undefined;
     // Never search `value` itself unless it is an array: that would use up the answer.
     const copy = Array.isArray(value) ? value : again?.();
     if (!isList(copy)) return undefined;
-    return await findMark(new ListParts(copy, partWeightMax), turns, (part) =>
-      markOf(part, show(part)),
+    return await findMark(new ListParts(copy, partWeightMax), turns, call.signal, (part) =>
+      markIn(part, show(part)),
     );
   };
   const mark = firstMark ?? (await laterMark());
@@ -78,6 +76,21 @@ export async function showAnswer(
   return Answer.ofParts(endpoint, list, marked(mark));
 }
 
+/**
+ * The report for a value of which the rule hides something. It ignores the caller's `?filter=`: if
+ * only hidden items that match were reported, a caller could find out their contents by trying filters.
+ */
+export function markOf(
+  rule: AccessRule<unknown, unknown>,
+  value: unknown,
+  may: AclPermissions,
+): Mark | undefined {
+  const granted = may.withheld?.granted;
+  const isByRegion = granted !== undefined && !rule.show(value, granted).isTrimmed;
+  if (isByRegion) return { isTrimmed: true, isByRegion };
+  return isTold(may) ? { isTrimmed: true } : undefined;
+}
+
 /** Whether the caller may know that its token lacks the right on some items. */
 function isTold({ bearer, withheld }: AclPermissions): boolean {
   return bearer === undefined ? withheld !== undefined : !bearer.isAnonymous;
@@ -86,11 +99,13 @@ function isTold({ bearer, withheld }: AclPermissions): boolean {
 async function findMark(
   list: ListParts,
   turns: Turns,
-  markOf: (part: readonly unknown[]) => Mark | undefined,
+  signal: CancelSignal | undefined,
+  markIn: (part: readonly unknown[]) => Mark | undefined,
 ): Promise<Mark | undefined> {
   for (;;) {
-    const mark = markOf(list.take());
+    const mark = markIn(list.take());
     if (mark !== undefined || list.isDone) return mark;
     await turns.next();
+    if (signal?.aborted === true) throw cancelled();
   }
 }

@@ -32,8 +32,6 @@ class LoneLeader implements ServerRole {
   readonly isLeaderKnown = true;
   readonly leaderEndpoint: undefined = undefined;
   readonly lastContactMs = 0;
-  /** True while a read is running whose answer will be cached. */
-  isKeeping = false;
   /** How many watches on the state belong to cached answers, as opposed to waiting reads. */
   keptCount = 0;
   readonly #served: ReadonlyMap<string, Handler>;
@@ -46,9 +44,9 @@ class LoneLeader implements ServerRole {
   get state(): ServerRole['state'] {
     return this.holder.state;
   }
-  createWatchSet(): ReturnType<ServerRole['createWatchSet']> {
+  createWatchSet(owner?: 'cache'): ReturnType<ServerRole['createWatchSet']> {
     const set = this.holder.createWatchSet();
-    if (!this.isKeeping) return set;
+    if (owner !== 'cache') return set;
     const onFire = set.onFire.bind(set);
     set.onFire = (callback) => {
       let isCounted = true;
@@ -161,11 +159,8 @@ export class MemoryRequester implements Requester {
       const counted = onValidator && {
         onValidator: (validator: CacheValidator) => onValidator(this.#counted(validator)),
       };
-      for (const leader of this.#leaders.values()) leader.isKeeping = onValidator !== undefined;
       const asked = travelled(endpoint.request, request);
-      const reading = path.read(endpoint, asked, { ...options, ...counted });
-      for (const leader of this.#leaders.values()) leader.isKeeping = false;
-      const answer = await reading;
+      const answer = await path.read(endpoint, asked, { ...options, ...counted });
       return { ...answer, value: travelled(endpoint.response, answer.value) };
     });
   }

@@ -36,6 +36,10 @@ export class AnswerCache<Answer extends Cacheable> {
     this.#bytesMax = bytesMax;
   }
 
+  get size(): number {
+    return this.#entries.size;
+  }
+
   /**
    * Notes a request for a key, and returns whether the key was requested before. An answer is
    * cached only from the second request on, so that a program that reads many keys once each does

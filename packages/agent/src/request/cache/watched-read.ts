@@ -50,14 +50,14 @@ export function readWatched(
   { role, watchRights }: { role: ServerRole; watchRights: NonNullable<Authorizer['watchRights']> },
 ): WatchedRead {
   const { state } = role;
-  const content = role.createWatchSet();
+  const content = role.createWatchSet('cache');
   let ofIndex: WaitableWatchSet | undefined;
   // Find out whether the endpoint reads the last-change index of a whole table, and watch such
   // tables in a separate watch set. The endpoint's own watches omit them, since blocking queries
   // must not wake for every write to the table.
   const tableIndexes = new Proxy(state.tableIndexes, {
     get(indexes, table: string): number | undefined {
-      ofIndex ??= role.createWatchSet();
+      ofIndex ??= role.createWatchSet('cache');
       ofIndex.addPrefix(table, '');
       return indexes[table];
     },

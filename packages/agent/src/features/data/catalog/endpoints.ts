@@ -32,7 +32,12 @@ import {
   registerCommand,
 } from './commands.js';
 import { failoverProblem } from './failover-targets.js';
-import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
+import {
+  instanceSharing,
+  isVisibleInstance,
+  nodeMetaFilter,
+  serviceQueryOf,
+} from './instance-query.js';
 import { withoutLoweringNote } from './lowered-checks.js';
 import { meshProblem } from './mesh.js';
 import {
@@ -50,7 +55,7 @@ import {
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
 import { claimFailure } from './node-claims.js';
-import { sortByDistance } from './node-order.js';
+import { isByDistance, sortByDistance } from './node-order.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
 import { listServices, type ServiceTags, tagFilterOf } from './service-tags.js';
@@ -79,6 +84,7 @@ export const catalogListNodes: ReadEndpoint<
   rule: listOf(({ node }, may) => may(nodeRead(node))),
   request: nodesRequestCodec,
   response: nodesCodec,
+  sharing: { nameOf: ({ node }) => node, isUnwatched: isByDistance },
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
     return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
@@ -118,6 +124,7 @@ export const catalogServiceNodes: ReadEndpoint<
   rule: listOf(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
+  sharing: instanceSharing,
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };

@@ -1,7 +1,7 @@
 import { demandAll, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Filtered } from '../../../store/filtered.js';
-import { isVisibleInstance, serviceQueryOf } from './instance-query.js';
+import { instanceSharing, isVisibleInstance, serviceQueryOf } from './instance-query.js';
 import { meshInstancesOf } from './mesh-instances.js';
 import {
   type ServiceRequest,
@@ -24,6 +24,7 @@ export const catalogConnectNodes: ReadEndpoint<
   rule: listOf(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
+  sharing: instanceSharing,
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -47,6 +48,7 @@ export const healthConnectNodes: ReadEndpoint<
   },
   request: serviceRequestCodec,
   response: serviceHealthCodec,
+  sharing: instanceSharing,
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };

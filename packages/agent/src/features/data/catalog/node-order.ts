@@ -50,6 +50,11 @@ function* inOrder<Item>(
   }
 }
 
+/** Whether a request asks for an order by distance, which changes without firing a watch. */
+export function isByDistance({ near }: { readonly near: string }): boolean {
+  return near !== '';
+}
+
 /** The positions of one node, by segment. */
 export type Positions = ReadonlyMap<string, NetworkPosition>;
 

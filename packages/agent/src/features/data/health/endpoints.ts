@@ -6,7 +6,12 @@ import { type Filtered, keep } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
-import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from '../catalog/instance-query.js';
+import {
+  instanceSharing,
+  isVisibleInstance,
+  nodeMetaFilter,
+  serviceQueryOf,
+} from '../catalog/instance-query.js';
 import {
   type ChecksRequest,
   checksCodec,
@@ -16,7 +21,7 @@ import {
   serviceRequestCodec,
 } from '../catalog/messages.js';
 import type { CheckStatus, HealthCheck } from '../catalog/model.js';
-import { sortByDistance } from '../catalog/node-order.js';
+import { isByDistance, sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
@@ -27,6 +32,10 @@ function maySeeCheck(check: HealthCheck, may: AclPermissions): boolean {
     (check.serviceName === '' ||
       may({ resource: 'service', name: check.serviceName, access: 'read' }))
   );
+}
+
+function nameOf({ node, checkId }: HealthCheck): string {
+  return `${node}/${checkId}`;
 }
 
 const checksRule: AccessRule<unknown, readonly HealthCheck[]> = listOf(maySeeCheck);
@@ -42,6 +51,7 @@ export const healthServiceNodes: ReadEndpoint<
   rule: listOf<ServiceHealth>(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceHealthCodec,
+  sharing: instanceSharing,
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };
@@ -59,6 +69,7 @@ export const healthNodeChecks: ReadEndpoint<
   rule: checksRule,
   request: nameRequestCodec,
   response: checksCodec,
+  sharing: { nameOf },
   read: (state, { name }, watch) => checksOfNode(state, name, watch),
 };
 
@@ -73,6 +84,7 @@ export const healthServiceChecks: ReadEndpoint<
   rule: checksRule,
   request: checksRequestCodec,
   response: checksCodec,
+  sharing: { nameOf, isUnwatched: isByDistance },
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
 };
@@ -91,6 +103,7 @@ export const healthChecksInState: ReadEndpoint<
   rule: checksRule,
   request: checksRequestCodec,
   response: checksCodec,
+  sharing: { nameOf, isUnwatched: isByDistance },
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
     const found = checksInStatus(state, request.name, watch);

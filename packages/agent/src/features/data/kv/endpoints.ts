@@ -104,6 +104,7 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
   rule: listedKeys(({ key }) => key),
   request: keysRequestCodec,
   response: kvPairsCodec,
+  sharing: { nameOf: ({ key }) => key },
   read: (state, { prefix }, watch) => listKv(state, prefix, watch),
 };
 
@@ -117,6 +118,7 @@ export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<B
   rule: listedKeys((key) => key),
   request: keysRequestCodec,
   response: keysCodec,
+  sharing: { nameOf: (key) => key },
   read: (state, request, watch) => listKvKeys(state, request, watch),
 };
 

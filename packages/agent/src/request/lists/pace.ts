@@ -1,0 +1,41 @@
+import type { CancelSignal } from '@konsul/runtime';
+import { cancelled } from '../local-read.js';
+import type { PartOptions } from '../show-answer.js';
+import type { Run } from './part.js';
+
+/** Divides one piece of work into turns of the event loop, and ends it when nobody waits for it. */
+export class Pace {
+  readonly #options: PartOptions;
+  readonly #signal: Pick<CancelSignal, 'aborted'> | undefined;
+  #work = 0;
+
+  constructor(options: PartOptions, signal?: Pick<CancelSignal, 'aborted'>) {
+    this.#options = options;
+    this.#signal = signal;
+  }
+
+  /** Counts work, as the weight that takes as long to encode. @returns whether to call `next`. */
+  isDue(work: number): boolean {
+    this.#work += work;
+    return this.#work >= this.#options.partWeightMax;
+  }
+
+  /** Waits for the next turn. Rejects with RequestError CANCELLED. */
+  async next(): Promise<void> {
+    this.#work = 0;
+    await this.#options.turns.next();
+    if (this.#signal?.aborted === true) throw cancelled();
+  }
+}
+
+/** Yields the items of each part, and as many parts in one turn as their reader can convert. */
+export async function* itemsInTurns(
+  parts: readonly Pick<Run, 'items' | 'weight'>[],
+  options: PartOptions,
+): AsyncGenerator<readonly unknown[]> {
+  const pace = new Pace(options);
+  for (const { items, weight } of parts) {
+    yield items;
+    if (pace.isDue(weight)) await pace.next();
+  }
+}
