@@ -9,6 +9,8 @@ import type { ReadAnswer, ReadOptions, Requester } from './requester.js';
  * dropped.
  */
 const ANSWER_COUNT_MAX = 256;
+/** The most that all cached long lists may weigh together. */
+const LISTS_WEIGHT_MAX = 33_554_432;
 /** An answer that nobody asks for during this time is no longer kept up to date. */
 const UNUSED_MS_MAX = 300_000;
 
@@ -40,8 +42,8 @@ interface Entry {
 }
 
 /**
- * A cache of reads, which keeps its answers up to date with blocking queries. Long lists are not
- * cached. An answer for one token is never served to another token.
+ * A cache of reads, which keeps its answers up to date with blocking queries. A long list is only
+ * cached if it consists of shared parts. An answer for one token is never served to another token.
  */
 export class AgentCache {
   readonly #requester: Requester;
@@ -77,7 +79,7 @@ export class AgentCache {
     }
     try {
       const answer = await this.#requester.read(endpoint, request, options);
-      if (answer.rest === undefined) {
+      if (isInMemory(answer)) {
         // Copy only these two options for the background refresh. The others belong to the request
         // that is being answered.
         const { consistency = 'default', maxStaleMs = 0 } = options;
@@ -137,8 +139,7 @@ export class AgentCache {
     const usedAtMs = this.#clock.nowMs();
     const entry: Entry = { answer, usedAtMs, endedAtMs: undefined, abort: new AbortController() };
     this.#entries.set(key, entry);
-    const [oldest] = this.#entries.keys();
-    if (this.#entries.size > ANSWER_COUNT_MAX && oldest !== undefined) this.#drop(oldest);
+    this.#evict();
     void this.#follow(key, entry, next);
   }
 
@@ -160,8 +161,20 @@ export class AgentCache {
         entry.endedAtMs = this.#clock.nowMs();
         return;
       }
-      if (answer.rest !== undefined) return this.#drop(key);
+      if (!isInMemory(answer)) return this.#drop(key);
       entry.answer = answer;
+      if (answer.sharedWeight !== undefined) this.#evict();
+    }
+  }
+
+  #evict(): void {
+    const [oldest] = this.#entries.keys();
+    if (this.#entries.size > ANSWER_COUNT_MAX && oldest !== undefined) this.#drop(oldest);
+    let weight = 0;
+    for (const [key, { answer }] of [...this.#entries].reverse()) {
+      if (answer.sharedWeight === undefined) continue;
+      weight += answer.sharedWeight;
+      if (weight > LISTS_WEIGHT_MAX) this.#drop(key);
     }
   }
 
@@ -169,6 +182,10 @@ export class AgentCache {
     this.#entries.get(key)?.abort.abort();
     this.#entries.delete(key);
   }
+}
+
+function isInMemory({ rest, sharedWeight }: ReadAnswer<unknown>): boolean {
+  return rest === undefined || sharedWeight !== undefined;
 }
 
 function isDenied(error: unknown): boolean {

@@ -19,13 +19,15 @@ export interface LongAnswer {
    * Yields the parts of a list. No part is empty unless the whole list is. An answer that is not a
    * list is yielded as a single value.
    */
-  values(): AsyncIterable<unknown>;
+  readonly values: () => AsyncIterable<unknown>;
   /**
    * Yields the encoded messages of the answer. Each can be decoded independently.
    */
   messages(): AsyncIterable<Uint8Array>;
   /** The messages have at least this many bytes. Absent if only making them tells. */
   readonly bytesMin?: number;
+  /** Set if `values` can be called many times; see {@link ReadAnswer.sharedWeight}. */
+  readonly sharedWeight?: number;
 }
 
 /** Whether a value is a list, or another iterable of items. */
@@ -159,14 +161,24 @@ export async function forgoRest({ rest }: Pick<ReadAnswer<unknown>, 'rest'>): Pr
 }
 
 /** The first part of a list, and the rest of it. */
-export async function firstPart(
-  answer: LongAnswer,
-): Promise<{ readonly value: unknown; readonly rest: AsyncIterable<unknown> | undefined }> {
-  const parts = answer.values()[Symbol.asyncIterator]();
+export async function firstPart({
+  values,
+  sharedWeight,
+}: LongAnswer): Promise<Pick<ReadAnswer<unknown>, 'value' | 'rest' | 'sharedWeight'>> {
+  const parts = values()[Symbol.asyncIterator]();
   const { value } = await parts.next();
   // Stop if the value is not a list or the first part is empty, since no further part can follow.
-  if (!Array.isArray(value) || value.length === 0) return { value, rest: undefined };
-  return { value, rest: { [Symbol.asyncIterator]: () => parts } };
+  if (!Array.isArray(value) || value.length === 0) return { value };
+  if (sharedWeight === undefined) return { value, rest: { [Symbol.asyncIterator]: () => parts } };
+  return { value, sharedWeight, rest: { [Symbol.asyncIterator]: () => afterFirst(values()) } };
+}
+
+async function* afterFirst(parts: AsyncIterable<unknown>): AsyncGenerator<unknown> {
+  let isFirst = true;
+  for await (const part of parts) {
+    if (!isFirst) yield part;
+    isFirst = false;
+  }
 }
 
 /** Joins a long answer into one value. */

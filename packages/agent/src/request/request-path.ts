@@ -130,13 +130,14 @@ export class RequestPath implements Requester {
       answer.metadata;
     report(answer, options);
     const { inParts = false } = options;
-    const { value, rest } =
+    const { value, rest, sharedWeight } =
       inParts && answer.long !== undefined
         ? await firstPart(answer.long)
-        : { value: await answer.value(), rest: undefined };
+        : { value: await answer.value(), rest: undefined, sharedWeight: undefined };
     return {
       value: value as Response,
       ...(rest === undefined ? {} : { rest: rest as AsyncIterable<Response> }),
+      ...(sharedWeight === undefined ? {} : { sharedWeight }),
       index,
       lastContactMs,
       isLeaderKnown,

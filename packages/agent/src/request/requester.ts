@@ -90,6 +90,11 @@ export interface ReadAnswer<T> extends Freshness {
   readonly value: T;
   /** The parts of a long list that follow `value`. Only present if `inParts` asked for them. */
   readonly rest?: AsyncIterable<T>;
+  /**
+   * The weight of the whole list, if it consists of shared parts. These are in memory, so `rest` can
+   * be read many times. An unchanged part is usually the same array as in the answer before.
+   */
+  readonly sharedWeight?: number;
   /** Never 0. */
   readonly index: number;
   /** The consistency mode with which the read was actually answered. */

@@ -141,7 +141,7 @@ async function resultOf(response: RenderedResponse): Promise<HttpResult> {
   const { 'Content-Length': _, 'Content-Encoding': coding, ...headers } = Object.fromEntries(pairs);
   if (response.type === 'stream') throw new Error('no route of these tests streams');
   if (response.type === 'long') {
-    let body = response.start;
+    let body = response.start.join('');
     for await (const piece of response.rest) body += piece;
     return { status, headers, body };
   }

@@ -3,7 +3,7 @@ import type { ReadEndpoint } from '../../request/endpoint.js';
 import { forgoRest } from '../../request/long-answer.js';
 import type { ReadAnswer } from '../../request/requester.js';
 import type { ApiRequest } from './api-request.js';
-import { type ApiResponse, json, withHeaders } from './api-response.js';
+import { type ApiResponse, json, type ListPart, withHeaders } from './api-response.js';
 import { HttpError, type HttpHeaders, toHttpError } from './http-error.js';
 import { freshnessHeaders } from './read-metadata.js';
 import { readOptionsOf } from './read-options.js';
@@ -30,7 +30,8 @@ export interface ReadRoute<Request, Response, Body = unknown> extends StateRead<
   /**
    * Converts the result into a response. A long list arrives in parts, and this function is called
    * for each part. A list must therefore become a JSON list, with each item converted
-   * independently. The JSON around the list (`frame`) is taken from the first part.
+   * independently. The JSON around the list (`frame`) is taken from the first part. The JSON of a
+   * shared part is reused for the same URL, so it must depend on nothing else.
    *
    * @param read says how fresh the result is; absent for later parts.
    */
@@ -65,9 +66,10 @@ export async function answerRead<Request, Response, Body>(
   return await answerWith(context, request, route, (read) => {
     const { value, rest } = read;
     const response = route.answer(value, read);
+    const isShared = read.sharedWeight !== undefined;
     return rest === undefined
       ? response
-      : { ...listIn(response, route), rest: () => partsOf(rest, route) };
+      : { ...listIn(response, route), isShared, rest: () => partsOf(rest, route, isShared) };
   });
 }
 
@@ -163,8 +165,12 @@ function ageBoundsOf(request: ApiRequest): AgeBounds {
 async function* partsOf<Request, Response>(
   rest: AsyncIterable<Response>,
   route: ReadRoute<Request, Response>,
-): AsyncGenerator<readonly unknown[]> {
-  for await (const part of rest) yield listIn(route.answer(part), route).value;
+  isShared: boolean,
+): AsyncGenerator<ListPart> {
+  for await (const part of rest) {
+    const views = (): readonly unknown[] => listIn(route.answer(part), route).value;
+    yield isShared ? { source: part as object, views } : views();
+  }
 }
 
 type JsonList<Body> = Extract<ApiResponse<Body>, { type: 'json' }> & {

@@ -33,6 +33,16 @@ export interface JsonFrame {
   };
 }
 
+/** A part of a shared list. Its items are only converted if its JSON is not known yet. */
+export interface SharedViews {
+  /** Stays the same object while the part does not change. */
+  readonly source: object;
+  readonly views: () => readonly unknown[];
+}
+
+/** Some items of a long list, as the API shows them. */
+export type ListPart = readonly unknown[] | SharedViews;
+
 /** The answer of a route, which a separate function converts to HTTP. `Body` is its JSON. */
 export type ApiResponse<Body = unknown> =
   | {
@@ -42,7 +52,9 @@ export type ApiResponse<Body = unknown> =
       /** Never set. It lets the compiler compare the whole body with the API's types. */
       readonly body?: Body;
       /** For a long list: the items after those of `value`, in parts. */
-      readonly rest?: (turns: Turns) => AsyncIterable<readonly unknown[]>;
+      readonly rest?: (turns: Turns) => AsyncIterable<ListPart>;
+      /** Whether `rest` comes from shared parts, which are all in memory. */
+      readonly isShared?: boolean;
       /** The JSON around the list in `value` and `rest`. */
       readonly frame?: JsonFrame;
       readonly status?: number;

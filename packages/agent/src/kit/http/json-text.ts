@@ -1,5 +1,5 @@
 import { PART_WEIGHT_MAX, weightOf } from '../../request/weight.js';
-import type { JsonFrame } from './api-response.js';
+import type { JsonFrame, ListPart } from './api-response.js';
 
 /** The layout of JSON text. */
 export type JsonLayout =
@@ -32,17 +32,21 @@ export function* jsonPieces(value: unknown, layout: JsonLayout): Generator<strin
 /** Yields the first part of a list, then the remaining parts. */
 export async function* partsOf(
   first: readonly unknown[],
-  rest: AsyncIterable<readonly unknown[]>,
-): AsyncGenerator<readonly unknown[]> {
+  rest: AsyncIterable<ListPart>,
+): AsyncGenerator<ListPart> {
   yield first;
   yield* rest;
 }
 
+/** Returns the known JSON of a shared part, or else the result of `write`. */
+export type ReuseText = (source: object, write: () => string) => string;
+
 /** Like {@link jsonPieces}, for a list that comes in parts and has other JSON around it. */
 export async function* jsonListPieces(
-  parts: AsyncIterable<readonly unknown[]>,
+  parts: AsyncIterable<ListPart>,
   layout: JsonLayout,
   { isMap = false, within }: JsonFrame = {},
+  reuse: ReuseText = (_, write) => write(),
 ): AsyncGenerator<string> {
   const indent = layout === 'compact' ? '' : ' '.repeat(INDENT);
   const lineEnd = indent === '' ? '' : '\n';
@@ -54,11 +58,15 @@ export async function* jsonListPieces(
     yield `{${fields}${fields === '' ? '' : ','}${lineEnd}${margin}${label}`;
   }
   yield open;
+  const write = (views: readonly unknown[]): string => {
+    if (views.length === 0) return '';
+    const members = isMap ? Object.fromEntries(views as readonly [string, unknown][]) : views;
+    // The text includes its comma, since joining one to a reused text would copy that text.
+    return `,${membersText(members, indent, margin)}`;
+  };
   let before = '';
-  for await (const part of parts) {
-    if (part.length === 0) continue;
-    const members = isMap ? Object.fromEntries(part as readonly [string, unknown][]) : part;
-    yield before + membersText(members, indent, margin);
+  for await (const text of textsOf(parts, write, reuse)) {
+    yield before === '' ? text.slice(1) : text;
     before = ',';
   }
   yield before === '' ? close : `${lineEnd}${margin}${close}`;
@@ -67,6 +75,18 @@ export async function* jsonListPieces(
     yield `${fields === '' ? '' : ','}${fields}${lineEnd}}`;
   }
   if (layout === 'pretty') yield '\n';
+}
+
+/** Yields the text of each part that has items. */
+async function* textsOf(
+  parts: AsyncIterable<ListPart>,
+  write: (views: readonly unknown[]) => string,
+  reuse: ReuseText,
+): AsyncGenerator<string> {
+  for await (const part of parts) {
+    const text = 'source' in part ? reuse(part.source, () => write(part.views())) : write(part);
+    if (text !== '') yield text;
+  }
 }
 
 function* piecesOf(value: unknown, indent: string, margin: string): Generator<string> {

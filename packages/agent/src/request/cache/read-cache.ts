@@ -1,13 +1,17 @@
 import { Buffer } from 'node:buffer';
 import type { ReadEndpoint } from '../endpoint.js';
 import type { ReadAnswer, ReadOptions, Requester } from '../requester.js';
-import { weightOf } from '../weight.js';
+import { PART_WEIGHT_MAX, weightOf } from '../weight.js';
 import { AnswerCache, type Cacheable } from './answer-cache.js';
 import type { CacheValidator } from './cache-validator.js';
+import { CombinedReads } from './combined-reads.js';
 
 /** The memory that a result takes besides its value: its watches and entries in maps. */
 const OVERHEAD_BYTES = 2000;
-/** The maximum size of a result that is cached. */
+/**
+ * The maximum size of a result that is cached in one piece. A larger one is only cached as shared
+ * parts, which its readers take in turns.
+ */
 const RESULT_WEIGHT_MAX = 1_048_576;
 
 interface CachedRead extends Cacheable {
@@ -24,17 +28,26 @@ export interface BasedRead<Response> {
   readonly validator?: CacheValidator;
 }
 
+interface NewRead<Response> {
+  readonly result: BasedRead<Response>;
+  /** Set if equal reads may use the answer, too, even if its data has changed meanwhile. */
+  readonly shared?: Required<BasedRead<unknown>> | undefined;
+}
+
 /**
  * Caches the decoded results of reads, for callers that build several responses from one result.
  */
 export class ReadCache {
   readonly #requester: Requester;
   readonly #cache: AnswerCache<CachedRead>;
+  readonly #combined = new CombinedReads<Required<BasedRead<unknown>>>();
+  readonly #sharedWeightMax: number;
   #isStopped = false;
 
   constructor(requester: Requester, bytesMax: number) {
     this.#requester = requester;
     this.#cache = new AnswerCache(bytesMax);
+    this.#sharedWeightMax = bytesMax / 2;
   }
 
   /**
@@ -46,27 +59,33 @@ export class ReadCache {
     request: Request,
     options: ReadOptions,
   ): Promise<BasedRead<Response>> {
-    const { datacenter, token, consistency, maxStaleMs, minIndex } = options;
+    const { datacenter, token, consistency, maxStaleMs, minIndex, inParts } = options;
     const bytes = Buffer.from(endpoint.request.encode(request)).toString('latin1');
-    const parts = [endpoint.name, datacenter, token, consistency, maxStaleMs, minIndex];
+    const parts = [endpoint.name, datacenter, token, consistency, maxStaleMs, minIndex, inParts];
     const key = JSON.stringify(parts) + bytes;
-    const known = this.#cache.find(key);
-    const checked = known?.validator.check();
-    if (known !== undefined && checked !== undefined) {
+    let isAdmitted = false;
+    // The cast is safe: the key contains the name of the endpoint, whose answers all have this type.
+    const fromOther = (other: Required<BasedRead<unknown>>): BasedRead<Response> => {
+      if (!isAdmitted) other.validator.admit();
+      isAdmitted = true;
+      return other as BasedRead<Response>;
+    };
+    const fromCache = async (): Promise<BasedRead<Response> | undefined> => {
+      const known = this.#cache.find(key);
+      const checked = known?.validator.check();
+      if (known === undefined || checked === undefined) return undefined;
       const { validator } = known;
-      validator.admit();
+      const { answer } = fromOther(known);
       const freshness = checked === 'unconfirmed' ? await validator.confirm() : checked;
-      // The cast is safe: the key contains the name of the endpoint, whose answers all have this
-      // type.
-      const answer = known.answer as ReadAnswer<Response>;
-      if (freshness !== undefined) return { answer: { ...answer, ...freshness }, validator };
-    }
-    const admitted = { ...options, isAdmitted: checked !== undefined };
-    const read = (more: ReadOptions = {}): Promise<ReadAnswer<Response>> =>
-      this.#requester.read(endpoint, request, { ...admitted, ...more });
-    return this.#cache.isRepeated(key)
-      ? await this.#readAndKeep(key, read)
-      : { answer: await read() };
+      return freshness && { answer: { ...answer, ...freshness }, validator };
+    };
+    const cached = await fromCache();
+    if (cached !== undefined) return cached;
+    const ask = (more: ReadOptions = {}): Promise<ReadAnswer<Response>> =>
+      this.#requester.read(endpoint, request, { ...options, isAdmitted, ...more });
+    if (!this.#cache.isRepeated(key)) return { answer: await ask() };
+    const read = (): Promise<NewRead<Response>> => this.#readAndKeep(key, ask);
+    return await this.#combined.run(key, { fromCache, fromOther, read });
   }
 
   stop(): void {
@@ -77,32 +96,38 @@ export class ReadCache {
   async #readAndKeep<Response>(
     key: string,
     read: (options: ReadOptions) => Promise<ReadAnswer<Response>>,
-  ): Promise<BasedRead<Response>> {
+  ): Promise<NewRead<Response>> {
     const validators: CacheValidator[] = [];
     try {
       const first = await read({ onValidator: (validator) => validators.push(validator) });
       const [validator] = validators;
-      if (validator === undefined) return { answer: first };
+      if (validator === undefined) return { result: { answer: first } };
       const { answer, weight } = await gathered(first);
+      const isShared = answer.sharedWeight !== undefined;
+      if (weight > RESULT_WEIGHT_MAX && !isShared) return { result: { answer } };
+      const shared = weight > PART_WEIGHT_MAX ? { answer, validator } : undefined;
       const { validity } = validator;
-      const isTooHeavy = answer.rest !== undefined || weight > RESULT_WEIGHT_MAX;
-      if (isTooHeavy || validity.status !== 'current' || this.#isStopped) return { answer };
+      if (weight > this.#sharedWeightMax || validity.status !== 'current' || this.#isStopped) {
+        return { result: { answer }, shared };
+      }
       validators.shift();
       const bytes = OVERHEAD_BYTES + key.length + weight;
       const cache: CachedRead = { answer, validator, bytes, release: () => validator.release() };
       validity.listener = () => this.#cache.drop(key, cache);
-      return this.#cache.keep(key, cache) ? { answer, validator } : { answer };
+      return { result: this.#cache.keep(key, cache) ? { answer, validator } : { answer }, shared };
     } finally {
       for (const validator of validators) validator.release();
     }
   }
 }
 
-/** Joins the parts of a list until it is complete or too large to cache. */
-async function gathered<Response>({
-  rest,
-  ...answer
-}: ReadAnswer<Response>): Promise<{ answer: ReadAnswer<Response>; weight: number }> {
+/** Joins the parts of a list until it is complete or too large for one piece. */
+async function gathered<Response>(
+  first: ReadAnswer<Response>,
+): Promise<{ answer: ReadAnswer<Response>; weight: number }> {
+  const { rest, sharedWeight = 0, ...answer } = first;
+  // Parts weigh a little more when they are counted below, so leave room for that.
+  if (sharedWeight > 0.9 * RESULT_WEIGHT_MAX) return { answer: first, weight: sharedWeight };
   let weight = weightOf(answer.value, RESULT_WEIGHT_MAX);
   if (rest === undefined) return { answer, weight };
   const parts = rest[Symbol.asyncIterator]();

@@ -6,7 +6,7 @@ import { RequestError } from '../request-error.js';
 import type { PartOptions } from '../show-answer.js';
 import { HeldLists, type HeldPart } from './held-lists.js';
 import { joinParts } from './join-parts.js';
-import { itemsInTurns, Pace } from './pace.js';
+import { Pace, valuesInTurns } from './pace.js';
 import { encodeHashes, latin1 } from './wire.js';
 
 const HELD_BYTES_MAX = 33_554_432;
@@ -120,11 +120,11 @@ export class ListCalls {
       const items = parts.flatMap((part) => part.items);
       return Answer.ofValue(endpoint, items, metadata);
     }
-    const values = (): AsyncIterable<unknown> => itemsInTurns(parts, options);
+    const { values, sharedWeight } = valuesInTurns(parts, options);
     const messages = async function* (): AsyncGenerator<Uint8Array> {
       for await (const items of values()) yield endpoint.response.encode(items);
     };
-    return Answer.ofParts(endpoint, { values, messages }, metadata);
+    return Answer.ofParts(endpoint, { values, messages, sharedWeight }, metadata);
   }
 }
 

@@ -1,5 +1,6 @@
 import type { CancelSignal } from '@konsul/runtime';
 import { cancelled } from '../local-read.js';
+import type { LongAnswer } from '../long-answer.js';
 import type { PartOptions } from '../show-answer.js';
 import type { Run } from './part.js';
 
@@ -28,14 +29,23 @@ export class Pace {
   }
 }
 
-/** Yields the items of each part, and as many parts in one turn as their reader can convert. */
-export async function* itemsInTurns(
+/**
+ * Gives the items of each part, and as many parts in one turn as their reader can convert. The result
+ * refers to nothing but the items, because a cache may keep it.
+ */
+export function valuesInTurns(
   parts: readonly Pick<Run, 'items' | 'weight'>[],
   options: PartOptions,
-): AsyncGenerator<readonly unknown[]> {
-  const pace = new Pace(options);
-  for (const { items, weight } of parts) {
-    yield items;
-    if (pace.isDue(weight)) await pace.next();
-  }
+): Required<Pick<LongAnswer, 'values' | 'sharedWeight'>> {
+  const runs = parts.map(({ items, weight }) => ({ items, weight }));
+  return {
+    sharedWeight: runs.reduce((sum, { weight }) => sum + weight, 0),
+    async *values() {
+      const pace = new Pace(options);
+      for (const { items, weight } of runs) {
+        yield items;
+        if (pace.isDue(weight)) await pace.next();
+      }
+    },
+  };
 }

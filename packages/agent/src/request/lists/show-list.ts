@@ -5,7 +5,7 @@ import type { SharedEndpoint } from '../endpoint.js';
 import type { AnswerMetadata } from '../envelope.js';
 import type { PartOptions } from '../show-answer.js';
 import type { CutList } from './cut-list.js';
-import { itemsInTurns, Pace } from './pace.js';
+import { Pace, valuesInTurns } from './pace.js';
 import { Part } from './part.js';
 import { visibleParts } from './visible-parts.js';
 import { positionsIn, stepsCodec } from './wire.js';
@@ -35,16 +35,15 @@ export async function showList(
   const pace = new Pace(options, call.signal);
   const { parts, mark } = await visibleParts(list, { endpoint, may, partWeightMax, pace });
   const metadata = mark === undefined ? unmarked : { ...unmarked, ...mark };
-  const weight = parts.reduce((sum, part) => sum + part.weight, 0);
-  if (weight < partWeightMax) {
+  const { values, sharedWeight } = valuesInTurns(parts, options);
+  if (sharedWeight < partWeightMax) {
     const items = parts.flatMap((part) => part.items);
     return Answer.ofValue(endpoint, items, metadata);
   }
-  const values = (): AsyncIterable<unknown> => itemsInTurns(parts, options);
   const whole = (): AsyncIterable<Uint8Array> => messagesOf(parts, (part) => part.bytes(), pace);
   // A caller in this process needs no bytes.
   if (call.longAnswerUse === 'parts') {
-    return Answer.ofParts(endpoint, { values, messages: whole }, metadata);
+    return Answer.ofParts(endpoint, { values, messages: whole, sharedWeight }, metadata);
   }
   for (const part of parts) {
     if (part.hasDigest) continue;

@@ -8,7 +8,7 @@ import type { DnsResolver } from './resolver.js';
 import type { DnsResponse } from './response.js';
 
 /** Memory limits of the two caches: one for the results of reads, one for encoded responses. */
-const READ_BYTES_MAX = 16_777_216;
+const READ_BYTES_MAX = 33_554_432;
 const RESPONSE_BYTES_MAX = 16_777_216;
 /** The memory overhead of a cached response, in addition to its bytes. */
 const OVERHEAD_BYTES = 150;

@@ -53,6 +53,14 @@ export class CachedHttpResponse implements Cacheable {
     head[this.#knownLeaderAt] = isLeaderKnown ? 'true' : 'false';
   }
 
+  /** Whether the response may be sent, which may take a call to a server. If so, it is stamped. */
+  async isValid(): Promise<boolean> {
+    const checked = this.validator.check();
+    const freshness = checked === 'unconfirmed' ? await this.validator.confirm() : checked;
+    if (freshness !== undefined) this.stamp(freshness);
+    return freshness !== undefined;
+  }
+
   hasContentOf({ response: other }: CachedHttpResponse): boolean {
     const { status, body } = this.response;
     if (status !== other.status) return false;

@@ -1,3 +1,4 @@
+import type { ApiResponse } from '../../kit/http/api-response.js';
 import { AnswerCache } from '../../request/cache/answer-cache.js';
 import type { CacheValidator } from '../../request/cache/cache-validator.js';
 import { CachedHttpResponse } from './cached-response.js';
@@ -7,6 +8,8 @@ import { type RenderedResponse, type RenderOptions, render } from './rendered-re
 
 /** Longer answers are not cached. They are streamed in pieces while they are read. */
 const ANSWER_BYTES_MAX = 524_288;
+/** The limit for a list of shared parts, whose JSON is cheap to gather again after a change. */
+const SHARED_BYTES_MAX = 8_388_608;
 
 export interface HttpCacheOptions {
   readonly dispatcher: Dispatcher;
@@ -28,12 +31,16 @@ export interface MadeAnswer {
    * The cache entry for the response, if it could be cached. Its data may have changed meanwhile.
    */
   readonly cached?: CachedHttpResponse;
+  /** Whether the cached response is a list of shared parts. */
+  readonly isShared?: boolean;
 }
 
 /** The response cache of one listener. Responses are stored under the keys of their requests. */
 export class HttpCache {
   readonly cache: AnswerCache<CachedHttpResponse>;
   readonly #options: HttpCacheOptions;
+  /** The bytes beyond `ANSWER_BYTES_MAX` of all answers that are being gathered. */
+  #gatheredBytes = 0;
   #isStopped = false;
 
   constructor(options: HttpCacheOptions) {
@@ -63,13 +70,17 @@ export class HttpCache {
       const answer = await dispatcher.answer({ ...incoming, caching });
       const { status = 200 } = answer;
       const isKeepable = validators.length === 1 && (status === 200 || status === 404);
-      const response = await render(answer, form, isKeepable ? ANSWER_BYTES_MAX : 0);
-      if (!isKeepable || response.type !== 'whole' || this.#isStopped) return { response };
-      if (response.body.length > ANSWER_BYTES_MAX) return { response };
+      if (!isKeepable) return { response: await render(answer, form) };
+      const isShared = answer.type === 'json' && answer.isShared === true;
+      const response = await (isShared
+        ? this.#gather(answer, form, incoming)
+        : render(answer, form, (length) => length < ANSWER_BYTES_MAX));
+      if (response.type !== 'whole' || this.#isStopped) return { response };
+      if (!isShared && response.body.length > ANSWER_BYTES_MAX) return { response };
       const validator = validators.pop() as CacheValidator;
       const labels = dispatcher.labelsOfRead(incoming.target.path);
       const cached = new CachedHttpResponse(response, { key, validator, configVersion, labels });
-      return this.#keep(key, cached) ? { response, cached } : { response };
+      return this.#keep(key, cached) ? { response, cached, isShared } : { response };
     } finally {
       for (const validator of validators) validator.release();
     }
@@ -78,6 +89,26 @@ export class HttpCache {
   stop(): void {
     this.#isStopped = true;
     this.cache.clear();
+  }
+
+  /** Gathers a list of shared parts, while its caller waits and all such lists fit into the cache. */
+  async #gather(
+    answer: ApiResponse,
+    form: RenderOptions,
+    { signal }: Incoming,
+  ): Promise<RenderedResponse> {
+    let ownBytes = 0;
+    try {
+      return await render(answer, form, (length) => {
+        if (length < ANSWER_BYTES_MAX) return true;
+        this.#gatheredBytes += length - ANSWER_BYTES_MAX - ownBytes;
+        ownBytes = length - ANSWER_BYTES_MAX;
+        const hasRoom = length < SHARED_BYTES_MAX && this.#gatheredBytes < this.#options.bytesMax;
+        return hasRoom && !signal.aborted;
+      });
+    } finally {
+      this.#gatheredBytes -= ownBytes;
+    }
   }
 
   /**

@@ -30,6 +30,7 @@ import type { RenderedResponse } from './rendered-response.js';
 import { type Plan, Responder } from './responder.js';
 import { type ResponseTarget, sendInPieces, sendWhole } from './response-writer.js';
 import { SiteRule } from './site-rule.js';
+import type { StallOptions } from './text-writer.js';
 import { tracedRoutes } from './traced-routes.js';
 
 /**
@@ -81,6 +82,7 @@ class NodeHttpServer implements HttpServer {
   readonly #occasionalLog: OccasionalLog;
   readonly #metrics: Metrics;
   readonly #server: Server;
+  readonly #stalls: StallOptions;
   readonly #responder: Responder;
   readonly #agentCache: AgentCache;
   readonly #connections: OpenConnections;
@@ -119,6 +121,10 @@ class NodeHttpServer implements HttpServer {
     // through the cluster.
     const responseCacheBytesMax =
       options.tracer === undefined ? this.#limits.responseCacheBytesMax : 0;
+    this.#stalls = {
+      stallTimeoutMs: this.#limits.stallTimeoutMs,
+      onStalled: () => this.#metrics.increment('http.readers_given_up'),
+    };
     this.#responder = new Responder({
       ...context,
       dispatcher,
@@ -288,7 +294,7 @@ class NodeHttpServer implements HttpServer {
     const plan = this.#responder.plan(exchange);
     if (plan.type === 'work')
       return this.#send(exchange, response, this.#run(exchange, response, plan));
-    sendWhole(response, plan);
+    sendWhole(response, plan, this.#stalls);
     this.#logRequest(exchange);
     return undefined;
   }
@@ -329,12 +335,11 @@ class NodeHttpServer implements HttpServer {
       const rendered = this.#isStopping
         ? { ...made, head: [...made.head, 'Connection', 'close'] }
         : made;
-      if (rendered.type === 'whole') return sendWhole(response, rendered);
+      if (rendered.type === 'whole') return sendWhole(response, rendered, this.#stalls);
       await sendInPieces(response, rendered, {
         acceptsGzip: takesGzip(exchange.message),
         signal: exchange.signal,
-        stallTimeoutMs: this.#limits.stallTimeoutMs,
-        onStalled: () => this.#metrics.increment('http.readers_given_up'),
+        ...this.#stalls,
       });
     } finally {
       this.#logRequest(exchange);

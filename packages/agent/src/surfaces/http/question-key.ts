@@ -50,6 +50,7 @@ export function isCacheableQuery(query: URLSearchParams, datacenter: string): bo
 /** The URL of a blocking query without the parameters that make it wait. */
 export function withoutWaiting(url: string): string {
   const at = url.indexOf('?');
+  if (at < 0) return url;
   const parameters = url.slice(at + 1).split('&');
   const others = parameters.filter((part) => !/^(?:index|wait)=/.test(part));
   return others.length === 0 ? url.slice(0, at) : `${url.slice(0, at)}?${others.join('&')}`;

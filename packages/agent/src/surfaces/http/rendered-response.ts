@@ -10,6 +10,7 @@ import {
   jsonPieces,
   jsonText,
   partsOf,
+  type ReuseText,
 } from '../../kit/http/json-text.js';
 import type { Turns } from '../../request/turns.js';
 import { COMPRESSION_LEVEL } from './text-writer.js';
@@ -35,6 +36,8 @@ export interface RenderOptions {
   readonly acceptsGzip: boolean;
   /** Limits how long the long-running tasks, all taken together, may keep the event loop busy. */
   readonly turns: Turns;
+  /** Called for a list of shared parts. */
+  readonly reuseTexts?: () => ReuseText | undefined;
 }
 
 /** A response whose bytes are complete. */
@@ -52,8 +55,8 @@ export interface LongResponse {
   readonly type: 'long';
   readonly status: number;
   readonly head: string[];
-  /** The first part of the text, and the pieces after it. */
-  readonly start: string;
+  /** The first pieces of the text, and those after them. */
+  readonly start: string[];
   readonly rest: AsyncGenerator<string>;
 }
 
@@ -67,12 +70,13 @@ export type RenderedResponse =
 /**
  * Turns the answer of a route into headers and bytes.
  *
- * @param gatheredBytesMax - a long list up to this size is gathered into a whole response.
+ * @param mayGather - gets the length so far. A long list is gathered into a whole response if it ends
+ * before this returns false.
  */
 export async function render(
   response: ApiResponse,
   options: RenderOptions,
-  gatheredBytesMax = 0,
+  mayGather: (length: number) => boolean = () => false,
 ): Promise<RenderedResponse> {
   const { status = 200 } = response;
   const head = headOf(response, options.headers);
@@ -85,13 +89,25 @@ export async function render(
   if (typeof rest === 'string') {
     return await wholeOf(isSentAsText(rest, options) ? rest : Buffer.from(rest), whole);
   }
-  let start = '';
-  while (start.length < gatheredBytesMax) {
+  const start: string[] = [];
+  for (let length = 0; mayGather(length); ) {
     const next = await rest.next();
-    if (next.done === true) return await wholeOf(Buffer.from(start), whole);
-    start += next.value;
+    if (next.done === true) return await wholeOf(bytesOf(start), whole);
+    start.push(next.value);
+    length += next.value.length;
   }
   return { type: 'long', status, head, start, rest };
+}
+
+/** Encodes texts without joining them first. ASCII is copied, which is several times faster. */
+function bytesOf(texts: readonly string[]): Uint8Array {
+  const lengths = texts.map((text) => Buffer.byteLength(text));
+  const bytes = Buffer.allocUnsafe(lengths.reduce((sum, length) => sum + length, 0));
+  let offset = 0;
+  for (const [at, text] of texts.entries()) {
+    offset += bytes.write(text, offset, lengths[at] === text.length ? 'latin1' : 'utf8');
+  }
+  return bytes;
 }
 
 /** Whether a text is its own body: it is short, will not be compressed, and has only ASCII. */
@@ -137,11 +153,12 @@ async function wholeOf(
 /** The JSON of a response: in pieces, unless it is short enough to be written at once. */
 function textOf(
   response: Extract<ApiResponse, { type: 'json' }>,
-  { layout, turns }: RenderOptions,
+  { layout, turns, reuseTexts }: RenderOptions,
 ): AsyncGenerator<string> | string {
   const { value, rest, frame } = response;
   if (rest !== undefined && Array.isArray(value)) {
-    return jsonListPieces(partsOf(value, rest(turns)), layout, frame);
+    const reuse = response.isShared === true ? reuseTexts?.() : undefined;
+    return jsonListPieces(partsOf(value, rest(turns)), layout, frame, reuse);
   }
   const body = wholeValue(response);
   return isHeavy(body) ? inTurns(jsonPieces(body, layout), turns) : jsonText(body, layout);

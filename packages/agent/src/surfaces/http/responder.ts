@@ -8,9 +8,11 @@ import {
 import { failedRead } from '../../kit/http/answer-read.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';
 import { errorHeader, type HttpHeaders } from '../../kit/http/http-error.js';
+import type { ReuseText } from '../../kit/http/json-text.js';
 import { parseWait } from '../../kit/http/read-options.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
+import { CombinedReads } from '../../request/cache/combined-reads.js';
 import type { Turns } from '../../request/turns.js';
 import { jitteredWaitMs } from '../../request/wait-time.js';
 import type { Auditor } from './auditor.js';
@@ -19,6 +21,7 @@ import type { Dispatcher } from './dispatcher.js';
 import { type Exchange, mayWait } from './exchange.js';
 import { HttpCache } from './http-cache.js';
 import type { Incoming } from './incoming.js';
+import { PartTexts } from './part-texts.js';
 import { isCacheableQuery, keyOf, takesGzip, withoutWaiting } from './question-key.js';
 import {
   type RenderedResponse,
@@ -62,6 +65,8 @@ export class Responder {
   readonly #headers: HttpHeaders;
   readonly #httpCache: HttpCache;
   readonly #waits: SharedWaits;
+  readonly #combined = new CombinedReads<CachedHttpResponse>();
+  readonly #partTexts: PartTexts;
   /** Cancels the reads that are made for groups of blocking queries. */
   readonly #sharedReads = new Set<Cancellation>();
   #isStopping = false;
@@ -70,6 +75,7 @@ export class Responder {
     const { config, clock } = options;
     this.#options = options;
     this.#headers = commonHeaders(config);
+    this.#partTexts = new PartTexts(options.responseCacheBytesMax);
     this.#httpCache = new HttpCache({
       ...options,
       bytesMax: options.responseCacheBytesMax,
@@ -164,11 +170,40 @@ export class Responder {
     const form = this.#formOf(exchange);
     const response =
       isCacheable && this.#httpCache.cache.isRepeated(key)
-        ? (await this.#httpCache.make(key, incoming, form)).response
+        ? await this.#combine(exchange, key, { incoming, form })
         : await render(await dispatcher.answer(incoming), form);
     const isCut = this.#isStopping && exchange.isCancelled && response.status === 500;
     if (!isCut) return response;
     return await render(text(500, 'the agent is shutting down', errorHeader('CANCELLED')), form);
+  }
+
+  /** Answers by the route and caches the response, unless an equal request is doing so already. */
+  #combine(
+    exchange: Exchange,
+    key: string,
+    { incoming, form }: { readonly incoming: Incoming; readonly form: RenderOptions },
+  ): Promise<RenderedResponse> {
+    const fromOther = async (cached: CachedHttpResponse): Promise<RenderedResponse> => {
+      try {
+        if (incoming.caching?.isAdmitted !== true) cached.validator.admit();
+      } catch (error) {
+        return await this.#refuse(exchange, error);
+      }
+      return this.#use(exchange, cached);
+    };
+    return this.#combined.run(key, {
+      fromOther,
+      fromCache: async () => {
+        const cached = this.#httpCache.find(key);
+        return cached !== undefined && (await cached.isValid())
+          ? await fromOther(cached)
+          : undefined;
+      },
+      read: async () => {
+        const { response, cached, isShared } = await this.#httpCache.make(key, incoming, form);
+        return { result: response, shared: isShared === true ? cached : undefined };
+      },
+    });
   }
 
   async #wait(exchange: Exchange): Promise<RenderedResponse> {
@@ -260,7 +295,13 @@ export class Responder {
     const { config, turns } = this.#options;
     const plain = config.isDev ? 'indented' : 'compact';
     const layout = target.query.has('pretty') ? 'pretty' : plain;
-    return { headers: this.#headers, layout, acceptsGzip: takesGzip(message), turns };
+    const reuseTexts = (): ReuseText | undefined => {
+      const url = withoutWaiting(message.url ?? '');
+      if (keyOf(message, url) === undefined) return undefined;
+      const form = `${layout} ${config.translateWanAddresses} ${url}`;
+      return (part, write) => this.#partTexts.textOf(part, form, write);
+    };
+    return { headers: this.#headers, layout, acceptsGzip: takesGzip(message), turns, reuseTexts };
   }
 }
 

@@ -2,7 +2,15 @@ import type { Writable } from 'node:stream';
 import type { CancelSignal } from '@konsul/runtime';
 import type { StreamSink } from '../../kit/http/api-response.js';
 import type { LongResponse, RenderedResponse, WholeResponse } from './rendered-response.js';
-import { type TextWriteOptions, writeText } from './text-writer.js';
+import {
+  endIfStalled,
+  type StallOptions,
+  type TextWriteOptions,
+  writeText,
+} from './text-writer.js';
+
+/** A longer body may not fit into the buffers of a socket, and then stays in memory until it is read. */
+const BUFFERED_BYTES_MAX = 524_288;
 
 /** The part of a response that HTTP/1 and HTTP/2 have in common. */
 export interface ResponseTarget extends Writable {
@@ -13,7 +21,12 @@ export interface ResponseTarget extends Writable {
 }
 
 /** Sends a response whose bytes are complete. */
-export function sendWhole(target: ResponseTarget, { status, head, body }: WholeResponse): void {
+export function sendWhole(
+  target: ResponseTarget,
+  { status, head, body }: WholeResponse,
+  stalls: StallOptions,
+): void {
+  if (body.length > BUFFERED_BYTES_MAX) endIfStalled(target, stalls);
   target.writeHead(status, head);
   // HTTP/2 ends a response by itself if it may have no body.
   if (!target.writableEnded) target.end(body, 'latin1');
@@ -39,7 +52,8 @@ export async function sendInPieces(
 
 async function* textOf({ start, rest }: LongResponse): AsyncGenerator<string> {
   try {
-    yield start;
+    // Take the pieces out, so that each is freed once it is sent.
+    while (start.length > 0) yield start.shift() as string;
     yield* rest;
   } finally {
     await rest.return(undefined);

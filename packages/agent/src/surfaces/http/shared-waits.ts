@@ -210,8 +210,12 @@ export class SharedWaits {
       // change. That code may be in the middle of applying the log.
       await this.#crowd.enter();
       const answer = await this.#read(key, group.read, true);
-      const isSame = answer?.hasContentOf(group.answer) === true;
-      for (const request of [...group.requests]) {
+      const requests = [...group.requests];
+      // Compare the bodies only if the index does not decide, since they may have megabytes.
+      const isSame =
+        requests.some(({ minIndex }) => minIndex === answer?.index) &&
+        answer?.hasContentOf(group.answer) === true;
+      for (const request of requests) {
         if (answer === undefined || answer.index < request.minIndex) request.wake?.(undefined);
         else if (answer.index > request.minIndex || !isSame) request.wake?.(answer);
         else if (count > IDLE_READ_COUNT_MAX) request.wake?.(undefined);
@@ -231,9 +235,6 @@ function hasChanged({ validator }: CachedHttpResponse): boolean {
 }
 
 async function isPresent(answer: CachedHttpResponse, waitedIndex: number): Promise<boolean> {
-  const checked = answer.validator.check();
-  if (checked === 'unconfirmed' && answer.index === waitedIndex) return true;
-  const freshness = checked === 'unconfirmed' ? await answer.validator.confirm() : checked;
-  if (freshness !== undefined) answer.stamp(freshness);
-  return freshness !== undefined;
+  if (answer.index === waitedIndex && answer.validator.check() === 'unconfirmed') return true;
+  return await answer.isValid();
 }

@@ -13,17 +13,29 @@ export const COMPRESSION_LEVEL = 1;
 /** Size of the pieces in which a text is compressed and written. */
 const CHUNK_BYTES = 65_536;
 
-/** Options for writing a text. */
-export interface TextWriteOptions {
-  readonly acceptsGzip: boolean;
-  /** Aborted when the client has disconnected. */
-  readonly signal: CancelSignal;
+export interface StallOptions {
   /**
    * If the client accepts no data for this long, the answer is cancelled. This frees the version of
    * the state that the answer is read from.
    */
   readonly stallTimeoutMs: number;
   readonly onStalled: () => void;
+}
+
+/** Options for writing a text. */
+export interface TextWriteOptions extends StallOptions {
+  readonly acceptsGzip: boolean;
+  /** Aborted when the client has disconnected. */
+  readonly signal: CancelSignal;
+}
+
+type Target = Writable & { setTimeout(silenceMs: number, onSilence: () => void): unknown };
+
+export function endIfStalled(target: Target, { stallTimeoutMs, onStalled }: StallOptions): void {
+  target.setTimeout(stallTimeoutMs, () => {
+    onStalled();
+    target.destroy(new Error('the client reads nothing'));
+  });
 }
 
 /**
@@ -34,14 +46,11 @@ export interface TextWriteOptions {
  * then rejects, unless the client has disconnected itself.
  */
 export async function writeText(
-  target: Writable & { setTimeout(silenceMs: number, onSilence: () => void): unknown },
+  target: Target,
   pieces: AsyncIterable<string>,
-  { acceptsGzip, signal, stallTimeoutMs, onStalled }: TextWriteOptions,
+  { acceptsGzip, signal, ...stalls }: TextWriteOptions,
 ): Promise<void> {
-  target.setTimeout(stallTimeoutMs, () => {
-    onStalled();
-    target.destroy(new Error('the client reads nothing'));
-  });
+  endIfStalled(target, stalls);
   if (!acceptsGzip) {
     await writeAll(target, pieces, signal);
     return;
