@@ -24,6 +24,8 @@ export interface DnsAnswerContext {
   readonly hasNodeMetaTxt: boolean;
   /** Maximum number of A and AAAA records; 0: no limit. */
   readonly aRecordLimit: number;
+  /** The most records that a UDP response has room for. */
+  readonly recordCountMax?: number | undefined;
 }
 
 /**
@@ -71,8 +73,8 @@ function serviceAddresses(
   instances: Iterable<DnsInstance>,
   context: DnsAnswerContext,
 ): AnswerSections {
-  const { name, type, ttlSeconds, aRecordLimit } = context;
-  const countMax = Math.min(aRecordLimit || Number.POSITIVE_INFINITY, ADDRESS_COUNT_MAX + 1);
+  const { name, type, ttlSeconds, aRecordLimit, recordCountMax = Infinity } = context;
+  const countMax = Math.min(aRecordLimit || Infinity, ADDRESS_COUNT_MAX + 1, recordCountMax + 1);
   const asked = new Map<string, DnsRecord>();
   let alias: DnsRecord | undefined;
   let hasAddress = false;
@@ -121,7 +123,7 @@ function srvAnswer(instances: Iterable<DnsInstance>, context: DnsAnswerContext):
     for (const extra of targetRecords(instance, target, context)) {
       additionals.set(JSON.stringify(extra), extra);
     }
-    if (answers.length > SRV_COUNT_MAX) break;
+    if (answers.length > Math.min(SRV_COUNT_MAX, context.recordCountMax ?? Infinity)) break;
   }
   return { answers, additionals: [...additionals.values()] };
 }

@@ -321,9 +321,11 @@ class CatalogBackend implements DnsBackend {
     family?: AddressFamily,
     view: AddressView = this.#viewOf(node, family),
   ): DnsInstance {
+    const { address, port } = serviceAddress(service, view);
     return {
       node: this.#nodeOf(node, family, view),
-      ...serviceAddress(service, view),
+      address,
+      port,
       weights: service.weights,
       status: worstOf(checks),
     };
@@ -344,10 +346,8 @@ class CatalogBackend implements DnsBackend {
 
   #viewOf({ datacenter }: CatalogNode, family: AddressFamily | undefined): AddressView {
     const { translatesWanAddresses, datacenter: own } = this.#options;
-    return {
-      isTranslated: translatesWanAddresses && datacenter !== own,
-      ...(family === undefined ? {} : { family }),
-    };
+    const isTranslated = translatesWanAddresses && datacenter !== own;
+    return family === undefined ? { isTranslated } : { isTranslated, family };
   }
 }
 

@@ -99,7 +99,11 @@ export class DnsResolver {
    * Builds the response to one query, or tells the caller to forward the query to other DNS
    * servers. Never rejects.
    */
-  async resolve(query: DnsQuery, clientAddress: string): Promise<Resolution> {
+  async resolve(
+    query: DnsQuery,
+    clientAddress: string,
+    recordCountMax?: number,
+  ): Promise<Resolution> {
     const { domains, hasRecursor } = this.#options;
     if (query.edns !== undefined && query.edns.version !== 0) {
       return this.#plain(query, RCODE.badVersion);
@@ -111,7 +115,7 @@ export class DnsResolver {
     if (query.type === 'AXFR' || query.type === 'IXFR') {
       return this.#plain(query, RCODE.notImplemented);
     }
-    const request: Request = { query, lookup, domain, clientAddress };
+    const request: Request = { query, lookup, domain, clientAddress, recordCountMax };
     const result = await this.#look(request).catch(() => FAILED);
     if (lookup.type === 'pointer' && result === MISSING && hasRecursor) {
       return this.#elsewhere(query);
@@ -231,6 +235,7 @@ export class DnsResolver {
       ttlSeconds: ttlSeconds(ttlMs),
       hasNodeMetaTxt: settings.nodeMetaTxt,
       aRecordLimit: settings.aRecordLimit,
+      recordCountMax: request.recordCountMax,
     };
   }
 
@@ -326,6 +331,7 @@ interface Request {
   readonly lookup: DnsLookup;
   readonly domain: string;
   readonly clientAddress: string;
+  readonly recordCountMax?: number | undefined;
   readonly cnameDepth?: number;
 }
 

@@ -17,7 +17,7 @@ import type { DnsRecursor } from './recursor.js';
 import type { DnsResolver } from './resolver.js';
 import { emptyResponse, RCODE } from './response.js';
 import { TcpSession } from './tcp-session.js';
-import { encodeTrimmed } from './trim.js';
+import { encodeTrimmed, udpRecordCountMax } from './trim.js';
 
 /** The parts and limits of a DNS server. */
 export interface DnsServerOptions {
@@ -230,7 +230,8 @@ export class DnsServer {
     this.#metrics.increment('dns.queries', 1, { transport });
     const lookup = cache?.begin();
     const { resolver } = lookup ?? this.#options;
-    const resolution = await resolver.resolve(query, from.host);
+    const recordCountMax = transport === 'udp' ? udpRecordCountMax(query) : undefined;
+    const resolution = await resolver.resolve(query, from.host, recordCountMax);
     if (resolution.type === 'answered') {
       const { response } = resolution;
       const bytes = encodeTrimmed(response, this.#trimSettings(transport));

@@ -30,6 +30,11 @@ const TCP_BYTES_MAX = 65_523;
  */
 const RECORD_BYTES_MIN = 11;
 
+/** No UDP response to a query has room for more records. */
+export function udpRecordCountMax(query: DnsResponse['query']): number {
+  return Math.floor(bytesLimit({ query }, { transport: 'udp' }) / RECORD_BYTES_MIN);
+}
+
 /**
  * Shortens a response to the limit of UDP or TCP, and encodes it. First removes authority records,
  * then answers from the end, each with its additional records. One answer always stays.
@@ -54,7 +59,10 @@ export function encodeTrimmed(response: DnsResponse, settings: TrimSettings): Ui
   return encode(trimToSize(counted, (candidate) => fits(encode(candidate)))).bytes;
 }
 
-function bytesLimit(response: DnsResponse, settings: TrimSettings): number {
+function bytesLimit(
+  response: Pick<DnsResponse, 'query'>,
+  settings: Pick<TrimSettings, 'transport'>,
+): number {
   if (settings.transport === 'tcp') return TCP_BYTES_MAX;
   const announced = response.query.edns?.udpPayloadBytes ?? UDP_PLAIN_BYTES_MAX;
   const allowed = Math.max(UDP_PLAIN_BYTES_MAX, Math.min(announced, UDP_PAYLOAD_BYTES_MAX));
@@ -65,9 +73,7 @@ function countLimit(response: DnsResponse, settings: TrimSettings): number {
   if (settings.transport === 'tcp') {
     return response.answers[0]?.type === 'SRV' ? SRV_COUNT_MAX : ADDRESS_COUNT_MAX;
   }
-  if (response.query.edns !== undefined) {
-    return Math.floor(bytesLimit(response, settings) / RECORD_BYTES_MIN);
-  }
+  if (response.query.edns !== undefined) return udpRecordCountMax(response.query);
   return Math.min(UDP_PLAIN_ANSWER_COUNT_MAX, settings.udpAnswerLimit);
 }
 

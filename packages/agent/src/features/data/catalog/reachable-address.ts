@@ -46,6 +46,9 @@ function reached(
   tagged: (tag: string) => string | undefined,
   { isTranslated, family }: AddressView,
 ): string {
+  // The usual case has no other address to choose, and runs for each instance in a DNS lookup.
+  const lan = family && tagged(family === 'ipv4' ? 'lan_ipv4' : 'lan_ipv6');
+  if (!isTranslated && (!lan || lan === registered)) return registered;
   const ofFamily = (place: string): readonly string[] =>
     family === undefined ? [] : [`${place}_${family}`];
   const wide = isTranslated ? [...ofFamily('wan'), 'wan'] : [];
