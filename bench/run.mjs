@@ -21,6 +21,7 @@ const benches = {
   rollouts: 'agent/rollouts.mjs',
   lists: 'agent/lists.mjs',
   turns: 'agent/turns.mjs',
+  fleet: 'fleet/run.mjs',
   scale: 'scale/run.mjs',
 };
 

@@ -34,7 +34,7 @@ export class AgentCluster {
 
   /**
    * Agents are numbered: first the servers, then the client agents. `settings` are added to the
-   * configuration file of each agent.
+   * configuration file of each agent; they may be a function of the agent's number.
    */
   constructor({ command, directory, basePort, size, clientCount = 0, settings = {} }) {
     this.#clientCount = clientCount;
@@ -55,6 +55,10 @@ export class AgentCluster {
 
   dns(number) {
     return { host: HOST, port: this.#ports(number).dns };
+  }
+
+  server(number) {
+    return { host: HOST, port: this.#ports(number).server };
   }
 
   pid(number) {
@@ -158,7 +162,7 @@ export class AgentCluster {
       performance: { raft_multiplier: 1 },
       limits: { http_max_conns_per_client: 2_000 },
       ports: { ...this.#ports(number), https: -1, grpc: -1 },
-      ...this.#settings,
+      ...(typeof this.#settings === 'function' ? this.#settings(number) : this.#settings),
     };
   }
 }

@@ -1,0 +1,131 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { createConnectionPool } from '@konsul/rpc';
+import { Reader, Writer } from '@konsul/rpc/protobuf';
+
+// Field numbers of the agent's request/envelope-codec.ts, cache/changes-endpoint.ts and lists/wire.ts.
+const REQUEST = {
+  endpoint: 1,
+  token: 3,
+  minIndex: 5,
+  body: 8,
+  takesLong: 9,
+  subscriber: 16,
+  answerId: 17,
+  takesParts: 22,
+  heldParts: 23,
+};
+const ANSWER = { index: 1, body: 5, isLong: 6, session: 16, isInParts: 22 };
+const CHANGES_REQUEST = { subscriber: 1, session: 2, seenCount: 4 };
+const CHANGES = { isTracked: 1, reportCount: 2 };
+const STEP = { from: 1, count: 2, part: 3 };
+const HASH_BYTES = 16;
+const NO_BYTES = new Uint8Array(0);
+
+/**
+ * Makes the calls of a client agent that watches one service, over a TLS connection of its own. It
+ * decodes no lists, sends no pings and does not gossip, so that one process can run thousands.
+ */
+export class StandIn {
+  /** The index of the last list. */
+  index = 0;
+  #pool;
+  #peer;
+  #token;
+  #subscriber = randomUUID();
+  #session = NO_BYTES;
+  #answerId = 0;
+  #seenCount = 0;
+  #hashes = Buffer.alloc(0);
+
+  constructor({ host, token, server, tls }) {
+    const identity = { datacenter: 'dc1', nodeName: `stand-in-${host}`, nodeId: randomUUID() };
+    this.#pool = createConnectionPool({ identity, tls, localHost: host });
+    this.#peer = { ...server, datacenter: 'dc1', useTls: true };
+    this.#token = token;
+  }
+
+  /** Calls an endpoint. @returns the fields of the answer's envelope, with the whole body. */
+  async call(endpoint, fields = {}) {
+    const request = encode(REQUEST, { endpoint, token: this.#token, takesLong: 1, ...fields });
+    const options = { deadlineMs: 0 };
+    const answer = decode(
+      ANSWER,
+      await this.#pool.call(this.#peer, 'konsul.request', request, options),
+    );
+    if (!answer.isLong) return answer;
+    const chunks = [];
+    for await (const chunk of this.#pool.callStreaming(
+      this.#peer,
+      'konsul.request-long',
+      request,
+      options,
+    )) {
+      chunks.push(chunk);
+    }
+    const body = Buffer.concat(chunks.slice(1).map((chunk) => chunk.subarray(1)));
+    return { ...decode(ANSWER, chunks[0]), body };
+  }
+
+  /** Reads the health of a service, and has the server track the answer. */
+  async read(service) {
+    this.#answerId += 1;
+    const { index, body, session, isInParts } = await this.call('Health.ServiceNodes', {
+      body: encode({ service: 1 }, { service }),
+      subscriber: this.#subscriber,
+      answerId: this.#answerId,
+      takesParts: 1,
+      heldParts: this.#hashes,
+    });
+    this.index = index;
+    this.#session = session;
+    const steps = isInParts ? [...fieldsOf(body)].map(([, step]) => decode(STEP, step)) : [];
+    this.#hashes = Buffer.concat(
+      steps.map(({ from = 0, count, part }) =>
+        part === undefined
+          ? this.#hashes.subarray(from * HASH_BYTES, (from + count) * HASH_BYTES)
+          : createHash('sha256').update(part).digest().subarray(0, HASH_BYTES),
+      ),
+    );
+  }
+
+  /** Resolves when the server reports that the last list has changed. */
+  async changed() {
+    const names = { subscriber: this.#subscriber, session: this.#session };
+    const body = encode(CHANGES_REQUEST, { ...names, seenCount: this.#seenCount });
+    const answer = await this.call('Internal.AnswerChanges', { body, minIndex: 1 });
+    const { isTracked, reportCount = 0 } = decode(CHANGES, answer.body);
+    // The server forgets an agent that was silent for minutes. The next read begins a new session.
+    this.#seenCount = isTracked ? reportCount : 0;
+  }
+
+  close() {
+    return this.#pool.close();
+  }
+}
+
+function encode(numbers, fields) {
+  const writer = Writer.create();
+  for (const [name, value] of Object.entries(fields)) {
+    if (typeof value === 'number') writer.uint32(numbers[name] * 8).uint32(value);
+    else if (value.length > 0) writer.uint32(numbers[name] * 8 + 2).bytes(Buffer.from(value));
+  }
+  return writer.finish();
+}
+
+/** @returns {any} */
+function decode(numbers, bytes = NO_BYTES) {
+  const values = Object.fromEntries(fieldsOf(bytes));
+  return Object.fromEntries(
+    Object.entries(numbers).map(([name, number]) => [name, values[number]]),
+  );
+}
+
+/** @returns {Generator<[number, any]>} the fields that are counts or bytes, with their numbers. */
+function* fieldsOf(bytes) {
+  for (const reader = Reader.create(bytes); reader.pos < reader.len; ) {
+    const tag = reader.uint32();
+    if (tag % 8 === 0) yield [tag >>> 3, reader.uint32()];
+    else if (tag % 8 === 2) yield [tag >>> 3, reader.bytes()];
+    else reader.skipType(tag % 8);
+  }
+}
