@@ -9,6 +9,7 @@ import type { Authorizer } from '../../src/request/authorizer.js';
 import type { Endpoint } from '../../src/request/endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from '../../src/request/envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
+import { answerInParts } from '../../src/request/long-call.js';
 import { toMethodError } from '../../src/request/remote-failure.js';
 import { RequestPath, type RequestPathOptions } from '../../src/request/request-path.js';
 import type { ServerRole } from '../../src/request/server-role.js';
@@ -23,6 +24,7 @@ export type AgentName = 'first' | 'second' | 'client';
 export interface ClusterChanges {
   readonly authorizer?: (right: Authorizer) => Authorizer;
   readonly watchSet?: (right: WaitableWatchSet) => WaitableWatchSet;
+  readonly request?: (right: RequestEnvelope, to: AgentName) => RequestEnvelope;
   readonly answer?: (right: AnswerEnvelope, request: RequestEnvelope) => AnswerEnvelope;
   readonly path?: Partial<Record<AgentName, Partial<RequestPathOptions>>>;
 }
@@ -84,6 +86,8 @@ export class SmallCluster {
   readonly paths: Readonly<Record<AgentName, RequestPath>>;
   /** All calls between agents so far. */
   readonly calls: RequestEnvelope[] = [];
+  /** The bytes of all answers between agents so far. */
+  answerBytes = 0;
   leader: 'first' | 'second' = 'first';
   /** When the follower last heard from the leader; undefined while it is up to date. */
   lagSinceMs: number | undefined;
@@ -173,7 +177,11 @@ export class SmallCluster {
     router.addArea('lan');
     const endpoint = { host: 'first', port: 8300 };
     router.serverJoined('lan', { name: 'first', datacenter: 'dc1', endpoint });
-    const connections = { call: this.#call.bind(this) } as unknown as ConnectionPool;
+    const connections = {
+      identity: { datacenter: 'dc1' },
+      call: this.#call.bind(this),
+      callStreaming: this.#callStreaming.bind(this),
+    } as unknown as ConnectionPool;
     const authorizer =
       role &&
       aclAuthorizer({
@@ -202,15 +210,37 @@ export class SmallCluster {
   }
 
   async #call(peer: Peer, _: string, bytes: Uint8Array, options: CallOptions): Promise<Uint8Array> {
-    const request = requestEnvelopeCodec.decode(bytes) as RequestEnvelope;
-    this.calls.push(request);
+    const request = this.#receive(peer, bytes);
     const { cancellation: signal = new AbortController().signal } = options;
     const answer = await this.paths[peer.host as AgentName]
-      .answerEnvelope(bytes, { signal, peer: { datacenter: 'dc1' } })
+      .answerEnvelope(requestEnvelopeCodec.encode(request), { signal, peer: { datacenter: 'dc1' } })
       .catch((error: unknown) => Promise.reject(toMethodError(error)));
     const held = this.#held.get(request.minIndex > 0);
     if (held !== undefined) await new Promise<void>((resolve) => held.push(resolve));
+    this.answerBytes += answer.body.length;
     return answerEnvelopeCodec.encode(this.changes.answer?.(answer, request) ?? answer);
+  }
+
+  async *#callStreaming(
+    peer: Peer,
+    _: string,
+    bytes: Uint8Array,
+    options: CallOptions,
+  ): AsyncGenerator<Uint8Array> {
+    const request = requestEnvelopeCodec.encode(this.#receive(peer, bytes));
+    const { cancellation: signal = new AbortController().signal } = options;
+    const caller = { signal, peer: { datacenter: 'dc1' } };
+    const answer = this.paths[peer.host as AgentName].answerLong(request, caller);
+    for await (const chunk of answerInParts(answer)) {
+      this.answerBytes += chunk.length;
+      yield chunk;
+    }
+  }
+
+  #receive({ host }: Peer, bytes: Uint8Array): RequestEnvelope {
+    const request = requestEnvelopeCodec.decode(bytes) as RequestEnvelope;
+    this.calls.push(request);
+    return this.changes.request?.(request, host as AgentName) ?? request;
   }
 }
 
