@@ -1,7 +1,7 @@
-import { systemClock } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { isCollected } from '../../../test/support/is-collected.js';
+import { stillClock } from '../../../test/support/still-clock.js';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import { stateSchema } from '../../features/state-machine.js';
 import { StateHolder } from '../../store/state-holder.js';
@@ -10,19 +10,36 @@ import { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import type { ServerRole } from '../server-role.js';
 import { Turns } from '../turns.js';
-import { SharedLists } from './shared-lists.js';
+import { OUTDATED_MS_MAX, SharedLists } from './shared-lists.js';
 
-test('a server keeps no more lists than fit, and no former state for them', async () => {
+const endpoint = kvList as SharedEndpoint;
+const callOf = (prefix: string): Call => Call.ofRequest(endpoint, { prefix, separator: '' }, {});
+
+function setUp(): {
+  holder: StateHolder;
+  clock: ReturnType<typeof stillClock>;
+  lists: SharedLists;
+  put: (key: string) => void;
+} {
+  const clock = stillClock();
   const holder = new StateHolder(stateSchema);
   const put = (key: string): void => {
-    const command = { type: 'kv-set', key, value: new Uint8Array(100_000), flags: 0n } as const;
+    const command = {
+      type: 'kv-set',
+      key,
+      value: new Uint8Array(100_000).fill(holder.appliedIndex),
+      flags: 0n,
+    } as const;
     holder.apply(encodeCommand(command), holder.appliedIndex + 1);
   };
   const options = { turns: new Turns(), partWeightMax: 1000 };
   const role = holder as unknown as ServerRole;
-  const lists = new SharedLists(role, new Crowd(systemClock), options, 500_000);
-  const endpoint = kvList as SharedEndpoint;
-  const callOf = (prefix: string): Call => Call.ofRequest(endpoint, { prefix, separator: '' }, {});
+  const lists = new SharedLists(role, { clock, crowd: new Crowd(clock) }, options, 500_000);
+  return { holder, clock, lists, put };
+}
+
+test('a server keeps no more lists than fit, and no former state for them', async () => {
+  const { holder, lists, put } = setUp();
   for (const key of 'abcd') {
     put(key);
     await lists.present(endpoint, callOf(key));
@@ -32,4 +49,28 @@ test('a server keeps no more lists than fit, and no former state for them', asyn
   expect(await isCollected(former)).toBe(true);
   expect([...'abcd'].filter((key) => lists.isLong(callOf(key)))).toEqual(['c', 'd']);
   expect(holder.waiterCount).toBe(2);
+});
+
+test.each(['during', 'after'])('a row that is replaced %s a cut is freed soon', async (when) => {
+  const { clock, lists, put } = setUp();
+  put('a');
+  const row = lists
+    .present(endpoint, callOf('a'))
+    .then((list) => new WeakRef(list?.parts[0]?.items[0] as object));
+  if (when === 'after') await row;
+  put('a');
+  await row;
+  clock.advanceBy(OUTDATED_MS_MAX - 1);
+  expect(lists.isLong(callOf('a'))).toBe(true);
+  clock.advanceBy(1);
+  expect(await isCollected(await row)).toBe(true);
+});
+
+test('neither a current list nor a replaced one has a timer', async () => {
+  const { clock, lists, put } = setUp();
+  for (let count = 0; count < 2; count += 1) {
+    put('a');
+    await lists.present(endpoint, callOf('a'));
+    expect(clock.pendingCount).toBe(0);
+  }
 });

@@ -1,10 +1,10 @@
-import type { CancelSignal } from '@konsul/runtime';
+import type { Cancel, CancelSignal, Clock } from '@konsul/runtime';
 import type { CancelWatch, WaitableWatchSet } from '../../store/watch-set.js';
 import { AnswerCache, type Cacheable } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
 import type { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
-import { cancelled } from '../local-read.js';
+import { cancelled, type WaitingWorld } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
 import type { PartOptions } from '../show-answer.js';
 import { type CutList, cutList } from './cut-list.js';
@@ -14,6 +14,8 @@ import { latin1 } from './wire.js';
 const BYTES_MAX = 134_217_728;
 /** The memory of a list besides its items: its watches and entries in maps. */
 const OVERHEAD_BYTES = 4000;
+/** An outdated version lends its parts to the next cut for this long. It keeps deleted rows in memory. */
+export const OUTDATED_MS_MAX = 10_000;
 
 /**
  * A list between two changes. A watch tells when it ends, since an index can stand for two different
@@ -25,10 +27,13 @@ class Version implements Cacheable {
   /** Undefined while it is being cut, and if it is too long. */
   list: CutList | undefined;
   readonly #cancelWatch: CancelWatch;
+  #startTimer: (() => Cancel) | undefined;
+  #cancelTimer: Cancel | undefined;
 
   constructor(watch: WaitableWatchSet) {
     this.#cancelWatch = watch.onFire(() => {
       this.isCurrent = false;
+      this.#cancelTimer = this.#startTimer?.();
     });
   }
 
@@ -39,7 +44,14 @@ class Version implements Cacheable {
     for (const part of list?.parts ?? []) part.retain();
   }
 
+  /** Calls `drop` some time after the list has changed, unless this version is released before. */
+  expire(clock: Clock, drop: () => void): void {
+    this.#startTimer = () => clock.schedule(clock.nowMs() + OUTDATED_MS_MAX, drop);
+    if (!this.isCurrent) this.#cancelTimer = this.#startTimer();
+  }
+
   release(): void {
+    this.#cancelTimer?.();
     this.#cancelWatch();
     for (const part of this.list?.parts ?? []) part.release();
   }
@@ -72,14 +84,21 @@ interface Cut {
 /** The long lists that a server has cut into parts. All callers share them, whatever their token. */
 export class SharedLists {
   readonly #role: ServerRole;
+  readonly #clock: Clock;
   readonly #crowd: Crowd;
   readonly #options: PartOptions;
   readonly #versions: AnswerCache<Version>;
   /** The newest cut under way for each list. */
   readonly #cuts = new Map<string, Cut>();
 
-  constructor(role: ServerRole, crowd: Crowd, options: PartOptions, bytesMax: number = BYTES_MAX) {
+  constructor(
+    role: ServerRole,
+    { clock, crowd }: Pick<WaitingWorld, 'clock' | 'crowd'>,
+    options: PartOptions,
+    bytesMax: number = BYTES_MAX,
+  ) {
     this.#role = role;
+    this.#clock = clock;
     this.#crowd = crowd;
     this.#options = options;
     this.#versions = new AnswerCache(bytesMax);
@@ -132,7 +151,7 @@ export class SharedLists {
       (list) => {
         version.fill(key, list);
         const isNewest = end();
-        if (isNewest) this.#versions.keep(key, version);
+        if (isNewest) this.#keep(key, version);
         else version.release();
         return list;
       },
@@ -145,6 +164,12 @@ export class SharedLists {
     const cut = { version, callers, done };
     this.#cuts.set(key, cut);
     return cut;
+  }
+
+  /** Apart from `#begin`, so that the callback keeps none of that method's variables in memory. */
+  #keep(key: string, version: Version): void {
+    if (!this.#versions.keep(key, version)) return;
+    version.expire(this.#clock, () => this.#versions.drop(key, version));
   }
 }
 
