@@ -169,3 +169,15 @@ test.each(Object.entries(planted))('the comparison notices if %s', async (_, cha
     name: 'AssertionError',
   });
 });
+
+// Few random histories restore a list that differs, and then change the leader.
+test('parts that are held from before a restore give the right list under a new leader', async () => {
+  const asked = PATHS.map((path): Question => ({ agent: 'client', path, token: SECRETS.direct }));
+  const changes = [
+    make.put(keyOf(ITEM_COUNT), 'new'),
+    make.deregister(3, ''),
+    make.setPolicy(RULES[3] ?? ''),
+  ].map((one): Event => ({ type: 'commit', command: one }));
+  const leader: Event = { type: 'leader' };
+  await compare({}, asked, [...changes, leader, { type: 'restore' }, leader, ...changes]);
+});
