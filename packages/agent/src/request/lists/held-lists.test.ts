@@ -23,3 +23,14 @@ test('the list that was read longest ago makes room', () => {
   expect(held.keep('huge', partsOf('wxyz'))).toHaveLength(4);
   expect(held.bytes).toBe(0);
 });
+
+test('a part that no list has stays until its last pin is gone', () => {
+  const held = new HeldLists(35_000);
+  const parts = partsOf('aa');
+  for (const part of parts) held.pin(part);
+  for (const part of parts) {
+    expect(held.part('a')).toBe(parts[0]);
+    held.unpin(part);
+  }
+  expect(held.part('a')).toBeUndefined();
+});

@@ -22,6 +22,8 @@ export class HeldLists {
   /** The list that was read longest ago comes first. */
   readonly #lists = new Map<string, readonly HeldPart[]>();
   readonly #parts = new Map<string, { readonly part: HeldPart; useCount: number }>();
+  /** The parts of lists that are still arriving. They belong to their calls, so they are not counted. */
+  readonly #pinned = new Map<string, { readonly part: HeldPart; useCount: number }>();
   #bytes = 0;
 
   constructor(bytesMax: number) {
@@ -37,7 +39,20 @@ export class HeldLists {
   }
 
   part(id: string): HeldPart | undefined {
-    return this.#parts.get(id)?.part;
+    return (this.#parts.get(id) ?? this.#pinned.get(id))?.part;
+  }
+
+  /** Lets `part` find a part until `unpin`, so that answers which arrive together decode it once. */
+  pin(part: HeldPart): void {
+    const known = this.#pinned.get(part.id);
+    if (known === undefined) this.#pinned.set(part.id, { part, useCount: 1 });
+    else known.useCount += 1;
+  }
+
+  unpin({ id }: HeldPart): void {
+    const known = this.#pinned.get(id);
+    if (known !== undefined && known.useCount > 1) known.useCount -= 1;
+    else this.#pinned.delete(id);
   }
 
   /** Replaces a list. @returns its parts, with the known copy of each that was held already. */

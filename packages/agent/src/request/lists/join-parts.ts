@@ -14,11 +14,13 @@ export interface JoinOptions {
   /** The parts that the request has named; undefined for each that was dropped since. */
   readonly named: readonly (HeldPart | undefined)[];
   readonly held: HeldLists;
+  /** The key under which `held` keeps the list. */
+  readonly key: string;
   readonly pace: Pace;
 }
 
 /**
- * Puts a list together from the messages of an answer with `isInParts`.
+ * Puts a list together from the messages of an answer with `isInParts`, and keeps it.
  *
  * @returns undefined if it needs a part that was dropped.
  * @throws RequestError INTERNAL for a malformed answer.
@@ -27,19 +29,24 @@ export async function joinParts(
   messages: AsyncIterable<Uint8Array>,
   options: JoinOptions,
 ): Promise<readonly HeldPart[] | undefined> {
-  const { pace } = options;
+  const { held, key, pace } = options;
   const parts: HeldPart[] = [];
   let weight = 0;
-  for await (const step of stepsIn(messages)) {
-    for (const part of partsOf(step, options)) {
-      if (part === undefined) return undefined;
-      parts.push(part);
-      weight += part.weight;
+  try {
+    for await (const step of stepsIn(messages)) {
+      for (const part of partsOf(step, options)) {
+        if (part === undefined) return undefined;
+        held.pin(part);
+        parts.push(part);
+        weight += part.weight;
+      }
+      if (weight > JOINED_WEIGHT_MAX) throw malformed(`it exceeds ${JOINED_WEIGHT_MAX} bytes`);
+      if (pace.isDue(step.part.length)) await pace.next();
     }
-    if (weight > JOINED_WEIGHT_MAX) throw malformed(`it exceeds ${JOINED_WEIGHT_MAX} bytes`);
-    if (pace.isDue(step.part.length)) await pace.next();
+    return held.keep(key, parts);
+  } finally {
+    for (const part of parts) held.unpin(part);
   }
-  return parts;
 }
 
 async function* stepsIn(messages: AsyncIterable<Uint8Array>): AsyncGenerator<Step> {

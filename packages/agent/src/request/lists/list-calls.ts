@@ -80,10 +80,11 @@ export class ListCalls {
     }
     if (answer.isNotice) return answer;
     const named = offered.map((part) => (typeof part === 'string' ? held.part(part) : part));
-    const joining = { endpoint: call.endpoint, named, held, pace: new Pace(this.#options) };
+    const pace = new Pace(this.#options);
+    const joining = { endpoint: call.endpoint, named, held, key: keyOf(call), pace };
     const parts = await joinParts(answer.messages(), joining).catch(throwRpcError);
     if (parts === undefined) return await this.#exchange(call.with({ minIndex: 0 }), hop, use);
-    return this.#answerOf(call, held.keep(keyOf(call), parts), answer);
+    return this.#answerOf(call, parts, answer);
   }
 
   /** A blocking query remembers only the ids of its parts, so that the cache's bound holds. */
