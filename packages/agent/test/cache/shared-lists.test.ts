@@ -4,6 +4,7 @@ import { kvList } from '../../src/features/data/kv/endpoints.js';
 import { AgentCache } from '../../src/request/agent-cache.js';
 import type { AnswerEnvelope } from '../../src/request/envelope.js';
 import { stepsCodec } from '../../src/request/lists/wire.js';
+import { RequestError } from '../../src/request/request-error.js';
 import type { ReadOptions } from '../../src/request/requester.js';
 import { Turns } from '../../src/request/turns.js';
 import { PART_WEIGHT_MAX } from '../../src/request/weight.js';
@@ -150,6 +151,17 @@ describe('a client agent', () => {
     expect(scene.cluster.answerBytes).toBeLessThan(1.1 * LIST_BYTES);
   });
 
+  test('decodes a list once for many first tokens, into items that own their bytes', async () => {
+    const { client } = new Scene().cluster.paths;
+    const decode = vi.spyOn(kvList.response, 'decode');
+    const reads = Object.values(SECRETS).map((token) => client.read(kvList, LIST, { token }));
+    const pairs = (await Promise.all(reads)).flatMap(({ value }) => value);
+    expect(decode.mock.results.flatMap(({ value }) => value).length).toBe(KEY_COUNT);
+    expect(new Set(pairs.map(({ value }) => value.buffer.byteLength))).toEqual(
+      new Set([VALUE.length]),
+    );
+  });
+
   test('goes on when the reader that fetches for the others leaves', async () => {
     const caller = new AbortController();
     const scene: Scene = new Scene({
@@ -213,6 +225,39 @@ describe('a client agent', () => {
     const results = [...(await times(3, () => scene.client.get(URL))), await early];
     expect(results.map(({ body }) => body.includes('"k/late"'))).toEqual([true, true, true, false]);
     expect(scene.callCount(kvList)).toBe(1);
+  });
+
+  test('still combines requests after a caller has left while its JSON was gathered', async () => {
+    const scene = new Scene();
+    for (let count = 0; count < 2; count += 1) await scene.client.get(URL);
+    scene.commit(make.put('k/new', VALUE));
+    const { client } = scene.cluster.paths;
+    const caller = new AbortController();
+    const read = client.read.bind(client);
+    vi.spyOn(client, 'read').mockImplementationOnce((...asked) =>
+      read(...asked).finally(() => caller.abort()),
+    );
+    await scene.client.get(URL, {}, caller.signal);
+    scene.commit();
+    await times(5, () => scene.client.get(URL));
+    expect(scene.callCount(kvList)).toBe(1);
+  });
+
+  test.each([
+    ['NO_LEADER', 2],
+    ['RATE_LIMITED', 5],
+  ] as const)('answers five requests with %s after %i reads', async (code, readCount) => {
+    const scene = new Scene();
+    for (let count = 0; count < 2; count += 1) await scene.client.get(URL);
+    scene.commit(make.put('k/new', VALUE));
+    const read = vi.spyOn(scene.cluster.paths.client, 'read').mockImplementation(async () => {
+      await settle();
+      throw new RequestError(code, '');
+    });
+    for (const { headers } of await times(5, () => scene.client.get(URL))) {
+      expect(headers['X-Konsul-Error']).toBe(code);
+    }
+    expect(read).toHaveBeenCalledTimes(readCount);
   });
 
   test('answers DNS for a large service with one read for each change', async () => {

@@ -104,9 +104,15 @@ export class Surfaces {
     }).start();
   }
 
-  async get(url: string, headers: Readonly<Record<string, string>> = {}): Promise<HttpResult> {
+  async get(
+    url: string,
+    headers: Readonly<Record<string, string>> = {},
+    signal?: AbortSignal,
+  ): Promise<HttpResult> {
     const message = { method: 'GET', url, headers, socket: {} } as IncomingMessage;
-    const plan = this.#responder.plan(new Exchange(message, this.#cluster.clock.nowMs()));
+    const exchange = new Exchange(message, this.#cluster.clock.nowMs());
+    signal?.addEventListener('abort', () => exchange.cancel());
+    const plan = this.#responder.plan(exchange);
     return await resultOf(plan.type === 'work' ? await plan.run() : plan);
   }
 

@@ -4,7 +4,7 @@ import type { ReadAnswer, ReadOptions, Requester } from '../requester.js';
 import { PART_WEIGHT_MAX, weightOf } from '../weight.js';
 import { AnswerCache, type Cacheable } from './answer-cache.js';
 import type { CacheValidator } from './cache-validator.js';
-import { CombinedReads } from './combined-reads.js';
+import { CombinedReads, type OwnRead } from './combined-reads.js';
 
 /** The memory that a result takes besides its value: its watches and entries in maps. */
 const OVERHEAD_BYTES = 2000;
@@ -28,11 +28,7 @@ export interface BasedRead<Response> {
   readonly validator?: CacheValidator;
 }
 
-interface NewRead<Response> {
-  readonly result: BasedRead<Response>;
-  /** Set if equal reads may use the answer, too, even if its data has changed meanwhile. */
-  readonly shared?: Required<BasedRead<unknown>> | undefined;
-}
+type NewRead<Response> = OwnRead<BasedRead<Response>, BasedRead<unknown>>;
 
 /**
  * Caches the decoded results of reads, for callers that build several responses from one result.
@@ -40,7 +36,7 @@ interface NewRead<Response> {
 export class ReadCache {
   readonly #requester: Requester;
   readonly #cache: AnswerCache<CachedRead>;
-  readonly #combined = new CombinedReads<Required<BasedRead<unknown>>>();
+  readonly #combined = new CombinedReads<BasedRead<unknown>>();
   readonly #sharedWeightMax: number;
   #isStopped = false;
 
@@ -65,8 +61,8 @@ export class ReadCache {
     const key = JSON.stringify(parts) + bytes;
     let isAdmitted = false;
     // The cast is safe: the key contains the name of the endpoint, whose answers all have this type.
-    const fromOther = (other: Required<BasedRead<unknown>>): BasedRead<Response> => {
-      if (!isAdmitted) other.validator.admit();
+    const fromOther = (other: BasedRead<unknown>): BasedRead<Response> => {
+      if (!isAdmitted) other.validator?.admit();
       isAdmitted = true;
       return other as BasedRead<Response>;
     };
@@ -85,7 +81,7 @@ export class ReadCache {
       this.#requester.read(endpoint, request, { ...options, isAdmitted, ...more });
     if (!this.#cache.isRepeated(key)) return { answer: await ask() };
     const read = (): Promise<NewRead<Response>> => this.#readAndKeep(key, ask);
-    return await this.#combined.run(key, { fromCache, fromOther, read });
+    return await this.#combined.run(key, { fromCache, fromOther, read, signal: options.signal });
   }
 
   stop(): void {
@@ -101,7 +97,7 @@ export class ReadCache {
     try {
       const first = await read({ onValidator: (validator) => validators.push(validator) });
       const [validator] = validators;
-      if (validator === undefined) return { result: { answer: first } };
+      if (validator === undefined) return uncached(first);
       const { answer, weight } = await gathered(first);
       const isShared = answer.sharedWeight !== undefined;
       if (weight > RESULT_WEIGHT_MAX && !isShared) return { result: { answer } };
@@ -119,6 +115,13 @@ export class ReadCache {
       for (const validator of validators) validator.release();
     }
   }
+}
+
+/** An answer without a validator, as from another datacenter, can be shared if it is all in memory. */
+function uncached<Response>(answer: ReadAnswer<Response>): NewRead<Response> {
+  const { value, rest, sharedWeight = 0 } = answer;
+  const weight = rest === undefined ? weightOf(value, RESULT_WEIGHT_MAX) : sharedWeight;
+  return { result: { answer }, shared: weight > PART_WEIGHT_MAX ? { answer } : undefined };
 }
 
 /** Joins the parts of a list until it is complete or too large for one piece. */

@@ -39,8 +39,13 @@ export interface MadeAnswer {
 export class HttpCache {
   readonly cache: AnswerCache<CachedHttpResponse>;
   readonly #options: HttpCacheOptions;
-  /** The bytes beyond `ANSWER_BYTES_MAX` of all answers that are being gathered. */
+  /** The bytes beyond `ANSWER_BYTES_MAX` of all answers that are being gathered or sent. */
   #gatheredBytes = 0;
+  /** The gathered responses with such bytes, and the number of clients that each is being sent to. */
+  readonly #bodies = new WeakMap<
+    RenderedResponse,
+    { readonly bytes: number; readerCount: number }
+  >();
   #isStopped = false;
 
   constructor(options: HttpCacheOptions) {
@@ -86,12 +91,31 @@ export class HttpCache {
     }
   }
 
+  /**
+   * Counts a gathered body while it is sent, because a slow reader keeps it in memory after the cache
+   * has dropped it. It counts once for all its readers.
+   *
+   * @returns a function that ends this at its first call; undefined if there is nothing to count.
+   */
+  holdBody(response: RenderedResponse): (() => void) | undefined {
+    let body = this.#bodies.get(response);
+    if (body === undefined) return undefined;
+    if (body.readerCount === 0) this.#gatheredBytes += body.bytes;
+    body.readerCount += 1;
+    return () => {
+      if (body === undefined) return;
+      body.readerCount -= 1;
+      if (body.readerCount === 0) this.#gatheredBytes -= body.bytes;
+      body = undefined;
+    };
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.cache.clear();
   }
 
-  /** Gathers a list of shared parts, while its caller waits and all such lists fit into the cache. */
+  /** Gathers a list of shared parts, while its caller waits and those in progress fit into `bytesMax`. */
   async #gather(
     answer: ApiResponse,
     form: RenderOptions,
@@ -99,13 +123,16 @@ export class HttpCache {
   ): Promise<RenderedResponse> {
     let ownBytes = 0;
     try {
-      return await render(answer, form, (length) => {
+      const response = await render(answer, form, (length) => {
         if (length < ANSWER_BYTES_MAX) return true;
         this.#gatheredBytes += length - ANSWER_BYTES_MAX - ownBytes;
         ownBytes = length - ANSWER_BYTES_MAX;
         const hasRoom = length < SHARED_BYTES_MAX && this.#gatheredBytes < this.#options.bytesMax;
         return hasRoom && !signal.aborted;
       });
+      const bytes = response.type === 'whole' ? response.body.length - ANSWER_BYTES_MAX : ownBytes;
+      if (bytes > 0) this.#bodies.set(response, { bytes, readerCount: 0 });
+      return response;
     } finally {
       this.#gatheredBytes -= ownBytes;
     }

@@ -294,6 +294,7 @@ class NodeHttpServer implements HttpServer {
     const plan = this.#responder.plan(exchange);
     if (plan.type === 'work')
       return this.#send(exchange, response, this.#run(exchange, response, plan));
+    this.#responder.countUntilSent(exchange, plan, response);
     sendWhole(response, plan, this.#stalls);
     this.#logRequest(exchange);
     return undefined;
@@ -332,6 +333,7 @@ class NodeHttpServer implements HttpServer {
     try {
       const made = await making;
       if (response.destroyed || exchange.message.aborted) return;
+      this.#responder.countUntilSent(exchange, made, response);
       const rendered = this.#isStopping
         ? { ...made, head: [...made.head, 'Connection', 'close'] }
         : made;

@@ -29,6 +29,7 @@ import {
   render,
   type WholeResponse,
 } from './rendered-response.js';
+import type { ResponseTarget } from './response-writer.js';
 import { type SharedRead, SharedWaits, type WaitingRequest } from './shared-waits.js';
 
 export interface ResponderOptions {
@@ -65,7 +66,8 @@ export class Responder {
   readonly #headers: HttpHeaders;
   readonly #httpCache: HttpCache;
   readonly #waits: SharedWaits;
-  readonly #combined = new CombinedReads<CachedHttpResponse>();
+  /** Equal requests share a cached response, or the response that reports a failure. */
+  readonly #combined = new CombinedReads<CachedHttpResponse | WholeResponse>();
   readonly #partTexts: PartTexts;
   /** Cancels the reads that are made for groups of blocking queries. */
   readonly #sharedReads = new Set<Cancellation>();
@@ -110,6 +112,15 @@ export class Responder {
   /** Renders an answer that does not come from a route, such as a refusal. */
   render(exchange: Exchange, answer: ApiResponse): Promise<RenderedResponse> {
     return render(answer, this.#formOf(exchange));
+  }
+
+  /** Counts the memory of a response that is being sent, until `target` closes. */
+  countUntilSent({ message }: Exchange, response: RenderedResponse, target: ResponseTarget): void {
+    const release = this.#httpCache.holdBody(response);
+    if (release === undefined) return;
+    target.once('close', release);
+    // A pipelined response gets no event if its connection ends before its turn, but its request does.
+    message.once('close', release);
   }
 
   stop(): void {
@@ -183,27 +194,32 @@ export class Responder {
     key: string,
     { incoming, form }: { readonly incoming: Incoming; readonly form: RenderOptions },
   ): Promise<RenderedResponse> {
-    const fromOther = async (cached: CachedHttpResponse): Promise<RenderedResponse> => {
-      try {
-        if (incoming.caching?.isAdmitted !== true) cached.validator.admit();
-      } catch (error) {
-        return await this.#refuse(exchange, error);
+    const fromOther = (other: CachedHttpResponse | WholeResponse): RenderedResponse => {
+      if (!('validator' in other)) {
+        this.#note(exchange, other.status);
+        return other;
       }
-      return this.#use(exchange, cached);
+      if (incoming.caching?.isAdmitted !== true) other.validator.admit();
+      return this.#use(exchange, other);
     };
-    return this.#combined.run(key, {
+    const running = this.#combined.run(key, {
+      signal: incoming.signal,
       fromOther,
       fromCache: async () => {
         const cached = this.#httpCache.find(key);
-        return cached !== undefined && (await cached.isValid())
-          ? await fromOther(cached)
-          : undefined;
+        return cached !== undefined && (await cached.isValid()) ? fromOther(cached) : undefined;
       },
       read: async () => {
         const { response, cached, isShared } = await this.#httpCache.make(key, incoming, form);
-        return { result: response, shared: isShared === true ? cached : undefined };
+        if (response.status === 200 || response.status === 404) {
+          return { result: response, shared: isShared === true ? cached : undefined };
+        }
+        // An outage has the status 500. Other failures, such as a rate limit, may be the caller's own.
+        const isOutage = response.type === 'whole' && response.status === 500;
+        return { result: response, shared: isOutage ? response : undefined, isFailure: true };
       },
     });
+    return running.catch((error: unknown) => this.#refuse(exchange, error));
   }
 
   async #wait(exchange: Exchange): Promise<RenderedResponse> {
