@@ -1,18 +1,12 @@
-import type { Cancel, Clock, Logger, Metrics } from '@konsul/runtime';
 import { isElsewhere } from '../features/data/catalog/node-claims.js';
+import type { Cancel, Clock, Logger, Metrics } from '@konsul/runtime';
 import { hasReason } from '../request/request-error.js';
 import type { Turns } from '../request/turns.js';
 import type { Conditions } from '../telemetry/conditions.js';
 import { CatalogSender, type CatalogSenderOptions } from './catalog-sender.js';
 import { probeLeader } from './leader-probe.js';
 import { readCatalog } from './read-catalog.js';
-import {
-  compareInSteps,
-  type LocalCatalog,
-  planSync,
-  type RemoteCatalog,
-  type SyncOperation,
-} from './sync-plan.js';
+import { compareInSteps, planSync, type RemoteCatalog, type SyncOperation } from './sync-plan.js';
 import { SyncRefusals } from './sync-refusals.js';
 import type { SyncTiming } from './sync-timing.js';
 
@@ -65,6 +59,8 @@ export class AntiEntropy {
   readonly #refusals: SyncRefusals;
   #conflictCount = 0;
   #unreadyCount = 0;
+  /** Whether the catalogue has this node at another address. */
+  #mayBeClone = false;
   #stopProbing: Cancel | undefined;
   #wanted: 'nothing' | 'changes' | 'everything' = 'nothing';
   #running: Promise<void> | undefined;
@@ -280,10 +276,9 @@ export class AntiEntropy {
     const remote = await this.#readCatalog();
     if (!state.isCompared) state.resumeChecks(remote.checks, clock.nowMs());
     this.#options.onCatalog(remote);
+    this.#mayBeClone = remote.node?.id === state.node.id && isElsewhere(remote.node, state.node);
     const local = state.snapshot();
-    // A removal names no address, so the servers would not refuse that of a clone.
-    const isForeign = remote.node !== undefined && isElsewhere(remote.node, state.node);
-    const steps = compareInSteps(local, isForeign ? ownPart(remote, state) : remote);
+    const steps = compareInSteps(local, remote);
     for (let count = 1; ; count += 1) {
       const step = steps.next();
       if (step.done === true) return state.applyComparison(step.value, local);
@@ -313,7 +308,13 @@ export class AntiEntropy {
     let isInSync = true;
     for (const operation of operations) {
       this.#stopping.signal.throwIfAborted();
+      // A removal names no address, so the servers would not refuse that of a clone.
+      if (this.#mayBeClone && operation.type.startsWith('deregister')) {
+        isInSync = false;
+        continue;
+      }
       const refusal = await this.#sender.send(operation);
+      if (refusal === undefined && operation.type === 'register-node') this.#mayBeClone = false;
       this.#refusals.record(operation, refusal);
       // Count an operation that was denied for lack of rights as settled. Otherwise every change
       // would repeat it, with the same result.
@@ -350,12 +351,4 @@ export class AntiEntropy {
       this.changed();
     });
   }
-}
-
-function ownPart({ node, services, checks }: RemoteCatalog, own: LocalCatalog): RemoteCatalog {
-  return {
-    node,
-    services: services.filter(({ id }) => own.services.has(id)),
-    checks: checks.filter(({ checkId }) => own.checks.has(checkId)),
-  };
 }
