@@ -1,13 +1,13 @@
+import type { ConfigHost } from '../config/config-host.js';
+import { isConsulDirectory } from '../config/consul-directory.js';
+import { reasonOf } from '../machine/persisted-files.js';
+import { RecordMaker, type RecordSettings } from '../machine/record-maker.js';
 import {
   CONSUL_FILE_NAME,
   persistedCheckOf,
   persistedServiceOf,
   readConsulFile,
 } from './consul-registrations.js';
-import type { ConfigHost } from '../config/config-host.js';
-import { isConsulDirectory } from '../config/consul-directory.js';
-import { reasonOf } from '../machine/persisted-files.js';
-import { RecordMaker, type RecordSettings } from '../machine/record-maker.js';
 
 /** Applies the rules of an agent's start to the services and checks in Consul's data directory. */
 export function problemsInDirectory(

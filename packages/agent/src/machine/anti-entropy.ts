@@ -1,5 +1,5 @@
-import { isElsewhere } from '../features/data/catalog/node-claims.js';
 import type { Cancel, Clock, Logger, Metrics } from '@konsul/runtime';
+import { isElsewhere } from '../features/data/catalog/node-claims.js';
 import { hasReason } from '../request/request-error.js';
 import type { Turns } from '../request/turns.js';
 import type { Conditions } from '../telemetry/conditions.js';

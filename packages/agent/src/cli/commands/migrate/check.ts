@@ -1,4 +1,5 @@
 import { valueFlags } from '@konsul/runtime/command-line';
+import { problemsInDirectory } from '../../../agent/check-consul-directory.js';
 import { loadAgentConfig } from '../../../agent/load-agent-config.js';
 import { isAgentError } from '../../../errors.js';
 import { openConsulImage } from '../../../features/operations/snapshots/archive.js';
@@ -10,7 +11,6 @@ import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { sourceOf } from '../snapshot/import-plan.js';
 import { type Obstacle, obstaclesIn } from './obstacles.js';
 import { expectProgram } from './program-of.js';
-import { problemsInDirectory } from '../../../agent/check-consul-directory.js';
 
 /** `migrate check`. */
 export const migrateCheck: CliCommand = {
