@@ -14,7 +14,7 @@ const [OLD_KEY, NEW_KEY] = ['a', 'b'].map((fill) => Buffer.alloc(32, fill).toStr
 async function closedServer(number: number, more = 'primary_datacenter = "dc1"'): Promise<Caller> {
   const hcl = `encrypt = "${OLD_KEY}"
     acl { enabled = true, default_policy = "deny" }
-    acl { tokens { initial_management = "${ROOT}", replication = "${ROOT}" } }
+    acl { tokens { initial_management = "${ROOT}", replication = "${ROOT}", agent = "${ROOT}" } }
     ${more}`;
   return new Caller(await start({ host: `127.0.36.${number}`, datacenter: `dc${number}`, hcl }));
 }
@@ -72,7 +72,11 @@ test('a secondary without tokens is linked by its management token, and by no ot
   await link(dc1, dc2);
   await federate(dc1, dc2);
   await dc2.ok('PUT kv/global/a', 'x');
-  expect(await konsul(dc2, 'explain')).toMatchObject({ code: 0 });
+  // The server's own sync has failed for lack of tokens, and is reported until its next attempt.
+  const { stdout } = await konsul(dc2, 'explain');
+  expect(stdout).toMatch(/^dc2 works/);
+  expect(stdout.replace('(health-out-of-date)', '')).not.toMatch(/\([a-z-]+\)\.$/m);
+  await eventually(async () => expect(await konsul(dc2, 'explain')).toMatchObject({ code: 0 }));
 
   // The secret in the server's file is worth nothing once the primary has deleted its token.
   const { AccessorID } = await dc1.ok<{ AccessorID: string }>('GET acl/token/self');

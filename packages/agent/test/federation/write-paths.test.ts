@@ -200,13 +200,17 @@ test('a request whose condition comes to hold on its way into the log cannot exc
   inFederation({ datacenters: ['dc1'], serverCount: 3 }, async (scenario) => {
     const { dc1, federation } = scenario;
     await reload(scenario, { maxItems: 20 });
-    await dc1.ok('PUT kv/global/flag', 'v');
-    await federation.sleep(5000);
     const sets = Array.from({ length: 30 }, (_, at) => kvOperation('set', `global/k${at}`));
-    const [, { status }] = await Promise.all([
-      dc1.ok('DELETE kv/global/flag'),
-      dc1.ask('PUT txn', [kvOperation('check-not-exists', 'global/flag'), ...sets]),
-    ]);
+    let status = 409;
+    // The network decides which request is first. 409 means that the transaction was.
+    for (let attempt = 0; attempt < 20 && status === 409; attempt += 1) {
+      await dc1.ok('PUT kv/global/flag', 'v');
+      await federation.sleep(5000);
+      [, { status }] = await Promise.all([
+        dc1.ok('DELETE kv/global/flag'),
+        dc1.ask('PUT txn', [kvOperation('check-not-exists', 'global/flag'), ...sets]),
+      ]);
+    }
     expect([status, await dc1.key('global/k0')]).toEqual([413, undefined]);
   }));
 
