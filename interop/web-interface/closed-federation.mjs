@@ -9,7 +9,7 @@ import { ROOT } from './cluster.mjs';
  * @param sizes - the number of servers by datacenter. The first datacenter is the primary.
  */
 export function createClosedFederation(directory, sizes) {
-  const tokens = { initial_management: ROOT, agent: ROOT, replication: ROOT };
+  const tokens = { initial_management: ROOT, agent: ROOT, dns: ROOT, replication: ROOT };
   const [primary] = Object.keys(sizes);
   const servers = Object.entries(sizes).flatMap(([datacenter, count], place) => {
     const hosts = Array.from({ length: count }, (_, at) => `127.0.45.${place + 1}${at + 1}`);
