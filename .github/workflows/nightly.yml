@@ -54,6 +54,7 @@ jobs:
       - run: npm run e2e -- large-values
       - run: npm run e2e -- churn
       - run: npm run e2e -- demo
+      - run: npm run e2e -- full-heap
       - run: npm run e2e -- publish
       - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH node interop/kubernetes-sync.mjs

@@ -136,6 +136,38 @@ tests:
               summary: "Agents in dc1 cannot update the catalogue, so callers may get dead instances."
               description: "Run `konsul explain`, which names the nodes and the reason."
 
+  - name: KonsulHeapFilling
+    interval: 1m
+    input_series:
+      - series: 'konsul_runtime_heap_limit_bytes{dc="dc1",node="a"}'
+        values: "100x3"
+      - series: 'konsul_runtime_heap_live_bytes{dc="dc1",node="a"}'
+        values: "10 29 31 32"
+    alert_rule_test:
+      - { alertname: KonsulHeapFilling, eval_time: 2m }
+      - alertname: KonsulHeapFilling
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: warning, dc: dc1, node: a }
+            exp_annotations:
+              summary: "The heap of a in dc1 is filling."
+              description: "Delete data, or give the servers more memory, before new data is refused."
+
+  - name: KonsulHeapFull
+    interval: 1m
+    input_series:
+      - series: 'konsul_runtime_heap_room_bytes{dc="dc1",node="a"}'
+        values: "30 1 0"
+    alert_rule_test:
+      - { alertname: KonsulHeapFull, eval_time: 1m }
+      - alertname: KonsulHeapFull
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, dc: dc1, node: a }
+            exp_annotations:
+              summary: "The heap of a in dc1 has no room for new data."
+              description: "Delete data, or restart the servers one by one with more memory."
+
   - name: KonsulAgentCondition
     interval: 1m
     input_series:

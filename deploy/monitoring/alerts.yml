@@ -59,8 +59,23 @@ groups:
           summary: "Agents in {{ $labels.dc }} cannot update the catalogue, so callers may get dead instances."
           description: "Run `konsul explain`, which names the nodes and the reason."
 
+      - alert: KonsulHeapFilling
+        expr: konsul_runtime_heap_live_bytes / konsul_runtime_heap_limit_bytes >= 0.3
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The heap of {{ $labels.node }} in {{ $labels.dc }} is filling."
+          description: "Delete data, or give the servers more memory, before new data is refused."
+
+      - alert: KonsulHeapFull
+        expr: konsul_runtime_heap_room_bytes == 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The heap of {{ $labels.node }} in {{ $labels.dc }} has no room for new data."
+          description: "Delete data, or restart the servers one by one with more memory."
+
       - alert: KonsulAgentCondition
-        expr: max by (dc, condition) (konsul_conditions_nodes{condition!="health-out-of-date"}) > 0
+        expr: max by (dc, condition) (konsul_conditions_nodes{condition!~"health-out-of-date|heap-.*"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:

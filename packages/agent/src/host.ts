@@ -8,6 +8,21 @@ import {
   systemClock,
 } from '@konsul/runtime';
 
+/** The memory of the process in which a server runs. All figures include buffers. */
+export interface HostHeap {
+  /** The size at which the process runs out of memory, as a whole number. */
+  readonly limitBytes: number;
+  /** The present size, garbage included. */
+  usedBytes(): number;
+  /**
+   * Calls `listener` after each collection of the whole heap, with the size that is left.
+   * @returns a function that stops the calls.
+   */
+  onCollected(listener: (liveBytes: number) => void): () => void;
+  /** Starts a collection of the whole heap. */
+  startCollection(): void;
+}
+
 /**
  * The machine under an agent. Each part that is left out is that of the real machine.
  *
@@ -26,6 +41,11 @@ export interface AgentHost {
   readonly probeNetwork?: Network | undefined;
   /** Runs work that waits for Node's thread pool. A simulation stops its time meanwhile. */
   readonly offload?: (<Value>(work: () => Promise<Value>) => Promise<Value>) | undefined;
+  /**
+   * Lets a server refuse new data before its heap is full; see `createProcessHeap`. Default: none,
+   * since the heap belongs to the application.
+   */
+  readonly heap?: HostHeap | undefined;
 }
 
 /** A host with all its parts. Without a network, each listener uses the machine's sockets. */
@@ -35,6 +55,7 @@ export interface Host {
   readonly disk: Disk;
   readonly network: Network | undefined;
   readonly probeNetwork?: Network | undefined;
+  readonly heap?: HostHeap | undefined;
   readonly offload: <Value>(work: () => Promise<Value>) => Promise<Value>;
 }
 
@@ -46,6 +67,7 @@ export function resolveHost(host: AgentHost = {}): Host {
     disk: host.disk ?? nodeDisk,
     network: host.network,
     probeNetwork: host.probeNetwork,
+    heap: host.heap,
     offload: (work) => host.offload?.(work) ?? work(),
   };
 }

@@ -6,6 +6,7 @@ export type { AgentConfig } from './config/agent-config.js';
 export type { ConfigSources } from './config/load-config.js';
 export type { AgentErrorCode } from './errors.js';
 export { AgentError, isAgentError } from './errors.js';
-export type { AgentHost } from './host.js';
+export type { AgentHost, HostHeap } from './host.js';
 export type { AgentLogger, AgentLoggerOptions } from './telemetry/agent-logger.js';
 export { createAgentLogger } from './telemetry/agent-logger.js';
+export { createProcessHeap, type ProcessHeapOptions } from './telemetry/process-heap.js';

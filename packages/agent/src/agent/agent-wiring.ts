@@ -154,6 +154,7 @@ export function createRequestPath(
     clock,
     rng,
     turns,
+    cacheShare: context.cacheShare,
     admit: takeOne,
     metrics: context.metrics,
     tracer: context.tracer,

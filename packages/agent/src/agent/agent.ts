@@ -5,6 +5,7 @@ import type { AgentContext } from '../cluster/agent-context.js';
 import { Client } from '../cluster/client.js';
 import { openKeyrings } from '../cluster/gossip/keyrings.js';
 import { decodeServerTags } from '../cluster/gossip/member-tags.js';
+import { cacheShareOf } from '../cluster/heap/heap-rule.js';
 import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
 import { Server } from '../cluster/server.js';
@@ -77,6 +78,8 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     conditions: options.conditions,
     tracer: telemetry.tracer,
     turns: new Turns(host),
+    heap: host.heap,
+    cacheShare: config.isServer ? host.heap && cacheShareOf(host.heap.limitBytes) : undefined,
   };
   const running = new RunningAgent(context, { ...options, live, tokens, dataDirectory, telemetry });
   try {

@@ -70,6 +70,7 @@ function machineHost(around: CommandProcess): CliHost {
     pause,
     ...terminal(),
     runProgram,
+    sizeServerHeap: async () => (await import('./heap/server-heap.js')).restartWithLargerHeap(),
     startAgent: async (...given) =>
       await (await import('./process-agent.js')).startProcessAgent(...given),
   };

@@ -9,6 +9,7 @@ import { openLogFile } from '../telemetry/log-file.js';
 import type { RunningAgent } from './command.js';
 import { planHeap } from './heap/heap-plan.js';
 import { applyHeapPlan } from './heap/heap-policy.js';
+import { openServerHeap } from './heap/server-heap.js';
 import { heapLimitBytes } from './heap/v8-heap.js';
 
 /** Starts the agent of this process. It logs to standard output and to the configured places. */
@@ -45,7 +46,9 @@ export async function startProcessAgent(
   // restart already run during the startup.
   const guard = guardProcess({ source: process, logger, clock: systemClock });
   try {
-    const agent = await startAgent(config, { logger, loadConfig, loadChangedConfig, onPhase });
+    const host = config.isServer ? { heap: openServerHeap(logger) } : {};
+    const options = { logger, loadConfig, loadChangedConfig, onPhase, host };
+    const agent = await startAgent(config, options);
     applyHeapPlan(plan);
     return guarded(agent, guard, answers);
   } catch (error) {

@@ -1,5 +1,6 @@
 import type { Clock, Disk, Logger, Metrics, Network, Rng } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { HostHeap } from '../host.js';
 import type { Tracer } from '../request/tracer.js';
 import type { Turns } from '../request/turns.js';
 import type { AgentConditions } from '../telemetry/conditions.js';
@@ -15,6 +16,10 @@ export interface AgentContext {
   readonly disk: Disk;
   /** If it is absent, the agent uses the machine's sockets. */
   readonly network?: Network | undefined;
+  /** If it is absent, a server neither reports its heap nor refuses writes for a full one. */
+  readonly heap?: HostHeap | undefined;
+  /** The factor for the bounds of the caches, at most 1. Default 1. */
+  readonly cacheShare?: number | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly conditions: AgentConditions;

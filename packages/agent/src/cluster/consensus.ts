@@ -3,6 +3,7 @@ import { type Clock, type Endpoint, type Logger, parseEndpoint } from '@konsul/r
 import { leaderOverloaded, RequestError } from '../request/request-error.js';
 import type { CommandResult } from '../store/command-failure.js';
 import { EntryPacker } from './entry-packer.js';
+import type { HeapGuard } from './heap/heap-guard.js';
 
 /** If a leader could not start its duties, it tries again after this time. */
 const RETRY_DELAY_MS = 1000;
@@ -31,6 +32,7 @@ export class Consensus {
   readonly #clock: Clock;
   readonly #handlers: LeadershipHandlers;
   readonly #blockerOf: (command: Uint8Array) => RequestError | undefined;
+  readonly #heaps: Pick<HeapGuard, 'within'> | undefined;
   readonly #packer = new EntryPacker();
   #isLeader = false;
   #isReady = false;
@@ -48,6 +50,8 @@ export class Consensus {
      * default, every command may be written.
      */
     readonly blockerOf?: (command: Uint8Array) => RequestError | undefined;
+    /** Refuses commands for which a voter has no memory. */
+    readonly heaps?: Pick<HeapGuard, 'within'> | undefined;
   }) {
     this.raft = options.raft;
     this.#serverPort = options.serverPort;
@@ -55,6 +59,7 @@ export class Consensus {
     this.#clock = options.clock;
     this.#handlers = options.handlers;
     this.#blockerOf = options.blockerOf ?? (() => undefined);
+    this.#heaps = options.heaps;
     this.raft.on('role-changed', ({ role, term }) => this.#onRoleChanged(role === 'leader', term));
     this.raft.on('leader-changed', () => this.#findLeader());
     // Look up the leader's address again: a server may hear from its leader before it receives the
@@ -91,7 +96,11 @@ export class Consensus {
    * Writes a command to the replicated log, and returns its result. Rejects with a RequestError
    * that says whether the command may have been executed.
    */
-  async propose(command: Uint8Array): Promise<CommandResult> {
+  propose(command: Uint8Array): Promise<CommandResult> {
+    return this.#heaps?.within(command, () => this.#propose(command)) ?? this.#propose(command);
+  }
+
+  async #propose(command: Uint8Array): Promise<CommandResult> {
     const blocker = this.#blockerOf(command);
     if (blocker !== undefined) throw blocker;
     try {

@@ -17,6 +17,7 @@ import type { State } from '../store/state.js';
 import { StateHolder } from '../store/state-holder.js';
 import type { StateSchema } from '../store/state-schema.js';
 import { StateTransaction } from '../store/state-transaction.js';
+import { entryCost } from './heap/heap-rule.js';
 import type { RestartCost } from './snapshot-schedule.js';
 
 /**
@@ -51,6 +52,8 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
   readonly holder: StateHolder;
   replayMs = 0;
   snapshotMs = 0;
+  /** The sum of `entryCost` over all entries that this process has applied. */
+  appliedCost = 0;
   /** The number of backups that have replaced the state in this process. */
   backupCount = 0;
   /**
@@ -130,6 +133,7 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
       bytes = data.length;
       const entry = { state: this.holder.state, bytes: data, raftIndex: index };
       const applied = yield* applyInSteps(this.#rules.schema, entry);
+      this.appliedCost += entryCost(bytes);
       results.push(this.holder.advance(applied, index));
     }
     return results;

@@ -11,6 +11,7 @@ import type { AgentContext } from './agent-context.js';
 import type { Consensus } from './consensus.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
+import type { HeapGuard } from './heap/heap-guard.js';
 import type { RaftGroup } from './raft-group.js';
 
 /** The parts of a server that its features use. */
@@ -54,6 +55,8 @@ export interface ServerParts {
   readonly formatBlocker: (format: number) => string | undefined;
   /** Returns why full disks allow no writes, or undefined if they do. */
   readonly whyNoSpace: () => string | undefined;
+  /** The heaps of the voters, as a leader knows them. Absent if this server's host has no heap. */
+  readonly heaps?: Pick<HeapGuard, 'isFilling' | 'checkRestore' | 'measureRestore'> | undefined;
   /**
    * Sends requests to leaders and other datacenters. @throws RequestError `NOT_READY` while the
    * agent starts.

@@ -25,6 +25,7 @@ import type { ClusterIdentity } from './gossip/cluster-identity.js';
 import { ownCluster } from './gossip/own-cluster.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import { ServerPools } from './gossip/server-pools.js';
+import { HeapGuard } from './heap/heap-guard.js';
 import { allDone } from './promises.js';
 import { createRaftGroup, type RaftGroup } from './raft-group.js';
 import { RaftMembers } from './raft-members.js';
@@ -66,6 +67,7 @@ export class Server {
   readonly #members: RaftMembers;
   readonly #founder: Founder;
   readonly #fullDisks: FullDisks;
+  readonly #heaps: HeapGuard | undefined;
   readonly #cluster: ClusterIdentity;
   readonly #parts: ServerParts;
   /** The server modules, by the functions that created them. */
@@ -97,7 +99,10 @@ export class Server {
       onDiskFull: (isFull) => this.#fullDisks.ownChanged(isFull),
     });
     const { raft, replicated, address } = this.group;
+    const { heap } = context;
+    this.#heaps = heap && new HeapGuard({ heap, context, connections, group: this.group });
     this.#consensus = new Consensus({
+      heaps: this.#heaps,
       raft,
       serverPort: config.ports.server,
       logger,
@@ -159,6 +164,7 @@ export class Server {
       clusterId: () => this.#cluster.id,
       formatBlocker: (format) => logFormatBlocker(format, this.#logReaders),
       whyNoSpace: () => this.#fullDisks.blocker,
+      heaps: this.#heaps,
       requester: () => {
         if (this.#requests !== undefined) return this.#requests;
         throw new RequestError('NOT_READY', 'the agent is starting');
@@ -227,9 +233,10 @@ export class Server {
     this.#requests = requests;
     this.#calls = answerCalls(this.#listener, requests, context, {
       strangerObjection: this.#services.strangerObjection,
-      methods: modules.flatMap((module) => module.methods ?? []),
+      methods: [...modules, this.#heaps].flatMap((module) => module?.methods ?? []),
     });
     for (const module of modules) module.connect?.(requests);
+    this.#heaps?.start();
     await this.group.start();
     await this.#founder.foundAlone();
     await this.#cluster.keep();
@@ -240,11 +247,13 @@ export class Server {
   }
 
   #endToLead(): void {
+    this.#heaps?.end();
     this.#members.end();
     for (const module of this.#modules.values()) module.end?.();
   }
 
   #beginToLead(): void {
+    this.#heaps?.begin();
     for (const module of this.#modules.values()) module.begin?.();
     this.#members.begin();
     const voters = this.group.raft.configuration().voters.map(({ id }) => id);
@@ -297,6 +306,7 @@ export class Server {
     for (const repeater of this.#repeaters) repeater.stop();
     this.#members.stop();
     this.#fullDisks.stop();
+    this.#heaps?.stop();
     const modules = [...this.#modules.values()];
     for (const module of modules) module.end?.();
     const stopping = modules.map(async (module) => module.stop?.());

@@ -50,9 +50,11 @@ export class AgentCache {
   readonly #clock: Clock;
   /** The least recently used entry comes first. */
   readonly #entries = new Map<string, Entry>();
+  readonly #listsWeightMax: number;
   #isStopped = false;
 
-  constructor(requester: Requester, clock: Clock) {
+  constructor(requester: Requester, clock: Clock, cacheShare = 1) {
+    this.#listsWeightMax = LISTS_WEIGHT_MAX * cacheShare;
     this.#requester = requester;
     this.#clock = clock;
   }
@@ -174,7 +176,7 @@ export class AgentCache {
     for (const [key, { answer }] of [...this.#entries].reverse()) {
       if (answer.sharedWeight === undefined) continue;
       weight += answer.sharedWeight;
-      if (weight > LISTS_WEIGHT_MAX) this.#drop(key);
+      if (weight > this.#listsWeightMax) this.#drop(key);
     }
   }
 

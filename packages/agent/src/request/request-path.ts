@@ -62,6 +62,8 @@ export interface RequestPathOptions
   readonly admit?: () => boolean;
   /** Largest number of requests that may wait for a change at the same time. Default 131072. */
   readonly waitingCountMax?: number;
+  /** The factor for the bounds of the caches. Default 1. */
+  readonly cacheShare?: number | undefined;
 }
 
 type Asked = Pick<Call, 'endpoint' | 'options'>;
@@ -103,6 +105,7 @@ export class RequestPath implements Requester {
               authorizer,
               parts,
               tracer,
+              cacheShare: options.cacheShare,
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
@@ -110,7 +113,7 @@ export class RequestPath implements Requester {
       role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
     const isOutside = (other: string): boolean =>
       (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
-    const lists = new ListCalls({ isOutside, ...parts });
+    const lists = new ListCalls({ isOutside, ...parts }, options.cacheShare);
     this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);

@@ -32,6 +32,8 @@ export interface ConditionKind {
 const NEW_AUTHORITY =
   'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. Update ca_file and cert_file, or the security files, and reload the agents. Remove an authority that is not in use.';
 const NEW_CERTIFICATE = 'Issue a new certificate (konsul tls cert create) and reload the agent.';
+const MORE_HEAP =
+  'Delete keys, services or tokens that are not needed, or restart the servers one by one with more memory or a higher --max-old-space-size in NODE_OPTIONS.';
 const NEW_ROOT = 'Make a new root: run "konsul connect ca rotate" in the primary datacenter.';
 
 /**
@@ -60,6 +62,14 @@ export const conditionKinds = {
   'service-root-expired': {
     text: 'issues no certificates to services, because their root has expired',
     cure: NEW_ROOT as string,
+  },
+  'heap-full': {
+    text: 'has a full heap, so its datacenter refuses new data unless this server has no vote',
+    cure: MORE_HEAP as string,
+  },
+  'heap-filling': {
+    text: 'has a heap that is filling, so its datacenter may soon refuse new data',
+    cure: MORE_HEAP as string,
   },
   'join-failing': {
     text: 'cannot be joined',

@@ -140,6 +140,12 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', 'bytes', [
     ['runtime.alloc_bytes', 'Memory in use by JavaScript objects and buffers.'],
     ['runtime.sys_bytes', 'Memory of the process.'],
+    ['runtime.heap_limit_bytes', "The limit of a server's heap."],
+    ['runtime.heap_live_bytes', "A server's heap and buffers after the last full collection."],
+    ['runtime.heap_room_bytes', "The room in a server's heap until new data is refused."],
+  ]),
+  ...metrics('counter', '', [
+    ['heap.refused_writes', "Writes that the leader refused because a voter's heap is full."],
   ]),
   ...metrics('gauge', 's', [['runtime.uptime_seconds', 'Time since the start.']]),
 ];

@@ -1,6 +1,7 @@
 import { checkOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
 import type { Latency, WorldOptions } from '@konsul/simulation';
 import { AgentError } from '../errors.js';
+import type { HostHeap } from '../host.js';
 
 /**
  * How the datacenters are linked: by the WAN pool, by a network area for each pair, or by an area
@@ -37,6 +38,8 @@ export interface FederationOptions {
   readonly config?: (agent: AgentPlace) => string | undefined;
   /** Gets each line of each agent's log. The world's trace has these lines, too. */
   readonly onLog?: (agent: AgentPlace, line: string) => void;
+  /** The heap of an agent's process, whose figures the test sets. Default: none. */
+  readonly heap?: (agent: AgentPlace) => HostHeap | undefined;
   /** Further options of the world, such as latencies of the disks. */
   readonly world?: Omit<WorldOptions, 'seed'>;
 }
@@ -71,6 +74,7 @@ const RULES: OptionRules<FederationOptions> = {
     latency: option.group,
     config: option.callback,
     onLog: option.callback,
+    heap: option.callback,
     world: option.group,
   },
 };
@@ -98,6 +102,7 @@ export function planFederation(options: FederationOptions): FederationPlan {
     latency: options.latency ?? { type: 'uniform', minMs: 10, maxMs: 40 },
     config: options.config ?? (() => ''),
     onLog: options.onLog ?? (() => undefined),
+    heap: options.heap ?? (() => undefined),
     world: options.world ?? {},
   };
 }

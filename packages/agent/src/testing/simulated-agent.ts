@@ -110,7 +110,8 @@ export function addAgent(
       },
     });
     try {
-      started = await startAgent(config, { logger, host: { ...node, probeNetwork: node.network } });
+      const host = { ...node, probeNetwork: node.network, heap: plan.heap(place) };
+      started = await startAgent(config, { logger, host });
       exit(node, await endOf(started), '');
     } catch (error) {
       exit(node, 1, error instanceof Error ? error.message : String(error));

@@ -55,6 +55,8 @@ export type ResponseErrorCode =
   | 'UNSUPPORTED_VALUE'
   /** The write needs a log format that not all servers are known to read. */
   | 'UPGRADE_REQUIRED'
+  /** The heap of a server has no room for the write, which did not happen. Delete data first. */
+  | 'HEAP_FULL'
   /** The status reports the health of a service or of the servers, and the body has the details. */
   | 'UNHEALTHY'
   /** Every other failure. Some invalid requests have it too, because Consul answers them with 500. */

@@ -68,6 +68,7 @@ async function runAgent(context: CommandContext, wasReloadAsked: () => boolean):
     return latest;
   };
   const config = await load();
+  if (config.isServer && sources.isDev !== true) await host.sizeServerHeap?.();
   const digest = (): string => digestOf(sources, latest, host.configHost);
   // Compute the digest before the start, which may take long: files can change meanwhile.
   comparedDigest = digest();

@@ -3,7 +3,7 @@ import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'n
 import { runInNewContext } from 'node:vm';
 import type { GenerationSizes } from './heap-decisions.js';
 
-type Collector = (options: { readonly type: 'minor' }) => void;
+type Collector = (options?: { readonly type: 'minor' }) => void;
 
 let collector: Collector | undefined;
 
@@ -47,6 +47,19 @@ export function startTrim(): void {
   setFlagsFromString('--stress-incremental-marking --optimize-for-size');
   collector({ type: 'minor' });
   setFlagsFromString('--no-stress-incremental-marking --no-optimize-for-size');
+}
+
+/** Like {@link startTrim}, but leaves the sizes of the generations and optimized code alone. */
+export function startCollection(): void {
+  collector ??= findCollector();
+  // Node accepts this flag only on its command line.
+  if (process.execArgv.some((flag) => /^--no.?incremental.marking$/.test(flag))) {
+    collector();
+    return;
+  }
+  setFlagsFromString('--stress-incremental-marking');
+  collector({ type: 'minor' });
+  setFlagsFromString('--no-stress-incremental-marking');
 }
 
 function findCollector(): Collector {

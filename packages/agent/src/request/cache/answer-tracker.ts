@@ -48,9 +48,11 @@ export class AnswerTracker {
   readonly #world: WaitingWorld;
   /** Sessions by subscriber, the least recently used first. */
   readonly #sessions = new Map<string, Session>();
+  readonly #watchCountMax: number;
   #watchCount = 0;
 
-  constructor(role: ServerRole, world: WaitingWorld) {
+  constructor(role: ServerRole, world: WaitingWorld, cacheShare = 1) {
+    this.#watchCountMax = TRACKED_COUNT_MAX * cacheShare;
     this.#role = role;
     this.#world = world;
   }
@@ -150,7 +152,7 @@ export class AnswerTracker {
 
   #hasRoom({ watches, reports }: Session): boolean {
     return (
-      this.#watchCount < TRACKED_COUNT_MAX && watches.size + reports.length < SESSION_COUNT_MAX
+      this.#watchCount < this.#watchCountMax && watches.size + reports.length < SESSION_COUNT_MAX
     );
   }
 

@@ -31,13 +31,14 @@ export interface ListCallsOptions extends PartOptions {
  */
 export class ListCalls {
   readonly #options: ListCallsOptions;
-  readonly #held = new HeldLists(HELD_BYTES_MAX);
+  readonly #held: HeldLists;
   /** The streamed answers under way, by peer and list, each with the calls that wait for it. */
   readonly #fetches = new Map<string, Set<(isHeld: boolean) => void>>();
   /** The bytes of hashes in unanswered calls. */
   #offeredBytes = 0;
 
-  constructor(options: ListCallsOptions) {
+  constructor(options: ListCallsOptions, cacheShare = 1) {
+    this.#held = new HeldLists(HELD_BYTES_MAX * cacheShare);
     this.#options = options;
   }
 

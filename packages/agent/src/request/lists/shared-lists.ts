@@ -11,7 +11,7 @@ import { type CutList, cutList } from './cut-list.js';
 import { Pace } from './pace.js';
 import { latin1 } from './wire.js';
 
-const BYTES_MAX = 134_217_728;
+export const LISTS_BYTES_MAX = 134_217_728;
 /** The memory of a list besides its items: its watches and entries in maps. */
 const OVERHEAD_BYTES = 4000;
 /** An outdated version lends its parts to the next cut for this long. It keeps deleted rows in memory. */
@@ -95,7 +95,7 @@ export class SharedLists {
     role: ServerRole,
     { clock, crowd }: Pick<WaitingWorld, 'clock' | 'crowd'>,
     options: PartOptions,
-    bytesMax: number = BYTES_MAX,
+    bytesMax: number = LISTS_BYTES_MAX,
   ) {
     this.#role = role;
     this.#clock = clock;

@@ -80,12 +80,13 @@ interface CachedDnsResponse extends Origin, Cacheable {
 export class DnsCache {
   readonly #options: DnsCacheOptions;
   readonly #reads: ReadCache;
-  readonly #questions = new AnswerCache<CachedDnsResponse>(RESPONSE_BYTES_MAX);
+  readonly #questions: AnswerCache<CachedDnsResponse>;
   readonly #shuffles: TokenBucket;
 
-  constructor(options: DnsCacheOptions) {
+  constructor(options: DnsCacheOptions, cacheShare = 1) {
     this.#options = options;
-    this.#reads = new ReadCache(options.requester, READ_BYTES_MAX);
+    this.#reads = new ReadCache(options.requester, READ_BYTES_MAX * cacheShare);
+    this.#questions = new AnswerCache(RESPONSE_BYTES_MAX * cacheShare);
     const size = { capacityCount: SHUFFLES_PER_SECOND, refillMs: 1000 / SHUFFLES_PER_SECOND };
     this.#shuffles = new TokenBucket({ ...size, nowMs: options.clock.nowMs() });
   }

@@ -43,6 +43,7 @@ export interface DnsListenersOptions {
     readonly logger: Logger;
     readonly metrics: Metrics;
     readonly conditions?: Conditions;
+    readonly cacheShare?: number | undefined;
   };
 }
 
@@ -75,7 +76,10 @@ export function createDnsListeners({
   // Use the settings object as the version of the configuration: every reload and every change of a
   // token creates a new object.
   const configVersion = (): unknown => config.settings;
-  const cache = new DnsCache({ requester, resolverOver, configVersion, clock, rng });
+  const cache = new DnsCache(
+    { requester, resolverOver, configVersion, clock, rng },
+    context.cacheShare,
+  );
   const servers = config.listeners.dns.map((endpoint) => ({
     endpoint,
     server: new DnsServer({

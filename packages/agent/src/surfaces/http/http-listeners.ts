@@ -38,7 +38,7 @@ export interface HttpListenersOptions {
   readonly context: Required<
     Pick<HttpServerOptions, 'clock' | 'rng' | 'logger' | 'metrics' | 'turns'>
   > &
-    Pick<HttpServerOptions, 'tracer' | 'network'>;
+    Pick<HttpServerOptions, 'tracer' | 'network' | 'cacheShare'>;
 }
 
 /** Creates the listeners, without starting them. */

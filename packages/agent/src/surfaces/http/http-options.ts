@@ -67,6 +67,8 @@ export interface HttpServerOptions {
   readonly metrics?: Metrics;
   readonly tracer?: Tracer | undefined;
   readonly limits?: HttpLimits;
+  /** The factor for the bounds of the caches. Default 1. */
+  readonly cacheShare?: number | undefined;
   /**
    * Returns the reason why requests currently get status 503, or undefined if they are answered
    * normally.

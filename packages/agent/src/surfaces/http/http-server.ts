@@ -98,9 +98,9 @@ class NodeHttpServer implements HttpServer {
     const { logger, metrics } = hostOutputs(options);
     this.#logger = logger;
     this.#metrics = metrics;
-    const { requester, local, config, clock, rng } = options;
+    const { requester, local, config, clock, rng, cacheShare = 1 } = options;
     this.#occasionalLog = createOccasionalLog({ logger, clock });
-    this.#agentCache = new AgentCache(requester, clock);
+    this.#agentCache = new AgentCache(requester, clock, cacheShare);
     const { turns = new Turns(), audit, configVersion = () => config } = options;
     const context = {
       ...{ requester, local, config, clock, rng },
@@ -120,7 +120,7 @@ class NodeHttpServer implements HttpServer {
     // Turn the response cache off while tracing, so that each request's trace shows its full path
     // through the cluster.
     const responseCacheBytesMax =
-      options.tracer === undefined ? this.#limits.responseCacheBytesMax : 0;
+      options.tracer === undefined ? this.#limits.responseCacheBytesMax * cacheShare : 0;
     this.#stalls = {
       stallTimeoutMs: this.#limits.stallTimeoutMs,
       onStalled: () => this.#metrics.increment('http.readers_given_up'),

@@ -41,6 +41,7 @@ export const ensureBuiltIns: Command<'acl-built-ins', BuiltIns> = defineCommand(
   type: 'acl-built-ins',
   number: NUMBER,
   operation: 1,
+  growth: 'reserve',
   format: () => 2,
   body: sharedBody(
     1,
@@ -120,6 +121,7 @@ export const noteBootstrap: Command<'acl-bootstrap-noted', object> = defineComma
   type: 'acl-bootstrap-noted',
   number: NUMBER,
   operation: 3,
+  growth: 'none',
   format: () => 2,
   body: sharedBody(3, messageCodec<object>({})),
   reduce(transaction) {
@@ -138,6 +140,7 @@ export const bootstrapAcl: Command<'acl-bootstrap', BootstrapInput, BootstrapRes
     type: 'acl-bootstrap',
     number: NUMBER,
     operation: 2,
+    growth: 'reserve',
     format: ({ token }) => formatOfPlain(tokenFields, token, 2),
     body: sharedBody(
       2,

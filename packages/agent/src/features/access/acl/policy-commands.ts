@@ -51,6 +51,7 @@ export const updatePolicy: Command<'acl-policy-update', PolicyDefinition, AclPol
     type: 'acl-policy-update',
     number: NUMBER,
     operation: 2,
+    growth: 'reserve',
     format: (definition) => formatOfPlain(policyFields, definition, 2),
     body: sharedBody(2, policyDefinitionCodec),
     reduce(transaction, definition) {
@@ -79,6 +80,7 @@ export const deletePolicy: Command<'acl-policy-delete', IdInput, boolean> = defi
   type: 'acl-policy-delete',
   number: NUMBER,
   operation: 3,
+  growth: 'none',
   format: () => 2,
   body: sharedBody(3, messageCodec<IdInput>({ id: text(1) })),
   reduce(transaction, { id }) {

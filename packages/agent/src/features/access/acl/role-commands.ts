@@ -46,6 +46,7 @@ export const updateRole: Command<'acl-role-update', RoleDefinition, AclRole> = d
   type: 'acl-role-update',
   number: NUMBER,
   operation: 2,
+  growth: 'reserve',
   format: (definition) => formatOfPlain(roleFields, definition, 2),
   body: sharedBody(2, roleDefinitionCodec),
   reduce(transaction, definition) {
@@ -71,6 +72,7 @@ export const deleteRole: Command<'acl-role-delete', IdInput, boolean> = defineCo
   type: 'acl-role-delete',
   number: NUMBER,
   operation: 3,
+  growth: 'none',
   format: () => 2,
   body: sharedBody(3, messageCodec<IdInput>({ id: text(1) })),
   reduce: (transaction, { id }) =>

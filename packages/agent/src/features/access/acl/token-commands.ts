@@ -50,6 +50,7 @@ export const updateToken: Command<'acl-token-update', TokenUpdate, AclToken> = d
   type: 'acl-token-update',
   number: NUMBER,
   operation: 2,
+  growth: 'reserve',
   format: ({ token }) => formatOfPlain(tokenFields, token, 2),
   body: sharedBody(
     2,
@@ -80,6 +81,7 @@ export const deleteToken: Command<'acl-token-delete', AccessorInput, boolean> = 
   type: 'acl-token-delete',
   number: NUMBER,
   operation: 3,
+  growth: 'none',
   format: () => 2,
   body: sharedBody(3, messageCodec<AccessorInput>({ accessorId: text(1) })),
   reduce(transaction, { accessorId }) {
@@ -105,6 +107,7 @@ export const reapTokens: Command<'acl-token-reap', ReapInput> = defineCommand({
   type: 'acl-token-reap',
   number: NUMBER,
   operation: 4,
+  growth: 'none',
   format: () => 2,
   body: sharedBody(4, messageCodec<ReapInput>({ accessorIds: texts(1), nowMs: count(2) })),
   reduce(transaction, { accessorIds, nowMs }) {

@@ -21,6 +21,7 @@ export const loginToken: Command<'acl-login', LoginInput, AclToken> = defineComm
   type: 'acl-login',
   number: 44,
   operation: 1,
+  growth: 'reserve',
   format: () => 2,
   body: sharedBody(
     1,

@@ -72,6 +72,7 @@ export const deleteAuthMethod: Command<'acl-auth-method-delete', MethodInput, bo
     type: 'acl-auth-method-delete',
     number: NUMBER,
     operation: 2,
+    growth: 'none',
     format: () => 2,
     body: sharedBody(2, messageCodec<MethodInput>({ name: text(1) })),
     reduce(transaction, { name }) {

@@ -54,6 +54,7 @@ export const updateBindingRule: Command<
   type: 'acl-binding-rule-update',
   number: NUMBER,
   operation: 2,
+  growth: 'reserve',
   format: (definition) => formatOfPlain(bindingRuleFields, definition, 2),
   body: sharedBody(2, bindingRuleDefinitionCodec),
   reduce(transaction, definition) {
@@ -81,6 +82,7 @@ export const deleteBindingRule: Command<'acl-binding-rule-delete', IdInput, bool
     type: 'acl-binding-rule-delete',
     number: NUMBER,
     operation: 3,
+    growth: 'none',
     format: () => 2,
     body: sharedBody(3, messageCodec<IdInput>({ id: text(1) })),
     reduce: (transaction, { id }) => transaction.table(bindingRuleTable).delete(tableKey(id)),

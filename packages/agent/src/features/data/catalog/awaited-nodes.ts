@@ -35,6 +35,7 @@ export const endWaitsCommand: Command<'catalog-end-waits', { readonly nodes: rea
   defineCommand({
     type: 'catalog-end-waits',
     number: 86,
+    growth: 'none',
     format: () => 4,
     body: messageCodec({ nodes: texts(1) }),
     reduce(transaction, { nodes }) {

@@ -2,6 +2,7 @@ import type { Codec } from '../../../store/codec.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
 import { entryCodec } from '../../../store/command-set.js';
 import { flag, many, maybe, messageCodec, nested, text } from '../../../store/message.js';
+import { registrationGrowth } from './growth.js';
 import { formatOfParts } from './log-formats.js';
 import type {
   CheckDefinition,
@@ -26,6 +27,7 @@ const registrationCodec: Codec<Registration> = messageCodec<Registration>({
 export const registerCommand: Command<'register', Registration> = defineCommand({
   type: 'register',
   number: 11,
+  growth: registrationGrowth,
   body: registrationCodec,
   format: (registration) => formatOfParts(registration),
   reduce: (transaction, registration) => applyRegister(transaction, registration),
@@ -35,6 +37,7 @@ export const registerCommand: Command<'register', Registration> = defineCommand(
 export const deregisterCommand: Command<'deregister', Deregistration> = defineCommand({
   type: 'deregister',
   number: 12,
+  growth: 'none',
   format: () => 1,
   body: messageCodec({
     node: text(1),

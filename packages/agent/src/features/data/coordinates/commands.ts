@@ -20,6 +20,7 @@ export interface CoordinateBatch {
 export const updateCoordinatesCommand: Command<'coordinates', CoordinateBatch> = defineCommand({
   type: 'coordinates',
   number: 14,
+  growth: 'none',
   format: () => 1,
   body: messageCodec<CoordinateBatch>({ coordinates: many(1, coordinateCodec) }),
   reduce: (transaction, { coordinates }) => updateCoordinates(transaction, coordinates),

@@ -13,6 +13,7 @@ import {
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { currentRole } from '../../global/federation/table.js';
 import { GLOBAL_PREFIX } from './global-keys.js';
+import { pairGrowth } from './growth.js';
 import {
   casKv,
   deleteKv,
@@ -92,6 +93,7 @@ export const setKvCommand: Command<'kv-set', KvWrite> = defineCommand({
   type: 'kv-set',
   number: NUMBER,
   operation: kvOperation.set,
+  growth: pairGrowth,
   format: () => 1,
   body: kvBodyCodec<KvWrite>(kvOperation.set, {
     bodyOf: (write) => write,
@@ -108,6 +110,7 @@ export const casKvCommand: Command<'kv-cas', KvWrite & ExpectedKey, boolean> = d
   type: 'kv-cas',
   number: NUMBER,
   operation: kvOperation.cas,
+  growth: pairGrowth,
   format: () => 1,
   body: kvBodyCodec<KvWrite & ExpectedKey>(kvOperation.cas, {
     bodyOf: (write) => write,
@@ -122,6 +125,7 @@ export const deleteKvCommand: Command<'kv-delete', { readonly key: ByteString }>
   type: 'kv-delete',
   number: NUMBER,
   operation: kvOperation.delete,
+  growth: 'none',
   format: () => 1,
   body: kvBodyCodec<{ readonly key: ByteString }>(kvOperation.delete, {
     bodyOf: ({ key }) => ({ key }),
@@ -138,6 +142,7 @@ export const deleteKvCasCommand: Command<'kv-delete-cas', ExpectedKey, boolean> 
   type: 'kv-delete-cas',
   number: NUMBER,
   operation: kvOperation.deleteCas,
+  growth: 'none',
   format: () => 1,
   body: kvBodyCodec<ExpectedKey>(kvOperation.deleteCas, {
     bodyOf: ({ key, expectedIndex }) => ({ key, expectedIndex }),
@@ -153,6 +158,7 @@ export const deleteKvTreeCommand: Command<'kv-delete-tree', { readonly prefix: B
     type: 'kv-delete-tree',
     number: NUMBER,
     operation: kvOperation.deleteTree,
+    growth: 'none',
     format: () => 1,
     body: kvBodyCodec<{ readonly prefix: ByteString }>(kvOperation.deleteTree, {
       bodyOf: ({ prefix }) => ({ key: prefix }),
@@ -173,6 +179,7 @@ export const reapTombstonesCommand: Command<'reap-tombstones', { readonly upToIn
   defineCommand({
     type: 'reap-tombstones',
     number: 15,
+    growth: 'none',
     format: () => 1,
     body: messageCodec({ upToIndex: count(1) }),
     reduce: (transaction, { upToIndex }) => reapTombstones(transaction, upToIndex),

@@ -48,6 +48,7 @@ export const endGlobalLocksCommand: Command<
 > = defineCommand({
   type: 'end-global-locks',
   number: 66,
+  growth: 'none',
   format: () => 4,
   body: messageCodec<Record<string, never>>({}),
   reduce(transaction) {

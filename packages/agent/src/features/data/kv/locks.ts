@@ -16,6 +16,7 @@ import {
   publishLocked,
   refuseElsewhere,
 } from './global-locks.js';
+import { lockGrowth } from './growth.js';
 import { deleteKv, type KvWrite, unlock, writeKv } from './pairs.js';
 import { keyCodec, kvTable, lockTable } from './table.js';
 import { noteUnlocked } from './unlocked-keys.js';
@@ -152,6 +153,7 @@ export const acquireKvCommand: Command<'kv-acquire', LockRequest, boolean> = def
   type: 'kv-acquire',
   number: NUMBER,
   operation: 1,
+  growth: lockGrowth,
   format: () => 2,
   body: sharedBody(1, lockWriteCodec),
   reduce(transaction, request) {
@@ -172,6 +174,7 @@ export const releaseKvCommand: Command<'kv-release', LockRequest, boolean> = def
   type: 'kv-release',
   number: NUMBER,
   operation: 2,
+  growth: lockGrowth,
   format: () => 2,
   body: sharedBody(2, lockWriteCodec),
   reduce(transaction, request) {

@@ -70,6 +70,7 @@ export const forgetUnlockedCommand: Command<
 > = defineCommand({
   type: 'forget-unlocked-keys',
   number: 62,
+  growth: 'none',
   format: () => FORMAT,
   body: messageCodec({ keys: many(1, messageCodec(keyVersionFields)) }),
   reduce(transaction, { keys }) {

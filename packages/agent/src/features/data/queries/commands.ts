@@ -54,6 +54,7 @@ export const setQueryCommand: Command<'query-set', SetQuery> = defineCommand({
 export const deleteQueryCommand: Command<'query-delete', { readonly id: string }> = defineCommand({
   type: 'query-delete',
   number: 27,
+  growth: 'none',
   format: () => 2,
   body: messageCodec({ id: text(1) }),
   reduce: (transaction, input) =>

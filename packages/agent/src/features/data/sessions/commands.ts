@@ -22,6 +22,7 @@ export const createSessionCommand: Command<'session-create', SessionDefinition> 
   type: 'session-create',
   number: NUMBER,
   operation: 1,
+  growth: 'reserve',
   format: () => 2,
   body: sharedBody(1, sessionDefinitionCodec),
   reduce: (transaction, definition) => createSession(transaction, definition),
@@ -36,6 +37,7 @@ export const endSessionsCommand: Command<'session-end', { readonly ids: readonly
     type: 'session-end',
     number: NUMBER,
     operation: 2,
+    growth: 'none',
     format: () => 2,
     body: sharedBody(2, messageCodec<{ readonly ids: readonly string[] }>({ ids: texts(1) })),
     reduce(transaction, { ids }) {

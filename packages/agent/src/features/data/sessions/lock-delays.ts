@@ -62,6 +62,7 @@ export const endLockDelaysCommand: Command<
 > = defineCommand({
   type: 'lock-delays-end',
   number: 24,
+  growth: 'none',
   format: () => 2,
   body: messageCodec<{ readonly ended: readonly LockDelay[] }>({
     ended: many(1, lockDelayTable.record),

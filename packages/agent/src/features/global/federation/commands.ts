@@ -1,8 +1,10 @@
+import type { RoleAction } from '@konsul/replicator/core';
 import { concernsElections, type RoleCommand } from '@konsul/replicator/core';
 import { commandCodec } from '@konsul/replicator/wire';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand } from '../../../store/command.js';
+import type { Growth } from '../../../store/growth.js';
 import { count, flag, maybe, messageCodec, nested, text, texts } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { type FederationResult, reduceFederation } from './reduce.js';
@@ -56,6 +58,15 @@ function formatOf(
   return Math.max(FORMAT, ...formats);
 }
 
+/** Replication may use the reserve. Changes of the role take no memory, and a failover needs them. */
+function actionGrowth(action: RoleAction): Growth {
+  if (action.type === 'write') {
+    return action.operations.some(({ type }) => type === 'set') ? 'data' : 'none';
+  }
+  if (action.type !== 'apply' && action.type !== 'merge') return 'none';
+  return action.items.some(({ value }) => value !== undefined) ? 'reserve' : 'none';
+}
+
 const body = messageCodec({
   datacenter: text(1),
   command: nested(2, ownBytesCodec),
@@ -92,6 +103,7 @@ export function federationCommand(
   return defineCommand({
     type: 'federation',
     number: 17,
+    growth: ({ command }) => actionGrowth(command.action),
     format: (input) => formatOf(kinds, input),
     body: inputCodec,
     reduce(transaction, input) {
@@ -116,6 +128,7 @@ export interface ForgetSetAside {
 export const forgetSetAsideCommand: Command<'forget-set-aside', ForgetSetAside> = defineCommand({
   type: 'forget-set-aside',
   number: 18,
+  growth: 'none',
   format: () => FORMAT,
   body: messageCodec({ upToIndex: count(1) }),
   reduce(transaction, { upToIndex }) {
@@ -141,6 +154,7 @@ export interface DateSetAside {
 export const dateSetAsideCommand: Command<'date-set-aside', DateSetAside> = defineCommand({
   type: 'date-set-aside',
   number: 47,
+  growth: 'none',
   format: () => TIMES_FORMAT,
   body: messageCodec({ atIndex: count(1), setAsideMs: count(2) }),
   reduce(transaction, { atIndex, setAsideMs }) {

@@ -19,6 +19,7 @@ export interface TakeBack extends RolloutName {
 export const takeBackCommand: Command<'rollout-take-back', TakeBack> = defineCommand({
   type: 'rollout-take-back',
   number: 60,
+  growth: 'none',
   format: () => ROLLOUT_FORMAT,
   body: messageCodec<TakeBack>({
     id: text(1),

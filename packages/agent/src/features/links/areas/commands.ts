@@ -123,6 +123,7 @@ export const updateArea: Command<'area-update', Pick<Area, 'id' | 'useTls'>> = d
   type: 'area-update',
   number: NUMBER,
   operation: 2,
+  growth: 'reserve',
   format: () => 1,
   body: bodyOf(2, ({ id, useTls }) => ({ id, useTls })),
   reduce(transaction, { id, useTls }) {
@@ -143,6 +144,7 @@ export const changeArea: Command<
   type: 'area-change',
   number: NUMBER,
   operation: 4,
+  growth: 'reserve',
   // This operation needs at least log format 2: a server of the first release does not know it, and
   // would stop on reading it.
   format: (input) => formatOf(input, 2),
@@ -167,6 +169,7 @@ export const deleteArea: Command<'area-delete', Pick<Area, 'id'>> = defineComman
   type: 'area-delete',
   number: NUMBER,
   operation: 3,
+  growth: 'none',
   format: () => 1,
   body: bodyOf(3, ({ id }) => ({ id })),
   reduce: (transaction, { id }) =>

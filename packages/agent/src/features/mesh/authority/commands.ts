@@ -35,6 +35,7 @@ export const activateRoot: Command<'authority-activate', NewRoot, boolean> = def
   type: 'authority-activate',
   number: NUMBER,
   operation: 1,
+  growth: 'reserve',
   format: () => 2,
   body: sharedBody(
     1,
@@ -77,6 +78,7 @@ export const replaceSigner: Command<'authority-signer', SignerDefinition, boolea
   type: 'authority-signer',
   number: NUMBER,
   operation: 2,
+  growth: 'reserve',
   format: () => 2,
   body: sharedBody(2, signerDefinitionCodec),
   reduce(transaction, signer) {
@@ -96,6 +98,7 @@ export const forgetRoots: Command<'authority-forget', { readonly ids: readonly s
     type: 'authority-forget',
     number: NUMBER,
     operation: 3,
+    growth: 'none',
     format: () => 2,
     body: sharedBody(3, messageCodec<{ readonly ids: readonly string[] }>({ ids: texts(1) })),
     reduce: (transaction, input) =>
@@ -118,6 +121,7 @@ export const configureAuthority: Command<'authority-configure', AuthoritySetting
   type: 'authority-configure',
   number: NUMBER,
   operation: 4,
+  growth: 'reserve',
   format: () => 2,
   body: sharedBody(4, settingsCodec),
   reduce(transaction: StateTransaction, settings) {

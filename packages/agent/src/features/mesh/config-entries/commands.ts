@@ -49,6 +49,7 @@ export const deleteEntry: Command<'config-delete', EntryRemoval, boolean> = defi
   type: 'config-delete',
   number: NUMBER,
   operation: 2,
+  growth: 'none',
   format: () => 2,
   body: sharedBody(
     2,

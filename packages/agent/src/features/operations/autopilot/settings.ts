@@ -64,6 +64,7 @@ export const configureAutopilot: Command<'autopilot-configure', SettingsChange, 
   defineCommand({
     type: 'autopilot-configure',
     number: 21,
+    growth: 'none',
     format: ({ redundancyZoneTag, upgradeVersionTag, disableUpgradeMigration }) =>
       redundancyZoneTag !== '' || upgradeVersionTag !== '' || disableUpgradeMigration
         ? PLACEMENT_FORMAT

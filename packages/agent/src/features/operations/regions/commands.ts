@@ -43,6 +43,7 @@ export function versionsAfter(state: State, change: PinChange): readonly Region[
 export const pinRegion: Command<'region-pin', PinChange> = defineCommand({
   type: 'region-pin',
   number: 80,
+  growth: 'reserve',
   format: () => REGION_FORMAT,
   body: messageCodec<PinChange>({
     name: text(1),

@@ -4,6 +4,7 @@ import { TombstoneClock } from '../../../../cluster/tombstone-clock.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { reapTombstonesCommand } from '../commands.js';
+import { earlyReaper } from './early-reaper.js';
 import { unlockedKeysServer } from './unlocked-keys-server.js';
 
 /**
@@ -15,7 +16,18 @@ export function kvServer(server: ServerParts): ServerModule {
     server.use(federationServer).federation.forget(upToIndex);
   const reaper = new TombstoneReaper({ ...server, onExpired });
   const unlockedKeys = unlockedKeysServer(server);
-  return { ...unlockedKeys, begin: () => reaper.begin(), end: () => reaper.end() };
+  const early = earlyReaper(server);
+  return {
+    ...unlockedKeys,
+    begin() {
+      reaper.begin();
+      early.begin();
+    },
+    end() {
+      reaper.end();
+      early.end();
+    },
+  };
 }
 
 /** The dependencies of {@link TombstoneReaper}. */

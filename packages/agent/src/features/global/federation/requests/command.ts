@@ -1,6 +1,9 @@
 import { refuseWrite, syncedVersionOf, type WriteOperation } from '@konsul/replicator/core';
 import type { GlobalKind } from '../../../../request/global-kind.js';
-import { type Command, defineCommand } from '../../../../store/command.js';
+import { type Command, type CommandFinder, defineCommand } from '../../../../store/command.js';
+import { growthOfEntry } from '../../../../store/command-set.js';
+import type { Growth } from '../../../../store/growth.js';
+import type { State } from '../../../../store/state.js';
 import type { StateTransaction } from '../../../../store/state-transaction.js';
 import { globalKindsOf } from '../kinds.js';
 import type { GlobalWriteResult } from '../messages.js';
@@ -10,6 +13,7 @@ import { currentRole } from '../table.js';
 import { decide, refused } from './decide.js';
 import { NO_VERSION } from './indexes.js';
 import { type LoggedRequest, loggedRequestCodec, OVERTAKEN, outcomeCodec } from './messages.js';
+import { readRequest } from './registry.js';
 import { storedResult, storeResult } from './stored-results.js';
 
 /** Executes a request about global data in the primary: once, and on the newest state. */
@@ -17,6 +21,7 @@ export const requestCommand: Command<'global-request', LoggedRequest, GlobalWrit
   defineCommand({
     type: 'global-request',
     number: 61,
+    growth: requestGrowth,
     format: formatOf,
     body: loggedRequestCodec,
     reduce: execute,
@@ -24,6 +29,13 @@ export const requestCommand: Command<'global-request', LoggedRequest, GlobalWrit
 
 function formatOf({ format }: LoggedRequest): number {
   return Math.max(REQUEST_FORMAT, format);
+}
+
+/** A request grows the state like the entry that would execute it outside a federation. */
+function requestGrowth({ sent }: LoggedRequest, state: State, commands: CommandFinder): Growth {
+  const read = readRequest(state, sent);
+  const entry = read?.endpoint.command?.(read.request, undefined, state);
+  return entry instanceof Uint8Array ? growthOfEntry(commands, entry, state) : 'data';
 }
 
 function execute(transaction: StateTransaction, logged: LoggedRequest): GlobalWriteResult {

@@ -11,6 +11,7 @@ export function snapshotServer(server: ServerParts): ServerModule {
     datacenter: context.config.datacenter,
     clusterId,
     formatBlocker,
+    heaps: server.heaps,
     schema: group.replicated.schema,
     raft: group.raft,
     holder,

@@ -1,5 +1,6 @@
 import type { Raft } from '@konsul/raft';
 import { type Cancel, type Clock, crc32, type Logger, paceOf } from '@konsul/runtime';
+import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Turns } from '../../../../request/turns.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
@@ -34,6 +35,7 @@ export interface StateImagesOptions {
    * Returns why data in this log format must not be written yet, or undefined if it may be written.
    */
   readonly formatBlocker: (format: number) => string | undefined;
+  readonly heaps?: ServerParts['heaps'];
   readonly schema: StateSchema;
   readonly raft: Raft<CommandResult>;
   readonly holder: StateHolder;
@@ -42,6 +44,14 @@ export interface StateImagesOptions {
   readonly logger: Logger;
   /** Returns 64 random bits as 16 hexadecimal digits. */
   readonly drawId: () => string;
+}
+
+interface AdaptedImage {
+  readonly chunks: readonly Uint8Array[];
+  readonly sizeBytes: number;
+  readonly checksum: number;
+  /** The fields for the log, if the indexes of the backup were too high. */
+  readonly lowered: Readonly<Record<string, unknown>> | undefined;
 }
 
 interface Incoming {
@@ -90,6 +100,7 @@ export class StateImages {
   }: RestorePiece): Promise<Record<string, never>> {
     const { clock } = this.#options;
     if (sizeBytes > IMAGE_BYTES_MAX) throw new RequestError('TOO_LARGE', 'the image is too large');
+    if (offset === 0) this.#options.heaps?.checkRestore(sizeBytes);
     if (offset === 0) this.#incoming = { id, pieces: [], bytes: 0 };
     const incoming = this.#incoming;
     if (incoming?.id !== id || incoming.bytes !== offset) {
@@ -109,13 +120,30 @@ export class StateImages {
     return {};
   }
 
-  async #restore(pieces: readonly Uint8Array[], savedAtIndex: number): Promise<void> {
-    const { raft, holder, formatBlocker, turns, logger } = this.#options;
+  async #restore(pieces: Uint8Array[], savedAtIndex: number): Promise<void> {
+    const { raft, holder, logger } = this.#options;
+    const { chunks, lowered, ...sums } = await this.#adapt(pieces, savedAtIndex);
+    const metadata = { index: holder.appliedIndex, term: raft.status().term, ...sums };
+    try {
+      await raft.restore(metadata, inOrder(chunks));
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new RequestError('INTERNAL', `the snapshot was not restored: ${reason}`, {
+        cause: error,
+      });
+    }
+    if (lowered !== undefined) logger.warn('the restore has lowered indexes', lowered);
+  }
+
+  /** Apart from `#restore`, so that this copy of the state is freed before Raft reads the next. */
+  async #adapt(pieces: Uint8Array[], savedAtIndex: number): Promise<AdaptedImage> {
+    const { holder, formatBlocker, turns } = this.#options;
     // Lower the indexes while an older server cannot continue above them. A refusal would leave the
     // operator without the data.
     const reason = formatBlocker(INDEX_OFFSET_FORMAT);
     const indexMax = reason === undefined ? INDEX_MAX : holder.appliedIndex;
     const restored = await this.#read(pieces, indexMax);
+    pieces.length = 0;
     const highestIndex = Math.max(restored.highestIndex, savedAtIndex);
     const index = Math.min(highestIndex, indexMax);
     const state = this.#continued(await this.#moved(restored.state, index), index);
@@ -131,30 +159,24 @@ export class StateImages {
       checksum = crc32(chunk, checksum);
       await turns.next();
     }
-    const metadata = { index: holder.appliedIndex, term: raft.status().term, sizeBytes, checksum };
-    try {
-      await raft.restore(metadata, inOrder(chunks));
-    } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new RequestError('INTERNAL', `the snapshot was not restored: ${reason}`, {
-        cause: error,
-      });
-    }
-    if (highestIndex > indexMax) {
-      logger.warn('the restore has lowered indexes', { from: highestIndex, to: indexMax, reason });
-    }
+    const lowered =
+      highestIndex > indexMax ? { from: highestIndex, to: indexMax, reason } : undefined;
+    return { chunks, sizeBytes, checksum, lowered };
   }
 
   async #read(
     pieces: readonly Uint8Array[],
     indexMax: number,
   ): Promise<{ readonly state: State; readonly highestIndex: number }> {
-    const { turns } = this.#options;
+    const { turns, heaps } = this.#options;
+    const imageBytes = pieces.reduce((sum, { length }) => sum + length, 0);
+    const checkRoom = await heaps?.measureRestore(imageBytes);
     const reader = new SnapshotReader(this.#options.schema, { indexMax });
     for (const piece of pieces) {
       for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
         const failure = reader.push(piece.subarray(at, at + CHUNK_BYTES));
         if (failure !== undefined) throw new RequestError('INVALID', failure.message);
+        await checkRoom?.();
         await turns.next();
       }
     }

@@ -1,0 +1,98 @@
+import type { Growth } from '../../store/growth.js';
+
+/** The share of the limit at which a server warns. */
+export const WARNING_SHARE = 0.3;
+/**
+ * The shares of the limit at which writes are refused. They stay below a half, because a server that
+ * installs a snapshot holds two states for a moment.
+ */
+export const REFUSAL_SHARES: Readonly<Record<Exclude<Growth, 'none'>, number>> = {
+  data: 0.4,
+  reserve: 0.45,
+};
+/** Unmeasured writes may pass a refusal's share by this much. Otherwise each would need a collection. */
+const SLACK_SHARE = 0.02;
+/** The share that a server's present state and a restored one may take together. */
+const TWO_STATES_SHARE = 0.9;
+
+const MIB = 1_048_576;
+/** Caches have their full size in a heap of this size or more. */
+const FULL_CACHES_BYTES = 2048 * MIB;
+
+/** The heap of one server. All figures include the buffers that its objects hold. */
+export interface HeapFigures {
+  readonly limitBytes: number;
+  /** The size after the last collection. */
+  readonly liveBytes: number;
+  /** The live size, plus an estimate of the writes since that collection. */
+  readonly expectedBytes: number;
+}
+
+/**
+ * Estimates generously the memory that a log entry adds to the state. Many short fields take a
+ * multiple of their encoded size, and the rest of a long entry is mostly one value.
+ */
+export function entryCost(byteCount: number): number {
+  return 1000 + 14 * Math.min(byteCount, 32_768) + 2 * byteCount;
+}
+
+/**
+ * Decides about a write by one server's heap. Only a measured figure refuses it, since the estimate
+ * also counts writes that replace rows. If the estimate is too high, it waits for a measurement.
+ */
+export function judgeWrite(heap: HeapFigures, growth: Growth): 'accept' | 'wait' | 'refuse' {
+  if (growth === 'none') return 'accept';
+  const share = REFUSAL_SHARES[growth];
+  if (heap.liveBytes >= share * heap.limitBytes) return 'refuse';
+  return heap.expectedBytes < (share + SLACK_SHARE) * heap.limitBytes ? 'accept' : 'wait';
+}
+
+/** The bytes that data may still take; negative if it has passed its share. */
+export function roomBytes({ limitBytes, liveBytes }: HeapFigures): number {
+  return Math.round(REFUSAL_SHARES.data * limitBytes - liveBytes);
+}
+
+/** The size of the largest state that a server can restore beside its present one, and then hold. */
+export function restorableBytes({ limitBytes, liveBytes }: HeapFigures): number {
+  return Math.min(REFUSAL_SHARES.reserve * limitBytes, TWO_STATES_SHARE * limitBytes - liveBytes);
+}
+
+/** The last collection that a server has started. */
+export interface LastCollection {
+  readonly agoMs: number;
+  readonly durationMs: number;
+}
+
+/**
+ * Says whether a server must start a collection. V8 collects too seldom to notice growth in time,
+ * and does not collect after a delete. A heap far from its limit is left to V8.
+ */
+export function isCollectionDue(heap: HeapFigures, { agoMs, durationMs }: LastCollection): boolean {
+  const { limitBytes, liveBytes, expectedBytes } = heap;
+  if (expectedBytes < WARNING_SHARE * limitBytes) return false;
+  const room = roomBytes(heap);
+  const hasGrown = expectedBytes - liveBytes >= Math.max((SLACK_SHARE / 2) * limitBytes, room / 2);
+  if (hasGrown) return agoMs >= durationMs;
+  if (liveBytes < WARNING_SHARE * limitBytes) return false;
+  return agoMs >= Math.max(room > 0 ? 30_000 : 3000, 10 * durationMs);
+}
+
+/** The factor for the bounds of a server's caches, so that they leave a small heap room for data. */
+export function cacheShareOf(limitBytes: number): number {
+  return Math.min(1, limitBytes / FULL_CACHES_BYTES);
+}
+
+export function mebibytes(bytes: number): string {
+  return `${Math.round(bytes / MIB)} MiB`;
+}
+
+/** The figures of a heap, with the bound that holds for this kind of write. */
+export function heapText(heap: HeapFigures, growth: Exclude<Growth, 'none'>): string {
+  const { liveBytes, limitBytes } = heap;
+  const stopped = growth === 'data' ? 'new data is refused from' : 'the reserve ends at';
+  const bound = mebibytes(REFUSAL_SHARES[growth] * limitBytes);
+  return `${mebibytes(liveBytes)} of ${mebibytes(limitBytes)} are live, and ${stopped} ${bound}`;
+}
+
+export const LARGER_HEAP =
+  'restart the servers one by one with more memory or a higher --max-old-space-size in NODE_OPTIONS';

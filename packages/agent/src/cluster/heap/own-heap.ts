@@ -1,0 +1,153 @@
+import type { Cancel } from '@konsul/runtime';
+import type { HostHeap } from '../../host.js';
+import type { AgentContext } from '../agent-context.js';
+import type { ReplicatedState } from '../replicated-state.js';
+import {
+  type HeapFigures,
+  heapText,
+  isCollectionDue,
+  roomBytes,
+  WARNING_SHARE,
+} from './heap-rule.js';
+
+const LOOK_INTERVAL_MS = 1000;
+/** A collection that has not ended after this time is no longer waited for. */
+const COLLECTION_MS_MAX = 30_000;
+
+export interface OwnHeapOptions {
+  readonly heap: HostHeap;
+  readonly context: Pick<AgentContext, 'clock' | 'metrics' | 'conditions'>;
+  readonly replicated: Pick<ReplicatedState, 'appliedCost' | 'restoredShare' | 'holder'>;
+}
+
+/** Follows the heap of this server, starts collections when it fills, and raises its conditions. */
+export class OwnHeap {
+  readonly #options: OwnHeapOptions;
+  #liveBytes = 0;
+  #expectedBytes = 0;
+  /** The part of `appliedCost` that `#expectedBytes` includes. */
+  #countedCost = 0;
+  /** The snapshots that have replaced the state, and whose former state may still be counted. */
+  #replacedCount = 0;
+  #last = { endedAtMs: Number.NEGATIVE_INFINITY, durationMs: 0 };
+  #collection: Promise<number> | undefined;
+  #endCollection: ((liveBytes: number) => void) | undefined;
+  #subscriptions: readonly Cancel[] = [];
+  #cancelLook: Cancel | undefined;
+
+  constructor(options: OwnHeapOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { heap, replicated } = this.#options;
+    this.#expectedBytes = heap.usedBytes();
+    this.#subscriptions = [
+      heap.onCollected((liveBytes) => {
+        this.#note(liveBytes);
+        this.#endCollection?.(liveBytes);
+      }),
+      replicated.holder.onChanged((touched) => {
+        if (touched === undefined) void this.#afterSnapshot();
+      }),
+    ];
+    this.#lookAgain();
+  }
+
+  stop(): void {
+    for (const cancel of this.#subscriptions) cancel();
+    this.#subscriptions = [];
+    this.#cancelLook?.();
+    this.#endCollection?.(this.#liveBytes);
+  }
+
+  /** The figures as far as they are known without asking the host, which is slow for each write. */
+  get figures(): HeapFigures {
+    const { heap, replicated } = this.#options;
+    const expectedBytes = this.#expectedBytes + replicated.appliedCost - this.#countedCost;
+    return { limitBytes: heap.limitBytes, liveBytes: this.#liveBytes, expectedBytes };
+  }
+
+  /** Lowers the figures to the heap's present size, and starts a collection if one is due. */
+  look(): HeapFigures {
+    const { heap, replicated, context } = this.#options;
+    const usedBytes = heap.usedBytes();
+    this.#expectedBytes = Math.min(this.figures.expectedBytes, usedBytes);
+    this.#countedCost = replicated.appliedCost;
+    this.#liveBytes = Math.min(this.#liveBytes, usedBytes);
+    const { endedAtMs, durationMs } = this.#last;
+    const last = { agoMs: context.clock.nowMs() - endedAtMs, durationMs };
+    if (!this.#holdsTwoStates && isCollectionDue(this.figures, last)) void this.collect();
+    return this.figures;
+  }
+
+  /** Starts a collection, or joins the running one. Resolves with the live size. */
+  collect(): Promise<number> {
+    if (this.#collection !== undefined) return this.#collection;
+    if (this.#subscriptions.length === 0) return Promise.resolve(this.#liveBytes);
+    const { heap, context } = this.#options;
+    const { clock } = context;
+    const startedAtMs = clock.nowMs();
+    const collection = new Promise<number>((resolve) => {
+      const giveUp = (): void => this.#endCollection?.(heap.usedBytes());
+      const cancel = clock.schedule(startedAtMs + COLLECTION_MS_MAX, giveUp);
+      this.#endCollection = (liveBytes) => {
+        cancel();
+        this.#collection = undefined;
+        this.#endCollection = undefined;
+        this.#last = { endedAtMs: clock.nowMs(), durationMs: clock.nowMs() - startedAtMs };
+        resolve(liveBytes);
+      };
+    });
+    this.#collection = collection;
+    heap.startCollection();
+    return collection;
+  }
+
+  /** The second state is planned for, and must not make the leader refuse writes. */
+  get #holdsTwoStates(): boolean {
+    return this.#replacedCount > 0 || this.#options.replicated.restoredShare !== undefined;
+  }
+
+  async #afterSnapshot(): Promise<void> {
+    const { heap } = this.#options;
+    if (heap.usedBytes() < WARNING_SHARE * heap.limitBytes) {
+      this.#expectedBytes = heap.usedBytes();
+      return;
+    }
+    this.#replacedCount += 1;
+    // The first collection may have begun while the former state was in use.
+    await this.collect();
+    const liveBytes = await this.collect();
+    this.#replacedCount -= 1;
+    this.#note(liveBytes);
+  }
+
+  #note(liveBytes: number): void {
+    if (this.#holdsTwoStates || this.#subscriptions.length === 0) return;
+    this.#liveBytes = liveBytes;
+    this.#expectedBytes = liveBytes;
+    this.#countedCost = this.#options.replicated.appliedCost;
+    this.#publish();
+  }
+
+  #lookAgain(): void {
+    const { clock } = this.#options.context;
+    this.look();
+    this.#publish();
+    this.#cancelLook = clock.schedule(clock.nowMs() + LOOK_INTERVAL_MS, () => this.#lookAgain());
+  }
+
+  #publish(): void {
+    const { metrics, conditions } = this.#options.context;
+    const { figures } = this;
+    const room = roomBytes(figures);
+    metrics.gauge('runtime.heap_limit_bytes', figures.limitBytes);
+    metrics.gauge('runtime.heap_live_bytes', figures.liveBytes);
+    metrics.gauge('runtime.heap_room_bytes', Math.max(0, room));
+    const failures = [{ evidence: heapText(figures, 'data') }];
+    const isFilling = room > 0 && figures.liveBytes >= WARNING_SHARE * figures.limitBytes;
+    conditions.replace('heap-full', room <= 0 ? failures : []);
+    conditions.replace('heap-filling', isFilling ? failures : []);
+  }
+}

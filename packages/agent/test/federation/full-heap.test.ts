@@ -1,0 +1,191 @@
+import { expect, it } from 'vitest';
+import { tombstoneTable } from '../../src/features/data/kv/table.js';
+import type { HostHeap } from '../../src/index.js';
+import { treeOf } from '../../src/store/state.js';
+import { type DatacenterCalls, inFederation } from './simulated-calls.js';
+
+const MIB = 1_048_576;
+
+/** A heap of 100 MiB, so that its size in MiB is also its share in percent. */
+class SetHeap implements HostHeap {
+  readonly limitBytes = 100 * MIB;
+  liveMib = 10;
+  garbageMib = 0;
+  isCollecting = true;
+  readonly #listeners = new Set<(liveBytes: number) => void>();
+
+  usedBytes(): number {
+    return (this.liveMib + this.garbageMib) * MIB;
+  }
+
+  onCollected(listener: (liveBytes: number) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  startCollection(): void {
+    if (this.isCollecting) this.collectTo(this.liveMib);
+  }
+
+  collectTo(liveMib: number): void {
+    this.liveMib = liveMib;
+    this.garbageMib = 0;
+    for (const listener of this.#listeners) listener(this.usedBytes());
+  }
+}
+
+function setHeaps(): (name: string) => SetHeap {
+  const heaps = new Map<string, SetHeap>();
+  return (name) => heaps.get(name) ?? (heaps.set(name, new SetHeap()).get(name) as SetHeap);
+}
+
+async function refused(
+  calls: DatacenterCalls,
+  line: string,
+  body?: string | object,
+): Promise<string> {
+  const { status, headers, text } = await calls.ask(line, body);
+  expect([line, status, headers['x-konsul-error']]).toEqual([line, 500, 'HEAP_FULL']);
+  return text;
+}
+
+const instance = (id: string, status = 'passing'): object => ({
+  Node: 'outside',
+  Address: '192.0.2.1',
+  Service: { ID: id, Service: 'web', Tags: ['a'], Port: 80 },
+  Check: { CheckID: id, Name: id, ServiceID: id, Status: status, Output: status.repeat(20) },
+});
+
+it('refuses growth by the tightest voter, and keeps deletes, health and the reserve working', async () => {
+  const heapOf = setHeaps();
+  const options = { serverCount: 3, heap: ({ name }: { name: string }) => heapOf(name) };
+  await inFederation(options, async ({ federation, dc1, dc2, until, inSync }) => {
+    type Peers = { Servers: { Node: string; Leader: boolean }[] };
+    const { Servers } = await dc1.ok<Peers>('GET operator/raft/configuration');
+    const follower = Servers.find(({ Leader }) => !Leader)?.Node ?? '';
+    const fill = async (name: string, liveMib: number): Promise<void> => {
+      heapOf(name).collectTo(liveMib);
+      await federation.sleep(2000);
+    };
+    const explains = (text: string): Promise<void> =>
+      until(async () => (await dc1.ask('GET internal/explain/')).text.includes(text));
+    for (const key of ['a', 'b', 'c', 'global/a']) await dc1.ok(`PUT kv/${key}`, 'value');
+    await dc1.ok('PUT catalog/register', instance('web-1'));
+    const token = await dc1.ok<{ AccessorID: string }>('PUT acl/token', {});
+
+    await fill(follower, 31);
+    await explains('has a heap that is filling');
+    await dc1.ok('PUT kv/d', 'value');
+
+    await fill(follower, 41);
+    await explains('has a full heap');
+    expect(await refused(dc1, 'PUT kv/new', 'x')).toContain(
+      `the heap of server ${follower} is full: 41 MiB of 100 MiB are live, and new data is refused from 40 MiB; delete data, or restart`,
+    );
+    await refused(dc1, 'PUT kv/a', 'a longer value');
+    await refused(dc1, 'PUT txn', [
+      { KV: { Verb: 'delete', Key: 'a' } },
+      { KV: { Verb: 'set', Key: 'n' } },
+    ]);
+    await refused(dc1, 'PUT catalog/register', instance('web-2'));
+    await refused(dc1, 'PUT config', { Kind: 'service-defaults', Name: 'web' });
+    await refused(dc1, 'PUT acl/token', {});
+    await refused(dc1, 'POST query', { Name: 'web', Service: { Service: 'web' } });
+    await refused(dc2, 'PUT kv/global/new', 'x');
+    await refused(dc2, 'PUT kv/new?dc=dc1', 'x');
+    const { ID } = await dc1.ok<{ ID: string }>('PUT session/create', {});
+    expect(await dc1.ok(`PUT kv/lock?acquire=${ID}`, 'holder')).toBe(true);
+    await refused(dc1, `PUT kv/large?acquire=${ID}`, 'x'.repeat(20_000));
+    await dc1.ok('PUT connect/intentions/exact?source=a&destination=b', { Action: 'deny' });
+
+    await fill(follower, 46);
+    expect(await refused(dc1, 'PUT session/create', {})).toContain('the reserve ends at 45 MiB');
+    await dc1.ok('PUT kv/a', 'other');
+    await dc1.ok('PUT catalog/register', instance('web-1', 'critical'));
+    expect(await dc1.ok(`PUT kv/lock?release=${ID}`)).toBe(true);
+    await dc1.ok(`PUT session/destroy/${ID}`);
+    await dc1.ok('DELETE kv/a');
+    await dc1.ok('PUT txn', [
+      { KV: { Verb: 'get', Key: 'c' } },
+      { KV: { Verb: 'delete', Key: 'b' } },
+    ]);
+    await dc1.ok('PUT catalog/deregister', { Node: 'outside' });
+    await dc2.ok('DELETE kv/global/a');
+    await dc2.ok(`DELETE acl/token/${token.AccessorID}`);
+    await dc1.state();
+
+    // Nothing but the server's own collection finds that the data is gone.
+    Object.assign(heapOf(follower), { liveMib: 10, garbageMib: 36 });
+    await until(async () => (await dc1.ask('PUT kv/new', 'x')).status === 200);
+
+    await fill('dc2-server1', 41);
+    await refused(dc2, 'PUT kv/new', 'x');
+    await dc1.ok('PUT kv/global/copied', 'x');
+    await inSync();
+    expect((await dc2.key('global/copied'))?.value).toBe('x');
+  });
+});
+
+it('holds a fast writer back until its writes are measured, beside a server that reports nothing', async () => {
+  const heapOf = setHeaps();
+  const silent = new Set<string>();
+  const heap = ({ name }: { name: string }): SetHeap | undefined =>
+    silent.has(name) ? undefined : heapOf(name);
+  await inFederation(
+    { datacenters: ['dc1'], serverCount: 3, heap },
+    async ({ federation, dc1 }) => {
+      type Peers = { Servers: { Node: string; Leader: boolean }[] };
+      const { Servers } = await dc1.ok<Peers>('GET operator/raft/configuration');
+      const [tight = '', older = ''] = Servers.flatMap(({ Node, Leader }) => (Leader ? [] : Node));
+      heapOf(older).collectTo(46);
+      await federation.sleep(2000);
+      silent.add(older);
+      federation.world.crash(older, { type: 'process' });
+      federation.world.restart(older);
+      heapOf(tight).collectTo(39);
+      Object.assign(heapOf(tight), { garbageMib: 30, isCollecting: false });
+      await federation.sleep(8000);
+
+      let doneCount = 0;
+      const writes = Array.from({ length: 12 }, async (_, at) => {
+        await dc1.ok(`PUT kv/${at}`, 'x'.repeat(32_768));
+        doneCount += 1;
+      });
+      await federation.sleep(3000);
+      // 3 MiB are left, and each write is estimated at half a MiB.
+      expect(doneCount).toBe(6);
+      heapOf(tight).isCollecting = true;
+      heapOf(tight).collectTo(20);
+      await Promise.all(writes);
+    },
+  );
+});
+
+it('refuses a backup that a voter has no room for, and reaps tombstones early', async () => {
+  const heapOf = setHeaps();
+  const options = { datacenters: ['dc1'], heap: ({ name }: { name: string }) => heapOf(name) };
+  await inFederation({ ...options, serverCount: 1 }, async ({ federation, dc1 }) => {
+    for (let batch = 0; batch < 16; batch += 1) {
+      const keys = Array.from({ length: 64 }, (_, at) => `${batch}/${at}`);
+      for (const Verb of ['set', 'delete'])
+        await dc1.ok(
+          'PUT txn',
+          keys.map((Key) => ({ KV: { Verb, Key } })),
+        );
+    }
+    const tombstoneCount = async (): Promise<number> =>
+      treeOf(await dc1.state(), tombstoneTable).count('');
+    await federation.sleep(11_000);
+    expect(await tombstoneCount()).toBe(1024);
+    const { bytes } = await dc1.ask('GET snapshot');
+
+    heapOf('dc1-server1').collectTo(91);
+    await federation.sleep(11_000);
+    expect(await tombstoneCount()).toBe(0);
+    expect(await refused(dc1, 'PUT snapshot', bytes)).toContain(
+      'server dc1-server1 has room for 0 MiB',
+    );
+    heapOf('dc1-server1').collectTo(41);
+    await dc1.ok('PUT snapshot', bytes);
+  });
+});
