@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -182,10 +182,8 @@ async function run(directory, kind, heapMib) {
     const follower = servers.find((server) => server !== leader);
     await fallBehind(follower, client);
     await until('the follower installs a snapshot', async () => {
-      assert.match(
-        await readFile(follower.logPath, 'utf8'),
-        /snapshot (was )?installed|installed (a )?snapshot/,
-      );
+      const { Counters, Samples } = await follower.get('/v1/agent/metrics');
+      assert([...Counters, ...Samples].some(({ Name }) => Name.endsWith('rpc.installSnapshot')));
     });
     await healthy();
     await full();

@@ -233,15 +233,16 @@ export class HeapGuard {
       const endpoint = parseEndpoint(address, config.ports.server);
       if (endpoint === undefined) return;
       const peer = { ...endpoint, datacenter: config.datacenter, useTls: dialsWithTls(config) };
-      const options = { timeoutMs: CALL_TIMEOUT_MS };
+      const options = { deadlineMs: CALL_TIMEOUT_MS };
       const bytes = await connections.call(peer, HEAP_METHOD, NO_BYTES, options);
       const report = heapReportCodec.decode(bytes);
       if (!isMalformed(report) && report.limitBytes > 0) {
         this.#voters.note(id, report, clock.nowMs());
       }
     } catch (error) {
-      const isUnknown = isRpcError(error) && error.code === 'UNKNOWN_METHOD';
-      if (isUnknown) this.#voters.note(id, undefined, clock.nowMs());
+      // A server of an older release lacks the method.
+      if (isRpcError(error) && error.code === 'UNKNOWN_METHOD') this.#voters.forget(id);
+      else this.#voters.outdate(id);
     } finally {
       this.#asked.delete(id);
     }

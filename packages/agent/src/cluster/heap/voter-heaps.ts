@@ -5,9 +5,9 @@ import type { HeapFigures } from './heap-rule.js';
 /** The method of the server port by which a leader asks for a {@link HeapReport}. */
 export const HEAP_METHOD = 'Heap.Report';
 
-/** A report counts for this long. */
-const REPORT_LIFETIME_MS = 10_000;
-/** Writes that a follower has not applied count against it for this many rounds of questions. */
+/** A report counts for this long. It is short, because writes may wait for the next one. */
+const REPORT_LIFETIME_MS = 2000;
+/** A report does not count if its server's log is behind by this many rounds of questions. */
 const MARK_COUNT_MAX = 10;
 
 export interface ServerHeap extends HeapFigures {
@@ -29,7 +29,7 @@ export const heapReportCodec: Codec<HeapReport> = messageCodec<HeapReport>({
 
 interface Known {
   readonly report: HeapReport;
-  readonly atMs: number;
+  readonly untilMs: number;
   /** The cost of the leader's proposals that the report includes. */
   readonly includedCost: number;
 }
@@ -58,27 +58,32 @@ export class VoterHeaps {
     for (const id of this.#known.keys()) if (!ids.includes(id)) this.#known.delete(id);
   }
 
-  /** @param report - undefined if the server does not know its heap, as in an older release. */
-  note(id: string, report: HeapReport | undefined, nowMs: number): void {
-    if (report === undefined) {
-      this.#known.delete(id);
-      return;
-    }
+  note(id: string, report: HeapReport, nowMs: number): void {
     const mark = this.#marks.find(({ index }) => index <= report.appliedIndex);
-    const includedCost = (mark ?? this.#marks.at(-1))?.cost ?? 0;
-    this.#known.set(id, { report, atMs: nowMs, includedCost });
+    const untilMs = mark === undefined ? 0 : nowMs + REPORT_LIFETIME_MS;
+    this.#known.set(id, { report, untilMs, includedCost: mark?.cost ?? 0 });
+  }
+
+  /** Notes that a follower did not answer. */
+  outdate(id: string): void {
+    const known = this.#known.get(id);
+    if (known !== undefined) this.#known.set(id, { ...known, untilMs: 0 });
+  }
+
+  forget(id: string): void {
+    this.#known.delete(id);
   }
 
   /**
-   * The heaps of the leader and its followers. A follower that has fallen silent keeps its limit
-   * and gets the leader's figures, since it must hold the same state when it returns.
+   * The heaps of the leader and its followers. A follower that is silent or far behind keeps its
+   * limit and gets the leader's figures, since it must hold the same state when it has caught up.
    */
   heaps(leader: ServerHeap, nowMs: number): readonly ServerHeap[] {
     const { liveBytes } = leader;
     const expectedBytes = leader.expectedBytes + this.#proposedCost - this.#endedCost;
     const heaps = [{ name: leader.name, limitBytes: leader.limitBytes, liveBytes, expectedBytes }];
-    for (const { report, atMs, includedCost } of this.#known.values()) {
-      const isFresh = nowMs - atMs < REPORT_LIFETIME_MS;
+    for (const { report, untilMs, includedCost } of this.#known.values()) {
+      const isFresh = nowMs < untilMs;
       const sinceCost = this.#proposedCost - includedCost;
       heaps.push({
         name: report.name,
