@@ -10,6 +10,8 @@ import { jitteredWaitMs } from './wait-time.js';
 export interface WaitingRead {
   /** Called before the state is read again. Throws if the caller has lost its rights meanwhile. */
   readonly onWake?: () => void;
+  /** Replaces `waitForFire`. */
+  readonly wait?: typeof waitForFire | undefined;
   readonly minIndex: number;
   readonly waitMs: number;
   readonly signal: CancelSignal | undefined;
@@ -44,7 +46,7 @@ export async function readLocally<Request, Found>(
   request: Request,
   options: WaitingRead & { readonly role: ServerRole; readonly world: WaitingWorld },
 ): Promise<StateRead<Found>> {
-  const { role, world, minIndex, signal, onWake } = options;
+  const { role, world, minIndex, signal, onWake, wait = waitForFire } = options;
   const { restoredIndex = 0 } = role;
   /** Drops a result that is no answer yet: it would keep its state in memory during the wait. */
   const read = (isAnswer: (index: number) => boolean): StateRead<Found> | Unanswered => {
@@ -59,7 +61,7 @@ export async function readLocally<Request, Found>(
   if (!('watch' in result)) return result;
   const untilMs = world.clock.nowMs() + jitteredWaitMs(options.waitMs, world.rng);
   while ('watch' in result) {
-    const isFired = await waitForFire(result.watch, { untilMs, signal, clock: world.clock });
+    const isFired = await wait(result.watch, { untilMs, signal, clock: world.clock });
     if (isFired) await world.crowd.enter();
     onWake?.();
     // The index can go back after a restore, and after tombstones were deleted. Answer in these

@@ -1,6 +1,7 @@
 import { routeProblem } from '@konsul/federation-router/core';
 import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
+import { type Asked, leaderOf, mayAnswerHere, standsInForLeader } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
 import type { Freshness } from './cache/cache-validator.js';
 import { answerChanges, type Changes, type ChangesRequest } from './cache/changes-endpoint.js';
@@ -9,6 +10,7 @@ import { RemoteReads } from './cache/remote-reads.js';
 import type { ReadWatch } from './cache/watched-read.js';
 import { type Answer, Call, isKeepable, isRepeatable, type LongAnswerUse } from './call.js';
 import { Crowd } from './crowd.js';
+import { DefaultReads, isDefaultRead } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
@@ -16,6 +18,7 @@ import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { ListCalls } from './lists/list-calls.js';
 import { LocalService } from './local-service.js';
 import { firstPart } from './long-answer.js';
+import { readIndex } from './read-index.js';
 import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
 import {
   notDurable,
@@ -66,7 +69,8 @@ export interface RequestPathOptions
   readonly cacheShare?: number | undefined;
 }
 
-type Asked = Pick<Call, 'endpoint' | 'options'>;
+/** The endpoints of the request path itself. */
+const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name, one as Endpoint]));
 
 /**
  * The one path that every request takes.
@@ -77,8 +81,9 @@ type Asked = Pick<Call, 'endpoint' | 'options'>;
  *    request for the data of a region is kept from leaving it.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
- * 4. Everything else: answered by the leader, which may be this server.
- * 5. A few questions about the servers themselves: answered here if there is no leader.
+ * 4. A default read: answered here once the state is as new as the leader's (`default-reads.ts`).
+ * 5. Everything else: answered by the leader, which may be this server.
+ * 6. A few questions about the servers themselves: answered here if there is no leader.
  *
  * A caller that caches the answer to a read also gets its validator, an object that tells whether the
  * answer is still valid; see `cache/cache-validator.ts`.
@@ -87,6 +92,7 @@ export class RequestPath implements Requester {
   readonly #options: RequestPathOptions;
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
+  readonly #defaultReads: DefaultReads | undefined;
   readonly #waiting: WaitingRoom;
   readonly #remoteReads: RemoteReads;
 
@@ -95,6 +101,16 @@ export class RequestPath implements Requester {
     const { role, clock, rng, authorizer = openAuthorizer, tracer } = options;
     const { turns = new Turns(), partWeightMax = PART_WEIGHT_MAX } = options;
     const parts = { turns, partWeightMax };
+    const exitRefusal = (call: Call, to: string): string | undefined =>
+      role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
+    const isOutside = (other: string): boolean =>
+      (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
+    const lists = new ListCalls({ isOutside, ...parts }, options.cacheShare);
+    this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
+    const answerHere = (call: Call): Promise<Answer> => (this.#local as LocalService).answer(call);
+    const forwarder = this.#forwarder;
+    this.#defaultReads =
+      role?.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
     this.#local =
       role === undefined
         ? undefined
@@ -106,15 +122,10 @@ export class RequestPath implements Requester {
               parts,
               tracer,
               cacheShare: options.cacheShare,
+              defaultWait: this.#defaultReads?.wait,
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
-    const exitRefusal = (call: Call, to: string): string | undefined =>
-      role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
-    const isOutside = (other: string): boolean =>
-      (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
-    const lists = new ListCalls({ isOutside, ...parts }, options.cacheShare);
-    this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
@@ -205,10 +216,7 @@ export class RequestPath implements Requester {
     const envelope = Object.assign(sent, { route: routeTo(datacenter, sent, caller) });
     const problem = routeProblem(envelope.route);
     if (problem !== undefined) this.#refuse('invalid', 'INVALID', `the call came by ${problem}`);
-    const isOwn = envelope.endpoint === answerChanges.name;
-    const endpoint = isOwn
-      ? (answerChanges as Endpoint)
-      : this.#options.endpoints.get(envelope.endpoint);
+    const endpoint = OWN_ENDPOINTS.get(sent.endpoint) ?? this.#options.endpoints.get(sent.endpoint);
     if (endpoint === undefined) throw unknownEndpoint(envelope.endpoint);
     this.#judgeRelay(envelope);
     const { signal } = caller;
@@ -284,16 +292,16 @@ export class RequestPath implements Requester {
     }
     if (mayAnswerHere(call, role)) return this.#answerHere(local, call);
     if (standsInForLeader(call)) return this.#byLeaderOr(local, call, role.leaderEndpoint);
+    if (this.#defaultReads !== undefined && isDefaultRead(call))
+      return this.#defaultReads.answer(call);
     // Remove the subscriber from a stale read before forwarding it. The subscriber asks this server
     // whether its cached answer has changed, so the leader must not track that answer.
     const isStale = call.options.consistency === 'stale' && call.options.subscriber !== undefined;
     const passed = isStale ? call.with({ subscriber: '' }) : call;
-    return this.#forwarder.toLeader(passed, {
-      find: () =>
-        role.isReadyLeader ? { answer: local.answer(call) } : { leader: role.leaderEndpoint },
-      address: () => role.leaderEndpoint,
-      onChanged: (listener) => role.onLeaderChanged(listener),
-    });
+    return this.#forwarder.toLeader(
+      passed,
+      leaderOf(role, () => local.answer(call)),
+    );
   }
 
   /**
@@ -310,8 +318,8 @@ export class RequestPath implements Requester {
   }
 
   /**
-   * Whether this read is forwarded to another agent, which can then track changes of the answer on
-   * behalf of this agent.
+   * Whether a cached answer to this read needs confirmations. The server that answers the read then
+   * tracks its changes on behalf of this agent.
    */
   #isTrackedElsewhere({ options }: Call): boolean {
     const { role } = this.#options;
@@ -370,21 +378,4 @@ export class RequestPath implements Requester {
 function report({ metadata }: Answer, { onRoute, onTrimmed }: RequestOptions): void {
   if (metadata.route !== undefined) onRoute?.(metadata.route);
   if (metadata.isTrimmed === true) onTrimmed?.(metadata.isByRegion === true);
-}
-
-/** Whether a server may answer this call locally if the leader cannot be asked. */
-function standsInForLeader({ endpoint, options }: Call): boolean {
-  const isMeant = endpoint.kind === 'server' && endpoint.standsIn === 'no-leader';
-  return isMeant && options.consistency !== 'consistent';
-}
-
-function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerRole): boolean {
-  const { endpoint, options } = call;
-  if (endpoint.kind === 'write') return false;
-  const isOpenToStale = endpoint.kind === 'read' || endpoint.standsIn === 'stale';
-  const wanted = isOpenToStale ? options : endpoint.freshness?.(call.request);
-  if (wanted === undefined) return endpoint.kind === 'server' && !endpoint.isLeaderOnly;
-  const lastContactMs = wanted.consistency === 'stale' ? role.lastContactMs : undefined;
-  if (lastContactMs === undefined) return false;
-  return wanted.maxStaleMs === 0 || lastContactMs <= wanted.maxStaleMs;
 }

@@ -207,6 +207,7 @@ export class GroupMember<Result> {
       leaderContactMs: leaderContactAtMs === undefined ? ownContactMs : nowMs - leaderContactAtMs,
       commitIndex: status.commitIndex,
       appliedIndex: this.#applyLoop.applied.index,
+      appliedTerm: this.#applyLoop.applied.term,
       lastIndex: status.lastIndex,
       snapshotIndex: status.snapshotIndex,
       configuration: status.configuration,

@@ -90,6 +90,8 @@ export interface RaftNodeStatus {
   readonly leaderContactMs: number | undefined;
   readonly commitIndex: number;
   readonly appliedIndex: number;
+  /** The term of the entry at `appliedIndex`. */
+  readonly appliedTerm?: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
   readonly configuration: Configuration;

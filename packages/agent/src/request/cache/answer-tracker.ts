@@ -80,8 +80,13 @@ export class AnswerTracker {
     return { session: session.id, ...(validMs === Infinity ? {} : { validMs }) };
   }
 
-  /** Answers a call of `answerChanges`. */
-  async changes({ request, options, signal }: Call): Promise<Changes> {
+  /**
+   * Answers a call of `answerChanges`.
+   *
+   * @param wait - given if this server may confirm default reads as a follower, too; see
+   * `DefaultReads.wait`.
+   */
+  async changes({ request, options, signal }: Call, wait?: typeof waitForFire): Promise<Changes> {
     const { subscriber, session: id, isStale, seenCount, forgotten } = request as ChangesRequest;
     const session = this.#use(subscriber);
     if (session?.id !== id) return NOT_TRACKED;
@@ -91,10 +96,11 @@ export class AnswerTracker {
       const { clock, rng, crowd } = this.#world;
       const untilMs = clock.nowMs() + jitteredWaitMs(options.waitMs, rng);
       const onFire = (wake: () => void): (() => void) => this.#onNews(session, wake);
-      if (await waitForFire({ onFire }, { untilMs, signal, clock })) await crowd.enter();
+      if (await (wait ?? waitForFire)({ onFire }, { untilMs, signal, clock })) await crowd.enter();
     }
     const isEnded = this.#sessions.get(subscriber) !== session;
-    if (isEnded || !(isStale || this.#role.isReadyLeader)) return NOT_TRACKED;
+    const mayConfirm = isStale || wait !== undefined || this.#role.isReadyLeader;
+    if (isEnded || !mayConfirm) return NOT_TRACKED;
     const { reports } = session;
     return {
       isTracked: true,

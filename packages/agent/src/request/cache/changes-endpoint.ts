@@ -8,7 +8,7 @@ export interface ChangesRequest {
   readonly subscriber: string;
   /** The session id that the server returned with the answers to the subscriber's reads. */
   readonly session: string;
-  /** Whether the cached answers come from stale reads. If not, only the leader may reply. */
+  /** Whether the cached answers come from stale reads. If not, the call is a default read. */
   readonly isStale: boolean;
   /** How many reports of this session the agent has received. The server may drop these. */
   readonly seenCount: number;

@@ -14,7 +14,7 @@ export interface RemoteReadsOptions {
 
 /**
  * Sends reads and asks the answering server to track them, so that this agent can cache the
- * answers. The leader tracks reads with default consistency; any server can track stale reads.
+ * answers. A follower is its own answering server for default reads, unless it passes them on.
  */
 export class RemoteReads {
   readonly #options: RemoteReadsOptions;

@@ -20,7 +20,7 @@ export interface RemoteValidatorOptions {
  * Tells whether a cached answer from another agent is still valid. A server tracks the answer on
  * this agent's behalf.
  *
- * For a read with default consistency, the leader confirms the answer on every use, so it is as
+ * For a read with default consistency, a server confirms the answer on every use, so it is as
  * fresh as a new read. For a stale read, the answer is reused for a short time without
  * confirmation, since the subscription's long poll reports changes. After a write through this
  * agent, it must be confirmed again.

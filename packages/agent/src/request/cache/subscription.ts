@@ -31,7 +31,7 @@ export interface Moment {
 export interface Confirmation extends Moment, Freshness {}
 
 export interface SubscriptionOptions {
-  /** Whether the answers come from stale reads. If not, the leader tracks them. */
+  /** Whether the answers come from stale reads, or else from default reads. */
   readonly isStale: boolean;
   /** Calls `answerChanges`. */
   readonly ask: (request: ChangesRequest, options: ReadOptions) => Promise<Changes & Freshness>;

@@ -1,0 +1,32 @@
+import type { Answer, Call } from './call.js';
+import type { LeaderSource } from './forwarder.js';
+import type { ServerRole } from './server-role.js';
+
+export type Asked = Pick<Call, 'endpoint' | 'options'>;
+
+/** Whether a server may answer this call locally if the leader cannot be asked. */
+export function standsInForLeader({ endpoint, options }: Call): boolean {
+  const isMeant = endpoint.kind === 'server' && endpoint.standsIn === 'no-leader';
+  return isMeant && options.consistency !== 'consistent';
+}
+
+/** Whether a server may answer this call without asking the leader. */
+export function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerRole): boolean {
+  const { endpoint, options } = call;
+  if (endpoint.kind === 'write') return false;
+  const isOpenToStale = endpoint.kind === 'read' || endpoint.standsIn === 'stale';
+  const wanted = isOpenToStale ? options : endpoint.freshness?.(call.request);
+  if (wanted === undefined) return endpoint.kind === 'server' && !endpoint.isLeaderOnly;
+  const lastContactMs = wanted.consistency === 'stale' ? role.lastContactMs : undefined;
+  if (lastContactMs === undefined) return false;
+  return wanted.maxStaleMs === 0 || lastContactMs <= wanted.maxStaleMs;
+}
+
+/** Finds the leader for one call. @param answer - answers the call if this server leads. */
+export function leaderOf(role: ServerRole, answer: () => Promise<Answer>): LeaderSource {
+  return {
+    find: () => (role.isReadyLeader ? { answer: answer() } : { leader: role.leaderEndpoint }),
+    address: () => role.leaderEndpoint,
+    onChanged: (listener) => role.onLeaderChanged(listener),
+  };
+}

@@ -1,0 +1,139 @@
+import type { Clock, Metrics } from '@konsul/runtime';
+import { leaderOf } from './answering-server.js';
+import { answerChanges, type ChangesRequest } from './cache/changes-endpoint.js';
+import type { Answer, Call } from './call.js';
+import type { Forwarder, LeaderOrAnswer } from './forwarder.js';
+import { waitForFire } from './local-read.js';
+import { ReadIndex } from './read-index.js';
+import { RequestError } from './request-error.js';
+import type { ServerLog, ServerRole } from './server-role.js';
+import { askedWaitMs } from './wait-time.js';
+
+/** While queries wait, a follower checks this often that it keeps up with the leader. */
+const CHECK_INTERVAL_MS = 500;
+/** Waiting queries move to the leader after this many checks in a row, since moving costs reads. */
+const BEHIND_COUNT_MAX = 2;
+
+/** Ends the attempt to answer a read here. It never reaches a caller. */
+const PASS_ON = new RequestError('INTERNAL', 'this server lags behind its leader');
+
+export interface DefaultReadsOptions {
+  readonly role: ServerRole;
+  readonly log: ServerLog;
+  readonly forwarder: Pick<Forwarder, 'toLeader' | 'toLeaderOnce'>;
+  /** Answers from this server's state. A blocking query waits by {@link DefaultReads.wait}. */
+  readonly answerHere: (call: Call) => Promise<Answer>;
+  readonly metrics?: Metrics | undefined;
+  readonly clock: Clock;
+}
+
+/** Whether a call reads in the default consistency mode, or confirms the answers to such reads. */
+export function isDefaultRead(call: Call): boolean {
+  if (call.endpoint.kind === 'read') return call.options.consistency === 'default';
+  return call.endpoint.name === answerChanges.name && !(call.request as ChangesRequest).isStale;
+}
+
+/**
+ * Answers default reads at any server, from a state that has every write that was acknowledged
+ * before the read arrived. A server that cannot show this passes the read on to the leader.
+ */
+export class DefaultReads {
+  readonly #options: DefaultReadsOptions;
+  readonly #index: ReadIndex;
+  /** Wakes the waiting queries, which then go to the leader. */
+  readonly #waiters = new Set<() => void>();
+  #cancelCheck: (() => void) | undefined;
+  #behindCount = 0;
+
+  constructor(options: DefaultReadsOptions) {
+    this.#options = options;
+    const { forwarder } = options;
+    const ask = forwarder.toLeaderOnce.bind(forwarder);
+    this.#index = new ReadIndex({ ask, ...options });
+  }
+
+  async answer(call: Call): Promise<Answer> {
+    const { role, forwarder, answerHere, metrics, clock } = this.#options;
+    const startedAtMs = clock.nowMs();
+    for (let asked = call, isPassed = false; ; isPassed = true) {
+      const source = leaderOf(role, () => answerHere(asked));
+      const find = (): LeaderOrAnswer =>
+        isPassed || role.leaderEndpoint === undefined
+          ? source.find()
+          : { answer: this.#answerAtFollower(asked) };
+      try {
+        return await forwarder.toLeader(asked, { ...source, find });
+      } catch (error) {
+        if (error !== PASS_ON) throw error;
+      }
+      metrics?.increment('rpc.reads.passed_on');
+      asked = withTimeLeft(call, clock.nowMs() - startedAtMs);
+    }
+  }
+
+  /**
+   * Like `waitForFire`, but rejects if the query must go to the leader. An answer at the end of the
+   * time says that nothing has changed until then, so the state must be shown to be current again.
+   */
+  readonly wait: typeof waitForFire = async (watch, options) => {
+    let isMoved = false;
+    const onFire = (wake: () => void): (() => void) => {
+      const cancel = watch.onFire(wake);
+      const leave = this.#enter(() => {
+        isMoved = true;
+        wake();
+      });
+      return () => {
+        cancel();
+        leave();
+      };
+    };
+    const isFired = await waitForFire({ onFire }, options);
+    if (isMoved || (!isFired && (await this.#index.check()) !== 'current')) throw PASS_ON;
+    return isFired;
+  };
+
+  async #answerAtFollower(call: Call): Promise<Answer> {
+    if ((await this.#index.check()) !== 'current') throw PASS_ON;
+    try {
+      const answer = await this.#options.answerHere(call);
+      this.#options.metrics?.increment('rpc.reads.at_follower');
+      return answer;
+    } catch (error) {
+      // Only the leader knows why the datacenter's first tokens have not arrived.
+      throw error instanceof RequestError && error.code === 'NOT_READY' ? PASS_ON : error;
+    }
+  }
+
+  #enter(move: () => void): () => void {
+    this.#waiters.add(move);
+    this.#checkLater();
+    return () => {
+      this.#waiters.delete(move);
+      if (this.#waiters.size > 0) return;
+      this.#cancelCheck?.();
+      this.#cancelCheck = undefined;
+    };
+  }
+
+  #checkLater(): void {
+    const { clock } = this.#options;
+    this.#cancelCheck ??= clock.schedule(clock.nowMs() + CHECK_INTERVAL_MS, () => {
+      this.#cancelCheck = undefined;
+      this.#checkLater();
+      void this.#checkForWaiters();
+    });
+  }
+
+  /** Without a leader the queries stay, since no other server could tell them more. */
+  async #checkForWaiters(): Promise<void> {
+    this.#behindCount = (await this.#index.check()) === 'behind' ? this.#behindCount + 1 : 0;
+    if (this.#behindCount >= BEHIND_COUNT_MAX) for (const move of [...this.#waiters]) move();
+  }
+}
+
+function withTimeLeft(call: Call, elapsedMs: number): Call {
+  if (call.options.minIndex === 0) return call;
+  const waitMs = Math.ceil(askedWaitMs(call.options.waitMs) - elapsedMs);
+  return call.with(waitMs > 0 ? { waitMs } : { minIndex: 0 });
+}
