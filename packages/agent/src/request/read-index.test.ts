@@ -25,9 +25,9 @@ function createFollower() {
     clock,
   });
   const pass = async (durationMs = 0): Promise<void> => {
-    for (const stepMs of [0, durationMs, 0]) {
+    for (const stepMs of [0, 0, durationMs, 0]) {
       await new Promise((resolve) => setImmediate(resolve));
-      clock.advance(stepMs);
+      clock.advanceBy(stepMs);
     }
   };
   return { index, questions, position, pass };
