@@ -26,7 +26,7 @@ export const PROCESS_TESTS = [
 
 /** The slow tests of whole federations inside one process. Each starts several agents. */
 export const FEDERATION_TESTS = [
-  'packages/agent/test/{promotion,regions,rollouts,sim}/*.test.ts',
+  'packages/agent/test/{follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
   'packages/agent/test/campaign/discovery/scripts.test.ts',
   'packages/agent/test/federation/{closed-areas,explain-hubs,global-rights,global-writes}.test.ts',

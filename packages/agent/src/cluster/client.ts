@@ -55,7 +55,7 @@ export class Client {
     const { config } = this.#context;
     const endpoint = { host: config.serfLanBindAddress, port: config.ports.serfLan };
     await openListener('LAN gossip', endpoint, () => this.lan.start());
-    routeThrough(this.#router, LAN_AREA_ID, this.lan);
+    routeThrough(this.#router, LAN_AREA_ID, this.lan, { rng: this.#context.rng });
     this.detours.start(requester);
   }
 

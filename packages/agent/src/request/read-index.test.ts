@@ -5,7 +5,12 @@ import { type Committed, ReadIndex } from './read-index.js';
 import { unknownEndpoint } from './request-error.js';
 import type { ServerRole } from './server-role.js';
 
-const METADATA = { index: 0, lastContactMs: 0, isLeaderKnown: true, consistency: 'default' } as const;
+const METADATA = {
+  index: 0,
+  lastContactMs: 0,
+  isLeaderKnown: true,
+  consistency: 'default',
+} as const;
 
 /** A follower that has applied entry 5 of term 2. The test answers its questions. */
 function createFollower() {
@@ -19,7 +24,9 @@ function createFollower() {
     ask: ({ endpoint }) =>
       new Promise((resolve, reject) => {
         questions.push((reply) =>
-          reply instanceof Error ? reject(reply) : resolve(Answer.ofValue(endpoint, reply, METADATA)),
+          reply instanceof Error
+            ? reject(reply)
+            : resolve(Answer.ofValue(endpoint, reply, METADATA)),
         );
       }),
     clock,

@@ -36,7 +36,10 @@ const requests: readonly MetricDescription[] = [
       'Requests refused because too many were running or waiting at the same time.',
     ],
     ['http.tls_handshakes_failed', 'Connections without a usable TLS handshake.'],
-    ['rpc.reads.at_follower', 'Default reads, and confirmations of cached answers, that this server answered as a follower.'],
+    [
+      'rpc.reads.at_follower',
+      'Default reads, and confirmations of cached answers, that this server answered as a follower.',
+    ],
     [
       'rpc.reads.passed_on',
       'Default reads that this server passed on to the leader, because its state was not shown to be current.',

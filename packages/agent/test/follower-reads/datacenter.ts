@@ -13,7 +13,8 @@ export async function rolesIn(federation: SimulatedFederation): Promise<Roles> {
     const { text } = await federation.agent('dc1-server1').request('GET', '/v1/status/leader');
     const leader = servers.find(({ address }) => text.includes(`"${address}:`));
     const [first, ...others] = servers.filter((one) => one !== leader);
-    if (leader !== undefined && first !== undefined) return { leader, followers: [first, ...others] };
+    if (leader !== undefined && first !== undefined)
+      return { leader, followers: [first, ...others] };
     await federation.sleep(100);
   }
 }

@@ -68,7 +68,8 @@ test.each(Array.from({ length: SEED_COUNT }, (_, at) => at + 1))(
         const cas = read.status === 404 ? 0 : read.headers['x-consul-index'];
         const next = read.status === 404 ? 1 : Number(read.text) + 1;
         const options = { body: `${next}`, timeoutMs: 500 };
-        if ((await agent.request('PUT', `/v1/kv/a?cas=${cas}`, options)).text.trim() !== 'true') return;
+        if ((await agent.request('PUT', `/v1/kv/a?cas=${cas}`, options)).text.trim() !== 'true')
+          return;
         value = next;
         await Promise.race([look(oneOf(rng, agents), ''), sleep(20)]);
       };
@@ -104,7 +105,9 @@ test.each(Array.from({ length: SEED_COUNT }, (_, at) => at + 1))(
       isOver = true;
       await Promise.all(loops);
       const { followers } = await rolesIn(federation);
-      const counts = await Promise.all(followers.map((at) => counterAt(at, 'rpc_reads_at_follower')));
+      const counts = await Promise.all(
+        followers.map((at) => counterAt(at, 'rpc_reads_at_follower')),
+      );
       expect(Math.max(...counts)).toBeGreaterThan(0);
       expect(value).toBeGreaterThan(10);
     });

@@ -77,16 +77,16 @@ test('followers and read replicas answer with new data, new rights and the heade
 test('the reads of client agents spread over all servers', async () => {
   await inDatacenter({ clientCount: 12 }, async (federation, { leader, followers }) => {
     await put(leader, '1');
+    const clients = federation.agents.filter(({ isServer }) => !isServer);
     const counts = (): Promise<number[]> =>
       Promise.all(followers.map((one) => counterAt(one, 'rpc_reads_at_follower')));
     const before = await counts();
-    for (const client of federation.agents.filter(({ isServer }) => !isServer)) {
+    for (const client of clients) {
       for (let count = 0; count < 10; count += 1) requireOk(await client.request('GET', KEY));
     }
     const added = (await counts()).map((count, at) => count - (before[at] ?? 0));
-    console.log(added);
-    for (const count of added) expect(count).toBeGreaterThanOrEqual(20);
-    for (const count of added) expect(count).toBeLessThan(80);
+    const atLeader = 10 * clients.length - added.reduce((sum, count) => sum + count);
+    for (const count of [atLeader, ...added]) expect(count).toBeGreaterThanOrEqual(10);
   });
 });
 

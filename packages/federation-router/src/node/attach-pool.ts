@@ -1,3 +1,4 @@
+import { type Rng, shuffle } from '@konsul/runtime/core';
 import type { MemberEvent, Serf, SerfMember } from '@konsul/serf';
 import { distanceSeconds } from '@konsul/serf';
 import type { RouterServer } from '../core/router-server.js';
@@ -18,6 +19,11 @@ export interface AttachPoolOptions {
    * server must have the member's name, because its coordinate is looked up by that name.
    */
   readonly toServer: (member: SerfMember) => RouterServer | undefined;
+  /**
+   * Shuffles members that join together. Without it, nodes that join through the same member all
+   * call the same server until they rebalance.
+   */
+  readonly rng?: Rng | undefined;
 }
 
 /**
@@ -27,7 +33,7 @@ export interface AttachPoolOptions {
  * @returns a function that removes the area again.
  */
 export function attachPool(options: AttachPoolOptions): () => void {
-  const { router, areaId, pool, toServer } = options;
+  const { router, areaId, pool, toServer, rng } = options;
   router.addArea(areaId, ({ name }) => {
     const own = pool.coordinate();
     const other = pool.coordinateOf(name);
@@ -53,7 +59,9 @@ export function attachPool(options: AttachPoolOptions): () => void {
     }
   };
   const onChanged = (changes: readonly MemberEvent[]): void => {
-    for (const { type, members } of changes) for (const member of members) report(member, type);
+    const isJoin = changes.every(({ type }) => type === 'member-join');
+    const ordered = rng !== undefined && isJoin ? shuffle(rng, changes) : changes;
+    for (const { type, members } of ordered) for (const member of members) report(member, type);
     router.resizeArea(areaId, pool.memberCount);
   };
   pool.on('members-changed', onChanged);

@@ -174,6 +174,8 @@ export interface RoutedServers extends Pick<RouterServer, 'useTls'> {
    * cross-datacenter pool may only work from outside.
    */
   readonly except?: string;
+  /** Spreads the first calls of many agents over the servers. */
+  readonly rng?: AgentContext['rng'];
 }
 
 /**
@@ -185,14 +187,14 @@ export function routeThrough(
   router: FederationRouter,
   areaId: string,
   pool: Serf,
-  { except, ...calls }: RoutedServers = {},
+  { except, rng, ...calls }: RoutedServers = {},
 ): () => void {
   const toServer = (member: SerfMember): RouterServer | undefined => {
     const server = routerServerOf(member);
     if (server === undefined || server.datacenter === except) return undefined;
     return { ...server, ...calls };
   };
-  return attachPool({ router, areaId, pool, toServer });
+  return attachPool({ router, areaId, pool, toServer, rng });
 }
 
 function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | undefined {
