@@ -1,4 +1,4 @@
-import { createEventHub, type EventHub, silentLogger } from '@konsul/runtime';
+import { createEventHub, type EventHub, type Rng, seededRng, silentLogger } from '@konsul/runtime';
 import type { Coordinate, MemberEvent, SerfEvents, SerfMember } from '@konsul/serf';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
@@ -72,7 +72,10 @@ function toServer({ name, tags, endpoint }: SerfMember): RouterServer | undefine
   return { name, datacenter: dc, endpoint: { host: endpoint.host, port: Number(port) } };
 }
 
-function attached(pool: FakePool): {
+function attached(
+  pool: FakePool,
+  rng?: Rng,
+): {
   router: FederationRouter;
   clock: VirtualClock;
   detach: () => void;
@@ -84,12 +87,25 @@ function attached(pool: FakePool): {
     ping: () => Promise.resolve(true),
     clock,
   });
-  const detach = attachPool({ router, areaId: 'wan', pool, toServer });
+  const detach = attachPool({ router, areaId: 'wan', pool, toServer, rng });
   const names = (): readonly string[] => router.servers('wan', 'dc2').map(({ name }) => name);
   return { router, clock, detach, names };
 }
 
 describe('an attached pool', () => {
+  test('puts any of the servers that join together first, if it has randomness', () => {
+    const joins = ['a', 'b', 'c'].map((name): MemberEvent => {
+      return { type: 'member-join', members: [memberOf(name)] };
+    });
+    const firsts = Array.from({ length: 30 }, (_, seed) => {
+      const pool = new FakePool();
+      const { names } = attached(pool, seededRng(seed));
+      pool.tell(...joins);
+      return names()[0];
+    });
+    expect(new Set(firsts)).toEqual(new Set(['a', 'b', 'c']));
+  });
+
   test('adds the present members, but none that left or takes no calls', () => {
     const { router, names } = attached(
       new FakePool(
