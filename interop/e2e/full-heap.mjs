@@ -64,6 +64,8 @@ async function createAgents(directory, heapMib) {
     // A short log, so that a follower that falls behind needs a snapshot.
     raft_snapshot_threshold: 1000,
     raft_trailing_logs: 100,
+    // The writer and four agents may share two cores.
+    performance: { raft_multiplier: 5 },
   };
   const entry = ['env', `NODE_OPTIONS=--max-old-space-size=${heapMib}`];
   const flags = ['-server', '-bootstrap-expect=3'];

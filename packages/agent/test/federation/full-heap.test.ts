@@ -80,8 +80,9 @@ it('refuses growth by the tightest voter, and keeps deletes, health and the rese
     await fill(follower, 41);
     await explains('has a full heap');
     expect(await refused(dc1, 'PUT kv/new', 'x')).toContain(
-      `the heap of server ${follower} is full: 41 MiB of 100 MiB are live, and new data is refused from 40 MiB; delete data, or restart`,
+      `the heap of server ${follower} is full: 41 MiB of 100 MiB are live, and new data is refused from 40 MiB until less than 37 MiB are; delete data, or restart`,
     );
+    await fill(follower, 38);
     await refused(dc1, 'PUT kv/a', 'a longer value');
     await refused(dc1, 'PUT txn', [
       { KV: { Verb: 'delete', Key: 'a' } },
@@ -174,7 +175,7 @@ it('refuses a backup that a voter has no room for, and reaps tombstones early', 
         );
     }
     const tombstoneCount = async (): Promise<number> =>
-      treeOf(await dc1.state(), tombstoneTable).count('');
+      treeOf(await dc1.state(), tombstoneTable).size;
     await federation.sleep(11_000);
     expect(await tombstoneCount()).toBe(1024);
     const { bytes } = await dc1.ask('GET snapshot');

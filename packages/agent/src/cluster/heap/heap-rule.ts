@@ -12,6 +12,7 @@ export const REFUSAL_SHARES: Readonly<Record<Exclude<Growth, 'none'>, number>> =
 };
 /** Unmeasured writes may pass a refusal's share by this much. Otherwise each would need a collection. */
 const SLACK_SHARE = 0.02;
+const RECOVERY_SHARE = 0.03;
 /** The share that a server's present state and a restored one may take together. */
 const TWO_STATES_SHARE = 0.9;
 
@@ -26,6 +27,8 @@ export interface HeapFigures {
   readonly liveBytes: number;
   /** The live size, plus an estimate of the writes since that collection. */
   readonly expectedBytes: number;
+  /** Whether the heap has reached the share for data, and has not clearly fallen below it since. */
+  readonly isFull?: boolean | undefined;
 }
 
 /**
@@ -44,7 +47,16 @@ export function judgeWrite(heap: HeapFigures, growth: Growth): 'accept' | 'wait'
   if (growth === 'none') return 'accept';
   const share = REFUSAL_SHARES[growth];
   if (heap.liveBytes >= share * heap.limitBytes) return 'refuse';
+  if (growth === 'data' && heap.isFull === true) return 'refuse';
   return heap.expectedBytes < (share + SLACK_SHARE) * heap.limitBytes ? 'accept' : 'wait';
+}
+
+/**
+ * Whether a heap counts as being above a share. It must fall clearly below the share to end that,
+ * since the buffers of requests in progress make each measurement differ.
+ */
+export function isAbove(share: number, heap: HeapFigures, wasAbove: boolean): boolean {
+  return heap.liveBytes >= (wasAbove ? share - RECOVERY_SHARE : share) * heap.limitBytes;
 }
 
 /** The bytes that data may still take; negative if it has passed its share. */
@@ -69,12 +81,13 @@ export interface LastCollection {
  */
 export function isCollectionDue(heap: HeapFigures, { agoMs, durationMs }: LastCollection): boolean {
   const { limitBytes, liveBytes, expectedBytes } = heap;
-  if (expectedBytes < WARNING_SHARE * limitBytes) return false;
+  const floorBytes = (WARNING_SHARE - RECOVERY_SHARE) * limitBytes;
+  if (expectedBytes < floorBytes) return false;
   const room = roomBytes(heap);
   const hasGrown = expectedBytes - liveBytes >= Math.max((SLACK_SHARE / 2) * limitBytes, room / 2);
   if (hasGrown) return agoMs >= durationMs;
-  if (liveBytes < WARNING_SHARE * limitBytes) return false;
-  return agoMs >= Math.max(room > 0 ? 30_000 : 3000, 10 * durationMs);
+  if (liveBytes < floorBytes) return false;
+  return agoMs >= Math.max(heap.isFull === true ? 3000 : 30_000, 10 * durationMs);
 }
 
 /** The factor for the bounds of a server's caches, so that they leave a small heap room for data. */
@@ -89,9 +102,11 @@ export function mebibytes(bytes: number): string {
 /** The figures of a heap, with the bound that holds for this kind of write. */
 export function heapText(heap: HeapFigures, growth: Exclude<Growth, 'none'>): string {
   const { liveBytes, limitBytes } = heap;
-  const stopped = growth === 'data' ? 'new data is refused from' : 'the reserve ends at';
+  const live = `${mebibytes(liveBytes)} of ${mebibytes(limitBytes)} are live`;
   const bound = mebibytes(REFUSAL_SHARES[growth] * limitBytes);
-  return `${mebibytes(liveBytes)} of ${mebibytes(limitBytes)} are live, and ${stopped} ${bound}`;
+  if (growth === 'reserve') return `${live}, and the reserve ends at ${bound}`;
+  const recovered = mebibytes((REFUSAL_SHARES.data - RECOVERY_SHARE) * limitBytes);
+  return `${live}, and new data is refused from ${bound} until less than ${recovered} are`;
 }
 
 export const LARGER_HEAP =

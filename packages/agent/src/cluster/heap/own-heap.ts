@@ -5,7 +5,9 @@ import type { ReplicatedState } from '../replicated-state.js';
 import {
   type HeapFigures,
   heapText,
+  isAbove,
   isCollectionDue,
+  REFUSAL_SHARES,
   roomBytes,
   WARNING_SHARE,
 } from './heap-rule.js';
@@ -25,6 +27,8 @@ export class OwnHeap {
   readonly #options: OwnHeapOptions;
   #liveBytes = 0;
   #expectedBytes = 0;
+  #isFilling = false;
+  #isFull = false;
   /** The part of `appliedCost` that `#expectedBytes` includes. */
   #countedCost = 0;
   /** The snapshots that have replaced the state, and whose former state may still be counted. */
@@ -41,7 +45,8 @@ export class OwnHeap {
 
   start(): void {
     const { heap, replicated } = this.#options;
-    this.#expectedBytes = heap.usedBytes();
+    this.#liveBytes = heap.usedBytes();
+    this.#expectedBytes = this.#liveBytes;
     this.#subscriptions = [
       heap.onCollected((liveBytes) => {
         this.#note(liveBytes);
@@ -65,7 +70,8 @@ export class OwnHeap {
   get figures(): HeapFigures {
     const { heap, replicated } = this.#options;
     const expectedBytes = this.#expectedBytes + replicated.appliedCost - this.#countedCost;
-    return { limitBytes: heap.limitBytes, liveBytes: this.#liveBytes, expectedBytes };
+    const { limitBytes } = heap;
+    return { limitBytes, liveBytes: this.#liveBytes, expectedBytes, isFull: this.#isFull };
   }
 
   /** Lowers the figures to the heap's present size, and starts a collection if one is due. */
@@ -141,13 +147,13 @@ export class OwnHeap {
   #publish(): void {
     const { metrics, conditions } = this.#options.context;
     const { figures } = this;
-    const room = roomBytes(figures);
+    this.#isFilling = isAbove(WARNING_SHARE, figures, this.#isFilling);
+    this.#isFull = isAbove(REFUSAL_SHARES.data, figures, this.#isFull);
     metrics.gauge('runtime.heap_limit_bytes', figures.limitBytes);
     metrics.gauge('runtime.heap_live_bytes', figures.liveBytes);
-    metrics.gauge('runtime.heap_room_bytes', Math.max(0, room));
+    metrics.gauge('runtime.heap_room_bytes', this.#isFull ? 0 : roomBytes(figures));
     const failures = [{ evidence: heapText(figures, 'data') }];
-    const isFilling = room > 0 && figures.liveBytes >= WARNING_SHARE * figures.limitBytes;
-    conditions.replace('heap-full', room <= 0 ? failures : []);
-    conditions.replace('heap-filling', isFilling ? failures : []);
+    conditions.replace('heap-full', this.#isFull ? failures : []);
+    conditions.replace('heap-filling', this.#isFilling && !this.#isFull ? failures : []);
   }
 }

@@ -1,5 +1,5 @@
 import type { Codec } from '../../store/codec.js';
-import { count, messageCodec, text } from '../../store/message.js';
+import { count, flag, maybe, messageCodec, text } from '../../store/message.js';
 import type { HeapFigures } from './heap-rule.js';
 
 /** The method of the server port by which a leader asks for a {@link HeapReport}. */
@@ -25,6 +25,7 @@ export const heapReportCodec: Codec<HeapReport> = messageCodec<HeapReport>({
   liveBytes: count(3),
   expectedBytes: count(4),
   appliedIndex: count(5),
+  isFull: maybe(flag(6)),
 });
 
 interface Known {
@@ -81,7 +82,8 @@ export class VoterHeaps {
   heaps(leader: ServerHeap, nowMs: number): readonly ServerHeap[] {
     const { liveBytes } = leader;
     const expectedBytes = leader.expectedBytes + this.#proposedCost - this.#endedCost;
-    const heaps = [{ name: leader.name, limitBytes: leader.limitBytes, liveBytes, expectedBytes }];
+    const { name, limitBytes, isFull } = leader;
+    const heaps: ServerHeap[] = [{ name, limitBytes, liveBytes, expectedBytes, isFull }];
     for (const { report, untilMs, includedCost } of this.#known.values()) {
       const isFresh = nowMs < untilMs;
       const sinceCost = this.#proposedCost - includedCost;
@@ -90,6 +92,7 @@ export class VoterHeaps {
         limitBytes: report.limitBytes,
         liveBytes: isFresh ? report.liveBytes : liveBytes,
         expectedBytes: isFresh ? report.expectedBytes + sinceCost : expectedBytes,
+        isFull: isFresh ? report.isFull : undefined,
       });
     }
     return heaps;

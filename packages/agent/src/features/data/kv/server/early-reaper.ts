@@ -25,7 +25,7 @@ export function earlyReaper({ context, consensus, holder, heaps }: ServerParts):
     const upToIndex = holder.appliedIndex;
     cancel = clock.schedule(clock.nowMs() + INTERVAL_MS, () => {
       begin();
-      if (!heaps.isFilling || treeOf(holder.state, tombstoneTable).count('') < COUNT_MIN) return;
+      if (!heaps.isFilling || treeOf(holder.state, tombstoneTable).size < COUNT_MIN) return;
       consensus.propose(entryOf(reapTombstonesCommand, { upToIndex })).catch((error: unknown) => {
         logger.warn('failed to reap tombstones', { upToIndex, error });
       });
