@@ -46,6 +46,7 @@ const OF_DATACENTER = [
   ['operator area members', /dc2-server-1\S* .*alive/, /dc2-server-1/],
   ['operator autopilot get-config', /CleanupDeadServers = true/, /CleanupDeadServers/],
   ['operator autopilot state', /Failure Tolerance: +1/, /Failure Tolerance/],
+  ['operator top', /(?:dc1-server-\d.*){3}/s, /[0-9a-f-]{36}/],
   ['operator raft list-peers', /(?:dc1-server-\d.*){3}/s, /leader/],
   ['operator usage instances', /5\d\d\d/, /5\d\d\d/],
   ['rollout list', 2, /open-rollout/],

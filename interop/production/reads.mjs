@@ -202,6 +202,7 @@ function operatorReads(ids) {
     forOperators('operator/reach', /"dc2"/),
     forOperators('operator/regions', /^\[\]/),
     forOperators('operator/segment', /^\[\s*""\s*\]/),
+    forOperators('operator/top', /"AccessorID": ?"[0-9a-f-]{36}"/),
     forOperators('operator/usage', /"Nodes": ?104/),
     forManagers('snapshot', { status: 200 }),
     forManagers('snapshot/check', { status: 200 }),

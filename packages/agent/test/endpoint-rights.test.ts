@@ -263,6 +263,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Operator.RaftRemovePeer': operatorWrite,
   'Operator.RaftTransferLeader': operatorWrite,
   'Operator.Segments': operatorRead,
+  'Operator.Load': operatorRead,
+  'Operator.Top': operatorRead,
   'Operator.Usage': operatorRead,
   'PreparedQuery.Apply': refused('query:write')(making),
   // Everybody may run a query. The rights are checked where its instances are read.

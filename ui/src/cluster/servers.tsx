@@ -6,6 +6,7 @@ import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
+import { Load } from './load';
 import { Opinions } from './opinions';
 import { useExamination, VerdictLine } from './verdict';
 
@@ -74,6 +75,7 @@ export function Servers(): JSX.Element {
         />
       )}
       {value !== undefined && value.Opinions.length > 1 && <Opinions opinions={value.Opinions} />}
+      {servers.length > 0 && <Load />}
     </>
   );
 }

@@ -43,6 +43,7 @@ import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
 import { measureConditions } from '../telemetry/condition-metrics.js';
+import { conditionOf } from '../telemetry/conditions.js';
 import { createWatches, type Watches } from '../watch/watches.js';
 
 /**
@@ -156,6 +157,7 @@ export function createRequestPath(
     turns,
     cacheShare: context.cacheShare,
     admit: takeOne,
+    overloaded: conditionOf(context.conditions, 'overloaded'),
     metrics: context.metrics,
     tracer: context.tracer,
     admission,

@@ -316,6 +316,10 @@ export const commandTree: AgentCommands = {
       area: { synopsis: 'Works with network areas', children: area },
       autopilot: { synopsis: 'Works with the health of the servers', children: autopilot },
       raft: { synopsis: 'Works with the Raft configuration', children: raft },
+      top: {
+        synopsis: 'Shows the callers and endpoints that cost the servers most',
+        load: async () => (await import('./commands/operator/top.js')).operatorTop,
+      },
       usage: {
         synopsis: 'Shows how much is registered',
         children: {

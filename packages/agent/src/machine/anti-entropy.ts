@@ -249,7 +249,7 @@ export class AntiEntropy {
       this.#unreadyCount += 1;
       this.#scheduleFullSync(clock.nowMs() + timing.probeDelayMs());
     }
-    if (hasReason(evidence, 'RATE_LIMITED', 'LEADER_RATE_LIMITED')) return;
+    if (hasReason(evidence, 'RATE_LIMITED', 'LEADER_RATE_LIMITED', 'OVERLOADED')) return;
     const { signal } = this.#stopping;
     this.#stopProbing ??= probeLeader({ signal, ...this.#options }, () => this.#want('everything'));
   }

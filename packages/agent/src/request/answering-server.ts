@@ -22,6 +22,14 @@ export function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerR
   return wanted.maxStaleMs === 0 || lastContactMs <= wanted.maxStaleMs;
 }
 
+/**
+ * Whether a cached answer to this read needs confirmations. The server that answers the read then
+ * tracks its changes on behalf of this agent.
+ */
+export function isTrackedElsewhere({ options }: Asked, role: ServerRole | undefined): boolean {
+  return role === undefined || (!role.isReadyLeader && options.consistency === 'default');
+}
+
 /** Finds the leader for one call. @param answer - answers the call if this server leads. */
 export function leaderOf(role: ServerRole, answer: () => Promise<Answer>): LeaderSource {
   return {

@@ -6,18 +6,19 @@ import { REQUEST_METHOD } from './forwarder.js';
 
 /**
  * Sends a request to one specific server. The endpoint must be one that any server answers, without
- * a leader and without a token. Rejects if no answer arrives or the answer cannot be decoded.
+ * a leader. Rejects if no answer arrives or the answer cannot be decoded.
  */
 export async function askServer<Request, Response>(
   connections: ConnectionPool,
   peer: Peer,
   endpoint: ServerEndpoint<Request, Response>,
-  { request, deadlineMs }: { readonly request: Request; readonly deadlineMs: number },
+  options: { readonly request: Request; readonly deadlineMs: number; readonly token?: string },
 ): Promise<Response> {
+  const { request, deadlineMs, token = '' } = options;
   const question = requestEnvelopeCodec.encode({
     endpoint: endpoint.name,
     datacenter: '',
-    token: '',
+    token,
     consistency: 'stale',
     minIndex: 0,
     waitMs: 0,

@@ -2,10 +2,11 @@ import type { CancelSignal } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, AnswerMetadata, RequestEnvelope } from './envelope.js';
+import type { Job } from './load/job.js';
 import { cutLongAnswer, type LongAnswer, wholeMessage, wholeValue } from './long-answer.js';
 import { RequestError } from './request-error.js';
 import type { CacheOptions, ReadOptions } from './requester.js';
-import type { Turns } from './turns.js';
+import type { TurnSource } from './turns.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
 /** The options of a request that are forwarded with it to other agents. */
@@ -41,6 +42,8 @@ export class Call {
   readonly longAnswerUse: LongAnswerUse;
   /** Set if a caller in this process wants to cache the answer. */
   onValidator: CacheOptions['onValidator'];
+  /** Set by the request path. Without a job, the call's work is neither queued nor counted. */
+  job: Job | undefined;
   #request: unknown;
   #body: Uint8Array | undefined;
 
@@ -88,11 +91,6 @@ export class Call {
     return call;
   }
 
-  /** The same call with another token. */
-  withToken(token: string): Call {
-    return token === this.options.token ? this : this.with({ token });
-  }
-
   /**
    * Returns the same call with another parent span for tracing. With undefined, the call is
    * unchanged.
@@ -105,6 +103,7 @@ export class Call {
   with(options: Partial<CallOptions>, longAnswerUse: LongAnswerUse = this.longAnswerUse): Call {
     const caller = { signal: this.signal, longAnswerUse };
     const call = new Call(this.endpoint, Object.assign({}, this.options, options), caller);
+    call.job = this.job;
     call.#request = this.#request;
     call.#body = this.#body;
     return call;
@@ -185,7 +184,7 @@ export class Answer {
   static ofEnvelope(
     endpoint: Endpoint,
     { body, isLong: _, ...metadata }: AnswerEnvelope,
-    turns?: Turns,
+    turns?: TurnSource,
   ): Answer {
     const isHeavy = turns !== undefined && body.length > PART_WEIGHT_MAX;
     const long = isHeavy ? cutLongAnswer(endpoint.response, body, turns) : undefined;
@@ -210,6 +209,19 @@ export class Answer {
 
   get isNotice(): boolean {
     return this.#isNotice;
+  }
+
+  /** Returns the same answer, which tells `count` the size of each message of a long list. */
+  counted(count: (bytes: number) => void): Answer {
+    const { long } = this;
+    if (long === undefined) return this;
+    const messages = async function* (): AsyncGenerator<Uint8Array> {
+      for await (const message of long.messages()) {
+        count(message.length);
+        yield message;
+      }
+    };
+    return new Answer(this.#endpoint, this.metadata, { ...long, messages });
   }
 
   /** Returns the same answer with one more datacenter added to the route that it came through. */

@@ -24,6 +24,8 @@ export interface RequestEnvelope {
   readonly heldParts?: Uint8Array;
   /** The other datacenters that passed the call on, the nearest one last; absent: none. */
   readonly route?: readonly string[];
+  /** The agent that sent the call to its first server; absent: the sender of this envelope. */
+  readonly node?: string;
   /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */
   readonly traceparent?: string;
   /**

@@ -284,7 +284,7 @@ export class Forwarder {
       } catch (error) {
         const waitMs = retryDelayMs(
           {
-            failure: forwardFailureOf(error),
+            failure: isRefusedEarly(call, error) ? 'other' : forwardFailureOf(error),
             access: isRepeatable(call.endpoint) ? 'read' : 'write',
             attemptCount,
             elapsedMs: clock.nowMs() - startedAtMs,
@@ -339,7 +339,8 @@ export class Forwarder {
     peer: Peer,
     { cancellation: signal = call.signal, onSent }: Partial<Attempt>,
   ): Promise<Answer> {
-    const { connections, callTimeoutMs, holdTimeoutMs, turns } = this.#options;
+    const { connections, callTimeoutMs, holdTimeoutMs } = this.#options;
+    const turns = call.job ?? this.#options.turns;
     const { minIndex, waitMs } = call.options;
     const deadlineMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
     const request = requestEnvelopeCodec.encode(call.envelope());
@@ -372,4 +373,9 @@ export class Forwarder {
     const { minIndex, waitMs } = call.options;
     return this.#options.holdTimeoutMs + (minIndex > 0 ? longestWaitMs(waitMs) : 0);
   }
+}
+
+/** An overloaded server refuses early so that the caller hears of it in time. A blocking query has time. */
+function isRefusedEarly({ options }: Call, error: unknown): boolean {
+  return options.minIndex === 0 && isRpcError(error) && error.remote?.reason === 'OVERLOADED';
 }

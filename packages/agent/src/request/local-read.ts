@@ -1,6 +1,6 @@
 import type { CancelSignal, Clock, Rng } from '@konsul/runtime';
 import type { QueryAnswer, State } from '../store/state.js';
-import type { WaitableWatchSet } from '../store/watch-set.js';
+import { ignoredWatches, type WaitableWatchSet } from '../store/watch-set.js';
 import type { Crowd } from './crowd.js';
 import type { ReadEndpoint } from './endpoint.js';
 import { RequestError } from './request-error.js';
@@ -34,6 +34,16 @@ export interface StateRead<Found> extends QueryAnswer<Found> {
 interface Unanswered {
   readonly index: number;
   readonly watch: WaitableWatchSet;
+}
+
+/** Reads for a caller that does not wait for a change. */
+export function readPresent<Request, Found>(
+  endpoint: ReadEndpoint<Request, unknown, Found>,
+  request: Request,
+  state: State,
+): StateRead<Found> {
+  const { index, value } = endpoint.read(state, request, ignoredWatches);
+  return { index, value, state };
 }
 
 /**

@@ -7,7 +7,7 @@ import { cutRepeated } from './cut-repeated.js';
 import { cancelled } from './local-read.js';
 import { RequestError } from './request-error.js';
 import type { ReadAnswer } from './requester.js';
-import type { Turns } from './turns.js';
+import type { TurnSource } from './turns.js';
 import { PART_WEIGHT_MAX, weightOf } from './weight.js';
 
 /**
@@ -91,7 +91,7 @@ export interface LongListOptions {
   readonly rest: ListParts;
   /** Leaves out the items that the caller may not see. */
   readonly show: (part: readonly unknown[]) => readonly unknown[];
-  readonly turns: Turns;
+  readonly turns: TurnSource;
 }
 
 /** A long list from this agent's own state. */
@@ -121,7 +121,7 @@ export function ownLongList({ codec, first, rest, show, turns }: LongListOptions
 export function foreignLongAnswer(
   codec: Codec<unknown>,
   messages: AsyncIterable<Uint8Array>,
-  turns: Turns,
+  turns: TurnSource,
 ): LongAnswer {
   return {
     messages: () => messages,
@@ -141,7 +141,11 @@ export function foreignLongAnswer(
 }
 
 /** An answer that came in one message, and is decoded in several turns of the event loop. */
-export function cutLongAnswer(codec: Codec<unknown>, body: Uint8Array, turns: Turns): LongAnswer {
+export function cutLongAnswer(
+  codec: Codec<unknown>,
+  body: Uint8Array,
+  turns: TurnSource,
+): LongAnswer {
   const messages = async function* (): AsyncGenerator<Uint8Array> {
     const [first = body, ...rest] = cutRepeated(body, PART_WEIGHT_MAX);
     // Split only lists. Any other answer must stay whole, even if its bytes look like a repeated

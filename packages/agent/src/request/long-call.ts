@@ -7,7 +7,7 @@ import { answerEnvelopeCodec } from './envelope-codec.js';
 import { foreignLongAnswer } from './long-answer.js';
 import { fromRpcError, toMethodError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
-import type { Turns } from './turns.js';
+import type { TurnSource } from './turns.js';
 
 /** The method by which agents ask for answers that are too long for one message. */
 export const LONG_REQUEST_METHOD = 'konsul.request-long';
@@ -23,7 +23,7 @@ export interface LongCall {
   readonly connections: ConnectionPool;
   readonly peer: Peer;
   readonly request: Uint8Array;
-  readonly turns: Turns;
+  readonly turns: TurnSource;
   /** Cancels the attempt. It has no effect once the answer has begun to arrive. */
   readonly attempt: CancelSignal | undefined;
   /** Called when the request has been sent. */

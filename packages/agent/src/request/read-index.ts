@@ -28,6 +28,7 @@ export const readIndex: ServerEndpoint<object, Committed> = {
   response: messageCodec<Committed>({ index: count(1), term: count(2) }),
   isLeaderOnly: false,
   isRepeatable: true,
+  isUrgent: true,
 };
 
 /** Answers {@link readIndex}. */

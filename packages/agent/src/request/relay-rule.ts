@@ -6,7 +6,7 @@ import type { RequestEnvelope } from './envelope.js';
  * certificate.
  */
 export interface Caller {
-  readonly peer: { readonly datacenter: string };
+  readonly peer: { readonly datacenter: string; readonly nodeName?: string };
   /** Aborted when the caller no longer waits. */
   readonly signal: CancelSignal;
 }

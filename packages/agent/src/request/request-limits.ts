@@ -33,7 +33,8 @@ const EXEMPT = /^(Status|Operator)\./;
 
 /**
  * Limits the rate of the requests that reach this server, including those that other servers
- * forward, except for the endpoints in `EXEMPT`.
+ * forward, except for the endpoints in `EXEMPT`. Urgent endpoints are counted apart, so that no
+ * flood of other requests ends a session or holds back a health update.
  *
  * @returns a function that counts one request against the limit. Above the limit, it throws
  * RequestError `RATE_LIMITED` in the mode `enforcing`; in the mode `permissive` it only increments
@@ -43,15 +44,16 @@ export function createRequestLimits(options: RequestLimitOptions): (endpoint: En
   const { limits, isLeader, clock, logger, metrics } = options;
   const bucketOf = (rateOf: () => number): (() => boolean) =>
     createLiveBucket(() => ({ perSecond: rateOf(), burst: rateOf() * BURST_FACTOR }), clock);
-  const buckets = {
+  const bucketsOf = (): Readonly<Record<'read' | 'write', () => boolean>> => ({
     read: bucketOf(() => limits().readRate),
     write: bucketOf(() => limits().writeRate),
-  };
-  return ({ name, kind }) => {
+  });
+  const [ordinary, urgent] = [bucketsOf(), bucketsOf()];
+  return ({ name, kind, isUrgent }) => {
     const { mode } = limits();
     if (mode === 'disabled' || EXEMPT.test(name)) return;
     const access = kind === 'write' ? 'write' : 'read';
-    if (buckets[access]()) return;
+    if ((isUrgent === true ? urgent : ordinary)[access]()) return;
     metrics.increment('rpc.rate_limit.exceeded', 1, {
       limit_type: `global/${access}`,
       op: name,

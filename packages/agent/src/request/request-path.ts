@@ -1,7 +1,14 @@
 import { routeProblem } from '@konsul/federation-router/core';
 import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
-import { type Asked, leaderOf, mayAnswerHere, standsInForLeader } from './answering-server.js';
+import type { PartCondition } from '../telemetry/conditions.js';
+import {
+  type Asked,
+  isTrackedElsewhere,
+  leaderOf,
+  mayAnswerHere,
+  standsInForLeader,
+} from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
 import type { Freshness } from './cache/cache-validator.js';
 import { answerChanges, type Changes, type ChangesRequest } from './cache/changes-endpoint.js';
@@ -16,8 +23,10 @@ import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { ListCalls } from './lists/list-calls.js';
+import { Job, timed } from './load/job.js';
+import { Scheduler } from './load/scheduler.js';
 import { LocalService } from './local-service.js';
-import { firstPart } from './long-answer.js';
+import { firstPart, forgoRest } from './long-answer.js';
 import { readIndex } from './read-index.js';
 import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
 import {
@@ -48,6 +57,8 @@ export interface RequestPathOptions
   readonly authorizer?: Authorizer;
   /** The scheduler that shares the event loop among all long-running work of the agent. */
   readonly turns?: Turns;
+  /** Raised while the agent refuses work, or lets it wait long. */
+  readonly overloaded?: PartCondition;
   /**
    * Maximum weight (approximate size in bytes) of one part when a long list is sent in parts.
    * Default 64 KiB.
@@ -89,6 +100,8 @@ const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name,
  * answer is still valid; see `cache/cache-validator.ts`.
  */
 export class RequestPath implements Requester {
+  /** Queues and counts the work of all calls. */
+  readonly scheduler: Scheduler;
   readonly #options: RequestPathOptions;
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
@@ -111,6 +124,7 @@ export class RequestPath implements Requester {
     const forwarder = this.#forwarder;
     this.#defaultReads =
       role?.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
+    this.scheduler = new Scheduler({ ...options, turns });
     this.#local =
       role === undefined
         ? undefined
@@ -148,6 +162,12 @@ export class RequestPath implements Requester {
       inParts && answer.long !== undefined
         ? await firstPart(answer.long)
         : { value: await answer.value(), rest: undefined, sharedWeight: undefined };
+    if (rest !== undefined) {
+      await call.job?.admit()?.catch(async (error: unknown) => {
+        await forgoRest({ rest });
+        throw error;
+      });
+    }
     return {
       value: value as Response,
       ...(rest === undefined ? {} : { rest: rest as AsyncIterable<Response> }),
@@ -196,24 +216,31 @@ export class RequestPath implements Requester {
 
   /** Answers the request of another agent in one message. Rejects with a RequestError. */
   async answerEnvelope(bytes: Uint8Array, caller: Caller): Promise<AnswerEnvelope> {
-    const { answer, use } = await this.#answerBytes(bytes, caller);
-    return await answer.envelope(use, caller.signal);
+    const { answer, call } = await this.#answerBytes(bytes, caller);
+    const envelope = await timed(call, () => answer.envelope(call.longAnswerUse, caller.signal));
+    call.job?.countBytes(bytes.length + envelope.body.length);
+    return envelope;
   }
 
   /** Like {@link answerEnvelope}, for an answer of any length. */
   async answerLong(bytes: Uint8Array, caller: Caller): Promise<Answer> {
-    return (await this.#answerBytes(bytes, caller, 'known-long')).answer;
+    const { answer, call } = await this.#answerBytes(bytes, caller, 'known-long');
+    // An answer that another server is sending has been admitted there.
+    if (call.job?.isJudged !== true) return answer;
+    await call.job.admit();
+    return answer.counted((count) => call.job?.countBytes(count));
   }
 
   async #answerBytes(
     bytes: Uint8Array,
     caller: Caller,
     wanted?: LongAnswerUse,
-  ): Promise<{ readonly answer: Answer; readonly use: LongAnswerUse }> {
+  ): Promise<{ readonly answer: Answer; readonly call: Call }> {
     const sent = requestEnvelopeCodec.decode(bytes);
     if (isMalformed(sent)) throw new RequestError('INVALID', `malformed request: ${sent.reason}`);
     const { datacenter } = this.#options;
-    const envelope = Object.assign(sent, { route: routeTo(datacenter, sent, caller) });
+    const node = sent.node ?? caller.peer.nodeName ?? '';
+    const envelope = Object.assign(sent, { route: routeTo(datacenter, sent, caller), node });
     const problem = routeProblem(envelope.route);
     if (problem !== undefined) this.#refuse('invalid', 'INVALID', `the call came by ${problem}`);
     const endpoint = OWN_ENDPOINTS.get(sent.endpoint) ?? this.#options.endpoints.get(sent.endpoint);
@@ -223,7 +250,7 @@ export class RequestPath implements Requester {
     const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
     const traced = this.#options.tracer?.resume(envelope.traceparent, () => this.#route(call));
-    return { answer: await (traced ?? this.#route(call)), use: call.longAnswerUse };
+    return { answer: await (traced ?? this.#route(call)), call };
   }
 
   /**
@@ -268,6 +295,7 @@ export class RequestPath implements Requester {
   }
 
   #sendAdmitted(call: Call): Promise<Answer> {
+    call.job = new Job(this.scheduler, call.endpoint, call.options, call.signal);
     const { minIndex } = call.options;
     return minIndex === 0 ? this.#send(call) : this.#waiting.during(() => this.#send(call));
   }
@@ -281,14 +309,14 @@ export class RequestPath implements Requester {
       call.onValidator !== undefined &&
       !isElsewhere &&
       isKeepable(call) &&
-      this.#isTrackedElsewhere(call)
+      isTrackedElsewhere(call, role)
     ) {
       return this.#remoteReads.read(call, (tracked) => this.#send(tracked), this.#admitter(call));
     }
     if (local === undefined || role === undefined) return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
       const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
-      return this.#forwarder.toDatacenter(call.withToken(shown), datacenter);
+      return this.#forwarder.toDatacenter(call.with({ token: shown, node: '' }), datacenter);
     }
     if (mayAnswerHere(call, role)) return this.#answerHere(local, call);
     if (standsInForLeader(call)) return this.#byLeaderOr(local, call, role.leaderEndpoint);
@@ -315,15 +343,6 @@ export class RequestPath implements Requester {
     return answering.then((answer) =>
       answer.metadata.lastContactMs > maxStaleMs ? this.#send(call.with({ minIndex: 0 })) : answer,
     );
-  }
-
-  /**
-   * Whether a cached answer to this read needs confirmations. The server that answers the read then
-   * tracks its changes on behalf of this agent.
-   */
-  #isTrackedElsewhere({ options }: Call): boolean {
-    const { role } = this.#options;
-    return role === undefined || (!role.isReadyLeader && options.consistency === 'default');
   }
 
   #localValidator(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalValidator {

@@ -4,13 +4,18 @@ import { Answer, type Call } from './call.js';
 import type { AnswerMetadata } from './envelope.js';
 import { cancelled } from './local-read.js';
 import { isList, ListParts, ownLongList } from './long-answer.js';
-import type { Turns } from './turns.js';
+import type { TurnSource } from './turns.js';
 
 /** Options for splitting a long answer into parts. */
 export interface PartOptions {
-  readonly turns: Turns;
+  readonly turns: TurnSource;
   /** Maximum weight (approximate size in bytes) of one part. */
   readonly partWeightMax: number;
+}
+
+/** The options for the work of one call, which takes its turns from the call's job. */
+export function partOptionsOf({ job }: Call, options: PartOptions): PartOptions {
+  return job === undefined ? options : { turns: job, partWeightMax: options.partWeightMax };
 }
 
 /** The result of an endpoint, before the items that the caller may not see are removed. */
@@ -49,7 +54,7 @@ export async function showAnswer(
     const shown = show(value);
     return Answer.ofValue(endpoint, shown.value, marked(markIn(value, shown)));
   }
-  const { turns, partWeightMax } = parts;
+  const { turns, partWeightMax } = partOptionsOf(call, parts);
   const rest = new ListParts(value, partWeightMax);
   const first = rest.take();
   if (!rest.isDone && share !== undefined) return await share();
@@ -98,7 +103,7 @@ function isTold({ bearer, withheld }: AclPermissions): boolean {
 
 async function findMark(
   list: ListParts,
-  turns: Turns,
+  turns: TurnSource,
   signal: CancelSignal | undefined,
   markIn: (part: readonly unknown[]) => Mark | undefined,
 ): Promise<Mark | undefined> {

@@ -1,5 +1,8 @@
 import { type Host, resolveHost } from '../host.js';
 
+/** Gives turns of the event loop to one piece of long work. */
+export type TurnSource = Pick<Turns, 'next'>;
+
 /**
  * Shares the event loop among all long-running work. Each caller gets its own turn of the event
  * loop, so that timers and sockets are served between any two parts of such work. If each long

@@ -182,6 +182,13 @@ export const conditionKinds = {
     text: 'cannot save its services and checks, so a restart would lose their latest changes',
     cure: 'Make the data directory writable, and give it space. The agent tries again every 30 s.',
   },
+  overloaded: {
+    text: 'is overloaded, so expensive requests wait or are refused',
+    cure: 'Run "konsul operator top" to see the callers that cost most. Let them use blocking queries or ?cached in place of repeated reads, or add read replicas. Other callers keep their share meanwhile.',
+    afterMs: 2000,
+    needsRepeat: true,
+    lifetimeMs: 30_000,
+  },
   'task-failing': {
     text: 'keeps failing',
     cure: 'Fix the problem that the evidence names. The agent tries again by itself.',

@@ -8,6 +8,11 @@ const requests: readonly MetricDescription[] = [
     ['dns.domain_query', "Time to answer a DNS query in the agent's domains.", 'node'],
     ['dns.ptr_query', 'Time to answer a reverse DNS query.', 'node'],
     ['acl.ResolveToken', 'Time to find the rights of a token. Cached responses need none.'],
+    ['rpc.queue.wait', 'Time that a request has waited for its turn, if it had to wait.', 'queue'],
+    ['runtime.event_loop_lag', 'Delay of a timer that a server sets four times a second.'],
+  ]),
+  ...metrics('gauge', '', [
+    ['rpc.queue.length', 'Requests that wait for their turn at a server.', 'queue'],
   ]),
   ...metrics('counter', '', [
     ['acl.token.cache_hit', 'Tokens whose rights a client agent took from its cache.'],
@@ -36,6 +41,7 @@ const requests: readonly MetricDescription[] = [
       'Requests refused because too many were running or waiting at the same time.',
     ],
     ['http.tls_handshakes_failed', 'Connections without a usable TLS handshake.'],
+    ['rpc.queue.refused', 'Requests refused because they would have waited too long.', 'op'],
     [
       'rpc.reads.at_follower',
       'Default reads, and confirmations of cached answers, that this server answered as a follower.',

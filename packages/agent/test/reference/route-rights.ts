@@ -164,6 +164,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/operator/reach': operatorRead,
   'GET /v1/connect/region/*': open,
   'GET /v1/operator/regions': operatorRead,
+  'GET /v1/operator/top': operatorRead,
   'GET /v1/operator/usage': operatorRead,
   'GET /v1/query': less('query:read'),
   'POST /v1/query': refused('query:write'),

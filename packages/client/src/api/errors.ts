@@ -29,6 +29,8 @@ export type ResponseErrorCode =
   | 'TOO_LARGE'
   /** The request was refused because of load, and had no effect. Another server may take it. */
   | 'RATE_LIMITED'
+  /** The request would have waited too long behind others, and had no effect. Obey `Retry-After`. */
+  | 'OVERLOADED'
   /** The leader refused a write because of load. Try again later; another server cannot help. */
   | 'LEADER_RATE_LIMITED'
   /** The caller's token has exceeded its rate of global writes. */

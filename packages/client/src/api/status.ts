@@ -18,6 +18,42 @@ export interface OperatorUsage extends Partial<ReadMetadata> {
   readonly ResultsFilteredByACLs: boolean;
 }
 
+/** The work of a server for one caller or one endpoint. */
+export interface LoadCost {
+  /** The accessor of the token. Empty without access control, and for calls that need no token. */
+  readonly AccessorID: string;
+  /** The agent that sent most of it. Empty for the server itself, and without `node:read`. */
+  readonly Node: string;
+  /** The datacenter that sent most of it, if that is another one. */
+  readonly Datacenter: string;
+  /** For a caller, its costliest endpoint. Empty for the sum of callers beyond the server's table. */
+  readonly Endpoint: string;
+  readonly Calls: number;
+  /** The calls that were refused because of overload. */
+  readonly Refused: number;
+  /** The bytes of requests and answers between agents. */
+  readonly Bytes: number;
+  /** The time of reading and encoding, plus 0.1 ms for each call and 5 ms for each megabyte. */
+  readonly TimeMs: number;
+}
+
+/** The recent work of one server. */
+export interface ServerLoad {
+  readonly Server: string;
+  /** Why the server could not be asked; empty if it answered. */
+  readonly Error: string;
+  /** The time that the costs cover: 30 to 60 s, or less after a start. */
+  readonly SpanMs: number;
+  /** The requests that wait for their turn. */
+  readonly Waiting: number;
+  /** The longest delay of the event loop in about the last minute. */
+  readonly LagMs: number;
+  /** The 20 costliest callers, the costliest first. */
+  readonly Callers: readonly LoadCost[];
+  /** The 20 costliest endpoints, each with its costliest caller. */
+  readonly Endpoints: readonly LoadCost[];
+}
+
 /** Says that a row of an import was left out, or was stored differently than it was sent. */
 export interface ImportRemark {
   /** The row's position in the import. */
@@ -33,6 +69,7 @@ export interface StatusRoutes {
   'GET /v1/status/peers': { response: readonly string[] };
   /** Answers 503 with the reason if the server is not ready. */
   'GET /v1/status/ready': { response: boolean };
+  'GET /v1/operator/top': { response: readonly ServerLoad[] };
   'GET /v1/operator/usage': {
     query: ReadQuery & {
       /** Include every datacenter that can be reached. */

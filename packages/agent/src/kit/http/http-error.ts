@@ -56,5 +56,6 @@ export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   if (!(error instanceof RequestError)) return undefined;
   const status = error.reason === 'LEADER_RATE_LIMITED' ? 503 : statuses[error.code];
-  return new HttpError(status, error.detail, errorHeader(error.reason));
+  const retry: HttpHeaders = error.reason === 'OVERLOADED' ? { 'Retry-After': '1' } : {};
+  return new HttpError(status, error.detail, { ...errorHeader(error.reason), ...retry });
 }

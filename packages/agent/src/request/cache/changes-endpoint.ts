@@ -40,6 +40,7 @@ export interface Changes {
  */
 export const answerChanges: ServerEndpoint<ChangesRequest, Changes> = {
   name: 'Internal.AnswerChanges',
+  isUrgent: true,
   kind: 'server',
   rule: openRule,
   request: messageCodec<ChangesRequest>({

@@ -3,7 +3,7 @@ import type { CancelSignal } from '@konsul/runtime';
 import { Answer, type Call, type LongAnswerUse } from '../call.js';
 import { HELD_PARTS_BYTES_MAX } from '../call-limits.js';
 import { RequestError } from '../request-error.js';
-import type { PartOptions } from '../show-answer.js';
+import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { HeldLists, type HeldPart } from './held-lists.js';
 import { joinParts } from './join-parts.js';
 import { Pace, valuesInTurns } from './pace.js';
@@ -81,7 +81,7 @@ export class ListCalls {
     }
     if (answer.isNotice) return answer;
     const named = offered.map((part) => (typeof part === 'string' ? held.part(part) : part));
-    const pace = new Pace(this.#options);
+    const pace = new Pace(partOptionsOf(call, this.#options));
     const joining = { endpoint: call.endpoint, named, held, key: keyOf(call), pace };
     const parts = await joinParts(answer.messages(), joining).catch(throwRpcError);
     if (parts === undefined) return await this.#exchange(call.with({ minIndex: 0 }), hop, use);
@@ -115,9 +115,10 @@ export class ListCalls {
     });
   }
 
-  #answerOf({ endpoint }: Call, parts: readonly HeldPart[], received: Answer): Answer {
+  #answerOf(call: Call, parts: readonly HeldPart[], received: Answer): Answer {
     const { isInParts: _, ...metadata } = received.metadata;
-    const options = this.#options;
+    const { endpoint } = call;
+    const options = partOptionsOf(call, this.#options);
     if (parts.reduce((sum, { length }) => sum + length, 0) <= options.partWeightMax) {
       const items = parts.flatMap((part) => part.items);
       return Answer.ofValue(endpoint, items, metadata);

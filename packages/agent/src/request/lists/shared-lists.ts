@@ -6,7 +6,7 @@ import type { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { cancelled, type WaitingWorld } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
-import type { PartOptions } from '../show-answer.js';
+import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { type CutList, cutList } from './cut-list.js';
 import { Pace } from './pace.js';
 import { latin1 } from './wire.js';
@@ -113,6 +113,12 @@ export class SharedLists {
     return version.isCurrent || (version.list?.weight ?? Infinity) >= this.#options.partWeightMax;
   }
 
+  /** Whether an answer can be made without cutting a list from nothing. */
+  isKnown(call: Call): boolean {
+    const key = keyOf(call);
+    return this.#cuts.has(key) || this.#versions.find(key)?.list !== undefined;
+  }
+
   /**
    * Waits while an outdated version of a list is being cut. All callers that arrive meanwhile then
    * share the next cut, however often the list changes.
@@ -144,7 +150,9 @@ export class SharedLists {
     const items = endpoint.read(this.#role.state, call.request, watch).value as Iterable<unknown>;
     const version = new Version(watch);
     const callers = new Callers(call.signal);
-    const pace = new Pace(this.#options, callers);
+    // The next version of a known list goes ahead of all jobs, because many callers wait for it.
+    const options = former === undefined ? partOptionsOf(call, this.#options) : this.#options;
+    const pace = new Pace(options, callers);
     const { partWeightMax } = this.#options;
     const end = (): boolean => this.#cuts.get(key)?.version === version && this.#cuts.delete(key);
     const done = cutList(items, { endpoint, former, partWeightMax, pace }).then(

@@ -3,7 +3,7 @@ import type { AclPermissions } from '../access-rule.js';
 import { Answer, type Call } from '../call.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import type { AnswerMetadata } from '../envelope.js';
-import type { PartOptions } from '../show-answer.js';
+import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import type { CutList } from './cut-list.js';
 import { Pace, valuesInTurns } from './pace.js';
 import { Part } from './part.js';
@@ -29,8 +29,9 @@ export interface ShownList {
 export async function showList(
   call: Call,
   { endpoint, list, metadata: unmarked, may }: ShownList,
-  options: PartOptions,
+  common: PartOptions,
 ): Promise<Answer> {
+  const options = partOptionsOf(call, common);
   const { partWeightMax } = options;
   const pace = new Pace(options, call.signal);
   const { parts, mark } = await visibleParts(list, { endpoint, may, partWeightMax, pace });

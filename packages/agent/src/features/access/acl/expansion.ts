@@ -87,6 +87,7 @@ const questions: Codec<readonly RightQuestion[]> = listCodec(
  */
 export const aclAuthorize: ReadEndpoint<readonly RightQuestion[], readonly RightQuestion[]> = {
   name: 'ACL.Authorize',
+  isUrgent: true,
   kind: 'read',
   rule: {
     authorise: anybody.authorise,

@@ -34,6 +34,7 @@ export interface TokenRightsRequest {
  */
 export const tokenRights: ReadEndpoint<TokenRightsRequest, readonly TokenRights[]> = {
   name: 'ACL.TokenRights',
+  isUrgent: true,
   kind: 'read',
   rule: whileOn(demandAll(() => [])),
   request: messageCodec<TokenRightsRequest>({ secretId: text(1), datacenter: text(2) }),

@@ -220,6 +220,7 @@ function shapeFailure(service: ServiceDefinition | undefined): EndpointFailure |
 /** Registers a node in the catalogue, with a service and checks on it. */
 export const catalogRegister: WriteEndpoint<RegisterCommand, boolean> = {
   name: 'Catalog.Register',
+  isUrgent: true,
   kind: 'write',
   rule: demandAll((request, state) => registrationDemands(state, request)),
   request: registerCodec,
@@ -239,6 +240,7 @@ export const catalogRegister: WriteEndpoint<RegisterCommand, boolean> = {
 /** Removes a service, a check or a whole node from the catalogue. */
 export const catalogDeregister: WriteEndpoint<DeregisterCommand, boolean> = {
   name: 'Catalog.Deregister',
+  isUrgent: true,
   kind: 'write',
   rule: demandAny((request, state) => deregistrationDemands(state, request)),
   request: deregisterCodec,

@@ -26,6 +26,7 @@ export type NodeReport = Pick<Registration, 'node' | 'checks'>;
  */
 export const healthNodeReport: ServerEndpoint<NodeReport, readonly string[]> = {
   name: 'Health.NodeReport',
+  isUrgent: true,
   kind: 'server',
   rule: demandAll(({ node }, state) => nodeWriteDemands(state, node)),
   request: messageCodec<NodeReport>({

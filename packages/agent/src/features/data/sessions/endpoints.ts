@@ -88,6 +88,7 @@ export const sessionApply: WriteEndpoint<SessionCommand, boolean> = {
  */
 export const sessionRenew: ServerEndpoint<NameRequest, readonly Session[]> = {
   name: 'Session.Renew',
+  isUrgent: true,
   kind: 'server',
   rule: demandAll(({ name }, state) => writeDemands(state, name)),
   request: nameRequestCodec,

@@ -56,6 +56,7 @@ export function isGuest(message: Uint8Array): boolean {
 /** Messages between the leaders of datacenters: heartbeats, and differences in global data. */
 export const federationCall: ServerEndpoint<FederationCall, Uint8Array> = {
   name: 'Federation.Call',
+  isUrgent: true,
   kind: 'server',
   // Members need no rights, because they prove that they know the federation's secret. A joining
   // datacenter needs `acl:write`, because it has no such proof and will receive the secret and all

@@ -31,6 +31,7 @@ const conditionFields = {
 
 export const conditionsReport: ServerEndpoint<ConditionReport, NoRequest> = {
   name: 'Conditions.Report',
+  isUrgent: true,
   kind: 'server',
   rule: demandAll(({ node }) => [{ resource: 'node', name: node, access: 'write' }]),
   request: messageCodec<ConditionReport>({
@@ -45,6 +46,7 @@ export const conditionsReport: ServerEndpoint<ConditionReport, NoRequest> = {
 /** The conditions that concern the node, the service or the datacenter of a name. */
 export const conditionsList: ServerEndpoint<{ readonly name: string }, ConditionList> = {
   name: 'Conditions.List',
+  isUrgent: true,
   kind: 'server',
   rule: demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]),
   request: messageCodec<{ readonly name: string }>({ name: text(1) }),

@@ -19,6 +19,7 @@ import {
  */
 export const statusCondition: ServerEndpoint<ConditionRequest, ServerCondition> = {
   name: 'Status.Condition',
+  isUrgent: true,
   kind: 'server',
   rule: openRule,
   request: conditionRequestCodec,

@@ -26,6 +26,7 @@ const operatorWriteRule = demandAll(() => [operatorWrite]);
 /** Checks that the server answers calls, and returns the time on its clock. */
 export const statusPing: ServerEndpoint<NoRequest, PingAnswer> = {
   name: 'Status.Ping',
+  isUrgent: true,
   kind: 'server',
   rule: openRule,
   request: noRequestCodec,
@@ -37,6 +38,7 @@ export const statusPing: ServerEndpoint<NoRequest, PingAnswer> = {
 /** Why the server that is asked is not ready; empty if it is ready. */
 export const statusReady: ServerEndpoint<NoRequest, string> = {
   name: 'Status.Ready',
+  isUrgent: true,
   kind: 'server',
   rule: openRule,
   request: noRequestCodec,
@@ -48,6 +50,7 @@ export const statusReady: ServerEndpoint<NoRequest, string> = {
 /** The server address of the leader; empty if none is known. */
 export const statusLeader: ServerEndpoint<NoRequest, string> = {
   name: 'Status.Leader',
+  isUrgent: true,
   kind: 'server',
   rule: openRule,
   request: noRequestCodec,

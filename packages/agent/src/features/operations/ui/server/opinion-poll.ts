@@ -1,11 +1,10 @@
-import { isRpcError, type Peer } from '@konsul/rpc';
-import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
-import { answerWithin } from '../../../../cluster/promises.js';
+import {
+  askOther,
+  type OtherServer,
+  otherServers,
+  reasonOf,
+} from '../../../../cluster/other-servers.js';
 import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/server-module.js';
-import { dialsWithTls } from '../../../../config/tls-material.js';
-import type { NoRequest } from '../../../../kit/plain-codecs.js';
-import { askServer } from '../../../../request/ask-server.js';
-import type { ServerEndpoint } from '../../../../request/endpoint.js';
 import { statusPing } from '../../operator/endpoints.js';
 import { type Opinion, type SeenServer, statusOpinion, uiOpinions } from '../opinions.js';
 
@@ -20,13 +19,6 @@ const OPINION_TIMEOUT_MS = 2000;
  * call for every pair of servers.
  */
 const SHARED_MS = 1000;
-
-interface OtherServer {
-  readonly id: string;
-  readonly name: string;
-  readonly gossip: string;
-  readonly peer: Peer;
-}
 
 /** Tells other servers how this one sees them, and collects how they see each other. */
 export function opinionAnswers(server: ServerParts): readonly BoundEndpoint[] {
@@ -44,9 +36,11 @@ export function opinionAnswers(server: ServerParts): readonly BoundEndpoint[] {
 
 function poll(server: ServerParts): Promise<readonly Opinion[]> {
   const others = otherServers(server).map(({ name, peer }) =>
-    ask(server, peer, statusOpinion, OPINION_TIMEOUT_MS).catch((error: unknown) => {
-      return { observer: name, error: reasonOf(error), leader: '', others: [] };
-    }),
+    askOther(server, peer, statusOpinion, { deadlineMs: OPINION_TIMEOUT_MS }).catch(
+      (error: unknown) => {
+        return { observer: name, error: reasonOf(error), leader: '', others: [] };
+      },
+    ),
   );
   return Promise.all([ownOpinion(server), ...others]);
 }
@@ -58,7 +52,7 @@ async function ownOpinion(server: ServerParts): Promise<Opinion> {
   const ping = async ({ name, gossip, peer }: OtherServer): Promise<SeenServer> => {
     const sentAtMs = clock.nowMs();
     try {
-      await ask(server, peer, statusPing, PING_TIMEOUT_MS);
+      await askOther(server, peer, statusPing, { deadlineMs: PING_TIMEOUT_MS });
       return { name, gossip, callMs: clock.nowMs() - sentAtMs, failure: '' };
     } catch (error) {
       const failure = `${peer.host}, port ${peer.port}: ${reasonOf(error)}`;
@@ -72,33 +66,4 @@ async function ownOpinion(server: ServerParts): Promise<Opinion> {
       ? config.nodeName
       : (known.find(({ id }) => id === leader?.id)?.name ?? leader?.address ?? '');
   return { observer: config.nodeName, error: '', leader: leaderName, others };
-}
-
-function reasonOf(error: unknown): string {
-  return isRpcError(error) ? error.detail : (error as Error).message.replace(/^\[\w+\] /, '');
-}
-
-function ask<Response>(
-  { connections, context }: ServerParts,
-  peer: Peer,
-  endpoint: ServerEndpoint<NoRequest, Response>,
-  deadlineMs: number,
-): Promise<Response> {
-  return answerWithin(deadlineMs, context.clock, () =>
-    askServer(connections, peer, endpoint, { request: {}, deadlineMs }),
-  );
-}
-
-function otherServers({ context, lanMembers, isBelieved }: ServerParts): readonly OtherServer[] {
-  const { config } = context;
-  const { datacenter } = config;
-  const useTls = dialsWithTls(config);
-  return lanMembers().flatMap((member) => {
-    const { name, status, endpoint } = member;
-    const tags = decodeServerTags(member.tags);
-    if (tags?.datacenter !== datacenter || name === config.nodeName) return [];
-    if (status === 'left' || !isBelieved(member)) return [];
-    const peer = { host: endpoint.host, port: tags.rpcPort, datacenter, useTls };
-    return [{ id: tags.id, name, gossip: status, peer }];
-  });
 }
