@@ -33,6 +33,7 @@ const TESTS = [
   ['explain', 5, 'whether `konsul explain` names the causes of many faults'],
   ['failover', 8, 'the primary datacenter is killed and cut off, and another is elected'],
   ['full-heap', 2, 'three servers with small heaps outlive a writer that never stops'],
+  ['fleet', 3, 'three servers under a deployment, a herd and a careless application'],
   ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],
   ['large-values', 3, 'how soon a leader is replaced when values are large'],

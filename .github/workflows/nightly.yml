@@ -35,6 +35,7 @@ jobs:
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
       - run: npm run e2e -- election
+      - run: npm run e2e -- fleet
       - run: npm run e2e -- failover
       - run: npm run e2e -- failover --witness
       - run: npm run e2e -- failover --calm

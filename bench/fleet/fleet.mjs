@@ -6,7 +6,7 @@ import { requestJson } from '../agent/http-connection.mjs';
 import { withDirectory } from '../harness/paths.mjs';
 import { StandIn } from './stand-in.mjs';
 
-/** The numbers of the two real agents in the cluster. */
+/** The numbers of the two real agents, in a fleet with one server. */
 export const SERVER = 0;
 export const CLIENT = 1;
 /** The service that has `--instances` instances, and one that has ten. */
@@ -27,10 +27,11 @@ export async function forEach(count, work) {
   return results;
 }
 
-/** A server and a client agent. Requests without a token have all rights. */
+/** Servers and client agents, by default one of each. Requests without a token have all rights. */
 class Fleet {
   #tls;
   #changeCount = 0;
+  #standInCount = 0;
 
   constructor(cluster, options, { roots, certificate, key }) {
     this.cluster = cluster;
@@ -63,10 +64,11 @@ class Fleet {
     });
   }
 
-  /** Runs `use` with `--agents` stand-ins. Each has its own address and token, and dials at its first call. */
-  async withStandIns(use) {
-    const server = this.cluster.server(SERVER);
-    const standIns = await forEach(this.options.agents, async (number) => {
+  /** Runs `use` with stand-ins. Each has its own address and token, and dials at its first call. */
+  async withStandIns(use, count = this.options.agents) {
+    const standIns = await forEach(count, async () => {
+      const number = this.#standInCount++;
+      const server = this.cluster.server(number % (this.options.servers ?? 1));
       const { SecretID: token } = await this.put('acl/token', { Policies: [{ Name: 'reader' }] });
       return new StandIn({ host: addressOf('127.3', number), token, server, tls: this.#tls });
     });
@@ -129,22 +131,24 @@ function addressOf(network, number) {
 export function withFleet(command, options, use) {
   return withDirectory((directory) => {
     const [program, ...words] = command.split(' ');
+    const { servers = 1, clients = 1 } = options;
     execFileSync(program, [...words, 'secure', 'init'], { cwd: directory });
     const fileOf = (agent) =>
-      `${directory}/konsul-${agent === SERVER ? 'server' : 'client'}-security.json`;
+      `${directory}/konsul-${agent < servers ? 'server' : 'client'}-security.json`;
     const secretsOf = (agent) => JSON.parse(readFileSync(fileOf(agent), 'utf8'));
     const token = secretsOf(SERVER).management_token;
     const settings = (agent) => ({
       security_file: fileOf(agent),
       acl: { tokens: { default: token, dns: token } },
       retry_interval: '1s',
+      ...options.settings,
     });
     const agents = {
       command,
       directory,
       basePort: options.port,
-      size: 1,
-      clientCount: 1,
+      size: servers,
+      clientCount: clients,
       settings,
     };
     return withCluster(agents, async (cluster) => {
