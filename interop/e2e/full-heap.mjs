@@ -64,6 +64,7 @@ async function createAgents(directory, heapMib) {
     // A short log, so that a follower that falls behind needs a snapshot.
     raft_snapshot_threshold: 1000,
     raft_trailing_logs: 100,
+    telemetry: { prometheus_retention_time: '1h' },
     // The writer and four agents may share two cores.
     performance: { raft_multiplier: 5 },
   };
@@ -184,8 +185,9 @@ async function run(directory, kind, heapMib) {
     const follower = servers.find((server) => server !== leader);
     await fallBehind(follower, client);
     await until('the follower installs a snapshot', async () => {
-      const { Counters, Samples } = await follower.get('/v1/agent/metrics');
-      assert([...Counters, ...Samples].some(({ Name }) => Name.endsWith('rpc.installSnapshot')));
+      const { text } = await follower.http('/v1/agent/metrics?format=prometheus');
+      const [, count] = /raft_fsm_restore\w*_count\S* (\d+)/.exec(text) ?? [];
+      assert(Number(count) >= 2, `it has loaded ${count} snapshots, and not its own and another`);
     });
     await healthy();
     await full();
