@@ -2,7 +2,9 @@ import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/
 import { serviceDnsWarning } from '../config/dns-name.js';
 import type { TtlReport } from '../features/data/catalog/local-services.js';
 import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
+import type { Conditions } from '../telemetry/conditions.js';
 import type { CheckSupervisor } from './check-supervisor.js';
+import { FlappingChecks } from './flapping-checks.js';
 import type { LocalState } from './local-state.js';
 import type { CheckRecord, ServiceRecord } from './records.js';
 
@@ -17,6 +19,7 @@ export interface LocalRegistryOptions {
   readonly supervisor: CheckSupervisor;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly conditions: Conditions;
   /** Whether to drop the outputs of checks, and only keep their status. */
   readonly discardsOutput: boolean;
 }
@@ -28,10 +31,12 @@ export interface LocalRegistryOptions {
 export class LocalRegistry {
   readonly #options: LocalRegistryOptions;
   readonly #events: EventHub<{ change: [] }>;
+  readonly #flapping: FlappingChecks;
 
   constructor(options: LocalRegistryOptions) {
     this.#options = options;
     this.#events = createEventHub(options.logger);
+    this.#flapping = new FlappingChecks(options.conditions);
   }
 
   get state(): LocalState {
@@ -89,9 +94,9 @@ export class LocalRegistry {
 
   /** Removes a service with its checks. @returns the ids of those checks. */
   removeService(id: string): readonly string[] {
-    const { state, supervisor } = this.#options;
+    const { state } = this.#options;
     const checkIds = state.removeService(id);
-    for (const checkId of checkIds) supervisor.end(checkId);
+    for (const checkId of checkIds) this.#end(checkId);
     this.#events.emit('change');
     return checkIds;
   }
@@ -104,10 +109,12 @@ export class LocalRegistry {
   /** Records the result of a check. */
   report(id: string, { status, output, isNews = false }: TtlReport): void {
     const { state, clock, logger, discardsOutput } = this.#options;
-    const before = state.checks.get(id)?.check.status;
+    const { status: before, serviceId = '' } = state.checks.get(id)?.check ?? {};
     const result = { status, output: discardsOutput ? '' : output, isNews };
     if (!state.updateCheck(id, result, clock.nowMs())) return;
     if (before !== status) logger.info('check changed', { check: id, from: before, to: status });
+    if (before !== status && status === 'critical')
+      this.#flapping.failed(id, state.services.get(serviceId)?.service.service, clock.nowMs());
     this.#events.emit('change');
   }
 
@@ -163,9 +170,13 @@ export class LocalRegistry {
   }
 
   #remove(id: string): void {
-    const { state, supervisor } = this.#options;
-    state.removeCheck(id);
-    supervisor.end(id);
+    this.#options.state.removeCheck(id);
+    this.#end(id);
+  }
+
+  #end(id: string): void {
+    this.#options.supervisor.end(id);
+    this.#flapping.forget(id);
   }
 
   #withStatusSoFar(record: CheckRecord): CheckRecord {

@@ -29,6 +29,7 @@ import {
 import { LocalRegistry } from './local-registry.js';
 import type { LocalServicesOptions, LocalServicesRuntime } from './local-services-options.js';
 import { LocalState } from './local-state.js';
+import { isRefusedHere, LoopbackListeners } from './loopback-listeners.js';
 import { reasonOf } from './persisted-files.js';
 import {
   createDiskStore,
@@ -64,6 +65,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   readonly #store: DefinitionStore;
   readonly #antiEntropy: AntiEntropy;
   readonly #unread: UnreadChecks;
+  readonly #loopback: LoopbackListeners;
   #configured: ConfiguredDefinitions;
   #cancelSweep: Cancel | undefined;
 
@@ -85,9 +87,16 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       supervisor: this.#createSupervisor(),
       clock,
       logger,
+      conditions: options.conditions,
       discardsOutput: config.discardCheckOutput,
     });
     this.#unread = new UnreadChecks({ ...options, ...this.#parts });
+    this.#loopback = new LoopbackListeners({
+      state: this.#state,
+      conditions: options.conditions,
+      // The loopback of a simulated machine is not that of the real one.
+      isRefused: async (endpoint) => !options.probeNetwork && (await isRefusedHere(endpoint)),
+    });
     this.#antiEntropy = new AntiEntropy({
       ...options,
       onCatalog: (remote) => this.#unread.compare(remote),
@@ -348,6 +357,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     const { clock } = this.#options;
     this.#cancelSweep = clock.schedule(clock.nowMs() + SWEEP_INTERVAL_MS, () => {
       this.#sweep();
+      void this.#loopback.look();
       void this.#store.retry().then(() => this.#reportUnsaved());
       this.#armSweep();
     });

@@ -21,8 +21,10 @@ export interface ConditionKind {
   readonly lifetimeMs?: number;
   /** Whether it counts only if it is raised again after `afterMs`, since one failure proves little. */
   readonly needsRepeat?: boolean;
-  /** Whether it is no fault by itself. It then only explains why a service is missing. */
+  /** Whether it is no fault of the agent, so that alerts and the datacenter's verdict ignore it. */
   readonly isRoutine?: boolean;
+  /** Whether it is shown only for a service that has no instance left. */
+  readonly explainsAbsence?: boolean;
   /** Whether it concerns every service of the node, so that their explanations show it. */
   readonly affectsServices?: boolean;
   /** Whether its subject or evidence can name other datacenters. Those then stay in this one. */
@@ -195,11 +197,24 @@ export const conditionKinds = {
     afterMs: 20_000,
     namesDatacenters: true,
   },
+  'listens-on-loopback': {
+    text: 'listens only on loopback, so callers cannot connect to it',
+    cure: 'Let it listen on its registered address, or on all addresses. Point its check at that address.',
+    isRoutine: true,
+  },
+  'check-flapping': {
+    text: 'keeps failing and recovering, so callers keep losing the instance',
+    cure: 'Fix the service, or give the check a longer timeout or TTL. failures_before_critical and success_before_passing smooth a probe.',
+    lifetimeMs: 300_000,
+    isRoutine: true,
+    affectsServices: true,
+  },
   'service-removed': {
     text: 'was deregistered in the last hour, because a check stayed critical',
     cure: 'Register it again, or reload the agent if a file defines it; it does not return by itself. To keep it during outages, raise or remove deregister_critical_service_after.',
     lifetimeMs: 3_600_000,
     isRoutine: true,
+    explainsAbsence: true,
   },
 } as const;
 

@@ -30,8 +30,9 @@ working. If only other datacenters have the service, the command names them, pro
 The asked agent then follows the path of a caller on its machine. It looks the service up with the code and the token of
 its DNS server, and compares its own instances with the catalogue. So run the command where the caller or the instance
 runs, and give it the caller's name, such as \`v2.web.service.dc2.consul\` or \`near-web.query.consul\`. With \`-dial\`, the
-agent also opens a TCP connection to up to 16 of the addresses; only this finds a wrong port behind a passing check. If a
-proxy of the agent has an upstream from or to the service in this datacenter, the agent also checks its intention.
+agent also opens a TCP connection to up to 16 of the addresses; only this finds a wrong port behind a passing check, or
+a host name that does not resolve. In its own datacenter, the agent also checks the intentions of the service's upstreams,
+and of its own proxies' upstreams to the service. A name that only a prepared query has is explained like that query's DNS name.
 
 Lines that begin with "Not checked" name the places in which a fault could still hide, such as an instance without a
 check. They do not change the exit code.
@@ -53,7 +54,13 @@ A part of an agent that keeps failing raises a *condition*, and clears it when i
 the field \`condition\`. \`konsul explain\` and the web interface show conditions as causes: all of a datacenter, those of a
 node, or those that concern a service. The token needs \`node:read\` for the node, and \`service:read\` if the condition is
 about a service. The leader's metric \`conditions.nodes\` counts them for [the alerts](guides/monitoring.md#alerts).
-Only \`service-removed\` is no fault: the leader does not count it, and it shows only for a service that has no instance left.
+Three conditions are faults of a service and not of its agent, so neither that metric nor the datacenter's explanation has them:
+
+- \`service-removed\` shows only for a service that has no instance left.
+- \`check-flapping\` begins when a check turns critical for the fifth time in ten minutes, and ends five minutes after the last such time.
+- \`listens-on-loopback\` concerns a service without a proxy whose check passes on loopback, at the service's port. Within
+  30 s, its agent opens one TCP connection to the registered address, if the machine has it. It repeats that while it is refused.
+
 An agent compares its configuration files with its settings every 30 s, for \`reload-needed\`.
 
 An agent reports its conditions to the leader with its agent token, within a second plus 20 ms for each member of its

@@ -106,6 +106,14 @@ test('explain follows the lookup of a service', () =>
     });
     await scenario.dc1.ok('POST query', { Name: 'q', Service: { Service: 'web', Tags: ['v2'] } });
     expect(await causes(CLIENT, 'q.query.consul')).toEqual(['dns-empty q.query.consul']);
+    expect(await causes(SERVER, 'q')).toEqual(['dns-empty q.query.consul']);
+    const Template = { Type: 'name_prefix_match' };
+    await scenario.dc1.ok('POST query', { Name: '', Template, Service: { Service: 'web' } });
+    expect(await causes(SERVER, 'wbe')).toEqual(['unknown wbe']);
+    await register('legacy', { Address: 'db.invalid' });
+    expect((await explain(SERVER, 'legacy')).Unchecked).toContain(
+      `whether callers can resolve db.invalid, the address on ${CLIENT}`,
+    );
     expect(await explain(SERVER, 'web?dial')).toMatchObject({
       Working: false,
       Causes: [{ Cause: 'instance-unreachable' }],
@@ -194,6 +202,31 @@ test('a service that was removed for being critical is named, but is no fault of
     expect([await causes(SERVER, 'web'), await causes(CLIENT, 'web')]).toEqual([[], []]);
   }));
 
+test('a check that flaps is named while it passes, but is no fault of the datacenter', () =>
+  inFederation(ONE, async (scenario) => {
+    const { call, causes, register, nodesWith } = toolsOf(scenario);
+    const flap = async (count: number) => {
+      for (let done = 0; done < count; done += 1) {
+        await call(CLIENT, 'PUT agent/check/fail/service:web');
+        await call(CLIENT, 'PUT agent/check/pass/service:web');
+      }
+      await scenario.federation.sleep(3000);
+    };
+    await register('web');
+    await register('db');
+    await flap(4);
+    expect(await causes(SERVER, 'web')).toEqual([]);
+    await flap(1);
+    const flapping = [`check-flapping the check service:web on ${CLIENT}`];
+    for (const at of [SERVER, CLIENT]) {
+      expect([await causes(at, 'web'), await causes(at, CLIENT)]).toEqual([flapping, flapping]);
+      expect([await causes(at, ''), await causes(at, 'db')]).toEqual([[], []]);
+    }
+    expect(await nodesWith('check-flapping')).toBe(0);
+    await call(CLIENT, 'PUT agent/service/deregister/web');
+    expect(await causes(CLIENT, CLIENT)).toEqual([]);
+  }));
+
 test('an upstream that intentions deny is named for both services', () =>
   inFederation(ONE, async (scenario) => {
     const { causes, register, tokenWith } = toolsOf(scenario);
@@ -212,6 +245,7 @@ test('an upstream that intentions deny is named for both services', () =>
     ] as const) {
       await scenario.dc1.ok('PUT connect/intentions/exact?source=web&destination=db', { Action });
       expect([await causes(CLIENT, 'web'), await causes(CLIENT, 'db')]).toEqual([found, found]);
+      expect(await causes(SERVER, 'web')).toEqual(found);
     }
     const { SecretID } = await tokenWith(
       'operator = "read"\nnode_prefix "" { policy = "read" }\nservice "db" { policy = "read" }',

@@ -26,15 +26,16 @@ export function selectConditions(
   let isAnyHidden = false;
   for (const condition of all) {
     const { node, service } = condition;
+    const kind = conditionKindOf(condition.name);
     // A name that the caller may not read matches nothing, so that it looks like an unknown one.
     const isOfService =
       service === ''
-        ? conditionKindOf(condition.name)?.affectsServices && hosts.has(node.toLowerCase())
+        ? kind?.affectsServices && hosts.has(node.toLowerCase())
         : service.toLowerCase() === name && mayRead('service', service);
     const isOfNode = node.toLowerCase() === name && mayRead('node', node);
-    const isShown = isFault(condition)
-      ? isDatacenter || isOfNode || isOfService
-      : isOfService && hosts.size === 0;
+    const isShown = kind?.explainsAbsence
+      ? isOfService && hosts.size === 0
+      : (isDatacenter && isFault(condition)) || isOfNode || isOfService;
     if (!isShown) continue;
     if (!mayRead('node', node) || (service !== '' && !mayRead('service', service))) {
       isAnyHidden = true;

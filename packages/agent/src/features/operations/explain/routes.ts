@@ -4,14 +4,15 @@ import { json } from '../../../kit/http/api-response.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { RequestError } from '../../../request/request-error.js';
 import {
-  onlyFaults,
   ownConditions,
   refusedReload,
   reportedConditions,
+  withoutAbsences,
 } from './agent/condition-evidence.js';
 import { deniedUpstreams } from './agent/denied-upstreams.js';
 import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
+import { dnsNameOfQuery } from './agent/named-query.js';
 import { compareOwnInstances } from './agent/own-instances.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
@@ -42,13 +43,17 @@ export function explainRoutes(context: ExplainContext): readonly TypedRoute[] {
 }
 
 /** Adds the evidence that this agent gathers to the explanation of the servers. */
-async function explain(context: ExplainContext, request: ApiRequest): Promise<Explanation> {
-  const { config, clock } = context;
+async function explain(
+  context: ExplainContext,
+  request: ApiRequest,
+  given = request.tail,
+  deadlineAtMs = context.clock.nowMs() + ANSWER_TIMEOUT_MS,
+): Promise<Explanation> {
+  const { config } = context;
   const { token } = request;
   const isDialling = request.isOn('dial');
-  const deadlineAtMs = clock.nowMs() + ANSWER_TIMEOUT_MS;
-  const subject = subjectOf(request.tail, config);
-  const dnsName = dnsNameOf(request.tail, config);
+  const subject = subjectOf(given, config);
+  const dnsName = dnsNameOf(given, config);
   const datacenter = subject.datacenter ?? (request.datacenter || config.datacenter);
   const name = (await queriedService(context, dnsName, token)) || subject.name || datacenter;
   const asked: Inquiry = { context, token, name, datacenter, deadlineAtMs };
@@ -65,13 +70,15 @@ async function explain(context: ExplainContext, request: ApiRequest): Promise<Ex
     compareOwnInstances(asked),
   ]);
   const isUnknown = explanation.kinds.length === 0;
-  const ofAgents = isUnknown ? told : told.map(onlyFaults);
+  const ofAgents = isUnknown ? told : told.map(withoutAbsences);
   const evidence = [...ofAgents, lookup, intentions];
   // An agent has told of a service that the catalogue lacks, so the name is not unknown.
   const isUnregistered =
     (isUnknown || (isElsewhere(explanation) && !isDatacenter)) &&
     ofAgents.some(({ causes = [] }: Evidence) => causes.length > 0);
   if (isUnregistered) return withEvidence(explanationOf(name, ['service'], []), evidence);
+  const query = isUnknown && dnsName === undefined ? await dnsNameOfQuery(asked) : undefined;
+  if (query !== undefined) return await explain(context, request, query, deadlineAtMs);
   if (isUnknown) evidence.push(await refusedReload(inquiry));
   // A name that leads to the other datacenters is already the cure of `service-elsewhere`.
   const causes = explanation.causes.filter(

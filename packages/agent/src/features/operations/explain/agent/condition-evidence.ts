@@ -1,5 +1,5 @@
 import { RequestError } from '../../../../request/request-error.js';
-import { conditionKindOf, conditionKinds, isFault } from '../../../../telemetry/condition-kinds.js';
+import { conditionKindOf, conditionKinds } from '../../../../telemetry/condition-kinds.js';
 import {
   type ConditionList,
   conditionsList,
@@ -76,7 +76,11 @@ export async function refusedReload(inquiry: Inquiry): Promise<Evidence> {
   return { causes: causes.filter(({ cause }) => cause === 'reload-failed') };
 }
 
-export function onlyFaults(evidence: Evidence): Evidence {
+/** Drops the conditions that only say why a service is missing. */
+export function withoutAbsences(evidence: Evidence): Evidence {
   const { causes = [] } = evidence;
-  return { ...evidence, causes: causes.filter(({ cause }) => isFault({ name: cause })) };
+  return {
+    ...evidence,
+    causes: causes.filter(({ cause }) => !conditionKindOf(cause)?.explainsAbsence),
+  };
 }

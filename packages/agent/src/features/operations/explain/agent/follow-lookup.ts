@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { formatEndpoint } from '@konsul/runtime';
 import { AGENT_SERVICES } from '../../../../config/agent-services.js';
 import { dnsNameProblem } from '../../../../config/dns-name.js';
@@ -76,7 +77,11 @@ async function lookUpWithBothTokens({ context, token }: Inquiry, host: string): 
 function undialled(instances: readonly FoundInstance[]): Evidence {
   const what =
     'whether the instances accept connections from here; konsul explain -dial tries them';
-  return instances.some(({ port }) => port > 0) ? { unchecked: [what] } : {};
+  const withPort = instances.filter(({ port }) => port > 0);
+  if (withPort.length === 0) return {};
+  const named = withPort.find(({ host }) => isIP(host) === 0 && !OWN_HOSTS.includes(host));
+  const ofName = named && `whether callers can resolve ${named.host}, the address on ${named.node}`;
+  return { unchecked: ofName === undefined ? [what] : [ofName, what] };
 }
 
 function dnsCause(
