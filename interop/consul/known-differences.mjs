@@ -246,6 +246,24 @@ const noticed = [
     when: (found) => isNarrow(found) && (isAdded(found) || isDropped(found)),
   },
   {
+    reason: "a check's deletion is judged by the stored check; Consul believes the request",
+    kind: /^txn catalog$/,
+    path: /^body\.Errors$/,
+    when: (found) => {
+      const { consul, konsul, operation } = found;
+      const isOther = ({ OpIndex }) => {
+        const { Verb = '', Check } = operation.body[OpIndex].Check ?? {};
+        return !(Verb.startsWith('delete') && Check.ServiceID);
+      };
+      return (
+        isNarrow(found) &&
+        [consul, konsul].every(Array.isArray) &&
+        konsul.length > consul.length &&
+        isDeepStrictEqual(consul.filter(isOther), konsul.filter(isOther))
+      );
+    },
+  },
+  {
     reason: 'the source `*` does not make an intention readable',
     kind: /^intention (list|match|read)$/,
     path: /^(status|body\.\*|body\.\w+\.\*)$/,
