@@ -27,6 +27,7 @@ export type AcceptRejectReason =
   | 'unexpected-peer'
   | 'handshake-timeout'
   | 'too-many-connections'
+  | 'too-many-handshakes'
   | 'closed-early';
 
 /**

@@ -21,3 +21,14 @@ test.prop([fc.integer(), fc.integer({ min: 1, max: 60 })])(
     expect(policy.retryAtMs - nowMs).toBeLessThan(100);
   },
 );
+
+test.each([
+  [10, 500, 1000],
+  [0, 50, 100],
+  [Number.NaN, 50, 100],
+])('with the scale %d, the first wait is from %i to %i ms', (scale, minMs, maxMs) => {
+  const policy = new ReconnectPolicy(seededRng(1), { scale: () => scale });
+  policy.onFailure(0);
+  expect(policy.retryAtMs).toBeGreaterThanOrEqual(minMs);
+  expect(policy.retryAtMs).toBeLessThanOrEqual(maxMs);
+});

@@ -5,6 +5,11 @@ export interface ReconnectPolicyOptions {
   readonly delayMsMin?: number;
   /** Longest wait, before jitter, in milliseconds. Default 5000. */
   readonly delayMsMax?: number;
+  /**
+   * Returns a factor for both waits, and is asked after each failure. The more callers share a
+   * peer, the longer each should wait. Default 1, which is also the least.
+   */
+  readonly scale?: () => number;
 }
 
 const DEFAULT_DELAY_MS_MIN = 100;
@@ -22,6 +27,7 @@ export class ReconnectPolicy {
   readonly #rng: Rng;
   readonly #delayMsMin: number;
   readonly #delayMsMax: number;
+  readonly #scale: (() => number) | undefined;
   #failureCount = 0;
   #retryAtMs = Number.NEGATIVE_INFINITY;
 
@@ -29,6 +35,7 @@ export class ReconnectPolicy {
     this.#rng = rng;
     this.#delayMsMin = options.delayMsMin ?? DEFAULT_DELAY_MS_MIN;
     this.#delayMsMax = options.delayMsMax ?? DEFAULT_DELAY_MS_MAX;
+    this.#scale = options.scale;
   }
 
   /** The earliest time for the next attempt. */
@@ -38,7 +45,9 @@ export class ReconnectPolicy {
 
   onFailure(nowMs: number): void {
     const doubled = this.#delayMsMin * 2 ** Math.min(this.#failureCount, 30);
-    const delayMs = Math.min(doubled, this.#delayMsMax);
+    const scale = this.#scale?.() ?? 1;
+    const factor = Number.isFinite(scale) ? Math.max(1, scale) : 1;
+    const delayMs = Math.min(doubled, this.#delayMsMax) * factor;
     this.#failureCount += 1;
     this.#retryAtMs = nowMs + randomBetween(this.#rng, delayMs / 2, delayMs);
   }

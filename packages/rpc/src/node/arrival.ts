@@ -10,7 +10,13 @@ import {
   type PeerIdentity,
 } from '../core/index.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
+import type { HandshakeGate, WaitingDial } from './handshake-gate.js';
 import { stopReading } from './sockets.js';
+
+/** The fatal TLS alert `user_canceled`, by which a busy port refuses a dial without any TLS work. */
+const BUSY_ALERT = Uint8Array.of(21, 3, 3, 0, 2, 2, 90);
+/** A waiting connection is not read beyond this size, which is ample for a TLS hello. */
+const WAITING_BYTES_MAX = 4096;
 
 /** An accepted socket whose hello has been read but not answered yet. */
 export interface Greeting {
@@ -29,20 +35,34 @@ export interface ArrivalOptions {
   readonly isSecured: boolean;
   readonly handshakeTimeoutMs: number;
   readonly clock: Clock;
+  readonly gate: HandshakeGate;
+  /** Whether the TLS handshake goes before those that wait at the gate. */
+  readonly isPreferred: () => boolean;
   /** Begins TLS on the socket; call `Arrival.onSecured` when the handshake is complete. */
   readonly startTls: (socket: Socket) => void;
   readonly onGreeting: (greeting: Greeting) => void;
   readonly onRejected: (reason: AcceptRejectReason) => void;
 }
 
-/** A new connection from its first byte to its hello, with one deadline for the whole time. */
-export class Arrival {
+/**
+ * A new connection from its first byte to its hello, with one deadline for the whole time. The wait
+ * at the gate does not count, since it is not the peer's fault.
+ */
+export class Arrival implements WaitingDial {
   readonly #options: ArrivalOptions;
-  readonly #cancelTimer: Cancel;
-  #phase: 'plain' | 'tls' | 'secured' | 'done' = 'plain';
+  #cancelTimer: Cancel;
+  #leftMs: number;
+  #endAtMs = 0;
+  #phase: 'plain' | 'waiting' | 'tls' | 'secured' | 'done' = 'plain';
+  /** What the peer has sent of its TLS handshake before it was admitted. */
+  #early: Uint8Array = new Uint8Array(0);
   #handshake: AcceptHandshake;
   #socket: Socket;
   readonly #onData = (bytes: Buffer): void => {
+    if (this.#phase === 'waiting') {
+      this.#wait(bytes);
+      return;
+    }
     const outcome = this.#handshake.push(bytes);
     if (outcome !== undefined) this.#onOutcome(outcome);
   };
@@ -50,15 +70,29 @@ export class Arrival {
 
   constructor(options: ArrivalOptions) {
     this.#options = options;
-    const { socket, clock, handshakeTimeoutMs, isSecured } = options;
+    const { socket, handshakeTimeoutMs, isSecured } = options;
     if (isSecured) this.#phase = 'secured';
-    this.#cancelTimer = clock.schedule(clock.nowMs() + handshakeTimeoutMs, () =>
-      this.reject('handshake-timeout'),
-    );
+    this.#leftMs = handshakeTimeoutMs;
+    this.#cancelTimer = this.#startTimer();
     socket.once('close', () => this.reject(this.#phase === 'tls' ? 'tls-failed' : 'closed-early'));
     this.#socket = socket;
     this.#handshake = this.#newHandshake(isSecured);
     this.#listen(socket);
+  }
+
+  admit(): void {
+    const { socket, startTls } = this.#options;
+    if (socket.destroyed) return;
+    stopReading(socket, this.#onData, this.#early);
+    socket.off('end', this.#onEnd);
+    this.#early = new Uint8Array(0);
+    this.#phase = 'tls';
+    this.#cancelTimer = this.#startTimer();
+    startTls(socket);
+  }
+
+  turnAway(): void {
+    this.reject('too-many-handshakes', BUSY_ALERT);
   }
 
   /**
@@ -67,6 +101,7 @@ export class Arrival {
   onSecured(socket: Socket): void {
     if (this.#phase !== 'tls') return;
     this.#phase = 'secured';
+    this.#options.gate.leave(this);
     this.#handshake = this.#newHandshake(true);
     this.#listen(socket);
   }
@@ -81,6 +116,27 @@ export class Arrival {
     if (answer === undefined) this.#options.socket.destroy();
     else refuse(this.#socket, answer);
     this.#options.onRejected(reason);
+  }
+
+  #startTimer(): Cancel {
+    const { clock } = this.#options;
+    this.#endAtMs = clock.nowMs() + this.#leftMs;
+    return clock.schedule(this.#endAtMs, () => this.reject('handshake-timeout'));
+  }
+
+  /**
+   * Enters the gate with the first bytes of TLS, so that a silent peer takes no place. Reading goes
+   * on, because only that shows when the peer leaves.
+   */
+  #wait(bytes: Uint8Array): void {
+    const { socket, clock, gate, isPreferred } = this.#options;
+    const isFirst = this.#early.length === 0 && bytes.length > 0;
+    this.#early = Buffer.concat([this.#early, bytes]);
+    if (this.#early.length > WAITING_BYTES_MAX) socket.pause();
+    if (!isFirst) return;
+    this.#cancelTimer();
+    this.#leftMs = this.#endAtMs - clock.nowMs();
+    gate.enter(this, isPreferred());
   }
 
   #newHandshake(isInsideTls: boolean): AcceptHandshake {
@@ -105,13 +161,12 @@ export class Arrival {
       this.reject(outcome.reason, outcome.answer && encodeFrame(outcome.answer));
       return;
     }
-    stopReading(socket, this.#onData, outcome.rest);
-    socket.off('end', this.#onEnd);
     if (outcome.type === 'start-tls') {
-      this.#phase = 'tls';
-      this.#options.startTls(socket);
+      this.#phase = 'waiting';
+      this.#wait(outcome.rest);
       return;
     }
+    stopReading(socket, this.#onData, outcome.rest);
     const isEncrypted = this.#phase === 'secured';
     this.#finish();
     const { hello, version } = outcome;
@@ -119,6 +174,7 @@ export class Arrival {
   }
 
   #finish(): void {
+    if (this.#phase === 'waiting' || this.#phase === 'tls') this.#options.gate.leave(this);
     this.#phase = 'done';
     this.#cancelTimer();
     this.#socket.off('data', this.#onData);

@@ -57,6 +57,13 @@ export function gatewayRefusal(to: Endpoint, cause: Error): RpcError | undefined
   return failed(to, 'DIAL_FAILED', { reason: `${reason} (${refusalCode})`, refusalCode });
 }
 
+/** Translates the TLS alert of a port that has too many handshakes; undefined for other errors. */
+export function busyRefusal(to: Endpoint, cause: Error): RpcError | undefined {
+  if (!('code' in cause && /USER_CANCELL?ED/.test(String(cause.code)))) return undefined;
+  const reason = 'the server is busy with the handshakes of other callers';
+  return failed(to, 'DIAL_FAILED', { reason, refusalCode: 'BUSY' });
+}
+
 /** Whether this error means that a gateway answered but refused to forward the connection. */
 export function isGatewayRefusal(error: unknown): boolean {
   return isRpcError(error) && GATEWAY_ALERTS.some(([, code]) => code === error.refusalCode);

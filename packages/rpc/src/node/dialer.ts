@@ -22,6 +22,7 @@ import {
 import { RpcError } from '../errors.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import {
+  busyRefusal,
   type DialPhase,
   dialError,
   dialTimeout,
@@ -110,7 +111,7 @@ export function dialOver(socket: Socket, options: DialOptions): Promise<DialledC
   });
 }
 
-/** The size of a TLS record with an alert, by which a gateway refuses a connection. */
+/** The size of a TLS record with an alert, by which a gateway or a busy port refuses a connection. */
 const ALERT_BYTES = 7;
 
 interface Settle {
@@ -184,7 +185,9 @@ class Dial {
     socket.once('error', (error) => {
       const isUnanswered = this.#phase === 'tls' && this.#raw.bytesRead === 0;
       const isAlert = this.#phase === 'tls' && this.#raw.bytesRead === ALERT_BYTES;
-      const refusal = isAlert ? gatewayRefusal(this.#to, error) : undefined;
+      const refusal = isAlert
+        ? (busyRefusal(this.#to, error) ?? gatewayRefusal(this.#to, error))
+        : undefined;
       this.#fail(refusal ?? (isUnanswered ? this.#closedError() : this.#dialError(error)));
     });
     socket.once('close', () => this.#fail(this.#closedError()));

@@ -82,7 +82,7 @@ export interface PoolLimits {
 
 const RECONNECT_RULES: OptionRules<ReconnectPolicyOptions> = {
   required: {},
-  optional: { delayMsMin: option.anything, delayMsMax: option.anything },
+  optional: { delayMsMin: option.anything, delayMsMax: option.anything, scale: option.callback },
 };
 
 /** The rules for the options of a pool. `resolvePoolLimits` checks the bounds of numbers. */
@@ -120,10 +120,11 @@ export function resolvePoolLimits(options: PoolOptions): PoolLimits {
     boundedOption(option, fallback, TIMEOUT_BOUNDS);
   const { dialTimeoutMs, idleTimeoutMs, writeStallTimeoutMs } = options;
   const { keepAliveIntervalMs, keepAliveTimeoutMs, callCountMax, requestBytesMax } = options;
-  const { delayMsMin, delayMsMax } = options.reconnect ?? {};
+  const { delayMsMin, delayMsMax, scale } = options.reconnect ?? {};
   const reconnect = {
     ...(delayMsMin === undefined ? {} : { delayMsMin: timeout({ delayMsMin }, delayMsMin) }),
     ...(delayMsMax === undefined ? {} : { delayMsMax: timeout({ delayMsMax }, delayMsMax) }),
+    ...(scale === undefined ? {} : { scale }),
   };
   return {
     dialTimeoutMs: timeout({ dialTimeoutMs }, DEFAULT_DIAL_TIMEOUT_MS),

@@ -30,6 +30,7 @@ import { type IdentityOptions, identityRule, resolveIdentity } from '../identity
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { Arrival, accept, type Greeting, refuse } from './arrival.js';
 import type { DialledConnection } from './dialer.js';
+import { HandshakeGate } from './handshake-gate.js';
 import { watchIdle } from './idle-socket.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
 import { type Refusal, refusalOf, routeKey, unknownProtocol } from './route-rule.js';
@@ -59,6 +60,11 @@ export interface PortListenerOptions {
   readonly connectionCountPerSourceMax?: number;
   /** The most open connections. Default 4096. */
   readonly connectionCountMax?: number;
+  /**
+   * Whether the TLS handshakes from an address go before others when many peers dial at once. It
+   * must be quick. Default: no address is preferred.
+   */
+  readonly isPreferred?: (address: string) => boolean;
   /** The network to listen on, such as a simulated one. Default: the machine's TCP. */
   readonly network?: Network | undefined;
   readonly clock?: Clock;
@@ -111,6 +117,7 @@ const RULES: OptionRules<PortListenerOptions> = {
     handshakeTimeoutMs: option.anything,
     connectionCountPerSourceMax: option.anything,
     connectionCountMax: option.anything,
+    isPreferred: option.callback,
     network: option.network,
     clock: option.clock,
     logger: option.logger,
@@ -134,7 +141,8 @@ const DEFAULT_CONNECTION_COUNT_MAX = 4096;
 
 /**
  * Creates the listener of a server port. Counts `rpc.port.accepted` by protocol,
- * `rpc.port.rejected` by reason, and `rpc.port.accept_errors`; gauges `rpc.port.connections`.
+ * `rpc.port.rejected` by reason, `rpc.port.handshakes` and `rpc.port.accept_errors`; gauges
+ * `rpc.port.connections` and `rpc.port.handshakes_waiting`.
  *
  * @throws RpcError `INVALID_CONFIG`.
  */
@@ -153,6 +161,7 @@ class Listener implements PortListener {
   readonly #handshakeTimeoutMs: number;
   readonly #connectionCountMax: number;
   readonly #sources: SourceLimits;
+  readonly #gate: HandshakeGate;
   readonly #routes = new Map<string, ServedRoute>();
   readonly #sockets = new Set<Socket>();
   /** Connections during their TLS handshake, by the addresses of both ends. */
@@ -171,6 +180,7 @@ class Listener implements PortListener {
     this.#logger = logger;
     this.#occasionalLog = createOccasionalLog({ logger, clock: this.#clock });
     this.#metrics = metrics;
+    this.#gate = new HandshakeGate(this.#clock, metrics);
     const { handshakeTimeoutMs, connectionCountPerSourceMax, connectionCountMax } = options;
     this.#handshakeTimeoutMs = boundedOption(
       { handshakeTimeoutMs },
@@ -273,6 +283,7 @@ class Listener implements PortListener {
   }
 
   #onSocket(socket: Socket): void {
+    this.#gate.onAccepted();
     if (!hasDescriptorFor('peer')) {
       this.#reject('too-many-connections', remoteOf(socket).host);
       socket.destroy();
@@ -316,6 +327,8 @@ class Listener implements PortListener {
       isSecured,
       handshakeTimeoutMs: this.#handshakeTimeoutMs,
       clock: this.#clock,
+      gate: this.#gate,
+      isPreferred: () => this.#isPreferred(host),
       startTls: (raw) => {
         this.#securing.set(key, arrival);
         raw.once('close', () => this.#securing.delete(key));
@@ -324,6 +337,15 @@ class Listener implements PortListener {
       onGreeting: (greeting) => this.#onGreeting(greeting, remote, uncount),
       onRejected: (reason) => this.#reject(reason, host),
     });
+  }
+
+  #isPreferred(address: string): boolean {
+    try {
+      return this.#options.isPreferred?.(address) === true;
+    } catch (error) {
+      this.#occasionalLog.warn('isPreferred', 'isPreferred threw', { error });
+      return false;
+    }
   }
 
   #onGreeting(greeting: Greeting, remote: Endpoint, uncount: () => void): void {
@@ -361,6 +383,8 @@ class Listener implements PortListener {
     this.#metrics.increment('rpc.port.rejected', 1, { reason });
     if (UNREMARKABLE.has(reason)) return;
     const message = 'a connection to the server port was refused';
-    this.#occasionalLog.warn(`${reason} ${address}`, message, { reason, address });
+    // A busy port refuses thousands of addresses, for a reason that none of them has caused.
+    const key = reason === 'too-many-handshakes' ? reason : `${reason} ${address}`;
+    this.#occasionalLog.warn(key, message, { reason, address });
   }
 }
