@@ -1,4 +1,4 @@
-import type { Member, SwimDelegate } from '@konsul/swim/core';
+import type { Member, MergeCheck, SwimDelegate } from '@konsul/swim/core';
 import type { SerfContext } from './context.js';
 import type { SerfMember, SerfMemberStatus } from './member.js';
 import { describeMember } from './member-table.js';
@@ -9,7 +9,7 @@ import { isStrictName } from './strict-name.js';
  */
 const REFUSED_NAME_COUNT_MAX = 64;
 
-type AdmissionHooks = Pick<SwimDelegate, 'vetoAlive' | 'vetoMerge'>;
+type AdmissionHooks = Pick<SwimDelegate, 'vetoAlive' | 'checkMerge'>;
 
 /** The hooks with which SWIM asks whether a member may join. Empty if nothing must be checked. */
 export function admissionHooks(context: SerfContext): AdmissionHooks {
@@ -27,20 +27,24 @@ export function admissionHooks(context: SerfContext): AdmissionHooks {
     }
     return `name ${JSON.stringify(name)} is not allowed`;
   };
-  const findFlaw = (member: Member): string | undefined => {
+  const findFlaw = (member: Member, described?: SerfMember): string | undefined => {
     if (context.isLocal(member.name)) return undefined;
     if (isNameValidated && !isStrictName(member.name)) return refuseName(member);
-    return validateMember?.(describe(member));
+    return validateMember?.(described ?? describe(member));
   };
-  const vetoMerge = (members: readonly Member[]): string | undefined => {
-    for (const member of members) {
-      const flaw = isGone(member) ? undefined : findFlaw(member);
-      if (flaw !== undefined) return flaw;
-    }
-    return validateMerge?.(members.map((member) => describe(member, statusOf(member))));
+  const checkMerge = (): MergeCheck => {
+    const members: SerfMember[] = [];
+    return {
+      add(member) {
+        const described = describe(member, statusOf(member));
+        members.push(described);
+        return isGone(member) ? undefined : findFlaw(member, described);
+      },
+      end: () => validateMerge?.(members),
+    };
   };
   const hasMemberCheck = validateMember !== undefined || isNameValidated;
-  return hasMemberCheck ? { vetoAlive: findFlaw, vetoMerge } : { vetoMerge };
+  return hasMemberCheck ? { vetoAlive: findFlaw, checkMerge } : { checkMerge };
 }
 
 /**

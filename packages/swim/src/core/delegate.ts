@@ -3,6 +3,14 @@ import type { BroadcastQueue } from './broadcast-queue.js';
 import type { MemberEvent } from './event.js';
 import type { Member } from './member.js';
 
+/** Judges the members of one join. Each method returns a reason to refuse it, or undefined. */
+export interface MergeCheck {
+  /** Called for each member that the peer lists, until one is refused. */
+  add(member: Member): string | undefined;
+  /** Called after the last member. */
+  end(): string | undefined;
+}
+
 /**
  * The hooks of the protocol that runs on top of SWIM, for example Serf. Every method is optional
  * and synchronous. It is called from within the core, so it must not throw and must not call the
@@ -30,6 +38,8 @@ export interface SwimDelegate {
   mergeRemoteState?(bytes: Uint8Array, isJoin: boolean): void;
   /** @returns a reason to refuse joining this cluster, or undefined to accept it. */
   vetoMerge?(members: readonly Member[]): string | undefined;
+  /** Like `vetoMerge`, but member by member, so that a large cluster is judged in several steps. */
+  checkMerge?(): MergeCheck;
   /** @returns a reason to reject this member's announcement, or undefined to accept it. */
   vetoAlive?(member: Member): string | undefined;
   /** The payload of our ack to a ping that came in a datagram. */

@@ -3,6 +3,7 @@ import { formatAddress } from './address.js';
 import { applyAlive, isOldNews, noteAccusedNamesake } from './alive-rule.js';
 import type { SwimContext } from './context.js';
 import { applyDead } from './dead-rule.js';
+import { LARGE_MEMBER_COUNT, type LongWork, type Steps } from './long-work.js';
 import { isLive, type Member, type MemberState } from './member.js';
 import type { MemberRecord } from './membership-table.js';
 import type { NodeStateRecord, PushPullMessage, StreamMessage } from './messages.js';
@@ -13,6 +14,8 @@ import type { SwimTimer } from './timer.js';
 
 /** Clusters of up to this size exchange at the configured interval. */
 const UNSCALED_MEMBER_COUNT = 32;
+/** The members that one step of a large exchange judges or merges. */
+const STEP_MEMBER_COUNT = 250;
 const NO_STATE: Uint8Array = new Uint8Array(0);
 
 /** Time between exchanges in a cluster of this size. Above 32 members, each doubling adds one interval. */
@@ -29,6 +32,9 @@ interface ExchangeOrigin {
   readonly sendCountMax?: number | undefined;
 }
 
+/** The reason why a peer's state was rejected, or the number of its members that had no place. */
+type Merged = { readonly flaw: string } | { readonly turnedAwayCount: number };
+
 /** Called when an exchange that we started has ended. */
 export interface ExchangeHandlers {
   /** `turnedAwayCount` is the number of the peer's live members that had no place in our table. */
@@ -44,9 +50,11 @@ export interface ExchangeHandlers {
 export class PushPull {
   readonly #context: SwimContext;
   readonly #streams: Streams;
+  readonly #longWork: LongWork;
   #isStaggering = false;
 
-  constructor(context: SwimContext, streams: Streams) {
+  constructor(context: SwimContext, streams: Streams, longWork: LongWork) {
+    this.#longWork = longWork;
     this.#context = context;
     this.#streams = streams;
   }
@@ -93,12 +101,11 @@ export class PushPull {
       to,
       timeoutMs: config.streamTimeoutMs,
       message: () => this.#localState(isJoin),
+      isLarge: this.#context.table.size > LARGE_MEMBER_COUNT,
       onAnswer: (message) => {
         this.#context.measure('sample', 'pushPullNode', this.#context.nowMs - nowMs);
-        const before = this.#context.turnedAwayCount;
-        const flaw = this.#takeAnswer(to, message);
-        if (flaw === undefined) handlers?.onDone(this.#context.turnedAwayCount - before);
-        else handlers?.onFailure({ reason: 'rejected', detail: flaw });
+        const isLarge = message.type === 'push-pull' && message.nodes.length > LARGE_MEMBER_COUNT;
+        this.#longWork.run(this.#finish(to, message, handlers), { isLarge });
       },
       onFailure: (failure) => handlers?.onFailure(failure),
     });
@@ -115,8 +122,21 @@ export class PushPull {
       request.reply({ type: 'error', text: foreignness });
       return;
     }
-    request.reply(this.#localState(message.isJoin));
-    this.#merge({ from: request.from }, message);
+    const reply = request.replyInSteps(() => this.#localState(message.isJoin));
+    const isLarge = Math.max(this.#context.table.size, message.nodes.length) > LARGE_MEMBER_COUNT;
+    this.#longWork.run(this.#serve(request.from, message, reply), { isLarge });
+  }
+
+  *#serve(from: Endpoint, message: PushPullMessage, reply: Steps<boolean>): Steps {
+    if (!(yield* reply)) return;
+    yield;
+    yield* this.#merge({ from }, message);
+  }
+
+  *#finish(from: Endpoint, answer: StreamMessage, handlers: ExchangeHandlers | undefined): Steps {
+    const merged = yield* this.#takeAnswer(from, answer);
+    if ('flaw' in merged) handlers?.onFailure({ reason: 'rejected', detail: merged.flaw });
+    else handlers?.onDone(merged.turnedAwayCount);
   }
 
   #intervalMs(): number {
@@ -145,20 +165,17 @@ export class PushPull {
     };
   }
 
-  /**
-   * Merges the peer's answer to our push-pull exchange.
-   * @returns why it was not merged, or undefined on success.
-   */
-  #takeAnswer(from: Endpoint, message: StreamMessage): string | undefined {
+  /** Merges the peer's answer to our push-pull exchange. */
+  *#takeAnswer(from: Endpoint, message: StreamMessage): Steps<Merged> {
     if (message.type === 'push-pull') {
-      return this.#merge({ from, sendCountMax: this.#worthOfAnswer(message) }, message);
+      return yield* this.#merge({ from, sendCountMax: this.#worthOfAnswer(message) }, message);
     }
     if (message.type === 'error') {
       this.#context.reject(from, 'remote-error');
-      return `remote error: ${message.text}`;
+      return { flaw: `remote error: ${message.text}` };
     }
     this.#context.reject(from, 'unexpected-type');
-    return `unexpected answer ${message.type}`;
+    return { flaw: `unexpected answer ${message.type}` };
   }
 
   /**
@@ -176,29 +193,36 @@ export class PushPull {
     return table.order.some(isUnknown) ? config.gossipFanoutCount : 0;
   }
 
-  /** Merges a peer's state. @returns the reason why it was rejected, or undefined. */
-  #merge(origin: ExchangeOrigin, message: PushPullMessage): string | undefined {
+  /** Merges a peer's state. Nothing is merged before all of it has been judged. */
+  *#merge(origin: ExchangeOrigin, message: PushPullMessage): Steps<Merged> {
     const { from } = origin;
     const flaw = findIncompatibility(this.#context.table, message.nodes);
     if (flaw !== undefined) {
       this.#context.reject(from, 'incompatible');
-      return flaw;
+      return { flaw };
     }
     const foreignness = this.#foreignness(message);
     if (foreignness !== undefined) {
       this.#context.reject(from, 'not-allowed');
-      return foreignness;
+      return { flaw: foreignness };
     }
-    const veto = this.#veto(message);
+    const veto = yield* this.#veto(message);
     if (veto !== undefined) {
       this.#context.reject(from, 'vetoed');
-      return veto;
+      return { flaw: veto };
     }
-    for (const node of message.nodes) this.#mergeNode(origin, node);
+    let turnedAwayCount = 0;
+    for (const nodes of stepsOf(message.nodes)) {
+      yield;
+      const before = this.#context.turnedAwayCount;
+      for (const node of nodes) this.#mergeNode(origin, node);
+      turnedAwayCount += this.#context.turnedAwayCount - before;
+    }
+    yield;
     if (message.userState.length > 0) {
       this.#context.delegate.mergeRemoteState?.(message.userState, message.isJoin);
     }
-    return undefined;
+    return { turnedAwayCount };
   }
 
   /**
@@ -213,18 +237,22 @@ export class PushPull {
     return `${formatAddress(first.address)} lies outside of the networks that members may be in`;
   }
 
-  #veto(message: PushPullMessage): string | undefined {
+  *#veto({ isJoin, nodes }: PushPullMessage): Steps<string | undefined> {
     const { delegate, nowMs } = this.#context;
-    if (!message.isJoin || delegate.vetoMerge === undefined) return undefined;
-    return delegate.vetoMerge(
-      message.nodes.map(
-        (node): Member => ({
-          ...node,
-          host: formatAddress(node.address),
-          stateChangedAtMs: nowMs,
-        }),
-      ),
-    );
+    if (!isJoin) return undefined;
+    const check = delegate.checkMerge?.();
+    if (check === undefined && delegate.vetoMerge === undefined) return undefined;
+    const members: Member[] = [];
+    for (const step of stepsOf(nodes)) {
+      yield;
+      for (const node of step) {
+        const member = { ...node, host: formatAddress(node.address), stateChangedAtMs: nowMs };
+        const veto = check?.add(member);
+        if (veto !== undefined) return veto;
+        if (delegate.vetoMerge !== undefined) members.push(member);
+      }
+    }
+    return check?.end() ?? delegate.vetoMerge?.(members);
   }
 
   /**
@@ -251,5 +279,11 @@ export class PushPull {
           from: this.#context.config.name,
         });
     }
+  }
+}
+
+function* stepsOf(nodes: readonly NodeStateRecord[]): Generator<readonly NodeStateRecord[]> {
+  for (let at = 0; at < nodes.length; at += STEP_MEMBER_COUNT) {
+    yield nodes.slice(at, at + STEP_MEMBER_COUNT);
   }
 }

@@ -3,8 +3,12 @@ import type { StreamDecoder, StreamSide } from './codec.js';
 import type { SwimContext } from './context.js';
 import type { SwimFailureReason } from './effect.js';
 import type { StreamId, StreamOpenFailure } from './input.js';
+import type { LongWork, Steps } from './long-work.js';
 import type { StreamMessage } from './messages.js';
 import type { SwimTimer } from './timer.js';
+
+/** Of the streams that have received more than this, one is decoded in each turn. */
+const LARGE_BYTES = 128 * 1024;
 
 /** The reason why a stream failed. */
 export interface StreamFailure {
@@ -22,6 +26,8 @@ export interface StreamRequest {
    * up to date.
    */
   message(): StreamMessage;
+  /** Whether building and encoding the message is long work. Default false. */
+  readonly isLarge?: boolean;
   /** Called with the answer, at most once. Undefined when no answer is expected. */
   onAnswer?(message: StreamMessage): void;
   /** Called when the peer has closed the stream cleanly, if no answer is expected. */
@@ -36,9 +42,14 @@ export interface InboundRequest {
   readonly message: StreamMessage;
   /** Sends the answer. Without a call of `reply`, the stream ends without an answer. */
   reply(message: StreamMessage): void;
+  /**
+   * Keeps the stream open, and returns the steps that build and send the answer. They tell whether
+   * it was sent: nothing is built for a stream that has closed meanwhile.
+   */
+  replyInSteps(build: () => StreamMessage): Steps<boolean>;
 }
 
-type StreamPhase = 'opening' | 'listening' | 'ending';
+type StreamPhase = 'opening' | 'sending' | 'listening' | 'ending';
 
 interface StreamState {
   readonly id: StreamId;
@@ -51,20 +62,31 @@ interface StreamState {
   isHeard: boolean;
   /** Bytes of the incomplete message so far. */
   heldBytes: number;
+  receivedBytes: number;
+  /** The events of a large stream that wait for their turn, in order. */
+  readonly backlog: (() => void)[];
   deadline: Deadline<SwimTimer>;
 }
 
 /** All open streams. On each one, both sides send at most one message, within a time limit. */
 export class Streams {
   readonly #context: SwimContext;
+  readonly #longWork: LongWork;
   readonly #onRequest: (request: InboundRequest) => void;
   readonly #streams = new Map<StreamId, StreamState>();
   #acceptedCount = 0;
   /** Sum of `heldBytes` over all accepted streams. */
   #acceptedBytes = 0;
   #idNext = 1;
+  /** The one large stream that is decoded at once in this turn. */
+  #largeOfTurn: StreamState | undefined;
 
-  constructor(context: SwimContext, onRequest: (request: InboundRequest) => void) {
+  constructor(
+    context: SwimContext,
+    longWork: LongWork,
+    onRequest: (request: InboundRequest) => void,
+  ) {
+    this.#longWork = longWork;
     this.#context = context;
     this.#onRequest = onRequest;
   }
@@ -106,9 +128,29 @@ export class Streams {
       stream.deadline,
       this.#context.nowMs + this.#context.config.streamTimeoutMs,
     );
-    this.#write(stream, stream.request.message());
     stream.phase = 'listening';
-    if (stream.request.onAnswer === undefined) this.#end(stream);
+    const { isLarge = false } = stream.request;
+    this.#longWork.run(this.#ask(stream, stream.request), { isLarge });
+  }
+
+  *#ask(stream: StreamState, request: StreamRequest): Steps {
+    const isSent = yield* this.#send(stream, () => request.message());
+    if (isSent && request.onAnswer === undefined) this.#end(stream);
+  }
+
+  *#answer(stream: StreamState, build: () => StreamMessage): Steps<boolean> {
+    const isSent = yield* this.#send(stream, build);
+    if (isSent) this.#end(stream);
+    return isSent;
+  }
+
+  *#send(stream: StreamState, build: () => StreamMessage): Steps<boolean> {
+    if (!this.#isOpen(stream)) return false;
+    const message = build();
+    yield;
+    if (!this.#isOpen(stream)) return false;
+    this.#write(stream, message);
+    return true;
   }
 
   onOpenFailed(id: StreamId, failure: { reason: StreamOpenFailure; detail: string }): void {
@@ -122,6 +164,41 @@ export class Streams {
     const stream = this.#streams.get(id);
     if (stream?.phase !== 'listening') return;
     if (stream.side === 'accepted' && !this.#hold(stream, bytes.length)) return;
+    stream.receivedBytes += bytes.length;
+    this.#inOrder(stream, () => this.#decode(stream, bytes));
+  }
+
+  endTurn(): void {
+    this.#largeOfTurn = undefined;
+  }
+
+  /** Handles an event of a stream: at once, or as long work if this turn has other large work. */
+  #inOrder(stream: StreamState, handle: () => void): void {
+    const { receivedBytes, backlog } = stream;
+    const isLarge = receivedBytes > LARGE_BYTES;
+    if (isLarge && this.#longWork.isIdle) this.#largeOfTurn ??= stream;
+    // Only the decoder limits the size of an answer, so it must see an endless one in time.
+    const isOverlong = receivedBytes > this.#context.config.acceptedStreamBytesMax;
+    backlog.push(handle);
+    if (!isLarge || isOverlong || this.#largeOfTurn === stream) this.#drain(stream);
+    else if (backlog.length === 1) this.#longWork.run(this.#drainLater(stream), { isLarge });
+  }
+
+  *#drainLater(stream: StreamState): Steps {
+    this.#drain(stream);
+    yield;
+  }
+
+  #drain(stream: StreamState): void {
+    for (const handle of stream.backlog.splice(0)) if (this.#isOpen(stream)) handle();
+  }
+
+  #isOpen(stream: StreamState): boolean {
+    return this.#streams.get(stream.id) === stream;
+  }
+
+  #decode(stream: StreamState, bytes: Uint8Array): void {
+    if (stream.phase !== 'listening') return;
     const decoding = stream.decoder.push(bytes);
     if (decoding.type === 'incomplete') return;
     this.#letGo(stream);
@@ -132,7 +209,7 @@ export class Streams {
     }
     this.#context.reject(stream.remote, decoding.reason);
     if (decoding.answer !== undefined && stream.side === 'accepted') {
-      this.#context.emit({ type: 'write-stream', streamId: id, bytes: decoding.answer });
+      this.#context.emit({ type: 'write-stream', streamId: stream.id, bytes: decoding.answer });
       this.#end(stream);
       return;
     }
@@ -141,13 +218,22 @@ export class Streams {
 
   onEnded(id: StreamId): void {
     const stream = this.#streams.get(id);
-    if (stream?.phase !== 'listening') return;
-    this.#fail(stream, { reason: 'unreachable', detail: 'peer ended the stream unanswered' });
+    if (stream === undefined) return;
+    this.#inOrder(stream, () => {
+      if (stream.phase !== 'listening') return;
+      this.#fail(stream, { reason: 'unreachable', detail: 'peer ended the stream unanswered' });
+    });
   }
 
   onClosed(id: StreamId, error: string | undefined): void {
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
+    // A peer closes the stream after its answer, which may still wait for its turn.
+    if (stream.side === 'dialled') this.#inOrder(stream, () => this.#onClosed(stream, error));
+    else this.#onClosed(stream, error);
+  }
+
+  #onClosed(stream: StreamState, error: string | undefined): void {
     this.#forget(stream);
     if (stream.phase === 'ending' && error === undefined) stream.request?.onDone?.();
     else {
@@ -173,6 +259,8 @@ export class Streams {
       phase: part.side === 'accepted' ? 'listening' : 'opening',
       isHeard: false,
       heldBytes: 0,
+      receivedBytes: 0,
+      backlog: [],
       deadline: deadlines.schedule(nowMs + timeoutMs, { type: 'stream', streamId: part.id }),
     });
     if (part.side === 'accepted') this.#acceptedCount += 1;
@@ -230,8 +318,12 @@ export class Streams {
       from: stream.remote,
       message,
       reply: (answer) => this.#write(stream, answer),
+      replyInSteps: (build) => {
+        stream.phase = 'sending';
+        return this.#answer(stream, build);
+      },
     });
-    this.#end(stream);
+    if (stream.phase === 'listening') this.#end(stream);
   }
 
   #write(stream: StreamState, message: StreamMessage): void {
@@ -257,6 +349,7 @@ export class Streams {
 
   #forget(stream: StreamState): void {
     this.#streams.delete(stream.id);
+    stream.backlog.length = 0;
     this.#context.deadlines.cancel(stream.deadline);
     this.#letGo(stream);
     if (stream.side === 'accepted') this.#acceptedCount -= 1;

@@ -11,6 +11,7 @@ import { HeldTimers } from './held-timers.js';
 import { Inbox } from './inbox.js';
 import type { SwimCommand, SwimInput } from './input.js';
 import { Joins } from './joins.js';
+import { LongWork } from './long-work.js';
 import type { Member } from './member.js';
 import { NameClaim } from './name-claim.js';
 import { broadcastBytesMax } from './packets.js';
@@ -36,6 +37,7 @@ type WorldInput = Exclude<SwimInput, SwimCommand>;
  */
 export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   readonly #context: SwimContext;
+  readonly #longWork: LongWork;
   readonly #streams: Streams;
   readonly #prober: Prober;
   readonly #relays: Relays;
@@ -53,11 +55,14 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     const context = new SwimContext(options);
     this.#context = context;
     this.#held = new HeldTimers(context.deadlines);
-    this.#streams = new Streams(context, (request) => this.#inbox.onStreamRequest(request));
+    this.#longWork = new LongWork(context);
+    this.#streams = new Streams(context, this.#longWork, (request) =>
+      this.#inbox.onStreamRequest(request),
+    );
     this.#prober = new Prober(context, this.#streams);
     this.#relays = new Relays(context);
     this.#gossiper = new Gossiper(context);
-    this.#pushPull = new PushPull(context, this.#streams);
+    this.#pushPull = new PushPull(context, this.#streams, this.#longWork);
     this.#catchUp = new CatchUp(context, this.#pushPull);
     this.#nameClaim = new NameClaim(context, this.#pushPull);
     this.#inbox = new Inbox({ context, relays: this.#relays, pushPull: this.#pushPull });
@@ -128,6 +133,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   flush(nowMs: number): readonly SwimEffect[] {
     this.#context.nowMs = nowMs;
     this.#inbox.takeNews();
+    this.#streams.endTurn();
     return this.#finishCall();
   }
 
@@ -310,6 +316,9 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
         break;
       case 'push-pull':
         this.#pushPull.onDeadline(deadline);
+        break;
+      case 'long-work':
+        this.#longWork.onDeadline();
         break;
       case 'catch-up':
         this.#catchUp.onDeadline(deadline);

@@ -12,6 +12,7 @@ export type SwimTimer =
   | { readonly type: 'suspicion'; readonly name: string }
   | { readonly type: 'gossip' }
   | { readonly type: 'push-pull' }
+  | { readonly type: 'long-work' }
   | { readonly type: 'catch-up' }
   | { readonly type: 'name-claim' }
   | { readonly type: 'queue-check' }
