@@ -72,6 +72,11 @@ export interface RouterCoreOptions {
 const TIMEOUT_MS = 3000;
 /** Delay before the first ping to a server whose breaker has opened. */
 const PROBE_DELAY_MS_MIN = 1000;
+/** The pings that a server should get in a second from all members whose calls wait there. */
+const PINGS_PER_SECOND = 500;
+const PING_INTERVAL_MS_MIN = 1000;
+/** It limits the time for which a call waits at a frozen server. */
+const PING_INTERVAL_MS_MAX = 4000;
 
 /**
  * Decides which server, in which area, gets a call for a datacenter.
@@ -184,6 +189,14 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
    */
   servers(areaId: string, datacenter: string): readonly RouterServer[] {
     return this.#table.list(areaId, datacenter)?.servers ?? [];
+  }
+
+  /** The pause between two pings to a server at which calls wait. It grows with the area's pool. */
+  pingIntervalMs(areaId: string, datacenter: string): number {
+    const memberCount = this.#table.area(areaId)?.memberCount ?? 0;
+    const callerCount = memberCount / Math.max(1, this.servers(areaId, datacenter).length);
+    const intervalMs = (callerCount * 1000) / PINGS_PER_SECOND;
+    return Math.min(Math.max(intervalMs, PING_INTERVAL_MS_MIN), PING_INTERVAL_MS_MAX);
   }
 
   /** All known server lists, with their area and datacenter. */

@@ -61,7 +61,7 @@ export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder
   removeArea(areaId: string): void;
   /**
    * Sets the number of members in the area's pool. The more members, the longer the time between
-   * checks.
+   * checks, and between the pings of calls that wait.
    */
   resizeArea(areaId: string, memberCount: number): void;
   serverJoined(areaId: string, server: RouterServer): void;
@@ -141,8 +141,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     execute: (effect) => {
       switch (effect.type) {
         case 'ping':
-          void ping(effect);
-          return;
+          return void ping(effect);
         case 'datacenter-offline':
         case 'datacenter-online':
           metrics.increment(`router.${effect.type}`, 1, { datacenter: effect.datacenter });
@@ -193,6 +192,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
         areaId,
         server,
         reportFailure: () => apply({ type: 'call-failed', ...key }),
+        pingIntervalMs: () => core.pingIntervalMs(areaId, datacenter),
         isAlive() {
           apply({ type: 'call-slow', ...key });
           return questions.isAlive(areaId, server);

@@ -17,6 +17,8 @@ export interface Route {
    * takes long.
    */
   isAlive(): Promise<boolean>;
+  /** The pause between two pings while calls wait at the server. Default 1 s. */
+  pingIntervalMs?(): number;
 }
 
 export interface RouteOptions {

@@ -241,3 +241,26 @@ describe('a long call whose server falls silent', () => {
     expect(datacenter.clock.pendingCount).toBe(pendingCount);
   });
 });
+
+test.each([
+  [1000, 1000],
+  [2000, 2000],
+  [60_000, 4000],
+])('in a pool of %i with two servers, a call that waits pings every %i ms', async (size, ms) => {
+  const datacenter = new Datacenter('answers', 'answers');
+  const { router, clock } = datacenter;
+  router.resizeArea('wan', size);
+  const route = router.findRoute('dc2');
+  const pingedAtMs: number[] = [];
+  const isAlive = async (): Promise<boolean> => pingedAtMs.push(clock.nowMs()) > 0;
+  void callDatacenter({
+    router: { findRoute: () => ({ ...route, isAlive }) },
+    datacenter: 'dc2',
+    isRepeatable: true,
+    send: () => new Promise(() => undefined),
+    judge: () => 'answered',
+    clock,
+  });
+  while (pingedAtMs.length < 3) await datacenter.pass(1000);
+  expect(pingedAtMs).toEqual([1000, 1000 + ms, 1000 + 2 * ms]);
+});

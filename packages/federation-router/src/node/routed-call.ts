@@ -60,7 +60,7 @@ const TIMEOUT_MS = 3000;
  * Calls a datacenter, and fails over to another server when one fails. A server that does not
  * receive the call moves to the end of its list. Another server is then tried at once, unless that
  * could run the call twice. A slow server is pinged, and the call waits for it as long as it
- * answers pings; for a repeatable call they continue every second. If the server does not answer
+ * answers pings; for a repeatable call they continue at intervals. If the server does not answer
  * one, a repeatable call is also sent to another server, and the first answer counts; a call that is
  * not repeatable keeps waiting once it was sent.
  *

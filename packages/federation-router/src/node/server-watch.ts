@@ -1,8 +1,9 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 import type { Route, RouteFinder } from './route.js';
 
-/** The pause between two pings, and the time after which an unanswered one means silence. */
-const PING_INTERVAL_MS = 1000;
+const DEFAULT_PING_INTERVAL_MS = 1000;
+/** The time after which an unanswered ping means silence. */
+const PING_TIMEOUT_MS = 1000;
 
 /** The server at which a call waits. */
 export interface WatchedServer {
@@ -41,7 +42,7 @@ class ServerWatch {
   constructor(server: WatchedServer, onEnded: () => void) {
     this.#server = server;
     this.#onEnded = onEnded;
-    this.#after(() => this.#ping());
+    this.#pingLater();
   }
 
   add(listener: () => void): Cancel {
@@ -52,16 +53,21 @@ class ServerWatch {
     };
   }
 
-  #after(act: () => void): void {
+  #pingLater(): void {
+    const pauseMs = this.#server.route.pingIntervalMs?.() ?? DEFAULT_PING_INTERVAL_MS;
+    this.#after(pauseMs, () => this.#ping());
+  }
+
+  #after(delayMs: number, act: () => void): void {
     const { clock } = this.#server;
     this.#cancelTimer();
-    if (!this.#isEnded) this.#cancelTimer = clock.schedule(clock.nowMs() + PING_INTERVAL_MS, act);
+    if (!this.#isEnded) this.#cancelTimer = clock.schedule(clock.nowMs() + delayMs, act);
   }
 
   #ping(): void {
-    this.#after(() => this.#onSilent());
+    this.#after(PING_TIMEOUT_MS, () => this.#onSilent());
     this.#server.route.isAlive().then(
-      (isAlive) => (isAlive ? this.#after(() => this.#ping()) : this.#onSilent()),
+      (isAlive) => (isAlive ? this.#pingLater() : this.#onSilent()),
       () => this.#onSilent(),
     );
   }
