@@ -97,16 +97,25 @@ const KEEP_ALIVE_INTERVAL_MS = 5000;
  */
 const REDIAL_DELAY_MS_MAX = 1000;
 
-/** The connections of an agent to the servers. All its requests share them. */
+/**
+ * The connections of an agent to the servers. All its requests share them.
+ *
+ * @param member - returns the agent's part in the cluster, once that exists.
+ */
 export function createAgentConnections(
   { config, nodeId, clock, rng, network, logger, metrics }: AgentContext,
   tls: TlsCredentials | undefined,
+  member: () => Server | Client | undefined,
 ): ConnectionPool {
+  const scale = (): number => {
+    const own = member();
+    return own === undefined || own instanceof Server ? 1 : own.redialScale;
+  };
   return createConnectionPool({
     identity: { datacenter: config.datacenter, nodeName: config.nodeName, nodeId },
     localHost: config.bindAddress,
     keepAliveIntervalMs: KEEP_ALIVE_INTERVAL_MS,
-    reconnect: { delayMsMax: REDIAL_DELAY_MS_MAX },
+    reconnect: { delayMsMax: REDIAL_DELAY_MS_MAX, scale },
     network,
     clock,
     rng,

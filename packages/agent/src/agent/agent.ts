@@ -128,7 +128,7 @@ class RunningAgent implements AgentRun {
     this.#tls = tls;
     const { config, clock, rng, logger } = this.#context;
     const { dataDirectory } = this.#options;
-    const connections = createAgentConnections(this.#context, tls);
+    const connections = createAgentConnections(this.#context, tls, () => this.#parts.member);
     const usesTls = dialsWithTls(config);
     const router = createRouter(this.#context, (server) =>
       pingServer(connections, server, { usesTls }),

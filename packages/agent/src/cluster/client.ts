@@ -3,8 +3,10 @@ import type { Serf } from '@konsul/serf';
 import { openListener } from '../kit/open-listener.js';
 import type { Requester } from '../request/requester.js';
 import type { AgentContext } from './agent-context.js';
-import { announcedClusterId } from './gossip/cluster-identity.js';
 import { createLanPool, LAN_AREA_ID, routeThrough } from './gossip/pools.js';
+
+const UNSCALED_MEMBER_COUNT = 1000;
+const REDIAL_SCALE_MAX = 10;
 
 /**
  * Direct connections to other datacenters, for a client that reaches no server of its own
@@ -33,17 +35,13 @@ export class Client {
   constructor(context: AgentContext, router: FederationRouter, detours: Detours) {
     this.#context = context;
     this.#router = router;
-    const { datacenter } = context.config;
     this.detours = detours;
-    this.lan = createLanPool(context, {
-      wanPort: undefined,
-      clusterId: () => announcedClusterId(this.#knownMembers(), datacenter),
-    });
+    this.lan = createLanPool(context, { wanPort: undefined });
   }
 
-  /** The members of the LAN pool; none before the pool exists. */
-  #knownMembers(): ReturnType<Serf['members']> {
-    return this.lan === undefined ? [] : this.lan.members();
+  /** The factor for the waits after failed dials, so that a large pool dials no more often in all. */
+  get redialScale(): number {
+    return Math.min(Math.max(this.lan.memberCount / UNSCALED_MEMBER_COUNT, 1), REDIAL_SCALE_MAX);
   }
 
   /** The gossip pools that are essential: if one fails, the agent stops. */

@@ -91,10 +91,12 @@ export interface ServerModule {
   /** Called when this server is no longer the leader. */
   end?(): void;
   /**
-   * Called when the members of the LAN pool have changed, or when another server has proven its
+   * Called when the servers in the LAN pool have changed, or when another server has proven its
    * identity.
    */
   membersChanged?(): void;
+  /** Called instead of `membersChanged` when only these clients have changed. */
+  clientsChanged?(clients: readonly PoolMember[]): void;
   /** Called when this server leaves the cluster, to tell other servers. */
   leave?(): Promise<void>;
   /** Called when the server stops, after `end`. */

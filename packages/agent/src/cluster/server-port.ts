@@ -18,13 +18,19 @@ import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
 import type { AgentContext } from './agent-context.js';
 
+/** One for each member of the largest pool. The limit of open files may end the count earlier. */
+const CONNECTION_COUNT_MAX = 65_536;
+
 /**
  * Creates the listener for the single port of a server, which is used for calls, Raft and the
  * gossip of areas. It does not listen yet.
+ *
+ * @param serverHosts - the addresses of other servers, which need not wait behind a herd of clients.
  */
 export function createServerPort(
   { config, nodeId, clock, network, logger, metrics }: AgentContext,
   tls: TlsCredentials | undefined,
+  serverHosts: () => readonly string[],
 ): PortListener {
   return createPortListener({
     host: listenHost(config.bindAddress),
@@ -37,6 +43,8 @@ export function createServerPort(
     areStrangersHeard: config.autoEncrypt.isIssuing,
     handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
     connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient,
+    connectionCountMax: CONNECTION_COUNT_MAX,
+    isPreferred: (address) => serverHosts().includes(address),
     network,
     clock,
     logger,

@@ -1,5 +1,6 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, PortListener, RpcServer, TlsCredentials } from '@konsul/rpc';
+import { parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { DataDirectory } from '../config/data-directory.js';
 import { openListener } from '../kit/open-listener.js';
@@ -86,7 +87,7 @@ export class Server {
     // Include this server's own format: it may become the leader before gossip lists it as a
     // member.
     this.#formats = new Map([[nodeId, { name: config.nodeName, format: LOG_FORMAT }]]);
-    this.#listener = createServerPort(context, tls);
+    this.#listener = createServerPort(context, tls, () => this.#serverHosts());
     this.#cluster = ownCluster(context, dataDirectory, (id) => this.#announceCluster(id));
     this.#pools = new ServerPools(context, () => this.#cluster.id);
     this.group = createRaftGroup({
@@ -210,6 +211,19 @@ export class Server {
     return [...(this.wan === undefined ? [] : [this.wan]), ...ofFeatures];
   }
 
+  /** The Raft group is known from the disk, before gossip has found its members again. */
+  #serverHosts(): readonly string[] {
+    const { voters, learners } = this.group.raft.configuration();
+    const members = [
+      ...this.#pools.lan.servers(),
+      ...this.#widePools().flatMap((pool) => pool.members()),
+    ];
+    return [
+      ...[...voters, ...learners].flatMap(({ address }) => parseEndpoint(address, 0)?.host ?? []),
+      ...members.map(({ endpoint }) => endpoint.host),
+    ];
+  }
+
   /** The id of this server's cluster; undefined until the server belongs to one. */
   get clusterId(): string | undefined {
     return this.#cluster.id;
@@ -258,7 +272,7 @@ export class Server {
     this.#members.begin();
     const voters = this.group.raft.configuration().voters.map(({ id }) => id);
     this.#cluster
-      .adopt(this.lan.members())
+      .adopt(this.#pools.lan.servers())
       .then(() => this.#cluster.found(voters))
       .catch((error: unknown) => this.#clusterUnknown(error));
   }
@@ -341,16 +355,17 @@ export class Server {
         }),
     });
     this.#repeaters.push(founding, flood);
-    const onLanChanged = (): void => {
-      this.#cluster.adopt(this.lan.members()).catch((error) => this.#clusterUnknown(error));
+    const onServersChanged = (): void => {
+      this.#cluster.adopt(this.#pools.lan.servers()).catch((error) => this.#clusterUnknown(error));
       founding.trigger();
       flood.trigger();
       this.#judgeServers();
     };
-    this.lan.on('members-changed', onLanChanged);
-    for (const segment of this.segments.values())
-      segment.on('members-changed', () => this.#membersChanged());
-    onLanChanged();
+    this.#pools.onChanged((changed, isAboutServers) => {
+      if (isAboutServers) onServersChanged();
+      else for (const module of this.#modules.values()) module.clientsChanged?.(changed);
+    });
+    onServersChanged();
   }
 
   /**
@@ -358,12 +373,8 @@ export class Server {
    * members again.
    */
   #judgeServers(): void {
-    this.#formats = learnFormats(this.#formats, this.lan.members(), this.#parts.isBelieved);
+    this.#formats = learnFormats(this.#formats, this.#pools.lan.servers(), this.#parts.isBelieved);
     this.#fullDisks.membersChanged();
-    this.#membersChanged();
-  }
-
-  #membersChanged(): void {
     this.#members.membersChanged();
     for (const module of this.#modules.values()) module.membersChanged?.();
   }

@@ -7,8 +7,9 @@ import type { GossipSettings } from '../../config/network-settings.js';
 import { listenHost } from '../../kit/open-listener.js';
 import type { AgentContext } from '../agent-context.js';
 import { lanTags, wideTags } from './agent-tags.js';
-import { clusterConflict, namesakeConflict } from './cluster-identity.js';
+import { announcedClusterId, clusterConflict, namesakeConflict } from './cluster-identity.js';
 import type { PersistedKeyring } from './keyrings.js';
+import { KnownServers, type LanPool } from './known-servers.js';
 import { decodeServerTags, gatewaysOf, isDialOnly } from './member-tags.js';
 import { lanRefusal, serverPoolRefusal } from './merge-rule.js';
 import { NodeIdGuard } from './node-id-guard.js';
@@ -31,19 +32,23 @@ export type ClusterIdSource = () => string | undefined;
 export interface LanPoolOptions {
   /** This server's port in the WAN pool, or undefined if it is not in that pool. */
   readonly wanPort: number | undefined;
-  readonly clusterId: ClusterIdSource;
+  /** Default: the id that the servers in the pool announce. */
+  readonly clusterId?: ClusterIdSource;
 }
 
 /** Creates the LAN pool of this datacenter or, on a client agent, of its segment. */
-export function createLanPool(context: AgentContext, { wanPort, clusterId }: LanPoolOptions): Serf {
+export function createLanPool(context: AgentContext, options: LanPoolOptions): LanPool {
   const { config } = context;
   const segment = config.segments.length > 0 || config.isServer ? '' : config.segment;
   const labels = { network: 'lan', ...(segment === '' ? {} : { segment }) };
   const ids = new NodeIdGuard(context);
-  const pool = createReportedPool(
+  const known = new KnownServers(config.nodeName);
+  const servers = (): readonly SerfMember[] => known.in(pool);
+  const { wanPort, clusterId = () => announcedClusterId(servers(), config.datacenter) } = options;
+  const pool: Serf = createReportedPool(
     {
-      ...lanPoolOptions(context, segment, { clusterId, ids }),
-      tags: lanTags(context, wanPort, clusterId()),
+      ...lanPoolOptions(context, segment, { clusterId, ids, known }),
+      tags: lanTags(context, wanPort, options.clusterId?.()),
       bind: { host: listenHost(config.serfLanBindAddress), port: config.ports.serfLan },
       advertise: { host: config.advertiseAddress, port: 0 },
       defaultPort: config.ports.serfLan,
@@ -52,7 +57,7 @@ export function createLanPool(context: AgentContext, { wanPort, clusterId }: Lan
     { ...context, poolName: 'LAN', labels },
   );
   ids.watch(pool);
-  return confirming(context.keyrings.lan, pool);
+  return Object.assign(confirming(context.keyrings.lan, pool), { servers });
 }
 
 /** Creates the pool of one segment on a server. Its other members are the segment's clients. */
@@ -214,10 +219,16 @@ function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | un
   };
 }
 
+interface LanGuards {
+  readonly clusterId: ClusterIdSource;
+  readonly ids: NodeIdGuard;
+  readonly known?: KnownServers;
+}
+
 function lanPoolOptions(
   context: AgentContext,
   segment: string,
-  { clusterId, ids }: { readonly clusterId: ClusterIdSource; readonly ids: NodeIdGuard },
+  { clusterId, ids, known }: LanGuards,
 ): SerfOptions {
   const { config, keyrings, clock, rng, logger, metrics } = context;
   const { datacenter } = config;
@@ -231,10 +242,14 @@ function lanPoolOptions(
     profile: 'lan',
     tuning: tuningOf(config.reconnectTimeoutMs, config),
     swim: swimTuningOf(config.gossipLan, config.serfLanAllowedCidrs),
-    validateMember: (member) =>
-      lanRefusal(member, { datacenter, segment }) ??
-      // Only servers announce a cluster, and a client walks its whole pool to find its own.
-      (decodeServerTags(member.tags) && foreignMemberAmong([member])),
+    validateMember: (member) => {
+      const misplaced = lanRefusal(member, { datacenter, segment });
+      // Only servers announce a cluster.
+      if (misplaced !== undefined || !decodeServerTags(member.tags)) return misplaced;
+      const refusal = foreignMemberAmong([member]);
+      if (refusal === undefined) known?.note(member);
+      return refusal;
+    },
     validateMerge: (members) => ids.refusalOf(members) ?? foreignMemberAmong(members),
     ...encryptionOf(config, keyrings.lan),
     clock,

@@ -6,6 +6,7 @@ import { serversForSegment, serversToFlood } from '../flood-rule.js';
 import { allDone } from '../promises.js';
 import { lanTags } from './agent-tags.js';
 import { withoutFormerSegments } from './former-names.js';
+import { type LanPool, ServerChanges } from './known-servers.js';
 import { decodeServerTags } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 import {
@@ -23,7 +24,7 @@ import { PrunedMembers } from './pruned-members.js';
  * that is switched off.
  */
 export class ServerPools {
-  readonly lan: Serf;
+  readonly lan: LanPool;
   readonly wan: Serf | undefined;
   /** The pools of the segments that this server connects, by segment name. */
   readonly segments: ReadonlyMap<string, Serf>;
@@ -65,6 +66,20 @@ export class ServerPools {
     );
   }
 
+  /**
+   * Calls back when members of the LAN pool or of a segment have changed. `isAboutServers` is false
+   * if all are clients that have nothing to do with a server.
+   */
+  onChanged(listener: (changed: readonly PoolMember[], isAboutServers: boolean) => void): void {
+    const changes = new ServerChanges(() => this.lan.servers());
+    for (const pool of [this.lan, ...this.segments.values()]) {
+      pool.on('members-changed', (events) => {
+        const changed = events.flatMap(({ members }) => members);
+        listener(changed, changes.areAmong(changed));
+      });
+    }
+  }
+
   /** Opens the ports of all pools, and tells the router about the members that appear. */
   async start(router: FederationRouter): Promise<void> {
     const { config } = this.#context;
@@ -91,7 +106,7 @@ export class ServerPools {
   async joinOtherServers(): Promise<void> {
     const { wan, segments } = this;
     const { datacenter } = this.#context.config;
-    const lan = this.lan.members();
+    const lan = this.lan.servers();
     const missing = new Map<Serf, readonly string[]>();
     if (wan !== undefined) {
       missing.set(wan, serversToFlood(lan, wan.members(), { datacenter, port: 'wan' }));

@@ -15,6 +15,7 @@ import { checkTable, nodeTable, serviceTable } from '../table.js';
 import { commandFor } from './catalog-commands.js';
 import { type CatalogView, catalogActionFor, isSuccessor, reapedNodes } from './catalog-rule.js';
 import { CloneFilter } from './clone-filter.js';
+import { RelatedMembers } from './related-members.js';
 
 /**
  * How often the leader compares the whole catalogue with the whole gossip pool, even without any
@@ -34,6 +35,9 @@ const MEETING_TIME_MS = 60_000;
  */
 const RECENT_RESTORE_MS = 10 * 60_000;
 
+/** The most commands that are proposed in one turn of the event loop. */
+const BATCH_COMMAND_COUNT = 128;
+
 /** The parts of a server that the reconciler uses. */
 export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved'> & {
   readonly context: Pick<
@@ -43,6 +47,8 @@ export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' |
     readonly conditions: Conditions;
     readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'>;
   };
+  /** The entry of `lanMembers` with this name, without a walk through all. */
+  readonly lanMember: (name: string) => PoolMember | undefined;
   readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
   readonly holder: Pick<ServerParts['holder'], 'state' | 'onChanged'>;
   /** The number of backups that this server has restored. */
@@ -53,7 +59,8 @@ export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' |
 
 /**
  * Updates the nodes of the catalogue from the gossip pool while this server leads. Only one
- * comparison runs at a time. A change during it starts another one.
+ * comparison runs at a time. A change during it starts another one. It covers only the clients that
+ * have changed, unless a server has changed or the regular comparison of everything is due.
  */
 export class CatalogReconciler {
   readonly #parts: CatalogReconcilerParts;
@@ -61,7 +68,11 @@ export class CatalogReconciler {
   readonly #startedAtMs: number;
   readonly #stopListening: () => void;
   #reservations: ReadonlyMap<string, number> = new Map();
+  /** Undefined while the next comparison must cover everything. */
+  #related: RelatedMembers | undefined;
+  readonly #changedNames = new Set<string>();
   #cancelWake: Cancel | undefined;
+  #allDueAtMs = 0;
   #announcedBackupCount = 0;
   #replacedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -94,15 +105,25 @@ export class CatalogReconciler {
     const { context, backupCount } = this.#parts;
     const isRecent = context.clock.nowMs() - this.#replacedAtMs <= RECENT_RESTORE_MS;
     if (!isRecent) this.#announcedBackupCount = backupCount();
+    this.#related = undefined;
     this.#work.begin();
   }
 
   end(): void {
     this.#reservations = new Map();
+    this.#related = undefined;
+    this.#changedNames.clear();
     this.#work.end();
   }
 
   membersChanged(): void {
+    this.#related = undefined;
+    this.#work.trigger();
+  }
+
+  clientsChanged(clients: readonly PoolMember[]): void {
+    if (!this.#work.isLeading) return;
+    for (const { name } of clients) this.#changedNames.add(name);
     this.#work.trigger();
   }
 
@@ -113,16 +134,87 @@ export class CatalogReconciler {
   }
 
   async #reconcile(): Promise<void> {
-    if (!this.#work.isLeading) return;
-    const { context, holder, lanMembers, pruned, isBelieved } = this.#parts;
-    const { clock, turns, logger, metrics, config } = context;
-    const { nodeName, datacenter } = config;
+    const { clock, turns, metrics } = this.#parts.context;
     const startedAtMs = clock.nowMs();
+    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
+    const related = this.#related;
+    const names = [...this.#changedNames];
+    this.#changedNames.clear();
+    try {
+      // Only a comparison of everything can tell which reservations have ended.
+      const isPartial = related !== undefined && names.length > 0 && this.#reservations.size === 0;
+      await (isPartial ? this.#compareChanged(names, related, pace) : this.#compareAll(pace));
+    } catch (error) {
+      this.#related = undefined;
+      throw error;
+    }
+    metrics.sample('leader.reconcile', clock.nowMs() - startedAtMs);
+  }
+
+  async #compareAll(pace: Pace): Promise<void> {
+    const { context, holder, lanMembers, pruned } = this.#parts;
     const backupCount = this.#parts.backupCount();
     const present = lanMembers();
+    const related = new RelatedMembers();
+    this.#related = related;
+    this.#allDueAtMs = context.clock.nowMs() + RECONCILE_INTERVAL_MS;
+    for (const member of present) {
+      related.add(member);
+      await pace.spend();
+    }
+    // Until this server has had time to learn of all members, remove only the nodes of pruned
+    // members: any other unlisted member may still be alive.
+    const nodes = (): Iterable<GossipNode> =>
+      this.#hasMetAll
+        ? gossipNodes(holder.state)
+        : nodesOf(
+            holder.state,
+            pruned.missingFrom(present).map(({ name }) => name),
+          );
+    await this.#compare(present, nodes, pace);
+    // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
+    // replaced, which removed the services that its agent would have found in the backup.
+    if (backupCount === this.#announcedBackupCount) return;
+    await this.#parts.announceRestore();
+    this.#announcedBackupCount = backupCount;
+  }
+
+  async #compareChanged(
+    changed: readonly string[],
+    related: RelatedMembers,
+    pace: Pace,
+  ): Promise<void> {
+    const { holder, lanMember, pruned } = this.#parts;
+    const names = new Set<string>();
+    for (const name of changed) {
+      for (const other of related.change(name, lanMember(name))) names.add(other);
+      await pace.spend();
+    }
+    const present = [...names].flatMap((name) => lanMember(name) ?? []);
+    const prunedNames = (): readonly string[] =>
+      pruned.missingFrom(present).flatMap(({ name }) => (names.has(name) ? name : []));
+    await this.#compare(
+      present,
+      () => nodesOf(holder.state, this.#hasMetAll ? names : prunedNames()),
+      pace,
+    );
+  }
+
+  get #hasMetAll(): boolean {
+    return this.#parts.context.clock.nowMs() - this.#startedAtMs >= MEETING_TIME_MS;
+  }
+
+  /** Registers the `present` members, and removes those of the `nodes` that belong to none. */
+  async #compare(
+    present: readonly PoolMember[],
+    nodes: () => Iterable<GossipNode>,
+    pace: Pace,
+  ): Promise<void> {
+    const { context, holder, isBelieved } = this.#parts;
+    const { clock, logger, config } = context;
+    const { nodeName, datacenter } = config;
     const commands: CatalogCommand[] = [];
-    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
-    const clones = new CloneFilter(holder.state, startedAtMs, this.#reservations);
+    const clones = new CloneFilter(holder.state, clock.nowMs(), this.#reservations);
     const members: PoolMember[] = [];
     for (const member of clones.followed(present)) {
       members.push(member);
@@ -135,29 +227,19 @@ export class CatalogReconciler {
       const isNew = isSuccessor(member, current);
       if (isNew) commands.push(deregistrationOf(member.name, datacenter));
       commands.push(commandFor(action, { datacenter, known: isNew ? undefined : current?.node }));
+      if (commands.length >= BATCH_COMMAND_COUNT) await this.#proposeAll(commands.splice(0));
     }
     this.#noteClones(clones);
-    const hasMetAll = clock.nowMs() - this.#startedAtMs >= MEETING_TIME_MS;
-    // Until this server has had time to learn of all members, remove only the nodes of pruned
-    // members: any other unlisted member may still be alive.
-    const nodes = hasMetAll
-      ? gossipNodes(holder.state)
-      : nodesOf(holder.state, pruned.missingFrom(present));
-    for (const node of reapedNodes(nodes, members, nodeName)) {
+    for (const node of reapedNodes(nodes(), members, nodeName)) {
       await pace.spend();
       if (node === undefined) continue;
       if ((awaitedNode(holder.state, node)?.untilMs ?? 0) > clock.wallMs()) continue;
       logger.info('member reaped', { node });
       commands.push(deregistrationOf(node, datacenter));
+      if (commands.length >= BATCH_COMMAND_COUNT) await this.#proposeAll(commands.splice(0));
     }
     await this.#proposeAll(commands);
     await this.#endWaits(members);
-    metrics.sample('leader.reconcile', clock.nowMs() - startedAtMs);
-    // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
-    // replaced, which removed the services that its agent would have found in the backup.
-    if (backupCount === this.#announcedBackupCount) return;
-    await this.#parts.announceRestore();
-    this.#announcedBackupCount = backupCount;
   }
 
   #noteClones(filter: CloneFilter): void {
@@ -166,10 +248,10 @@ export class CatalogReconciler {
       conditions.raise('node-conflict', idConflictFailure(conflict));
     this.#reservations = filter.reservations;
     this.#cancelWake?.();
-    if (filter.reservations.size > 0 && this.#work.isLeading) {
-      const atMs = Math.min(...filter.reservations.values());
-      this.#cancelWake = clock.schedule(atMs, () => this.membersChanged());
-    }
+    if (!this.#work.isLeading) return;
+    // The interval of `#work` begins anew after each change, so it may never end in a large pool.
+    const atMs = Math.min(this.#allDueAtMs, ...filter.reservations.values());
+    this.#cancelWake = clock.schedule(atMs, () => this.membersChanged());
   }
 
   /** Ends the wait for the imported nodes whose agents have joined. */
@@ -221,13 +303,14 @@ export function catalogViewOf(
   };
 }
 
-/**
- * Lists the name of every node in the catalogue. `hasSerfCheck` tells whether gossip registered the
- * node.
- */
-export function* gossipNodes(
-  state: State,
-): Generator<{ readonly node: string; readonly hasSerfCheck: boolean }> {
+interface GossipNode {
+  readonly node: string;
+  /** Whether gossip registered the node. */
+  readonly hasSerfCheck: boolean;
+}
+
+/** Lists every node in the catalogue. */
+export function* gossipNodes(state: State): Generator<GossipNode> {
   const checks = treeOf(state, checkTable);
   for (const { value } of treeOf(state, nodeTable).entries()) {
     const { node } = value;
@@ -240,13 +323,13 @@ export function* gossipNodes(
   }
 }
 
-/** The nodes of some members, in the form that {@link gossipNodes} returns. */
-function nodesOf(
-  state: State,
-  members: readonly PoolMember[],
-): readonly { readonly node: string; readonly hasSerfCheck: boolean }[] {
-  return members.map(({ name }) => ({
-    node: name,
-    hasSerfCheck: catalogViewOf(state, name)?.serfStatus !== undefined,
-  }));
+function* nodesOf(state: State, names: Iterable<string>): Generator<GossipNode> {
+  for (const node of names) {
+    yield {
+      node,
+      get hasSerfCheck() {
+        return catalogViewOf(state, node)?.serfStatus !== undefined;
+      },
+    };
+  }
 }

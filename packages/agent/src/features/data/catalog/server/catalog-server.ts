@@ -1,4 +1,5 @@
 import { withoutFormerSegments } from '../../../../cluster/gossip/former-names.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { allDone } from '../../../../cluster/promises.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
@@ -14,14 +15,15 @@ import { isAt } from './clone-filter.js';
 export function catalogServer(server: ServerParts): ServerModule {
   const { datacenters, mayLearn } = server.use(reachServer);
   const pools = [server.lan, ...server.segments.values()];
+  // Gossip does not notice a name that lives in two segments. The registered machine keeps it.
+  const merged = (members: readonly (readonly PoolMember[])[]): readonly PoolMember[] =>
+    withoutFormerSegments(members, (member) =>
+      isAt(member, catalogViewOf(server.holder.state, member.name)?.node),
+    );
   const reconciler = new CatalogReconciler({
     ...server,
-    // Gossip does not notice a name that lives in two segments. The registered machine keeps it.
-    lanMembers: () =>
-      withoutFormerSegments(
-        pools.map((pool) => pool.members()),
-        (member) => isAt(member, catalogViewOf(server.holder.state, member.name)?.node),
-      ),
+    lanMembers: () => merged(pools.map((pool) => pool.members())),
+    lanMember: (name) => merged([pools.flatMap((pool) => pool.member(name) ?? [])])[0],
     backupCount: () => server.group.replicated.backupCount,
     async announceRestore() {
       await allDone(pools.map((pool) => pool.userEvent(RESTORED_EVENT, new Uint8Array(0))));
@@ -36,6 +38,7 @@ export function catalogServer(server: ServerParts): ServerModule {
     begin: () => reconciler.begin(),
     end: () => reconciler.end(),
     membersChanged: () => reconciler.membersChanged(),
+    clientsChanged: (clients) => reconciler.clientsChanged(clients),
     stop: () => reconciler.stop(),
   };
 }

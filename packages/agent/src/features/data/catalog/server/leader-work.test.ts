@@ -100,6 +100,7 @@ beforeEach(() => {
   const raft = consensus.raft as unknown as RaftMembersOptions['raft'];
   const reconciler = new CatalogReconciler({
     ...parts,
+    lanMember: (name) => members.find((member) => member.name === name),
     backupCount: () => restores.count,
     async announceRestore() {
       restores.announcedCount += 1;
