@@ -29,15 +29,16 @@ export async function forEach(count, work) {
 
 /** Servers and client agents, by default one of each. Requests without a token have all rights. */
 class Fleet {
-  #tls;
   #changeCount = 0;
   #standInCount = 0;
 
-  constructor(cluster, options, { roots, certificate, key }) {
+  constructor(cluster, { command, options }, { roots, certificate, key, gossip_key }) {
+    this.command = command;
+    this.gossipKey = gossip_key;
     this.cluster = cluster;
     this.options = options;
     const authorityPem = [roots].flat().join('\n');
-    this.#tls = createTlsCredentials({
+    this.tls = createTlsCredentials({
       authorityPem,
       certificatePem: certificate,
       privateKeyPem: key,
@@ -70,7 +71,7 @@ class Fleet {
       const number = this.#standInCount++;
       const server = this.cluster.server(number % (this.options.servers ?? 1));
       const { SecretID: token } = await this.put('acl/token', { Policies: [{ Name: 'reader' }] });
-      return new StandIn({ host: addressOf('127.3', number), token, server, tls: this.#tls });
+      return new StandIn({ host: addressOf('127.3', number), token, server, tls: this.tls });
     });
     try {
       return await use(standIns);
@@ -123,7 +124,7 @@ class Fleet {
   }
 }
 
-function addressOf(network, number) {
+export function addressOf(network, number) {
   return `${network}.${Math.floor(number / 250)}.${(number % 250) + 1}`;
 }
 
@@ -152,7 +153,7 @@ export function withFleet(command, options, use) {
       settings,
     };
     return withCluster(agents, async (cluster) => {
-      const fleet = new Fleet(cluster, options, secretsOf(CLIENT));
+      const fleet = new Fleet(cluster, { command, options }, secretsOf(CLIENT));
       await fleet.fill();
       return await use(fleet);
     });

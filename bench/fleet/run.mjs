@@ -14,6 +14,8 @@ const options = readOptions({
   agents: 2_000,
   instances: 2_000,
   changes: 10,
+  dials: 6_000,
+  members: 10_000,
   port: 28_900,
 });
 const { rows, runs, agents, instances, changes, peer } = options;
