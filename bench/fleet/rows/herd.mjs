@@ -1,6 +1,6 @@
 // `--dials` agents dial one server within five seconds, and try again until they are in. They wait
 // between dials as agents do that know no large pool, which is the harder case for the server.
-import { randomUUID } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { createConnectionPool, isRpcError } from '@konsul/rpc';
 import { addressOf, SERVER } from '../fleet.mjs';
@@ -30,9 +30,12 @@ export function measure(shared) {
       await sleep((number / dials) * SPREAD_MS);
       while (performance.now() - startMs < LIMIT_MS) {
         await ownTurn();
-        if (await isAnswered(pool, peer)) return void (counts.in += 1);
+        if (await isAnswered(pool, peer)) {
+          counts.in += 1;
+          return;
+        }
         counts['failed dials'] += 1;
-        await sleep(RETRY_MS * (0.5 + Math.random() / 2));
+        await sleep(RETRY_MS * (0.5 + randomInt(500) / 1000));
       }
     };
     try {

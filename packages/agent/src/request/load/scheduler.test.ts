@@ -92,7 +92,7 @@ class Scene {
 
   /** @returns the time of the answer, or the error. */
   read(token: string, size: number, signal?: Cancellation): Promise<unknown> {
-    return this.path.read(this.list, { size }, { token, signal }).then(
+    return this.path.read(this.list, { size }, { token, ...(signal && { signal }) }).then(
       () => this.nowMs,
       (error: unknown) => error,
     );
