@@ -29,7 +29,7 @@ import {
 import { LocalRegistry } from './local-registry.js';
 import type { LocalServicesOptions, LocalServicesRuntime } from './local-services-options.js';
 import { LocalState } from './local-state.js';
-import { isRefusedHere, LoopbackListeners } from './loopback-listeners.js';
+import { dialHere, LoopbackListeners } from './loopback-listeners.js';
 import { reasonOf } from './persisted-files.js';
 import {
   createDiskStore,
@@ -95,7 +95,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       state: this.#state,
       conditions: options.conditions,
       // The loopback of a simulated machine is not that of the real one.
-      isRefused: async (endpoint) => !options.probeNetwork && (await isRefusedHere(endpoint)),
+      dial: options.probeNetwork ? async () => 'unknown' : dialHere,
     });
     this.#antiEntropy = new AntiEntropy({
       ...options,
@@ -133,6 +133,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
 
   async stop(): Promise<void> {
     this.#cancelSweep?.();
+    this.#loopback.stop();
     this.#registry.stop();
     await this.#antiEntropy.stop();
     await this.#store.retry();

@@ -8,7 +8,7 @@ import { serviceWith } from '../../test/support/definitions.js';
 import type { CheckRegistration } from '../config/definitions.js';
 import { localNode } from './definitions.js';
 import { LocalState } from './local-state.js';
-import { isRefusedHere, LoopbackListeners } from './loopback-listeners.js';
+import { dialHere, isOwnAddress, LoopbackListeners } from './loopback-listeners.js';
 import { forgetfulStore } from './persistence.js';
 import { checkRecordOf } from './records.js';
 
@@ -18,25 +18,29 @@ function machineWith(check: CheckRegistration, address = '') {
   const { conditions } = new LocalRig();
   const node = localNode(localConfig, 'id-1');
   const state = new LocalState({ node, outputDelayMs: () => 0, unread: forgetfulStore.unread });
-  const service = serviceWith({ id: 'web', service: 'web', port: 80, address });
-  state.putService({ service, ...OWNER });
-  const setStatus = (status: 'passing' | 'critical'): void =>
-    state.putCheck(checkRecordOf({ id: 'c', serviceId: 'web', status, ...check }, OWNER), 0);
+  const register = (id: string, status: 'passing' | 'critical' = 'passing'): void => {
+    state.putService({ service: serviceWith({ id, service: id, port: 80, address }), ...OWNER });
+    state.putCheck(checkRecordOf({ id, serviceId: id, status, ...check }, OWNER), 0);
+  };
+  const setStatus = (status: 'passing' | 'critical'): void => register('web', status);
   setStatus('passing');
-  const network = { isRefusing: true, dialled: [] as string[] };
+  /** `dialled` lists the attempts at the registered address. */
+  const network = { isRefusing: true, loopback: '127.0.0.1 ::1', dialled: [] as string[] };
   const listeners = new LoopbackListeners({
     state,
     conditions,
-    isRefused: async (endpoint) => {
+    dial: async (endpoint) => {
+      if (endpoint.host !== node.address)
+        return network.loopback.includes(endpoint.host) ? 'accepted' : 'refused';
       network.dialled.push(formatEndpoint(endpoint));
-      return network.isRefusing;
+      return network.isRefusing ? 'refused' : 'accepted';
     },
   });
   const look = async (): Promise<string[]> => {
     await listeners.look();
     return conditions.list().map(({ name, service }) => `${name} ${service}`);
   };
-  return { state, network, setStatus, look };
+  return { state, network, listeners, register, setStatus, look };
 }
 
 test.each([
@@ -62,6 +66,39 @@ test('a service that accepts is tried again only after it has failed', async () 
   expect(await look()).toEqual(['listens-on-loopback web']);
 });
 
+test('a service that repeats its registration is not tried again', async () => {
+  const { look, network, register } = machineWith({ tcp: ':80' });
+  network.isRefusing = false;
+  await look();
+  register('web');
+  await look();
+  expect(network.dialled).toHaveLength(1);
+});
+
+test('a service that is down before its check notices is not named', async () => {
+  const { look, network } = machineWith({ http: 'http://localhost/' });
+  network.loopback = '';
+  expect(await look()).toEqual([]);
+  network.loopback = '::1';
+  expect(await look()).toEqual(['listens-on-loopback web']);
+});
+
+test('many services are tried over several looks, and none after the stop', async () => {
+  const { look, network, listeners, register } = machineWith({ tcp: ':80' });
+  for (let count = 1; count < 40; count += 1) register(`web${count}`);
+  expect(await look()).toHaveLength(32);
+  expect(await look()).toHaveLength(40);
+  const looking = look();
+  listeners.stop();
+  await looking;
+  expect(network.dialled).toHaveLength(2 * 32 + 1);
+});
+
+test('a host name that looks like a loopback address is not one of this machine', () => {
+  const hosts = ['127.0.0.2', '127.0.0.256', '127.0.0.01'];
+  expect(hosts.map(isOwnAddress)).toEqual([true, false, false]);
+});
+
 test('no connection is opened unless a check on loopback hides the address', async () => {
   const proxied = machineWith({ tcp: ':80' });
   const proxy = { destinationServiceName: 'web', destinationServiceId: '', settings: '' };
@@ -81,7 +118,7 @@ test('an open port of this machine is told from a closed one', async () => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-  expect(await isRefusedHere(endpoint)).toBe(false);
+  expect(await dialHere(endpoint)).toBe('accepted');
   await once(server.close(), 'close');
-  expect(await isRefusedHere({ ...endpoint, port: await freePort() })).toBe(true);
+  expect(await dialHere({ ...endpoint, port: await freePort() })).toBe('refused');
 });

@@ -58,8 +58,9 @@ Three conditions are faults of a service and not of its agent, so neither that m
 
 - \`service-removed\` shows only for a service that has no instance left.
 - \`check-flapping\` begins when a check turns critical for the fifth time in ten minutes, and ends five minutes after the last such time.
-- \`listens-on-loopback\` concerns a service without a proxy whose check passes on loopback, at the service's port. Within
-  30 s, its agent opens one TCP connection to the registered address, if the machine has it. It repeats that while it is refused.
+- \`listens-on-loopback\` concerns a service without a proxy whose check passes on loopback, at the service's port. Its
+  agent opens one TCP connection to the registered address, if the machine has it, and again after the service has failed.
+  While that is refused, it repeats it, and confirms that loopback accepts one. It tries at most 32 services every 30 s.
 
 An agent compares its configuration files with its settings every 30 s, for \`reload-needed\`.
 
