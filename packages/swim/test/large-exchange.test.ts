@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createMemberlistCodec, type StreamMessage, type SwimDelegate } from '../src/index.js';
 import { CoreBench, endpointOf, record } from './support/core-bench.js';
 
@@ -29,7 +29,9 @@ const outcomes = ({ effects }: CoreBench): readonly string[] =>
 
 test('a large state is judged and merged in steps, and the join ends after the last', () => {
   let work = 0;
-  const spend = (): undefined => void (work += 1);
+  const spend = (): undefined => {
+    work += 1;
+  };
   const m0 = joining({ checkMerge: () => ({ add: spend, end: spend }), onMemberEvent: spend });
   while (outcomes(m0).length === 0 && m0.nowMs < 1000) {
     expect(work).toBeLessThanOrEqual(251);
@@ -67,4 +69,88 @@ test('a large cluster answers one peer in a turn, and none that has left', () =>
     turns.push(answered());
   }
   expect(turns.filter((ids) => ids.length > 0)).toEqual([[-1], [-3]]);
+});
+
+/** Opens streams as peers, which each send the message. */
+function send(m0: CoreBench, streamIds: readonly number[], message: StreamMessage): void {
+  const bytes = codec.encodeStream(message, { side: 'dialled' });
+  for (const streamId of streamIds) {
+    m0.give({ type: 'stream-accepted', streamId, from: endpointOf('m1') });
+    m0.give({ type: 'stream-data', streamId, bytes });
+  }
+}
+
+const written = ({ effects }: CoreBench): readonly number[] =>
+  effects.flatMap((effect) => (effect.type === 'write-stream' ? effect.streamId : []));
+
+/** A core that has merged the large state. */
+function joined(): CoreBench {
+  const m0 = joining();
+  m0.run(100);
+  m0.effects.length = 0;
+  return m0;
+}
+
+test('the peer does not decide which members a newcomer learns of first', () => {
+  const m0 = joining();
+  while (m0.core.memberCount === 1) m0.run(1);
+  expect(nodes.slice(0, 250).every(({ name }) => m0.state(name))).toBe(false);
+});
+
+test('a join is judged only when the merge before it is whole', () => {
+  const knownCounts: number[] = [];
+  const m0: CoreBench = joining({
+    vetoMerge: () => void knownCounts.push(m0.core.memberCount),
+  });
+  while (knownCounts.length === 0) m0.run(1);
+  send(m0, [-1], { ...state, nodes: [record('stranger', 'alive')] });
+  m0.run(100);
+  expect(knownCounts).toEqual([1, COUNT + 1]);
+});
+
+test('large states wait as bytes, which are bounded, until the one before is answered', () => {
+  const m0 = joining();
+  const create = m0.codec.createStreamDecoder.bind(m0.codec);
+  const answeredCounts: number[] = [];
+  vi.spyOn(m0.codec, 'createStreamDecoder').mockImplementation((side) => ({
+    push(bytes) {
+      answeredCounts.push(written(m0).length);
+      return create(side).push(bytes);
+    },
+  }));
+  m0.effects.length = 0;
+  send(m0, [-1, -2, -3], state);
+  m0.run(200);
+  expect(answeredCounts).toEqual([0, 1, 2]);
+});
+
+test('peers that have left do not keep their places in the queue', () => {
+  const m0 = joined();
+  for (let streamId = -1; streamId > -500; streamId -= 1) {
+    send(m0, [streamId], { ...state, nodes: [] });
+    m0.give({ type: 'stream-closed', streamId, error: 'reset' });
+  }
+  send(m0, [-500], { ...state, nodes: [] });
+  m0.run(10);
+  expect(written(m0)).toEqual([-500]);
+});
+
+test('our own exchange does not wait behind a herd of joins', () => {
+  const m0 = joined();
+  send(m0, [-1, -2, -3], { ...state, nodes: [] });
+  const streamId = m0
+    .give({ type: 'push-pull', to: endpointOf('m1') })
+    .flatMap((effect) => (effect.type === 'open-stream' ? effect.streamId : []))[0] as number;
+  m0.give({ type: 'stream-opened', streamId });
+  m0.run(30);
+  expect(written(m0)).toEqual([-1, streamId, -2, -3]);
+});
+
+test('a large user message arrives even if its stream closes while it waits', () => {
+  const onUserMessage = vi.fn();
+  const m0 = joining({ onUserMessage });
+  send(m0, [-1], { type: 'user', payload: new Uint8Array(200_000) });
+  m0.give({ type: 'stream-closed', streamId: -1 });
+  m0.run(100);
+  expect(onUserMessage).toHaveBeenCalledOnce();
 });

@@ -166,9 +166,9 @@ export interface SwimConfig {
    */
   readonly acceptedStreamCountMax: number;
   /**
-   * Maximum bytes of incomplete messages that all accepted streams may hold together. Above this,
-   * the stream that holds the most is closed. The allocated buffers may take twice this much
-   * memory. Default 64 MiB. Not in SWIM or memberlist.
+   * Maximum bytes of incomplete or undecoded messages that all accepted streams may hold together.
+   * Above this, the stream that holds the most is closed. The allocated buffers may take twice this
+   * much memory. Default 64 MiB. Not in SWIM or memberlist.
    */
   readonly acceptedStreamBytesMax: number;
 

@@ -1,4 +1,4 @@
-import { type Deadline, type Endpoint, randomRatio } from '@konsul/runtime/core';
+import { type Deadline, type Endpoint, randomRatio, shuffle } from '@konsul/runtime/core';
 import { formatAddress } from './address.js';
 import { applyAlive, isOldNews, noteAccusedNamesake } from './alive-rule.js';
 import type { SwimContext } from './context.js';
@@ -104,8 +104,8 @@ export class PushPull {
       isLarge: this.#context.table.size > LARGE_MEMBER_COUNT,
       onAnswer: (message) => {
         this.#context.measure('sample', 'pushPullNode', this.#context.nowMs - nowMs);
-        const isLarge = message.type === 'push-pull' && message.nodes.length > LARGE_MEMBER_COUNT;
-        this.#longWork.run(this.#finish(to, message, handlers), { isLarge });
+        const isLarge = message.type === 'push-pull' && this.#mustQueue(message.nodes.length);
+        this.#longWork.run(this.#finish(to, message, handlers), { isLarge, isOwn: true });
       },
       onFailure: (failure) => handlers?.onFailure(failure),
     });
@@ -123,8 +123,19 @@ export class PushPull {
       return;
     }
     const reply = request.replyInSteps(() => this.#localState(message.isJoin));
-    const isLarge = Math.max(this.#context.table.size, message.nodes.length) > LARGE_MEMBER_COUNT;
-    this.#longWork.run(this.#serve(request.from, message, reply), { isLarge });
+    this.#longWork.run(this.#serve(request.from, message, reply), {
+      isLarge: this.#mustQueue(Math.max(this.#context.table.size, message.nodes.length)),
+      isOwn: false,
+      isWanted: request.isOpen,
+    });
+  }
+
+  /**
+   * A small state also waits for a merge in progress. Judged by half of the members, it could be
+   * accepted although it belongs to another cluster.
+   */
+  #mustQueue(memberCount: number): boolean {
+    return memberCount > LARGE_MEMBER_COUNT || !this.#longWork.isIdle;
   }
 
   *#serve(from: Endpoint, message: PushPullMessage, reply: Steps<boolean>): Steps {
@@ -212,7 +223,11 @@ export class PushPull {
       return { flaw: veto };
     }
     let turnedAwayCount = 0;
-    for (const nodes of stepsOf(message.nodes)) {
+    // The host may begin to use the members of the first step. In the peer's order, all who join
+    // through one peer would choose the same ones.
+    const isLarge = message.nodes.length > LARGE_MEMBER_COUNT;
+    const all = isLarge ? shuffle(this.#context.rng, message.nodes) : message.nodes;
+    for (const nodes of stepsOf(all)) {
       yield;
       const before = this.#context.turnedAwayCount;
       for (const node of nodes) this.#mergeNode(origin, node);

@@ -47,6 +47,7 @@ export interface InboundRequest {
    * it was sent: nothing is built for a stream that has closed meanwhile.
    */
   replyInSteps(build: () => StreamMessage): Steps<boolean>;
+  readonly isOpen: () => boolean;
 }
 
 type StreamPhase = 'opening' | 'sending' | 'listening' | 'ending';
@@ -130,7 +131,12 @@ export class Streams {
     );
     stream.phase = 'listening';
     const { isLarge = false } = stream.request;
-    this.#longWork.run(this.#ask(stream, stream.request), { isLarge });
+    this.#run(stream, this.#ask(stream, stream.request), { isLarge });
+  }
+
+  #run(stream: StreamState, steps: Steps, { isLarge }: { readonly isLarge: boolean }): void {
+    const isOwn = stream.side === 'dialled';
+    this.#longWork.run(steps, { isLarge, isOwn, isWanted: () => this.#isOpen(stream) });
   }
 
   *#ask(stream: StreamState, request: StreamRequest): Steps {
@@ -165,23 +171,29 @@ export class Streams {
     if (stream?.phase !== 'listening') return;
     if (stream.side === 'accepted' && !this.#hold(stream, bytes.length)) return;
     stream.receivedBytes += bytes.length;
-    this.#inOrder(stream, () => this.#decode(stream, bytes));
+    this.#decodeInTurn(stream, bytes);
   }
 
   endTurn(): void {
     this.#largeOfTurn = undefined;
   }
 
-  /** Handles an event of a stream: at once, or as long work if this turn has other large work. */
-  #inOrder(stream: StreamState, handle: () => void): void {
+  /** Decodes the bytes at once, or as long work if the stream is large and there is other such work. */
+  #decodeInTurn(stream: StreamState, bytes: Uint8Array): void {
     const { receivedBytes, backlog } = stream;
     const isLarge = receivedBytes > LARGE_BYTES;
     if (isLarge && this.#longWork.isIdle) this.#largeOfTurn ??= stream;
     // Only the decoder limits the size of an answer, so it must see an endless one in time.
     const isOverlong = receivedBytes > this.#context.config.acceptedStreamBytesMax;
-    backlog.push(handle);
+    backlog.push(() => this.#decode(stream, bytes));
     if (!isLarge || isOverlong || this.#largeOfTurn === stream) this.#drain(stream);
-    else if (backlog.length === 1) this.#longWork.run(this.#drainLater(stream), { isLarge });
+    else if (backlog.length === 1) this.#run(stream, this.#drainLater(stream), { isLarge });
+  }
+
+  /** A peer may end or close the stream after its message, which may still wait for its turn. */
+  #afterBacklog({ backlog }: StreamState, handle: () => void): void {
+    if (backlog.length === 0) handle();
+    else backlog.push(handle);
   }
 
   *#drainLater(stream: StreamState): Steps {
@@ -219,7 +231,7 @@ export class Streams {
   onEnded(id: StreamId): void {
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
-    this.#inOrder(stream, () => {
+    this.#afterBacklog(stream, () => {
       if (stream.phase !== 'listening') return;
       this.#fail(stream, { reason: 'unreachable', detail: 'peer ended the stream unanswered' });
     });
@@ -227,10 +239,7 @@ export class Streams {
 
   onClosed(id: StreamId, error: string | undefined): void {
     const stream = this.#streams.get(id);
-    if (stream === undefined) return;
-    // A peer closes the stream after its answer, which may still wait for its turn.
-    if (stream.side === 'dialled') this.#inOrder(stream, () => this.#onClosed(stream, error));
-    else this.#onClosed(stream, error);
+    if (stream !== undefined) this.#afterBacklog(stream, () => this.#onClosed(stream, error));
   }
 
   #onClosed(stream: StreamState, error: string | undefined): void {
@@ -322,6 +331,7 @@ export class Streams {
         stream.phase = 'sending';
         return this.#answer(stream, build);
       },
+      isOpen: () => this.#isOpen(stream),
     });
     if (stream.phase === 'listening') this.#end(stream);
   }
