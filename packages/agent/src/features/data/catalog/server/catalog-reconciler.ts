@@ -214,6 +214,13 @@ export class CatalogReconciler {
     const { clock, logger, config } = context;
     const { nodeName, datacenter } = config;
     const commands: CatalogCommand[] = [];
+    const failures: unknown[] = [];
+    // A full heap refuses new nodes. The failures and removals in later batches must still be written.
+    const propose = (): Promise<void> =>
+      this.#proposeAll(commands.splice(0)).catch((error: unknown) => {
+        if (!this.#work.isLeading) throw error;
+        failures.push(error);
+      });
     const clones = new CloneFilter(holder.state, clock.nowMs(), this.#reservations);
     const members: PoolMember[] = [];
     for (const member of clones.followed(present)) {
@@ -227,7 +234,7 @@ export class CatalogReconciler {
       const isNew = isSuccessor(member, current);
       if (isNew) commands.push(deregistrationOf(member.name, datacenter));
       commands.push(commandFor(action, { datacenter, known: isNew ? undefined : current?.node }));
-      if (commands.length >= BATCH_COMMAND_COUNT) await this.#proposeAll(commands.splice(0));
+      if (commands.length >= BATCH_COMMAND_COUNT) await propose();
     }
     this.#noteClones(clones);
     for (const node of reapedNodes(nodes(), members, nodeName)) {
@@ -236,9 +243,10 @@ export class CatalogReconciler {
       if ((awaitedNode(holder.state, node)?.untilMs ?? 0) > clock.wallMs()) continue;
       logger.info('member reaped', { node });
       commands.push(deregistrationOf(node, datacenter));
-      if (commands.length >= BATCH_COMMAND_COUNT) await this.#proposeAll(commands.splice(0));
+      if (commands.length >= BATCH_COMMAND_COUNT) await propose();
     }
-    await this.#proposeAll(commands);
+    await propose();
+    if (failures.length > 0) throw failures[0];
     await this.#endWaits(members);
   }
 

@@ -16,7 +16,7 @@ let members: Map<string, PoolMember>;
 let pruned: PrunedMembers;
 let reconciler: CatalogReconciler;
 let compared: string[];
-let isRefusing: boolean;
+let isRefused: (command: Uint8Array) => boolean;
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const nodes = (): string[] => [...gossipNodes(holder.state)].map(({ node }) => node);
@@ -42,7 +42,7 @@ beforeEach(async () => {
   members = new Map(['a', 'b'].map((name) => [name, clientMember(name)]));
   pruned = new PrunedMembers(clock);
   compared = [];
-  isRefusing = false;
+  isRefused = () => false;
   let index = 0;
   reconciler = new CatalogReconciler({
     context: {
@@ -52,7 +52,7 @@ beforeEach(async () => {
     },
     consensus: {
       async propose(command) {
-        if (isRefusing) throw new Error('no quorum');
+        if (isRefused(command)) throw new Error('refused');
         index += 1;
         return holder.apply(command, index);
       },
@@ -98,11 +98,23 @@ test('a forgotten member is removed, unless its name lives on in another case', 
 });
 
 test('a change that could not be written is not lost', async () => {
-  isRefusing = true;
+  isRefused = () => true;
   await change(clientMember('c'));
-  isRefusing = false;
+  isRefused = () => false;
   await change(clientMember('d'));
   expect(nodes()).toEqual(['a', 'b', 'c', 'd']);
+});
+
+test('many new members that are refused do not hide the failure of another', async () => {
+  isRefused = (command) => Buffer.from(command).includes('newcomer');
+  members.delete('a');
+  for (let count = 0; count < 200; count += 1) {
+    members.set(`newcomer${count}`, clientMember(`newcomer${count}`));
+  }
+  members.set('a', clientMember('a', { status: 'failed' }));
+  reconciler.membersChanged();
+  await settled();
+  expect(catalogViewOf(holder.state, 'a')?.serfStatus).toBe('critical');
 });
 
 test('steady changes do not put off the comparison of everything', async () => {
