@@ -68,7 +68,7 @@ export interface RaftGroupOptions {
   readonly rules: StateRules;
   readonly listener: PortListener;
   readonly connections: ConnectionPool;
-  readonly lanMembers: () => readonly PoolMember[];
+  readonly lanServers: () => readonly PoolMember[];
   /**
    * The data directory. Without one, everything is in memory, and is lost when the process ends.
    */
@@ -82,7 +82,7 @@ export interface RaftGroupOptions {
  * state.
  */
 export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
-  const { context, rules, listener, connections, lanMembers } = options;
+  const { context, rules, listener, connections, lanServers } = options;
   const { config, nodeId, clock, rng, logger, metrics } = context;
   const address = formatEndpoint({ host: config.advertiseAddress, port: config.ports.server });
   const { datacenter } = config;
@@ -98,7 +98,7 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
       // same authority.
       fromDatacenters: [datacenter],
       peerOf: (endpoint) => ({
-        ...presentEndpoint(endpoint, raft.configuration(), lanMembers()),
+        ...presentEndpoint(endpoint, raft.configuration(), lanServers()),
         datacenter,
         useTls,
       }),

@@ -95,7 +95,7 @@ export class Server {
       rules,
       listener: this.#listener,
       connections,
-      lanMembers: () => this.lan.members(),
+      lanServers: () => this.#pools.lan.servers(),
       dataDirectory,
       onDiskFull: (isFull) => this.#fullDisks.ownChanged(isFull),
     });
