@@ -67,7 +67,7 @@ export class RpcError extends Error {
   readonly isReceived: boolean;
   /**
    * The code with which the connection was refused: by the peer for `HANDSHAKE_FAILED`, or by a
-   * gateway for `DIAL_FAILED`.
+   * gateway or a busy port for `DIAL_FAILED`.
    */
   readonly refusalCode: string | undefined;
 

@@ -4,6 +4,7 @@ import type { Endpoint } from '@konsul/runtime';
 import { afterEach, describe, expect, test } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
 import { eventually } from '../../../test-support/eventually.js';
+import { freePort } from '../../../test-support/free-port.js';
 import { createTlsCredentials, type RpcHandler } from '../src/index.js';
 import { Cluster, failure, read, text } from './cluster.js';
 
@@ -84,6 +85,14 @@ describe('a peer behind gateways', () => {
       refusalCode: code,
       detail: expect.stringContaining(`dc1" through the gateway 127.0.0.1:${refusing.port}: the`),
     });
+  });
+
+  test.each([0, 1])('is reported as busy, although gateway %i is dead', async (at) => {
+    const gateways = [await refusingWith(90)];
+    gateways.splice(at, 0, { host: '127.0.0.1', port: await freePort() });
+    const peer = { ...HIDDEN, gateways };
+    const error = await failure(cluster.pool({ tls }).pool.open(peer, 'rpc'));
+    expect(error).toMatchObject({ code: 'DIAL_FAILED', refusalCode: 'BUSY' });
   });
 
   test('must still show the certificate of its datacenter', async () => {

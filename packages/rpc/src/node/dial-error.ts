@@ -64,11 +64,6 @@ export function busyRefusal(to: Endpoint, cause: Error): RpcError | undefined {
   return failed(to, 'DIAL_FAILED', { reason, refusalCode: 'BUSY' });
 }
 
-/** Whether this error means that a gateway answered but refused to forward the connection. */
-export function isGatewayRefusal(error: unknown): boolean {
-  return isRpcError(error) && GATEWAY_ALERTS.some(([, code]) => code === error.refusalCode);
-}
-
 /**
  * Rewords the error of a dial through a gateway, so that it names both the peer and the gateway.
  * Errors other than RpcError are returned unchanged.

@@ -1,6 +1,6 @@
 import { type Cancel, type Endpoint, formatEndpoint } from '@konsul/runtime';
 import { isRpcError, RpcError } from '../errors.js';
-import { gatewayFailure, isGatewayRefusal } from './dial-error.js';
+import { gatewayFailure } from './dial-error.js';
 import { type DialledConnection, type DialOptions, dial } from './dialer.js';
 
 /** How long to wait for a silent gateway before the next one is tried in parallel. */
@@ -88,5 +88,6 @@ export function dialThrough(
  * that of a gateway that is down, since it says more.
  */
 function hasAnswered(error: unknown): boolean {
-  return isRpcError(error, 'HANDSHAKE_FAILED') || isGatewayRefusal(error);
+  if (!isRpcError(error)) return false;
+  return error.code === 'HANDSHAKE_FAILED' || error.refusalCode !== undefined;
 }

@@ -20,6 +20,7 @@ test.each([
   ['name-unresolved', dial(coded('ENOTFOUND'))],
   ['no-answer', new RpcError('DIAL_TIMEOUT', 'i/o timeout')],
   ['overloaded', new RpcError('DEADLINE_EXCEEDED', 'late')],
+  ['overloaded', new RpcError('DIAL_FAILED', 'the server is busy', { refusalCode: 'BUSY' })],
   ['certificate-expired', tls(coded('CERT_HAS_EXPIRED'))],
   ['certificate-early', tls(coded('CERT_NOT_YET_VALID'))],
   ['certificate-foreign', tls(coded('UNABLE_TO_VERIFY_LEAF_SIGNATURE'))],

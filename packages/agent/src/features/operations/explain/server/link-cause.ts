@@ -40,7 +40,7 @@ const SIGNS: readonly (readonly [CauseName, RegExp])[] = [
   ['no-route', /\b(?:EHOSTUNREACH|ENETUNREACH|EHOSTDOWN)\b|no route to host|unreachable network/],
   ['refused', /\bECONNREFUSED\b|connection refused/],
   ['no-answer', /\b(?:DIAL_TIMEOUT|ETIMEDOUT)\b|i\/o timeout|timed out|no answer/],
-  ['overloaded', /\b(?:DEADLINE_EXCEEDED|TOO_MANY_CALLS)\b/],
+  ['overloaded', /\b(?:DEADLINE_EXCEEDED|TOO_MANY_CALLS|BUSY)\b/],
 ];
 
 /** Finds the cause of a failed connection, call or join. */
