@@ -56,3 +56,11 @@ test('the mode permissive counts requests above the rate, and a reload changes t
   world.settings = { mode: 'disabled', readRate: 3, writeRate: 1 };
   expect(admittedOf(get, 50)).toBe(50);
 });
+
+test('urgent endpoints have buckets of their own, at the same rates', () => {
+  const { admittedOf } = rig({ mode: 'enforcing', readRate: 2, writeRate: 1 });
+  const renew = { name: 'Session.Renew', kind: 'server', isUrgent: true } as Endpoint;
+  const register = { name: 'Catalog.Register', kind: 'write', isUrgent: true } as Endpoint;
+  const counts = [get, put, renew, register].map((endpoint) => admittedOf(endpoint, 50));
+  expect(counts).toEqual([20, 10, 20, 10]);
+});

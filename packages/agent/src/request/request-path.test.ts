@@ -694,6 +694,24 @@ describe('a request to a client agent', () => {
     expect(connections.calls[0]?.deadlineMs).toBe(5000);
   });
 
+  test.each([
+    ['OVERLOADED', 0, 1],
+    ['OVERLOADED', 5, 2],
+    ['RATE_LIMITED', 0, 2],
+  ])(
+    'that is refused as %s with the index %d is sent %d times',
+    async (reason, minIndex, count) => {
+      addServer('a', 'dc1', 9001);
+      const remote = { code: 'RATE_LIMITED', message: 'busy', reason };
+      const refusal = new RpcError('REMOTE', 'busy', { remote });
+      connections.reply = () => (connections.calls.length === 1 ? refusal : kvAnswer('x'));
+      const read = createPath({ isServer: false }).read(kvGet, { key: 'k' }, { minIndex });
+      const outcome = await advanceUntilSettled(read).catch((error: unknown) => error);
+      expect(outcome).toMatchObject(count === 1 ? { code: 'RATE_LIMITED', reason } : { index: 9 });
+      expect(connections.calls).toHaveLength(count);
+    },
+  );
+
   test("above the client's rate limit is refused before anything is sent", async () => {
     addServer('a', 'dc1', 9001);
     const refused = createPath({ isServer: false, admit: () => false }).read(kvGet, { key: 'k' });

@@ -49,7 +49,7 @@ export const limits: ValueKind<Fragment<LimitSettings>> = section<LimitSettings>
   request_limits: [
     'requestLimits',
     requestLimits,
-    'Rate limits on the requests that reach this server, from all callers together. Requests for the status of servers, for Raft and for autopilot are exempt.',
+    'Rate limits on the requests that reach this server, from all callers together. Requests for the status of servers, for Raft and for autopilot are exempt. Urgent requests, such as session renewals, registrations and health updates, are counted apart from the others, at the same rates.',
   ],
 });
 
