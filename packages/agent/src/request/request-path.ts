@@ -1,7 +1,6 @@
 import { routeProblem } from '@konsul/federation-router/core';
 import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
-import type { PartCondition } from '../telemetry/conditions.js';
 import {
   type Asked,
   isTrackedElsewhere,
@@ -24,7 +23,7 @@ import { requestEnvelopeCodec } from './envelope-codec.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { ListCalls } from './lists/list-calls.js';
 import { Job, timed } from './load/job.js';
-import { Scheduler } from './load/scheduler.js';
+import { Scheduler, type SchedulerOptions } from './load/scheduler.js';
 import { LocalService } from './local-service.js';
 import { firstPart, forgoRest } from './long-answer.js';
 import { readIndex } from './read-index.js';
@@ -58,7 +57,7 @@ export interface RequestPathOptions
   /** The scheduler that shares the event loop among all long-running work of the agent. */
   readonly turns?: Turns;
   /** Raised while the agent refuses work, or lets it wait long. */
-  readonly overloaded?: PartCondition;
+  readonly overloaded?: SchedulerOptions['overloaded'];
   /**
    * Maximum weight (approximate size in bytes) of one part when a long list is sent in parts.
    * Default 64 KiB.

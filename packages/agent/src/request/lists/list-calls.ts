@@ -118,12 +118,12 @@ export class ListCalls {
   #answerOf(call: Call, parts: readonly HeldPart[], received: Answer): Answer {
     const { isInParts: _, ...metadata } = received.metadata;
     const { endpoint } = call;
-    const options = partOptionsOf(call, this.#options);
+    const options = this.#options;
     if (parts.reduce((sum, { length }) => sum + length, 0) <= options.partWeightMax) {
       const items = parts.flatMap((part) => part.items);
       return Answer.ofValue(endpoint, items, metadata);
     }
-    const { values, sharedWeight } = valuesInTurns(parts, options);
+    const { values, sharedWeight } = valuesInTurns(parts, options, call.job);
     const messages = async function* (): AsyncGenerator<Uint8Array> {
       for await (const items of values()) yield endpoint.response.encode(items);
     };

@@ -1,3 +1,4 @@
+import { Cancellation } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { isCollected } from '../../../test/support/is-collected.js';
@@ -8,6 +9,8 @@ import { StateHolder } from '../../store/state-holder.js';
 import { Call } from '../call.js';
 import { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
+import { Job } from '../load/job.js';
+import { Scheduler } from '../load/scheduler.js';
 import type { ServerRole } from '../server-role.js';
 import { Turns } from '../turns.js';
 import { OUTDATED_MS_MAX, SharedLists } from './shared-lists.js';
@@ -73,4 +76,18 @@ test('neither a current list nor a replaced one has a timer', async () => {
     await lists.present(endpoint, callOf('a'));
     expect(clock.pendingCount).toBe(0);
   }
+});
+
+test('a cut goes on for other callers if the one that began it leaves before its first turn', async () => {
+  const { clock, lists, put } = setUp();
+  for (const key of ['a1', 'a2', 'a3']) put(key);
+  const signal = new Cancellation();
+  const first = Call.ofRequest(endpoint, { prefix: 'a', separator: '' }, { signal });
+  const scheduler = new Scheduler({ clock, turns: new Turns() });
+  first.job = new Job(scheduler, endpoint, first.options, signal);
+  const left = lists.present(endpoint, first).catch((error: unknown) => error);
+  const staying = lists.present(endpoint, callOf('a'));
+  signal.abort();
+  expect((await staying)?.parts.flatMap(({ items }) => items)).toHaveLength(3);
+  expect(await left).toMatchObject({ code: 'CANCELLED' });
 });

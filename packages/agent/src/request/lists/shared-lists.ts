@@ -151,7 +151,9 @@ export class SharedLists {
     const version = new Version(watch);
     const callers = new Callers(call.signal);
     // The next version of a known list goes ahead of all jobs, because many callers wait for it.
-    const options = former === undefined ? partOptionsOf(call, this.#options) : this.#options;
+    // A job that can still be refused would end the cut for all of its callers.
+    const isQueued = former === undefined && call.job?.isAdmitted === true;
+    const options = isQueued ? partOptionsOf(call, this.#options) : this.#options;
     const pace = new Pace(options, callers);
     const { partWeightMax } = this.#options;
     const end = (): boolean => this.#cuts.get(key)?.version === version && this.#cuts.delete(key);

@@ -36,7 +36,7 @@ export async function showList(
   const pace = new Pace(options, call.signal);
   const { parts, mark } = await visibleParts(list, { endpoint, may, partWeightMax, pace });
   const metadata = mark === undefined ? unmarked : { ...unmarked, ...mark };
-  const { values, sharedWeight } = valuesInTurns(parts, options);
+  const { values, sharedWeight } = valuesInTurns(parts, common, call.job);
   if (sharedWeight < partWeightMax) {
     const items = parts.flatMap((part) => part.items);
     return Answer.ofValue(endpoint, items, metadata);

@@ -31,7 +31,8 @@ export class Job implements TimedWaiter, TurnSource {
     this.signal = signal;
     this.#scheduler = scheduler;
     this.#endpoint = endpoint;
-    this.#token = origin.token;
+    // Nobody looks up the token of an open endpoint, so each made-up one would get a share.
+    this.#token = endpoint.rule.isOpen === true ? '' : origin.token;
     this.#datacenter = origin.route?.[0] ?? '';
     this.#node = this.#datacenter === '' ? shortened(origin.node ?? '') : '';
   }
@@ -76,19 +77,36 @@ export class Job implements TimedWaiter, TurnSource {
    * RequestError CANCELLED, or with the reason OVERLOADED.
    */
   async next(): Promise<void> {
-    if (this.#endpoint.isUrgent === true) await this.#scheduler.turns.next();
-    else this.#ticket = await this.#scheduler.part(this, this.#ticket);
+    if (isAnswerQueued(this.#endpoint))
+      this.#ticket = await this.#scheduler.part(this, this.#ticket);
+    else await this.#scheduler.turns.next();
+  }
+
+  /** Whether {@link next} can no longer reject. */
+  get isAdmitted(): boolean {
+    return this.#ticket !== undefined || !isAnswerQueued(this.#endpoint);
   }
 
   /** Lets a refusal come at this point, before anything of a long answer is sent. */
   admit(): Promise<void> | undefined {
-    return this.#ticket === undefined && this.#endpoint.isUrgent !== true ? this.next() : undefined;
+    return this.isAdmitted ? undefined : this.next();
   }
 
-  /** Proposes a command of this size. A large one waits for room in the log, and may be refused. */
-  write<Result>(bytes: number, propose: () => Promise<Result>): Promise<Result> {
+  /**
+   * Proposes a command of this size. A large one waits for room in the log, and may be refused.
+   *
+   * @param checkAgain - throws if the caller has lost its right during the wait.
+   */
+  write<Result>(
+    bytes: number,
+    propose: () => Promise<Result>,
+    checkAgain: () => void,
+  ): Promise<Result> {
     if (bytes < LARGE_WRITE_BYTES) return propose();
-    return this.#scheduler.write(this, bytes, async () => await propose());
+    return this.#scheduler.write(this, bytes, async () => {
+      checkAgain();
+      return await propose();
+    });
   }
 
   spend(ms: number): void {
@@ -121,6 +139,12 @@ export function timed<Result>(
   work: () => Result,
 ): Result {
   return job === undefined ? work() : job.time(work);
+}
+
+/** A refusal says that the call had no effect, so the answer to a write must never be refused. */
+function isAnswerQueued(endpoint: Endpoint): boolean {
+  if (endpoint.isUrgent === true || endpoint.kind === 'write') return false;
+  return endpoint.kind === 'read' || (endpoint.isRepeatable && endpoint.refusalIn === undefined);
 }
 
 /** Copies the beginning of a long text, because a slice would keep all of it in memory. */

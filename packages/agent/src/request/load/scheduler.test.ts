@@ -2,12 +2,15 @@ import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
 import { Cancellation, type Clock, seededRng } from '@konsul/runtime';
 import { expect, test } from 'vitest';
+import { encodeCommand } from '../../../test/support/commands.js';
+import { kvList } from '../../features/data/kv/endpoints.js';
 import { stateSchema } from '../../features/state-machine.js';
 import { toHttpError } from '../../kit/http/http-error.js';
 import { count, listCodec, messageCodec, text } from '../../store/message.js';
 import { StateHolder } from '../../store/state-holder.js';
-import { type AclPermissions, demandAll } from '../access-rule.js';
-import type { ReadEndpoint, WriteEndpoint } from '../endpoint.js';
+import { type AclPermissions, demandAll, openRule } from '../access-rule.js';
+import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../endpoint.js';
+import { RequestError } from '../request-error.js';
 import { RequestPath } from '../request-path.js';
 import type { ServerRole } from '../server-role.js';
 import { Turns } from '../turns.js';
@@ -24,6 +27,8 @@ const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(reso
 class Scene {
   nowMs = 0;
   isReadyLeader = true;
+  readonly holder = new StateHolder(stateSchema);
+  readonly deletedTokens = new Set<string>();
   readonly evidence: unknown[] = [];
   readonly proposals: { readonly bytes: number; readonly apply: () => void }[] = [];
   readonly path: RequestPath;
@@ -53,21 +58,26 @@ class Scene {
       defer: (callback) => void setImmediate(callback),
     };
     const rng = seededRng(1);
-    const holder = new StateHolder(stateSchema);
+    const { holder } = this;
     const role = {
       isLeaderKnown: true,
       lastContactMs: 0,
-      state: holder.state,
+      get state() {
+        return holder.state;
+      },
+      serve: async () => ({ size: 7 }),
       onLeaderChanged: () => () => undefined,
       createWatchSet: () => holder.createWatchSet(),
       propose: ({ length: bytes }: Uint8Array) =>
         new Promise<void>((apply) => this.proposals.push({ bytes, apply })),
     };
     Object.defineProperty(role, 'isReadyLeader', { get: () => this.isReadyLeader });
-    const permissionsOf = (token: string): AclPermissions =>
-      Object.assign(() => true, {
+    const permissionsOf = (token: string): AclPermissions => {
+      if (this.deletedTokens.has(token)) throw new RequestError('DENIED', 'ACL not found');
+      return Object.assign(() => true, {
         bearer: { accessorId: `id-${token.length}`, isAnonymous: false },
       });
+    };
     this.path = new RequestPath({
       datacenter: 'dc1',
       endpoints: new Map(),
@@ -86,7 +96,7 @@ class Scene {
       turns: new Turns({ clock, offload: (work) => work() }),
       role: role as unknown as ServerRole,
       authorizer: { permissionsOf },
-      overloaded: { raise: (evidence) => this.evidence.push(evidence), clear: () => undefined },
+      overloaded: { raise: (evidence) => this.evidence.push(evidence) },
     });
   }
 
@@ -178,4 +188,80 @@ test('a write that has waited beyond the leadership is not proposed', async () =
   scene.isReadyLeader = false;
   await expect(write).rejects.toMatchObject({ code: 'NO_LEADER' });
   expect(scene.proposals).toEqual([]);
+});
+
+test('a request that any server answers outlasts the leadership', async () => {
+  const scene = new Scene();
+  const anywhere: ServerEndpoint<Size, Size> = {
+    name: 'Test.Anywhere',
+    kind: 'server',
+    rule: demandAll(() => []),
+    request: sizeCodec,
+    response: sizeCodec,
+    isLeaderOnly: false,
+    isRepeatable: true,
+  };
+  void times(10, () => scene.read('careless', 2));
+  const answer = scene.path.serve(anywhere, { size: 1 }, { token: 'modest' });
+  scene.isReadyLeader = false;
+  expect(await answer).toEqual({ size: 7 });
+});
+
+test('a large write is not proposed if its token was deleted while it waited', async () => {
+  const { path, put, proposals, deletedTokens } = new Scene();
+  void path.write(put, { size: 4_194_304 }, { token: 'careless' });
+  const write = path.write(put, { size: 20_000 }, { token: 'deleted' }).catch((error) => error);
+  deletedTokens.add('deleted');
+  proposals.shift()?.apply();
+  await nextTurn();
+  expect(proposals).toEqual([]);
+  expect(await write).toMatchObject({ code: 'DENIED' });
+});
+
+test('the long answer to an applied write is never refused', async () => {
+  const scene = new Scene();
+  const items = times(20, () => ITEM);
+  const put: WriteEndpoint<Size, readonly Item[]> = {
+    name: 'Test.Put',
+    kind: 'write',
+    rule: demandAll(() => []),
+    request: sizeCodec,
+    response: scene.list.response,
+    command: () => new Uint8Array(1),
+    answer: () => items,
+  };
+  await scene.read('careless', 500);
+  await nextTurn();
+  const write = scene.path.write(put, { size: 1 }, { token: 'careless' });
+  const signal = new Cancellation();
+  await Promise.race(times(60, () => scene.read('careless', 500, signal)));
+  expect(scene.evidence).not.toEqual([]);
+  scene.proposals.shift()?.apply();
+  expect(await write.finally(() => signal.abort())).toHaveLength(items.length);
+});
+
+test('tokens that no server looks up have one share together', async () => {
+  const scene = new Scene();
+  const open = { ...scene.list, rule: openRule };
+  const flood = Promise.all(
+    Array.from({ length: 200 }, (_, at) => scene.path.read(open, { size: 2 }, { token: `t${at}` })),
+  );
+  expect(await scene.read('modest', 2)).toBeLessThan(50);
+  await flood;
+});
+
+test('the readers of a cached list do not raise the cost of the request that fetched it', async () => {
+  const scene = new Scene();
+  for (const [at, key] of [...'abcd'].entries()) {
+    const value = new Uint8Array(100_000);
+    scene.holder.apply(encodeCommand({ type: 'kv-set', key, value, flags: 0n }), at + 1);
+  }
+  const options = { token: 'modest', inParts: true };
+  const { rest = [] } = await scene.path.read(kvList, { prefix: '', separator: '' }, options);
+  while (scene.nowMs < 60_000) {
+    for await (const _ of rest) scene.nowMs += 100;
+  }
+  await nextTurn();
+  const outcomes = await Promise.all(times(2, () => scene.read('modest', 10)));
+  expect(outcomes).toEqual([expect.any(Number), expect.any(Number)]);
 });

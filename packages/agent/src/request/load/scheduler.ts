@@ -1,6 +1,5 @@
 import { nextTick } from 'node:process';
 import type { Clock, Metrics } from '@konsul/runtime';
-import type { PartCondition } from '../../telemetry/conditions.js';
 import type { Turns } from '../turns.js';
 import { CostLedger } from './cost-ledger.js';
 import { Lane, type LaneName, type LaneTicket, type Step, type Waiter } from './lane.js';
@@ -21,7 +20,7 @@ export interface SchedulerOptions {
   readonly turns: Turns;
   readonly metrics?: Metrics | undefined;
   /** Raised while work is refused or waits long. */
-  readonly overloaded?: PartCondition | undefined;
+  readonly overloaded?: { raise(evidence: string): void } | undefined;
 }
 
 /** A waiter whose time is counted. */
