@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { tombstoneTable } from '../../src/features/data/kv/table.js';
 import type { HostHeap } from '../../src/index.js';
 import { treeOf } from '../../src/store/state.js';
-import { type DatacenterCalls, inFederation } from './simulated-calls.js';
+import { type DatacenterCalls, inFederation, WRITE_PATHS } from './simulated-calls.js';
 
 const MIB = 1_048_576;
 
@@ -124,6 +124,32 @@ it('refuses growth by the tightest voter, and keeps deletes, health and the rese
     await dc1.ok('PUT kv/global/copied', 'x');
     await inSync();
     expect((await dc2.key('global/copied'))?.value).toBe('x');
+  });
+});
+
+it.each(WRITE_PATHS)('deletes and revokes global data in a full primary (%s)', async (path) => {
+  const heapOf = setHeaps();
+  const options = { path, serverCount: 1, heap: ({ name }: { name: string }) => heapOf(name) };
+  await inFederation(options, async ({ federation, dc2 }) => {
+    const intention = (source: string): string =>
+      `connect/intentions/exact?source=${source}&destination=db`;
+    for (const source of ['a', 'b']) await dc2.ok(`PUT ${intention(source)}`, { Action: 'allow' });
+    await dc2.ok('PUT kv/global/a', 'value');
+    const { ID } = await dc2.ok<{ ID: string }>('PUT acl/policy', { Name: 'some' });
+    const token = await dc2.ok<{ AccessorID: string }>('PUT acl/token', { Policies: [{ ID }] });
+
+    heapOf('dc1-server1').collectTo(41);
+    await federation.sleep(2000);
+    await refused(dc2, 'PUT kv/global/a', 'a longer value');
+    await refused(dc2, 'PUT acl/token', {});
+    await dc2.ok(`PUT acl/token/${token.AccessorID}`, { Policies: [] });
+    await dc2.ok(`PUT ${intention('a')}`, { Action: 'deny' });
+    await dc2.ok(`DELETE ${intention('b')}`);
+
+    heapOf('dc1-server1').collectTo(46);
+    await federation.sleep(2000);
+    await dc2.ok('DELETE kv/global/a');
+    await dc2.ok(`DELETE acl/token/${token.AccessorID}`);
   });
 });
 

@@ -1,10 +1,15 @@
-import type { RoleAction } from '@konsul/replicator/core';
-import { concernsElections, type RoleCommand } from '@konsul/replicator/core';
+import {
+  concernsElections,
+  itemKinds,
+  type RoleAction,
+  type RoleCommand,
+  type WriteOperation,
+} from '@konsul/replicator/core';
 import { commandCodec } from '@konsul/replicator/wire';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand } from '../../../store/command.js';
-import type { Growth } from '../../../store/growth.js';
+import { type Growth, largestGrowth } from '../../../store/growth.js';
 import { count, flag, maybe, messageCodec, nested, text, texts } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { type FederationResult, reduceFederation } from './reduce.js';
@@ -58,10 +63,20 @@ function formatOf(
   return Math.max(FORMAT, ...formats);
 }
 
+/**
+ * The growth of an operation that another datacenter has planned. Revocations arrive as replacements
+ * of a token, policy or list of intentions, and the history adds an incidental item to every write.
+ */
+function operationGrowth(kinds: readonly GlobalKind[], operation: WriteOperation): Growth {
+  if (operation.type !== 'set' || kindOf(kinds, operation.key)?.isIncidental) return 'none';
+  const { kind, expected = 'absent' } = operation;
+  return kind === itemKinds.kv || expected === 'absent' ? 'data' : 'reserve';
+}
+
 /** Replication may use the reserve. Changes of the role take no memory, and a failover needs them. */
-function actionGrowth(action: RoleAction): Growth {
+function actionGrowth(kinds: readonly GlobalKind[], action: RoleAction): Growth {
   if (action.type === 'write') {
-    return action.operations.some(({ type }) => type === 'set') ? 'data' : 'none';
+    return largestGrowth(action.operations.map((one) => operationGrowth(kinds, one)));
   }
   if (action.type !== 'apply' && action.type !== 'merge') return 'none';
   return action.items.some(({ value }) => value !== undefined) ? 'reserve' : 'none';
@@ -103,7 +118,7 @@ export function federationCommand(
   return defineCommand({
     type: 'federation',
     number: 17,
-    growth: ({ command }) => actionGrowth(command.action),
+    growth: ({ command }) => actionGrowth(kinds, command.action),
     format: (input) => formatOf(kinds, input),
     body: inputCodec,
     reduce(transaction, input) {
