@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -186,8 +186,9 @@ async function run(directory, kind, heapMib) {
     await fallBehind(follower, client);
     await until('the follower installs a snapshot', async () => {
       const { text } = await follower.http('/v1/agent/metrics?format=prometheus');
+      // The metric does not count the snapshot that a server loads at its start.
       const [, count] = /raft_fsm_restore\w*_count\S* (\d+)/.exec(text) ?? [];
-      assert(Number(count) >= 2, `it has loaded ${count} snapshots, and not its own and another`);
+      assert(Number(count) >= 1, 'it has installed none since its start');
     });
     await healthy();
     await full();
@@ -231,6 +232,11 @@ async function checkBecomes(client, verb, status) {
 /** Keeps a server down until the log has moved on. It then starts with its former state. */
 async function fallBehind(server, client) {
   await server.stop('SIGKILL');
+  const files = await readdir(join(server.dataDirectory, 'raft/snapshots'));
+  assert(
+    files.some((name) => name.endsWith('.snapshot')),
+    `${server.name} has no snapshot of its own to start with`,
+  );
   const write = async (first) => {
     for (let number = first; number < 3000; number += 20) {
       const value = String(number).padStart(4, '0');

@@ -27,6 +27,7 @@ it.each<[string, Partial<ServerMemory>, number, number | undefined]>([
     4096,
     undefined,
   ],
+  ['a flag that asks for the default', { execArgv: ['--max-old-space-size=0'] }, 4144, undefined],
   ['a percentage', { nodeOptions: '--max-old-space-size-percentage=10' }, 4144, undefined],
 ])('sizes the heap for %s', (_, memory, limitMebibytes, wantedMebibytes) => {
   const plan = planServerHeap({ ...machine, ...memory });

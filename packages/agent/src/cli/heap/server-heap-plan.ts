@@ -33,7 +33,7 @@ export function planServerHeap(memory: ServerMemory): ServerHeapPlan {
   // The last flag wins, as in Node. 0 stands for V8's default.
   const given = [...flags.matchAll(/--max-old-space-size[= ]"?(\d+)/g)].at(-1)?.[1];
   const givenBytes = Number(given ?? 0) * MIB;
-  if (givenBytes > 0 || /--max-(old-space-size-percentage|heap-size)/.test(flags)) {
+  if (given !== undefined || /--max-(old-space-size-percentage|heap-size)/.test(flags)) {
     const limitBytes = Math.min(heapLimitBytes, givenBytes || heapLimitBytes);
     return { limitBytes, isGiven: true, wantedMebibytes: undefined };
   }
