@@ -227,7 +227,7 @@ export const serverFields = {
   ],
   discoveryMaxStaleMs: [
     'duration',
-    'Lets any server answer HTTP reads for service discovery if its data is at most this old; with 0, the leader answers. Applies only to requests that name no consistency mode.',
+    'Lets any server answer HTTP reads for service discovery if its data is at most this old; with 0, they are default reads. Applies only to requests that name no consistency mode.',
   ],
   failoverReturnMs: [
     'duration',

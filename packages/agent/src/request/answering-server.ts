@@ -38,3 +38,13 @@ export function leaderOf(role: ServerRole, answer: () => Promise<Answer>): Leade
     onChanged: (listener) => role.onLeaderChanged(listener),
   };
 }
+
+/**
+ * Whether this server has committed entries that it has not applied, as when its disk is slower than
+ * the others'. A follower may have shown them already, so a default read at the leader must first
+ * wait by `verifyLeadership`, or it would go back in time.
+ */
+export function hasUnappliedEntries({ log }: ServerRole): boolean {
+  const position = log?.position();
+  return position !== undefined && position.appliedIndex < position.commitIndex;
+}

@@ -1,5 +1,5 @@
 import type { Clock, Metrics } from '@konsul/runtime';
-import { leaderOf } from './answering-server.js';
+import { hasUnappliedEntries, leaderOf } from './answering-server.js';
 import { answerChanges, type ChangesRequest } from './cache/changes-endpoint.js';
 import type { Answer, Call } from './call.js';
 import type { Forwarder, LeaderOrAnswer } from './forwarder.js';
@@ -53,10 +53,10 @@ export class DefaultReads {
   }
 
   async answer(call: Call): Promise<Answer> {
-    const { role, forwarder, answerHere, metrics, clock } = this.#options;
+    const { role, forwarder, metrics, clock } = this.#options;
     const startedAtMs = clock.nowMs();
     for (let asked = call, isPassed = false; ; isPassed = true) {
-      const source = leaderOf(role, () => answerHere(asked));
+      const source = leaderOf(role, () => this.#answerAtLeader(asked));
       const find = (): LeaderOrAnswer =>
         isPassed || role.leaderEndpoint === undefined
           ? source.find()
@@ -92,6 +92,12 @@ export class DefaultReads {
     if (isMoved || (!isFired && (await this.#index.check()) !== 'current')) throw PASS_ON;
     return isFired;
   };
+
+  #answerAtLeader(call: Call): Promise<Answer> {
+    const { role, answerHere } = this.#options;
+    if (!hasUnappliedEntries(role)) return answerHere(call);
+    return role.verifyLeadership().then(() => answerHere(call));
+  }
 
   async #answerAtFollower(call: Call): Promise<Answer> {
     if ((await this.#index.check()) !== 'current') throw PASS_ON;

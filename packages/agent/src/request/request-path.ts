@@ -347,8 +347,8 @@ export class RequestPath implements Requester {
   #localValidator(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalValidator {
     const asked = { endpoint, options, request: undefined };
     const mayAnswer = (): boolean => role.isReadyLeader || mayAnswerHere(asked, role);
-    const { clock } = this.#options;
-    return new LocalValidator(watch, { role, clock, mayAnswer, admit: this.#admitter(asked) });
+    const parts = { role, clock: this.#options.clock, isStale: options.consistency === 'stale' };
+    return new LocalValidator(watch, { mayAnswer, admit: this.#admitter(asked), ...parts });
   }
 
   /**

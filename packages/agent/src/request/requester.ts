@@ -6,7 +6,7 @@ export type { Freshness };
 
 /** How strongly a read is guaranteed to see the newest state. */
 export type Consistency =
-  /** The leader answers from its own state, and relies on its lease. */
+  /** Any server answers whose state is as new as the leader's, which relies on its lease. */
   | 'default'
   /** The leader first confirms with a quorum that it still leads. */
   | 'consistent'

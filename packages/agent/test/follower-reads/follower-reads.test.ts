@@ -115,6 +115,28 @@ test('a follower with a full disk passes reads and waiting queries on, and answe
   });
 });
 
+test.each([1000, 30_000])(
+  'a leader whose disk stalls for %i ms never shows less than a follower has shown',
+  async (stallMs) => {
+    await inDatacenter({}, async ({ world, sleep }, { leader, followers: [follower] }) => {
+      await put(leader, 'old');
+      for (let count = 0; count < 3; count += 1) await leader.request('GET', KEY);
+      const undo = world.disk(leader.name).stallSyncs();
+      const writing = leader.request('PUT', '/v1/kv/a', { body: 'new' });
+      await sleep(100);
+      expect((await follower.request('GET', KEY)).text).toBe('new');
+      expect((await leader.request('GET', `${KEY}&stale`)).text).toBe('old');
+      const reads = ['', '&near=_agent', '&consistent'].map((way) =>
+        leader.request('GET', KEY + way),
+      );
+      await sleep(stallMs);
+      undo();
+      expect((await Promise.all(reads)).map(({ text }) => text)).toEqual(['new', 'new', 'new']);
+      await writing;
+    });
+  },
+);
+
 test('a query at a server that is cut off never ends with old data, and goes on after a short cut', async () => {
   await inDatacenter({}, async (federation, { leader, followers: [follower] }) => {
     const others = federation.namesIn('dc1').filter((name) => name !== follower.name);

@@ -1,4 +1,5 @@
 import type { Clock } from '@konsul/runtime';
+import { hasUnappliedEntries } from '../answering-server.js';
 import type { ServerRole } from '../server-role.js';
 import type { CacheValidator, Freshness, Validity } from './cache-validator.js';
 import type { ReadWatch } from './watched-read.js';
@@ -11,6 +12,7 @@ export interface LocalValidatorOptions {
   readonly clock: Clock;
   /** Whether this server would answer the same read from its own state now. */
   readonly mayAnswer: () => boolean;
+  readonly isStale: boolean;
   readonly admit: () => void;
 }
 
@@ -28,19 +30,19 @@ export class LocalValidator implements CacheValidator {
     this.#options = options;
   }
 
-  check(): Freshness | undefined {
-    const { role, clock, mayAnswer } = this.#options;
-    if (this.validity.status !== 'current' || !mayAnswer()) return undefined;
-    const { expiresAtWallMs } = this.#watch;
-    if (expiresAtWallMs !== Infinity && expiresAtWallMs <= clock.wallMs()) return undefined;
-    // On the leader, return a constant freshness, because reading `lastContactMs` costs more than
-    // all other checks together.
-    if (role.isReadyLeader) return AT_LEADER;
-    return { lastContactMs: role.lastContactMs ?? 0, isLeaderKnown: role.isLeaderKnown };
+  check(): Freshness | 'unconfirmed' | undefined {
+    const { role, isStale } = this.#options;
+    const freshness = this.#freshness();
+    return freshness && !isStale && hasUnappliedEntries(role) ? 'unconfirmed' : freshness;
   }
 
-  confirm(): Promise<Freshness | undefined> {
-    return Promise.resolve(this.check());
+  async confirm(): Promise<Freshness | undefined> {
+    const checked = this.check();
+    if (checked !== 'unconfirmed') return checked;
+    return await this.#options.role.verifyLeadership().then(
+      () => this.#freshness(),
+      () => undefined,
+    );
   }
 
   follow(): () => void {
@@ -54,5 +56,16 @@ export class LocalValidator implements CacheValidator {
 
   release(): void {
     this.#watch.release();
+  }
+
+  #freshness(): Freshness | undefined {
+    const { role, clock, mayAnswer } = this.#options;
+    if (this.validity.status !== 'current' || !mayAnswer()) return undefined;
+    const { expiresAtWallMs } = this.#watch;
+    if (expiresAtWallMs !== Infinity && expiresAtWallMs <= clock.wallMs()) return undefined;
+    // On the leader, return a constant freshness, because reading `lastContactMs` costs more than
+    // all other checks together.
+    if (role.isReadyLeader) return AT_LEADER;
+    return { lastContactMs: role.lastContactMs ?? 0, isLeaderKnown: role.isLeaderKnown };
   }
 }
