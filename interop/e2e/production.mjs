@@ -1,5 +1,5 @@
 // Tries every route, command, round trip and runbook in a federation that is closed and full:
-//   npm run e2e -- production [--only reads,writes,round-trips,regions,runbooks] [--keep]
+//   npm run e2e -- production [--only reads,writes,round-trips,regions,runbooks] [--clients-from COMMIT] [--keep]
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -17,6 +17,7 @@ import { copyCases, rotationCases } from '../production/round-trips.mjs';
 import { runbookCases } from '../production/runbooks.mjs';
 import { writeCases } from '../production/writes.mjs';
 import { eventually } from '../releases/agent-process.mjs';
+import { builtRelease } from '../releases/build-release.mjs';
 
 /** The parts of the test. They run in this order, and the runbooks destroy datacenters. */
 const PARTS = {
@@ -27,6 +28,9 @@ const PARTS = {
   runbooks: [runbookCases],
 };
 
+const text = { type: 'string' };
+const options = { only: text, 'clients-from': text, keep: { type: 'boolean' } };
+const { values } = parseArgs({ options, strict: false });
 const counts = { passed: 0, failed: 0 };
 
 /** Runs a case. A failure is printed and counted. @returns whether the case has passed. */
@@ -70,9 +74,8 @@ async function startFederation(fleet) {
   await eventually('the client of dc2 is served', () => dc2.client.get('acl/token/self'));
 }
 
-async function main() {
-  const options = { only: { type: 'string' }, keep: { type: 'boolean' } };
-  const { only, keep } = parseArgs({ options, strict: false }).values;
+async function main(clientCheckout) {
+  const { only, keep } = values;
   const parts = only?.split(',') ?? Object.keys(PARTS);
   assert.ok(
     parts.every((part) => part in PARTS),
@@ -82,6 +85,7 @@ async function main() {
   const fleet = new Fleet(
     await mkdtemp(join(tmpdir(), 'konsul-production-')),
     await Coverage.load(),
+    clientCheckout,
   );
   try {
     if (
@@ -119,8 +123,11 @@ async function main() {
   }
 }
 
+// A release is built before the test enters its own network, because the build installs packages.
+const clientsFrom = values['clients-from'];
+const clientCheckout = clientsFrom && (await builtRelease(clientsFrom, console.log));
 if (isInOwnNetwork()) {
-  await main();
+  await main(clientCheckout);
   console.log(`production: ${counts.passed} cases hold, ${counts.failed} do not`);
   process.exit(counts.failed === 0 ? 0 : 1);
 }

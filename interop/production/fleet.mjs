@@ -165,6 +165,7 @@ class Datacenter {
         ...more,
       },
       readyPath: '/v1/agent/version',
+      checkout: role === 'client' ? this.#fleet.clientCheckout : undefined,
     });
     this.#fleet.agents.push(agent);
     return agent;
@@ -212,7 +213,9 @@ export class Fleet {
   /** The secret of the token that may do everything. */
   token = '';
 
-  constructor(directory, coverage) {
+  /** @param clientCheckout - the release that the client agents run, if not this one. */
+  constructor(directory, coverage, clientCheckout) {
+    this.clientCheckout = clientCheckout;
     this.directory = directory;
     this.coverage = coverage;
     this.requestsFile = this.write('requests.txt', '');

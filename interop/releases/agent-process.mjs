@@ -98,7 +98,7 @@ export class AgentProcess {
    * @param spec - `name`, `host` (its own loopback address), `flags`, `config` (keys of a file) and
    *   `directory` for data and log. `clientHost` is the address for clients, if not `host`; `entry`
    *   is a command that runs the program; `token` is the secret that requests send. The agent has
-   *   started once it answers `readyPath`.
+   *   started once it answers `readyPath`. `checkout` is the default of `start`.
    */
   constructor(spec) {
     this.#spec = spec;
@@ -125,7 +125,7 @@ export class AgentProcess {
   /**
    * Starts the program of a checkout with the existing data, and waits until its HTTP API answers.
    */
-  async start(checkout = ownCheckout) {
+  async start(checkout = this.#spec.checkout ?? ownCheckout) {
     const { name, host, clientHost = host, flags = [] } = this.#spec;
     const configPath = await this.#writeConfig({});
     const words = [`-node=${name}`, `-bind=${host}`, `-client=${clientHost}`, ...flags];

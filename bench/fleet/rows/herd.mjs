@@ -80,5 +80,5 @@ function isAnswered(pool, peer) {
 async function handshakeCount(fleet) {
   const { host, port } = fleet.cluster.http(SERVER);
   const response = await fetch(`http://${host}:${port}/v1/agent/metrics/prometheus`);
-  return Number(/^konsul_rpc_port_handshakes_total (\S+)/m.exec(await response.text())?.[1]);
+  return Number(/^konsul_rpc_port_handshakes_total\S* (\S+)/m.exec(await response.text())?.[1]);
 }
