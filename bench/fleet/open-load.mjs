@@ -1,5 +1,5 @@
 import { Agent, request } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 
 /** An application with a timeout. Its outcomes are HTTP statuses, `timeout` and `error`. */
 export class Application {
@@ -51,4 +51,15 @@ export async function atRate(perSecond, seconds, send) {
 export function costlyPath(service, number) {
   const filter = encodeURIComponent(`Node.Node == "node-${number}"`);
   return `/v1/health/service/${service}?near=node-0&filter=${filter}`;
+}
+
+let lastTurn = Promise.resolve();
+
+/**
+ * Gives each dial a turn of this program's event loop. Thousands in one turn would keep it from
+ * answering the server in time, which real agents on their own machines do.
+ */
+export function ownTurn() {
+  lastTurn = lastTurn.then(() => nextTurn());
+  return lastTurn;
 }

@@ -1,18 +1,21 @@
 // Three servers with default timeouts under a deployment, a herd and a careless application; see README.md.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownAgentCommand } from '../../bench/agent/agent-cluster.mjs';
 import { requestJson } from '../../bench/agent/http-connection.mjs';
-import { forEach, LARGE, SMALL, withFleet } from '../../bench/fleet/fleet.mjs';
-import { Application, atRate, costlyPath } from '../../bench/fleet/open-load.mjs';
+import { forEach, LARGE, withFleet } from '../../bench/fleet/fleet.mjs';
+import { startModestCaller } from '../../bench/fleet/modest-caller.mjs';
+import { Application, atRate, costlyPath, ownTurn } from '../../bench/fleet/open-load.mjs';
 import { useOf } from '../../bench/harness/machine.mjs';
 import { readOptions } from '../../bench/harness/options.mjs';
 
 const SERVERS = [0, 1, 2];
 const [MODEST_CLIENT, CARELESS_CLIENT] = [3, 4];
 const RESIDENT_MB_MAX = 1_000;
-const MODEST_TIMEOUT_MS = 5_000;
+/** The agents and the modest caller go before the stand-ins, which would have their own machines. */
+const LOAD_NICENESS = 10;
 const RULES = ['key', 'node', 'service', 'session', 'agent']
   .map((resource) => `${resource}_prefix "" { policy = "write" }`)
   .join('\n');
@@ -31,7 +34,8 @@ await withFleet(command, { ...options, ...shape }, async (fleet) => {
   await fleet.put('acl/policy', { Name: 'application', Rules: RULES });
   const newToken = () => fleet.put('acl/token', { Policies: [{ Name: 'application' }] });
   const [modestToken, careless] = [await newToken(), await newToken()];
-  const modest = await modestCaller(fleet, modestToken.SecretID);
+  const modest = await startModestCaller(fleet.cluster.http(MODEST_CLIENT), modestToken.SecretID);
+  setPriority(LOAD_NICENESS);
   const terms = await termsOf(fleet);
   await fleet.withStandIns(async (watchers) => {
     await forEach(watchers.length, (number) => watchers[number].read(LARGE));
@@ -43,7 +47,7 @@ await withFleet(command, { ...options, ...shape }, async (fleet) => {
   const [lock] = await requestJson(fleet.cluster.http(0), 'GET', '/v1/kv/modest/lock?consistent');
   assert.equal(lock.Session, modest.session, 'the session was lost');
   assert.deepEqual(await termsOf(fleet), terms, 'there was an election');
-  modest.close();
+  await modest.close();
   console.log('No election, no lost session, and the modest caller got every answer.');
 });
 
@@ -51,33 +55,6 @@ function termsOf({ cluster }) {
   const termOf = async (server) =>
     (await requestJson(cluster.http(server), 'GET', '/v1/agent/self')).Stats.raft.term;
   return Promise.all(SERVERS.map(termOf));
-}
-
-/** An application with a lock, a check, and a few reads and writes a second. */
-async function modestCaller({ cluster }, token) {
-  const agent = cluster.http(MODEST_CLIENT);
-  const put = (path, body) => requestJson(agent, 'PUT', `/v1/${path}`, JSON.stringify(body));
-  const { ID: session } = await put('session/create', { TTL: '10s' });
-  assert.equal(await put(`kv/modest/lock?acquire=${session}`, 'held'), true);
-  const application = new Application(agent, { token, timeoutMs: MODEST_TIMEOUT_MS });
-  const health = (number) => ({
-    Node: 'modest',
-    Address: '127.8.0.1',
-    Check: { CheckID: 'work', Name: 'work', Status: 'passing', Output: `run ${number}` },
-  });
-  const calls = [
-    () => application.send('PUT', `/v1/session/renew/${session}`),
-    (number) => application.send('PUT', '/v1/catalog/register', JSON.stringify(health(number))),
-    (number) => application.send('PUT', '/v1/kv/modest/count', String(number)),
-    () => application.send('GET', '/v1/kv/modest/count'),
-    () => application.send('GET', `/v1/health/service/${SMALL}?consistent`),
-    () => application.send('GET', `/v1/catalog/service/${LARGE}`),
-  ];
-  const caller = { session, results: [], close: () => clearInterval(timer) };
-  let count = 0;
-  const timer = setInterval(() => caller.results.push(calls[count % calls.length](count++)), 200);
-  timer.unref();
-  return caller;
 }
 
 /** Runs one kind of load, and checks the modest caller's answers and the agents' memory meanwhile. */
@@ -89,16 +66,16 @@ async function during({ cluster }, modest, name, load) {
       ...cluster.numbers.map((one) => useOf(cluster.pid(one)).rssMb),
     );
   }, 250);
-  modest.results = [];
+  const before = await modest.takeResults();
   const summary = await load().finally(() => clearInterval(meter));
-  const results = await Promise.all(modest.results);
+  const results = await modest.takeResults();
   const slowestMs = Math.round(Math.max(...results.map(({ tookMs }) => tookMs)));
   console.log(`${name}: ${summary}`);
   console.log(
     `  ${results.length} modest calls, the slowest ${slowestMs} ms; the largest agent ${Math.round(residentMb)} MB`,
   );
   assert.deepEqual(
-    results.filter(({ outcome }) => outcome !== 200),
+    [...before, ...results].filter(({ outcome }) => outcome !== 200),
     [],
     'modest calls failed',
   );
@@ -133,6 +110,7 @@ async function arrive(standIns) {
   const fetchList = async (standIn) => {
     while (standIn.index === 0) {
       assert.ok(performance.now() - startedAtMs < 180_000, 'the herd does not get in');
+      await ownTurn();
       await standIn.read(LARGE).catch(() => {
         failedCount += 1;
         return sleep(1_000);

@@ -1,9 +1,10 @@
 // `--dials` agents dial one server within five seconds, and try again until they are in. They wait
 // between dials as agents do that know no large pool, which is the harder case for the server.
 import { randomInt, randomUUID } from 'node:crypto';
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createConnectionPool, isRpcError } from '@konsul/rpc';
 import { addressOf, SERVER } from '../fleet.mjs';
+import { ownTurn } from '../open-load.mjs';
 import { watchTurns, withProbedFleet } from '../turns.mjs';
 
 const SPREAD_MS = 5_000;
@@ -55,17 +56,6 @@ export function measure(shared) {
       await Promise.all(pools.map((pool) => pool.close()));
     }
   });
-}
-
-let lastTurn = Promise.resolve();
-
-/**
- * Gives each dial a turn of this program's event loop. Thousands in one turn would keep it from
- * answering the server in time, which real agents on their own machines do.
- */
-function ownTurn() {
-  lastTurn = lastTurn.then(() => nextTurn());
-  return lastTurn;
 }
 
 /** Any answer shows that the connection works, even that there is no such method. */
