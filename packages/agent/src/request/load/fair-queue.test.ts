@@ -134,3 +134,20 @@ test('one impatient caller does not shorten the wait of others', () => {
   ]);
   expect(countOf(runs.slice(-burst.length), 'answered')).toBe(burst.length);
 });
+
+test('three applications that are stopped while they wait do not get a short burst refused', () => {
+  const stopped = ['a', 'b', 'c'].map((caller) => ({
+    caller,
+    atMs: 1,
+    costMs: 50,
+    timeoutMs: 110,
+  }));
+  const burst = { caller: 'other', atMs: 5000, costMs: 20, timeoutMs: 60_000 };
+  const runs = serve([
+    { caller: 'first', atMs: 0, costMs: 200, timeoutMs: Infinity },
+    ...stopped,
+    ...Array.from({ length: 3 }, () => burst),
+  ]);
+  expect(countOf(runs, 'timed out')).toBe(3);
+  expect(countOf(runs, 'refused')).toBe(0);
+});

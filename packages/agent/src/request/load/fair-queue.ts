@@ -11,6 +11,8 @@ const QUANTUM_MS = 20;
 const DEBT_MS_MAX = 250;
 /** A caller that leaves sooner has been stopped, and has not timed out. */
 const TIMEOUT_MS_MIN = 100;
+/** A caller is assumed to wait this long, however soon others left: they may have been stopped. */
+const COMMON_TIMEOUT_MS_MIN = 1000;
 /** Bounds the memory of jobs whose cost is not known yet. */
 const WAITING_COUNT_MAX = 65_536;
 const CALLER_COUNT_MAX = 8192;
@@ -169,8 +171,8 @@ export class FairQueue<Job> {
   }
 
   #waitMsMax({ patience }: Flow<Job>, nowMs: number): number {
-    const limitMs = patience.limitMs(nowMs) ?? this.#patience.limitMs(nowMs) ?? Infinity;
-    return Math.min(WAIT_MS_MAX, limitMs / 2);
+    const commonMs = Math.max(this.#patience.limitMs(nowMs) ?? Infinity, COMMON_TIMEOUT_MS_MIN);
+    return Math.min(WAIT_MS_MAX, (patience.limitMs(nowMs) ?? commonMs) / 2);
   }
 
   #next(): Ticket<Job> | undefined {
