@@ -119,7 +119,8 @@ describe('a server', () => {
     };
     expect(await times(2, leaving)).toEqual(['CANCELLED', 'CANCELLED']);
     await settle();
-    expect([turns.count, cluster.watchCount]).toEqual([1, 0]);
+    // The cut has one turn, in which it ends. The queue has one to admit it, and an empty one.
+    expect([turns.count, cluster.watchCount]).toEqual([3, 0]);
     const both = [leaving(), read(new AbortController().signal)];
     expect(await Promise.all(both)).toEqual(['CANCELLED', KEY_COUNT]);
   });
