@@ -12,6 +12,11 @@ import {
 export interface HostHeap {
   /** The size at which the process runs out of memory, as a whole number. */
   readonly limitBytes: number;
+  /**
+   * Whether a collection keeps the garbage that is made while it runs, as one that runs in steps
+   * does. A server then believes the lowest size of its last collections.
+   */
+  readonly keepsNewGarbage?: boolean | undefined;
   /** The present size, garbage included. */
   usedBytes(): number;
   /**

@@ -21,7 +21,8 @@ export function createProcessHeap({ limitBytes, startCollection }: ProcessHeapOp
   if (!(limitBytes >= 1 && limitBytes <= Number.MAX_SAFE_INTEGER)) {
     throw new RangeError(`limitBytes must be a positive number of bytes, got ${limitBytes}`);
   }
-  return { limitBytes: Math.floor(limitBytes), usedBytes, onCollected, startCollection };
+  const figures = { limitBytes: Math.floor(limitBytes), keepsNewGarbage: true };
+  return { ...figures, usedBytes, onCollected, startCollection };
 }
 
 function usedBytes(): number {

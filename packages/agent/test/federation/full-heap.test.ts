@@ -188,6 +188,24 @@ it('holds a fast writer back until its writes are measured, beside a server that
   );
 });
 
+it('takes a single high reading for requests in progress, but not lasting growth or writes', async () => {
+  const heap = Object.assign(new SetHeap(), { keepsNewGarbage: true, isCollecting: false });
+  const options = { datacenters: ['dc1'], serverCount: 1, heap: () => heap };
+  await inFederation(options, async ({ federation, dc1 }) => {
+    heap.collectTo(35);
+    heap.collectTo(52);
+    await dc1.ok('PUT kv/small', 'x');
+    await federation.sleep(16_000);
+    heap.collectTo(52);
+    await refused(dc1, 'PUT kv/other', 'x');
+
+    heap.collectTo(36);
+    for (const key of ['a', 'b', 'c']) await dc1.ok(`PUT kv/${key}`, 'x'.repeat(500_000));
+    heap.collectTo(40);
+    await refused(dc1, 'PUT kv/other', 'x');
+  });
+});
+
 it('refuses a backup that a voter has no room for, and reaps tombstones early', async () => {
   const heapOf = setHeaps();
   const options = { datacenters: ['dc1'], heap: ({ name }: { name: string }) => heapOf(name) };

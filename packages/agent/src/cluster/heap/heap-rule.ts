@@ -16,6 +16,7 @@ const RECOVERY_SHARE = 0.03;
 /** The share that a server's present state and a restored one may take together. */
 const TWO_STATES_SHARE = 0.9;
 
+const READINGS_MS = 15_000;
 const MIB = 1_048_576;
 /** Caches have their full size in a heap of this size or more. */
 const FULL_CACHES_BYTES = 2048 * MIB;
@@ -67,6 +68,33 @@ export function roomBytes({ limitBytes, liveBytes }: HeapFigures): number {
 /** The size of the largest state that a server can restore beside its present one, and then hold. */
 export function restorableBytes({ limitBytes, liveBytes }: HeapFigures): number {
   return Math.min(REFUSAL_SHARES.reserve * limitBytes, TWO_STATES_SHARE * limitBytes - liveBytes);
+}
+
+/** The size that a collection has left. */
+export interface HeapReading {
+  readonly atMs: number;
+  readonly bytes: number;
+  /** The estimated cost of all entries that the server had applied by then. */
+  readonly appliedCost: number;
+}
+
+/**
+ * Adds a reading to the recent ones. The first of the result is the lowest, if the writes since
+ * each reading are added to it. Requests in progress inflate single readings by tens of megabytes,
+ * while growth that lasts shows in the writes at once, and in all readings after `READINGS_MS`.
+ */
+export function withReading(
+  readings: readonly HeapReading[],
+  reading: HeapReading,
+): readonly HeapReading[] {
+  const isLower = (former: HeapReading): boolean =>
+    reading.atMs - former.atMs < READINGS_MS && bytesAfter(former, reading) < reading.bytes;
+  return [...readings.filter(isLower), reading];
+}
+
+/** The largest size that a reading allows at the time of a later one. */
+export function bytesAfter(former: HeapReading, later: HeapReading): number {
+  return former.bytes + later.appliedCost - former.appliedCost;
 }
 
 /** The last collection that a server has started. */

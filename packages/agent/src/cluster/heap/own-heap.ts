@@ -3,13 +3,16 @@ import type { HostHeap } from '../../host.js';
 import type { AgentContext } from '../agent-context.js';
 import type { ReplicatedState } from '../replicated-state.js';
 import {
+  bytesAfter,
   type HeapFigures,
+  type HeapReading,
   heapText,
   isAbove,
   isCollectionDue,
   REFUSAL_SHARES,
   roomBytes,
   WARNING_SHARE,
+  withReading,
 } from './heap-rule.js';
 
 const LOOK_INTERVAL_MS = 1000;
@@ -27,6 +30,7 @@ export class OwnHeap {
   readonly #options: OwnHeapOptions;
   #liveBytes = 0;
   #expectedBytes = 0;
+  #readings: readonly HeapReading[] = [];
   #isFilling = false;
   #isFull = false;
   /** The part of `appliedCost` that `#expectedBytes` includes. */
@@ -117,6 +121,7 @@ export class OwnHeap {
 
   async #afterSnapshot(): Promise<void> {
     const { heap } = this.#options;
+    this.#readings = [];
     if (heap.usedBytes() < WARNING_SHARE * heap.limitBytes) {
       this.#expectedBytes = heap.usedBytes();
       return;
@@ -129,11 +134,14 @@ export class OwnHeap {
     this.#note(liveBytes);
   }
 
-  #note(liveBytes: number): void {
+  #note(bytes: number): void {
     if (this.#holdsTwoStates || this.#subscriptions.length === 0) return;
-    this.#liveBytes = liveBytes;
-    this.#expectedBytes = liveBytes;
-    this.#countedCost = this.#options.replicated.appliedCost;
+    const { heap, context, replicated } = this.#options;
+    const reading = { atMs: context.clock.nowMs(), bytes, appliedCost: replicated.appliedCost };
+    this.#readings = withReading(heap.keepsNewGarbage === true ? this.#readings : [], reading);
+    this.#liveBytes = bytesAfter(this.#readings[0] ?? reading, reading);
+    this.#expectedBytes = this.#liveBytes;
+    this.#countedCost = reading.appliedCost;
     this.#publish();
   }
 
