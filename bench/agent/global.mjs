@@ -80,13 +80,15 @@ async function federate(primary, secondaries) {
 
 const carried = (datacenters) => datacenters.reduce((sum, { link }) => sum + link.bytes, 0);
 
-/** Measures the time until a secondary returns a write. */
+/** Measures the time that a new secondary needs for its copy, and until it returns a write. */
 async function measureLag() {
   const { keys, bytes, rate, secs, warm } = options;
   return await withDatacenters({ count: 1 }, async (primary, [secondary]) => {
     report(`${keys} keys are written and copied`);
     await writeKeys(primary.http, { keys, bytes });
+    const startedAtMs = performance.now();
     await federate(primary, [secondary]);
+    note('joining: s until level', secondsSince(startedAtMs));
     report(`${rate} writes a second`);
     await writeSteadily(primary.http, { rate, secs: warm, keys, bytes, onSent: undefined });
     const lag = new LagMeter();
@@ -118,9 +120,7 @@ async function measureTwo() {
         Math.round((keys * 1_000) / (performance.now() - startedAtMs)),
       );
       report('the other datacenter joins');
-      startedAtMs = performance.now();
       await federate(primary, [secondary]);
-      note('joining: s until level', secondsSince(startedAtMs));
       note(
         'joining: bytes on the wire for each byte of values',
         rounded(carried([primary, secondary]) / (keys * bytes)),

@@ -36,6 +36,7 @@ interface Taking {
   readonly open: OpenPull;
   readonly takeOver: TakeOver;
   readonly itemCount: number;
+  readonly answeredAtMs: number;
   readonly digest: Uint8Array | undefined;
 }
 
@@ -216,8 +217,9 @@ export class Puller {
     if (rest !== undefined && state.closed !== undefined) {
       this.#begun = { revision: state.revision, progress: rest, sourceRevision };
     }
-    const pauseMs = (commit.itemCount * 1_000) / config.itemsPerSecondMax;
-    this.#nextAtMs = Math.max(nowMs + pauseMs, rest === undefined ? this.#nextAtMs : nowMs);
+    // The time of the commits counts towards the rate.
+    const dueAtMs = commit.answeredAtMs + (commit.itemCount * 1_000) / config.itemsPerSecondMax;
+    this.#nextAtMs = Math.max(dueAtMs, rest === undefined ? this.#nextAtMs : nowMs);
     if (rest !== undefined || state.closed !== undefined) this.#failureCount = 0;
     else this.#prove({ source, digest, isCompared: takeOver.isCompared }, nowMs);
   }
@@ -298,7 +300,8 @@ export class Puller {
     }
     const sourceRevision = this.#begun?.sourceRevision ?? answer.revision;
     const itemCount = takeOver.items.length + takeOver.absent.length;
-    this.#take({ open, takeOver, itemCount, digest: answer.digest, sourceRevision });
+    const { digest } = answer;
+    this.#take({ open, takeOver, itemCount, answeredAtMs: nowMs, digest, sourceRevision });
   }
 
   /** Commits the changes in an answer, or as many of them as one log entry may contain. */
