@@ -22,7 +22,7 @@ export async function startModestCaller(agent, token) {
   return { session, takeResults, close: () => worker.terminate() };
 }
 
-async function call({ agent, token }) {
+async function call({ agent, token }, port) {
   const put = (path, body) => requestJson(agent, 'PUT', `/v1/${path}`, JSON.stringify(body));
   const { ID: session } = await put('session/create', { TTL: '10s' });
   assert.equal(await put(`kv/modest/lock?acquire=${session}`, 'held'), true);
@@ -44,13 +44,11 @@ async function call({ agent, token }) {
   const results = [];
   let count = 0;
   setInterval(() => {
-    const request = requests[count % requests.length](count++);
+    const request = requests[count % requests.length]?.(count++) ?? [];
     results.push(application.send(...request).then((result) => ({ ...result, path: request[1] })));
   }, INTERVAL_MS);
-  parentPort.on('message', async () => {
-    parentPort.postMessage(await Promise.all(results.splice(0)));
-  });
-  parentPort.postMessage(session);
+  port.on('message', async () => port.postMessage(await Promise.all(results.splice(0))));
+  port.postMessage(session);
 }
 
-if (!isMainThread) await call(workerData);
+if (!isMainThread) await call(workerData, parentPort);

@@ -13,6 +13,7 @@ const NOTHING = {};
  * A read. An expected value is the number of the test's items in the answer, a pattern that the
  * answer matches, or a status. `options.items` finds the list in the answer; `options.isOfAgent`
  * says that the agent answers for itself, so that other datacenters cannot ask;
+ * `options.isNew` says that the last release lacks the route;
  * `options.shows` matches classified names that the answer may contain.
  */
 const read = (path, manager, narrow, nobody, options = {}) => ({
@@ -202,7 +203,7 @@ function operatorReads(ids) {
     forOperators('operator/reach', /"dc2"/),
     forOperators('operator/regions', /^\[\]/),
     forOperators('operator/segment', /^\[\s*""\s*\]/),
-    forOperators('operator/top', /"AccessorID": ?"[0-9a-f-]{36}"/),
+    forOperators('operator/top', /"AccessorID": ?"[0-9a-f-]{36}"/, { isNew: true }),
     forOperators('operator/usage', /"Nodes": ?104/),
     forManagers('snapshot', { status: 200 }),
     forManagers('snapshot/check', { status: 200 }),
@@ -281,9 +282,11 @@ export async function readCases(fleet, check) {
   for (const one of reads) {
     const { path, expected, isOfAgent, isOfServer } = one;
     const abroad = path.includes('dc=') ? path : `${path}${path.includes('?') ? '&' : '?'}dc=dc1`;
+    // A client agent of an earlier release lacks the routes that are new.
+    const role = one.isNew && fleet.clientCheckout ? 'server' : 'client';
     const places = [
-      [isOfServer ? dc1.server : dc1.client, path],
-      ...(isOfAgent ? [] : [[dc2.client, abroad]]),
+      [isOfServer ? dc1.server : dc1[role], path],
+      ...(isOfAgent ? [] : [[dc2[role], abroad]]),
     ];
     for (const [caller, asked] of places) {
       for (const [who, token] of Object.entries(tokens)) {
