@@ -10,8 +10,16 @@ function oneOf<Item>(rng: Rng, items: readonly Item[]): Item {
   return items[Math.floor(randomBetween(rng, 0, items.length))] as Item;
 }
 
+/** A leader that is cut off steps down after 500 ms. Until then the guide lets it answer old values. */
+const STEP_DOWN_MS = 550;
+
+interface Cut {
+  readonly leader: string;
+  readonly atMs: number;
+}
+
 /** No leader is paused: it would answer from its old state until it learns of its successor. */
-async function injectFault(federation: SimulatedFederation, rng: Rng): Promise<void> {
+async function injectFault(federation: SimulatedFederation, rng: Rng, cuts: Cut[]): Promise<void> {
   const { world, sleep } = federation;
   const { leader, followers } = await rolesIn(federation);
   const follower = oneOf(rng, followers).name;
@@ -22,7 +30,10 @@ async function injectFault(federation: SimulatedFederation, rng: Rng): Promise<v
     () => world.block([leader.name], [follower]),
     () => world.degrade({ latency }, { from: [leader.name], to: [follower] }),
     () => world.disk(follower).stallSyncs(),
-    () => world.partition([[leader.name], followers.map(({ name }) => name)]),
+    () => {
+      cuts.push({ leader: leader.name, atMs: world.clock.nowMs() });
+      return world.partition([[leader.name], followers.map(({ name }) => name)]);
+    },
     () => {
       world.pause(follower);
       return () => world.resume(follower);
@@ -47,6 +58,7 @@ test.each(Array.from({ length: SEED_COUNT }, (_, at) => at + 1))(
     const { agents, sleep } = federation;
     const rng = federation.world.rng('test');
     const faults: string[] = [];
+    const cuts: Cut[] = [];
     let answerCount = 0;
     let isOver = false;
     const repeat = async (pauseMs: number, step: () => Promise<void>): Promise<void> => {
@@ -83,6 +95,7 @@ test.each(Array.from({ length: SEED_COUNT }, (_, at) => at + 1))(
       };
       const look = async (agent: (typeof agents)[number], query: string): Promise<void> => {
         const least = value;
+        const askedAtMs = federation.world.clock.nowMs();
         const isDeleted = deleted !== undefined && randomBetween(rng, 0, 4) < 1;
         const token = (isDeleted && deleted) || reader.SecretID;
         const asking = agent.request('GET', `/v1/kv/a?raw${query}`, { token, timeoutMs: 3000 });
@@ -93,7 +106,15 @@ test.each(Array.from({ length: SEED_COUNT }, (_, at) => at + 1))(
         index = headers['x-consul-index'] ?? index;
         const seen = status === 404 ? 0 : Number(text);
         const isRight = status === 403 ? doomed.has(token) : !isDeleted && seen >= least;
-        if (!isRight) faults.push(`${agent.name}${query}: ${status} ${text} after ${least}`);
+        // Client agents still reach that leader. The other servers do not, and are never excused.
+        const mayBeOld = cuts.some(
+          ({ leader, atMs }) =>
+            askedAtMs >= atMs &&
+            askedAtMs < atMs + STEP_DOWN_MS &&
+            (agent.name === leader || !agent.isServer),
+        );
+        if (!isRight && !mayBeOld)
+          faults.push(`${agent.name}${query}: ${status} ${text} after ${least}`);
       };
       const loops = [
         repeat(200, write),
@@ -101,7 +122,7 @@ test.each(Array.from({ length: SEED_COUNT }, (_, at) => at + 1))(
         ...agents.map((agent) => repeat(120, () => look(agent, ''))),
         ...agents.map((agent) => repeat(300, () => look(agent, `&index=${index}&wait=300ms`))),
       ];
-      for (let count = 0; count < FAULT_COUNT; count += 1) await injectFault(federation, rng);
+      for (let count = 0; count < FAULT_COUNT; count += 1) await injectFault(federation, rng, cuts);
       isOver = true;
       await Promise.all(loops);
       const { followers } = await rolesIn(federation);
