@@ -189,14 +189,13 @@ it('holds a fast writer back until its writes are measured, beside a server that
 });
 
 it('takes a single high reading for requests in progress, but not lasting growth or writes', async () => {
-  const heap = Object.assign(new SetHeap(), { keepsNewGarbage: true, isCollecting: false });
+  const heap = Object.assign(new SetHeap(), { keepsNewGarbage: true });
   const options = { datacenters: ['dc1'], serverCount: 1, heap: () => heap };
   await inFederation(options, async ({ federation, dc1 }) => {
-    heap.collectTo(35);
+    heap.collectTo(20);
     heap.collectTo(52);
     await dc1.ok('PUT kv/small', 'x');
-    await federation.sleep(16_000);
-    heap.collectTo(52);
+    await federation.sleep(17_000);
     await refused(dc1, 'PUT kv/other', 'x');
 
     heap.collectTo(36);

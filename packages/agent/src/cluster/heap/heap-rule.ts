@@ -92,6 +92,11 @@ export function withReading(
   return [...readings.filter(isLower), reading];
 }
 
+/** Whether a reading that has overruled a later one is too old, so that only a new one can tell. */
+export function isLowestOutdated(readings: readonly HeapReading[], nowMs: number): boolean {
+  return readings.length > 1 && nowMs - (readings[0]?.atMs ?? nowMs) >= READINGS_MS;
+}
+
 /** The largest size that a reading allows at the time of a later one. */
 export function bytesAfter(former: HeapReading, later: HeapReading): number {
   return former.bytes + later.appliedCost - former.appliedCost;

@@ -9,6 +9,7 @@ import {
   heapText,
   isAbove,
   isCollectionDue,
+  isLowestOutdated,
   REFUSAL_SHARES,
   roomBytes,
   WARNING_SHARE,
@@ -86,8 +87,12 @@ export class OwnHeap {
     this.#countedCost = replicated.appliedCost;
     this.#liveBytes = Math.min(this.#liveBytes, usedBytes);
     const { endedAtMs, durationMs } = this.#last;
-    const last = { agoMs: context.clock.nowMs() - endedAtMs, durationMs };
-    if (!this.#holdsTwoStates && isCollectionDue(this.figures, last)) void this.collect();
+    const nowMs = context.clock.nowMs();
+    const last = { agoMs: nowMs - endedAtMs, durationMs };
+    const isDoubtful =
+      usedBytes >= WARNING_SHARE * heap.limitBytes && isLowestOutdated(this.#readings, nowMs);
+    const isDue = isCollectionDue(this.figures, last) || (isDoubtful && last.agoMs >= 3000);
+    if (isDue && !this.#holdsTwoStates) void this.collect();
     return this.figures;
   }
 
