@@ -17,6 +17,11 @@ export class DiskInode {
   #pending: ContentChange[] = [];
   /** The changes of `#pending` that are durable although an earlier change is not. */
   readonly #durableAhead = new WeakSet<ContentChange>();
+  readonly #watchers: Iterable<(bytes: Uint8Array) => void>;
+
+  constructor(watchers: Iterable<(bytes: Uint8Array) => void> = []) {
+    this.#watchers = watchers;
+  }
 
   get sizeBytes(): number {
     return this.#seen.sizeBytes;
@@ -43,7 +48,10 @@ export class DiskInode {
     const last = this.#pending.at(-1);
     return () => {
       const count = last === undefined ? 0 : this.#pending.indexOf(last) + 1;
-      for (const change of this.#pending.splice(0, count)) apply(this.#durable, change);
+      for (const change of this.#pending.splice(0, count)) {
+        apply(this.#durable, change);
+        this.#announce(change);
+      }
     };
   }
 
@@ -52,6 +60,7 @@ export class DiskInode {
     return () => {
       const at = this.#pending.indexOf(change);
       if (at < 0) return;
+      this.#announce(change);
       this.#durableAhead.add(change);
       // Apply this write, then reapply the later durable writes, so that the later ones win where
       // they overlap.
@@ -80,6 +89,7 @@ export class DiskInode {
         if (happens(keepRatio, rng)) apply(this.#durable, change);
       } else if (keepRatio === 1) {
         apply(this.#durable, change);
+        this.#announce(change);
       } else if (keepRatio > 0) {
         this.#keepSomeSectors(change.position, change.bytes, rng);
       }
@@ -95,6 +105,11 @@ export class DiskInode {
     flipBit(this.#durable, bit);
     flipBit(this.#seen, bit);
     return true;
+  }
+
+  #announce(change: ContentChange): void {
+    if (change.type !== 'write' || this.#durableAhead.has(change)) return;
+    for (const watcher of this.#watchers) watcher(change.bytes);
   }
 
   #change(change: ContentChange): ContentChange {

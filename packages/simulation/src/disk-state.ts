@@ -29,6 +29,8 @@ export interface DiskState {
   readonly stalls: Set<object>;
   /** Syncs that are waiting for the end of all stalls. */
   stalledSyncs: (() => void)[];
+  /** Each gets the bytes of every write that becomes durable. */
+  readonly watchers: Set<(bytes: Uint8Array) => void>;
   /** Number of the present process. Sessions of earlier processes are dead. */
   incarnation: number;
 }

@@ -30,6 +30,20 @@ async function write(disk: VirtualDisk, value: string): Promise<void> {
   await file.close();
 }
 
+it('tells a watcher of each write once, when it is durable', async () => {
+  const disk = new VirtualDisk({ rng: seededRng(1) });
+  const durable: string[] = [];
+  const stop = disk.watchDurable((bytes) => durable.push(text(bytes)));
+  const file = await disk.open('/f', { create: true });
+  await file.write(0, bytesOf('a'));
+  await file.writeDurably?.(1, bytesOf('b'));
+  expect(durable).toEqual(['b']);
+  await file.sync();
+  stop();
+  await file.writeDurably?.(2, bytesOf('c'));
+  expect(durable).toEqual(['b', 'a']);
+});
+
 describe('a crash of the machine', () => {
   it('keeps everything that was synced, names and content', async () => {
     const seen = await outcomes(async (disk) => {

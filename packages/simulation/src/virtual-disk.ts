@@ -27,6 +27,7 @@ export class VirtualDisk implements Disk {
       locks: new Map(),
       stalls: new Set(),
       stalledSyncs: [],
+      watchers: new Set(),
       incarnation: 0,
     };
     this.#current = this.#createSession(options.clock);
@@ -79,6 +80,15 @@ export class VirtualDisk implements Disk {
       this.#state.stalledSyncs = [];
       for (const proceed of stalled) proceed();
     };
+  }
+
+  /**
+   * Calls `watcher` with the bytes of each write once they are durable: by a sync, or because a crash
+   * has kept them whole. A test can so tell what the disk holds at the moment of an answer.
+   */
+  watchDurable(watcher: (bytes: Uint8Array) => void): Undo {
+    this.#state.watchers.add(watcher);
+    return () => void this.#state.watchers.delete(watcher);
   }
 
   /** Lets the oldest stalled sync through. @returns false when none waits. */
