@@ -77,4 +77,10 @@ export interface ElectionHost {
    * replicator must have ended before the next one is created.
    */
   confirmLeadership(): Promise<void>;
+  /**
+   * Why the datacenter's log accepts no commands at all, as on a full disk; undefined if it does.
+   * Meanwhile the datacenter is silent in the elections, so that another one becomes the primary.
+   * Called once in each heartbeat interval.
+   */
+  logBlocker?(): string | undefined;
 }

@@ -46,6 +46,8 @@ export class CoreParts implements CommittedData {
   readonly config: ReplicatorConfig;
   readonly rng: Rng;
   pool: readonly string[] = [];
+  /** Why this datacenter's log accepts no commands; undefined if it does. */
+  logBlocker: string | undefined;
   /** The fields about elections that this datacenter's heartbeats carry. */
   announced: Pick<Beat, 'offer' | 'groupMembers'> = {};
   /**

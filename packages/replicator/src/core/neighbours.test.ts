@@ -38,7 +38,11 @@ function coreOf(state: RoleState): ReplicatorCore {
   });
 }
 
-function hearBeat(core: ReplicatorCore, heard: FederationRecord): readonly ReplicatorEffect[] {
+function hearBeat(
+  core: ReplicatorCore,
+  heard: FederationRecord,
+  from = 'dc2',
+): readonly ReplicatorEffect[] {
   const message: Beat = {
     type: 'beat',
     record: heard,
@@ -46,7 +50,7 @@ function hearBeat(core: ReplicatorCore, heard: FederationRecord): readonly Repli
     seen: [],
     question: undefined,
   };
-  return core.step({ type: 'request', requestId: 1, from: 'dc2', message }, 0);
+  return core.step({ type: 'request', requestId: 1, from, message }, 0);
 }
 
 test('a datacenter that lost its data, and may not return by itself, knows which datacenters list it', () => {
@@ -67,6 +71,13 @@ test.each([
 ])('no datacenter lists this one if it %s', (_, heard, state) => {
   const core = coreOf(state);
   hearBeat(core, heard);
+  expect(core.status(0).listedBy).toBeUndefined();
+});
+
+test('a list from before the removal of this datacenter does not count', () => {
+  const core = coreOf(emptyRoleState);
+  hearBeat(core, record);
+  hearBeat(core, { ...record, members: ['dc2', 'dc3'], gone: ['dc1'], cuts: 1 }, 'dc3');
   expect(core.status(0).listedBy).toBeUndefined();
 });
 

@@ -75,15 +75,22 @@ export class Neighbours {
   }
 
   /**
-   * If this datacenter belongs to no federation, returns another datacenter that lists it as a
-   * member anyway.
+   * If this datacenter belongs to no federation, or has founded one that nobody has joined, returns
+   * a datacenter of another federation that lists it as a member anyway.
    */
   listedBy(): string | undefined {
     const { state, datacenter } = this.#parts;
-    if (state.record !== undefined) return undefined;
+    const own = state.record;
+    if (own !== undefined && (own.members.length > 1 || own.cuts > 0 || state.removal)) {
+      return undefined;
+    }
+    // A datacenter that has fallen silent may have missed the removal of this one.
+    const removals = [...this.#records.values()].filter(({ gone }) => gone.includes(datacenter));
     for (const [name, record] of this.#records) {
-      const isListed = record.members.includes(datacenter) && !record.gone.includes(datacenter);
-      if (isListed && !isBeforeRemoval(state, record)) return name;
+      const isListed = record.id !== own?.id && record.members.includes(datacenter);
+      const isRemoved =
+        removals.some(({ cuts }) => cuts > record.cuts) || removals.includes(record);
+      if (isListed && !isRemoved && !isBeforeRemoval(state, record)) return name;
     }
     return undefined;
   }

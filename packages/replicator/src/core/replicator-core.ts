@@ -1,4 +1,4 @@
-import { type ProtocolCore, unreachable } from '@konsul/runtime/core';
+import { InvariantError, type ProtocolCore, unreachable } from '@konsul/runtime/core';
 import { CoreParts, type ReplicatorCoreOptions } from './core-parts.js';
 import { Durability, type UnheldWrites } from './durability.js';
 import { Election } from './election/election.js';
@@ -13,6 +13,8 @@ import { type FederationRecord, hasElections } from './record.js';
 import type { CommitResult, ReplicatorEffect, ReplicatorInput } from './replicator-io.js';
 import { prove } from './role/switching.js';
 import type { RoleAction, RoleRefusal } from './role-command.js';
+import { assertRole } from './role-invariants.js';
+import type { RoleState } from './role-state.js';
 import { Settler } from './settler.js';
 
 interface OpenCommand {
@@ -46,7 +48,7 @@ export interface ReplicatorStatus {
   readonly failureCount: number;
   /**
    * The name of another datacenter that lists this one as a member, although this one belongs to no
-   * federation. It is set when this datacenter has lost its data and written new data since, which
+   * federation, or to one that it has founded alone. It is set when this datacenter has lost its data and written new data since, which
    * prevents an automatic rejoin. Do not create a new federation while it is set: that would split
    * the datacenters.
    */
@@ -81,6 +83,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   readonly #followers: Followers;
   readonly #durability: Durability;
   readonly #election: Election;
+  #checked: RoleState;
 
   constructor(options: ReplicatorCoreOptions) {
     this.#parts = new CoreParts(options);
@@ -92,6 +95,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#settler = new Settler(this.#parts);
     this.#durability = new Durability(this.#parts);
     this.#election = new Election(this.#parts, this.#durability);
+    this.#checked = this.#parts.state;
   }
 
   /**
@@ -114,7 +118,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       silent: this.#neighbours.silent(nowMs),
       lagMs: levelAtMs === undefined ? undefined : nowMs - levelAtMs,
       proofAgeMs: provenAtMs === undefined ? undefined : nowMs - provenAtMs,
-      lastError,
+      lastError: this.#parts.logBlocker ?? lastError,
       failureCount,
       listedBy: this.#neighbours.listedBy(),
       followers: this.#followers.status(nowMs),
@@ -131,6 +135,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       case 'committed':
         for (const key of input.keys) this.#parts.index.refresh(key, this.#parts.items.get(key));
         this.#pullHandler.noteCommit();
+        this.#checkRole();
         break;
       case 'request':
         this.#onRequest(input, nowMs);
@@ -154,6 +159,9 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         break;
       case 'offer':
         this.#parts.announced = { ...this.#parts.announced, offer: input.offer };
+        break;
+      case 'log-blocker':
+        this.#parts.logBlocker = input.blocker;
         break;
       case 'leadership-checked':
         this.#election.onLeadershipChecked(input.checkId, input.isLeader, nowMs);
@@ -187,6 +195,19 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       .map((part) => part.nextDeadlineMs())
       .filter((deadlineMs) => deadlineMs !== undefined);
     return deadlines.length === 0 ? undefined : Math.min(...deadlines);
+  }
+
+  /** The commit has happened on all servers, so stopping this one would undo nothing. */
+  #checkRole(): void {
+    const { state, datacenter } = this.#parts;
+    const before = this.#checked;
+    this.#checked = state;
+    try {
+      if (state !== before) assertRole(before, state, datacenter);
+    } catch (error) {
+      if (!(error instanceof InvariantError)) throw error;
+      this.#parts.report({ type: 'failed', source: 'role', reason: error.message });
+    }
   }
 
   #noteSign(

@@ -44,6 +44,8 @@ export type ReplicatorInput =
   | { readonly type: 'pool'; readonly datacenters: readonly string[] }
   /** The part that this datacenter offers to play in elections; undefined: it does not vote. */
   | { readonly type: 'offer'; readonly offer: ElectionOffer | undefined }
+  /** Why this datacenter's log accepts no commands; undefined: it does again. */
+  | { readonly type: 'log-blocker'; readonly blocker: string | undefined }
   /** Answers `confirm-leadership`. */
   | { readonly type: 'leadership-checked'; readonly checkId: number; readonly isLeader: boolean }
   /** Waits until a majority of the datacenters holds a version. Answered by one `durable`. */

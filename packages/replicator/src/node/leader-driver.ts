@@ -71,6 +71,7 @@ export class LeaderDriver {
   readonly #waits: Map<number, (isDurable: boolean) => void> = new Map();
   #lastRequestId = 0;
   #part: ElectionPart = 'unsupported';
+  #logBlocker: string | undefined;
   readonly #indexUpdater: IndexUpdater;
   readonly #core: ReplicatorCore;
   readonly #driver: Driver<ReplicatorInput, ReplicatorEffect>;
@@ -338,6 +339,9 @@ export class LeaderDriver {
       const offer = part === 'voter' || part === 'witness' ? part : undefined;
       this.#driver.input({ type: 'offer', offer });
     }
+    const blocker = this.#options.elections?.logBlocker?.();
+    if (blocker !== this.#logBlocker) this.#driver.input({ type: 'log-blocker', blocker });
+    this.#logBlocker = blocker;
     const datacenters = this.#options.peers.datacenters();
     if (datacenters.join('\n') === this.#pool.join('\n')) return;
     this.#pool = datacenters;

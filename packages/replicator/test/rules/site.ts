@@ -18,6 +18,7 @@ import {
   seenBy,
   syncedVersionOf,
 } from '../../src/core/index.js';
+import { assertRole } from '../../src/core/role-invariants.js';
 
 let drawn = 0;
 /** A number that was never returned before, as 16 digits. */
@@ -60,6 +61,7 @@ export class Site {
       },
     );
     if (outcome.refusal !== refusal) throw new Error(`${action.type}: ${outcome.refusal}`);
+    if (action.type !== 'restore') assertRole(this.state, outcome.state, this.datacenter);
     this.state = outcome.state;
     for (const [key, item] of outcome.changes) {
       if (item === undefined) this.items.delete(key);

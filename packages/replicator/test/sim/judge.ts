@@ -7,6 +7,7 @@ import {
   isSameVersion,
   type Message,
 } from '../../src/core/index.js';
+import { assertRole } from '../../src/core/role-invariants.js';
 import { type Committed, type Data, type Datacenter, numberOf, type Truth } from './datacenter.js';
 import { textOf } from './letters.js';
 
@@ -69,6 +70,11 @@ export class Judge {
   onCommit(datacenter: Datacenter, committed: Committed): Knowledge {
     const { proposal, before, after, outcome } = committed;
     const { action } = proposal.command;
+    try {
+      if (action.type !== 'restore') assertRole(before.role, after.role, datacenter.name);
+    } catch (error) {
+      fail(`${action.type} in ${datacenter.name}: ${error}`);
+    }
     if (outcome.refusal !== undefined) return before;
     if (after.role.record !== before.role.record) this.#noteMembers(after.role.record);
     for (const { item, reason } of outcome.setAside) {

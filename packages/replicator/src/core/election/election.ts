@@ -201,18 +201,23 @@ export class Election {
     return true;
   }
 
-  /** Makes the running member match the replicated state. */
+  /**
+   * Makes the running member match the replicated state. A datacenter whose log accepts nothing acts
+   * as if it were down: as the primary it would keep the lease, and as a voter it would count as a
+   * spare one, although it can store neither writes nor votes.
+   */
   #startOrStop(nowMs: number): void {
-    const { state, datacenter } = this.#parts;
+    const { state, datacenter, logBlocker } = this.#parts;
     const { voter, record } = state;
     const running = this.#group?.member;
+    if (logBlocker !== undefined) running?.stop();
     if (running !== undefined && (running.id !== voter?.id || running.mustRestart)) {
       this.#group?.transport.stop();
       this.#group = undefined;
       this.#durability.endCheck(false);
     }
     if (this.#group !== undefined || voter === undefined || record?.group === undefined) return;
-    if (this.#nextStartAtMs > nowMs) return;
+    if (this.#nextStartAtMs > nowMs || logBlocker !== undefined) return;
     this.#nextStartAtMs = nowMs + RETRY_MS;
     const transport = new GroupTransport(this.#parts, record.group.id);
     const listener: MemberListener = {

@@ -88,6 +88,11 @@ export class GroupMember {
     return this.#mustRestart && !this.isSaving;
   }
 
+  /** Ends this member at once, as a crash would. */
+  stop(): void {
+    this.#mustRestart = true;
+  }
+
   status(): RaftStatus {
     return this.#raft.status();
   }

@@ -27,6 +27,8 @@ export interface FederationModule extends ServerModule {
   readonly federation: Federation;
   /** Why this leader plans global writes on its own copy; undefined: the primary executes them. */
   fallbackReason(): string | undefined;
+  /** Sets the function that runs after each call from another datacenter's leader. */
+  onCalled(listener: () => void): void;
 }
 
 /**
@@ -45,15 +47,20 @@ export function federationServer(server: ServerParts): FederationModule {
     elections: {
       part: () => electionPartOf(server),
       confirmLeadership: () => server.consensus.verifyLeadership(),
+      logBlocker: server.whyNoSpace,
     },
   });
   const setting = followExecutionSetting(server, federation);
+  let afterCall = (): void => {};
   return {
     federation,
+    onCalled(listener) {
+      afterCall = listener;
+    },
     fallbackReason: () => fallbackReason(server, federation),
     answers: [
       bind(aclReplication, () => federation.aclReplication()),
-      bind(federationCall, (call) => federation.handle(call)),
+      bind(federationCall, (call) => federation.handle(call).finally(afterCall)),
       bind(federationWrite, (call, { token }) => federation.take(call, token)),
       bind(federationExecute, (call, { token }) => federation.requests.take(call, token)),
       bind(federationStatus, () => federation.lastKnown(group.contact.agoMs)),

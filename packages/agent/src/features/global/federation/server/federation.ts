@@ -105,6 +105,7 @@ export class Federation {
       config,
       store: this.#store,
       replicator: () => this.#leading(),
+      logBlocker: options.elections?.logBlocker,
     });
     this.#checks = checks;
     this.#exchange = new WriteExchange({
@@ -352,6 +353,11 @@ export class Federation {
   /** False on a leader whose datacenter holds elections, unless it is the primary with a lease. */
   get hasLease(): boolean {
     return this.#replicator?.hasLease() ?? true;
+  }
+
+  /** Another datacenter that lists this one, which has lost its data. Only a leader knows it. */
+  get listedBy(): string | undefined {
+    return this.#replicator?.status().listedBy;
   }
 
   /** The time since this secondary was last in sync with the primary. Undefined if unknown. */

@@ -25,6 +25,8 @@ export interface PrimaryChecksOptions {
   readonly store: Pick<FederationStore, 'state'>;
   /** @throws RequestError unless this server leads. */
   readonly replicator: () => Replicator;
+  /** Why this datacenter's log accepts nothing. The primary then gives up its majority. */
+  readonly logBlocker?: (() => string | undefined) | undefined;
 }
 
 type Confirmation = Pick<GlobalWriteResult, 'isDurable' | 'notDurableBecause'>;
@@ -53,7 +55,10 @@ export class PrimaryChecks {
     durability: string | undefined,
   ): Promise<GlobalWriteResult> {
     const replicator = this.#options.replicator();
-    const cause = replicator.refusalOf(ANY_WRITE);
+    const { store, logBlocker } = this.#options;
+    // Callers repeat a refusal until a successor is elected, but give up at an error of the log.
+    const blocker = hasElections(store.state.record) ? logBlocker?.() : undefined;
+    const cause = blocker ?? replicator.refusalOf(ANY_WRITE);
     if (cause !== undefined) return { refusal: 'closed', cause, ...NO_VERSION };
     const result = await write();
     if (!ANSWERED.includes(result.refusal)) return result;

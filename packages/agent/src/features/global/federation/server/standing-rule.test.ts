@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { type LoneFacts, loneRegionsBlocker, loneWriteBlocker } from './standing-rule.js';
+
+const ALONE: LoneFacts = {
+  listedBy: undefined,
+  isFounder: false,
+  isRemoved: false,
+  own: 'dc1',
+  configured: undefined,
+  wantsElections: false,
+  isLinked: true,
+  isListening: true,
+  hasOwnItems: false,
+  isJoinExplicit: false,
+};
+
+function allowed(differences: Partial<LoneFacts>): string {
+  const facts = { ...ALONE, ...differences };
+  const blockers = {
+    write: loneWriteBlocker(facts, { isDurable: false, isDeletion: false }),
+    delete: loneWriteBlocker(facts, { isDurable: false, isDeletion: true }),
+    durable: loneWriteBlocker(facts, { isDurable: true, isDeletion: false }),
+    outsiders: loneRegionsBlocker(facts),
+  };
+  return Object.entries(blockers)
+    .flatMap(([name, blocker]) => (blocker === undefined ? name : []))
+    .join(' ');
+}
+
+const ALL = 'write delete durable outsiders';
+
+test.each<[Partial<LoneFacts>, string]>([
+  [{}, ALL],
+  [{ configured: 'dc1', isLinked: false }, ALL],
+  [{ configured: 'dc1', isFounder: true }, ALL],
+  [{ configured: 'dc2', wantsElections: true, isRemoved: true }, ALL],
+  [{ configured: 'dc1' }, 'write delete outsiders'],
+  [{ configured: 'dc2' }, 'outsiders'],
+  [{ configured: 'dc2', hasOwnItems: true }, 'write delete outsiders'],
+  [{ wantsElections: true }, ''],
+  [{ wantsElections: true, isListening: false }, 'write delete'],
+  [{ wantsElections: true, isFounder: true }, 'write delete'],
+  [{ listedBy: 'dc2' }, ''],
+  [{ listedBy: 'dc2', hasOwnItems: true }, 'delete'],
+  [{ listedBy: 'dc2', hasOwnItems: true, isJoinExplicit: true }, ''],
+  [{ listedBy: 'dc2', hasOwnItems: true, isFounder: true }, ''],
+])('a datacenter without other members, and with %j, allows "%s"', (facts, expected) => {
+  expect(allowed(facts)).toBe(expected);
+});

@@ -1,0 +1,43 @@
+import { type AclDemand, type AclPermissions, globalPermissions } from './access-rule.js';
+import { RequestError } from './request-error.js';
+
+/**
+ * Tells a datacenter that stands alone from a member of a federation that lacks the global data,
+ * for example because its disks were lost.
+ */
+export interface Standing {
+  /**
+   * Call it on the leader before a caller's write of global data.
+   *
+   * @param entry - the log entry that would execute the write outside a federation, if there is one.
+   * @throws RequestError `NOT_READY` if the data may belong to a federation that would never see it.
+   */
+  requireOwnData(entry: Uint8Array | undefined, isDurable: boolean): void;
+  /** Why this datacenter may belong to regions that it does not know; undefined if it knows them. */
+  regionsBlocker(): string | undefined;
+}
+
+/**
+ * The rights of a caller from another datacenter while any key or service may belong to a region. A
+ * question about one throws, because callers would take an answer without it for the truth.
+ */
+export function untilRegionsAreKnown(
+  may: AclPermissions,
+  datacenter: string,
+  blocker: string,
+): AclPermissions {
+  const text = `"${datacenter}" shows other datacenters no keys and services until it knows its regions: ${blocker}`;
+  const refusalOf = ({ resource, ignoresRegions }: AclDemand): undefined => {
+    const mayBeConfined = (resource === 'key' || resource === 'service') && ignoresRegions !== true;
+    if (mayBeConfined) throw new RequestError('NOT_READY', text);
+  };
+  return Object.assign((demand: AclDemand) => refusalOf(demand) ?? may(demand), may, {
+    globally: () => globalPermissions(may),
+    withheld: {
+      id: '[unknown]',
+      refusalOf,
+      refusalOfAll: `Permission denied: ${text}`,
+      granted: may,
+    },
+  });
+}

@@ -1,0 +1,98 @@
+import { expect, test } from 'vitest';
+import { inFederation } from '../federation/simulated-calls.js';
+import { eraseDisk } from '../support/erase-disk.js';
+import { type Elected, electedOf, withElections } from './elected-federation.js';
+
+const ONCE = 'PUT kv/global/once?cas=0';
+const REGION = { Kind: 'region', Name: 'eu', Datacenters: ['dc1'], KeyPrefixes: ['eu/'] };
+
+/** Destroys the data of a datacenter. @returns a function that starts it, and waits for its leader. */
+async function destroy(scenario: Elected, name: string): Promise<() => Promise<void>> {
+  const { federation, crash, until, at } = scenario;
+  const restart = crash(name);
+  for (const server of federation.namesIn(name)) await eraseDisk(federation.world.disk(server));
+  return async () => {
+    restart();
+    await federation.sleep(1000);
+    await until(async () => (await at(name).ask('GET status/leader')).text.includes(':'));
+  };
+}
+
+async function expectRefusal(asking: Promise<{ status: number; text: string }>, cause: RegExp) {
+  expect(await asking).toMatchObject({ status: 500, text: expect.stringMatching(cause) });
+}
+
+test('an emptied first primary takes no global writes and shows no keys until it is back', async () => {
+  await withElections({ serverCount: 3 }, async (scenario) => {
+    const { federation, dc1, dc2, primaryOf, until, status } = scenario;
+    await dc1.ok('PUT config?durable', REGION);
+    expect(await dc1.ok(`${ONCE}&durable`, 'first')).toBe(true);
+    const start = await destroy(scenario, 'dc1');
+    const primary = await primaryOf('dc2', 'dc3');
+    await start();
+    await until(async () => (await status('dc1'))?.LastError.includes('federate') === true);
+    await dc1.ok('PUT kv/eu/customer', 'secret');
+
+    const listed = /counts it as a member of a federation whose data it has lost/;
+    const reads = ['eu/customer?', 'e?recurse&', ...Array(9).fill('eu/customer?stale&')];
+    await Promise.all([
+      expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), listed),
+      expectRefusal(dc1.ask(ONCE, 'again'), listed),
+      expectRefusal(dc1.ask('DELETE kv/global/once'), listed),
+      expectRefusal(dc1.ask('PUT acl/policy', { Name: 'mine' }), listed),
+      ...reads.map((path) => expectRefusal(dc2.ask(`GET kv/${path}dc=dc1`), /knows its regions/)),
+    ]);
+    await dc1.ok('PUT acl/token', { Local: true });
+    await dc2.ok('GET catalog/nodes?dc=dc1');
+
+    await dc1.ok(`PUT operator/federation/join?name=${primary}`);
+    await until(async () => (await status('dc1'))?.State === 'level');
+    await federation.sleep(2000);
+    expect(await dc1.ok(`${ONCE}&durable`, 'again')).toBe(false);
+    expect((await dc2.ask('GET kv/eu/customer?stale&dc=dc1')).text).toMatch(/by region "eu"/);
+    expect((await dc2.ask('GET kv/other?stale&dc=dc1')).status).toBe(404);
+  });
+});
+
+test('an emptied voter that hears of nobody calls no write durable', async () => {
+  await withElections({}, async (scenario) => {
+    const { dc1, cutOff, until, status } = scenario;
+    await dc1.ok(`${ONCE}&durable`, 'first');
+    const start = await destroy(scenario, 'dc1');
+    const heal = cutOff('dc1');
+    await start();
+    await expectRefusal(dc1.ask(ONCE, 'again'), /it has just started/);
+    await until(async () => (await status('dc1'))?.State === 'open');
+    await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /knows no other member/);
+    // The first datacenter of a new federation looks the same, and must create tokens for the others.
+    await dc1.ok('PUT acl/token', {});
+
+    heal();
+    await until(async () => /counts it as a member/.test((await dc1.ask('PUT kv/global/a')).text));
+  });
+});
+
+test('without elections, an emptied secondary that is cut off takes no global writes', async () => {
+  await inFederation({ acl: false }, async (plain) => {
+    const scenario = electedOf(plain);
+    const { dc1, dc2, cutOff, until } = scenario;
+    await dc1.ok(`${ONCE}&durable`, 'first');
+    const start = await destroy(scenario, 'dc2');
+    const heal = cutOff('dc2');
+    await start();
+    await expectRefusal(dc2.ask(ONCE, 'again'), /it has yet to join "dc1"/);
+    await dc2.ok('PUT kv/local', 'x');
+    heal();
+    await until(async () => (await dc2.key('global/once'))?.value === 'first');
+  });
+});
+
+test('a datacenter that was removed stands alone', async () => {
+  await withElections({ acl: false }, async ({ dc1, dc3, until, status }) => {
+    await dc1.ok('PUT operator/federation/remove?name=dc3&epoch=1');
+    await until(async () => (await status('dc3'))?.State === 'none');
+    const { headers } = await dc3.ask(`${ONCE}&durable`, 'mine');
+    expect(headers['x-konsul-durable']).toBe('true');
+    await dc1.ok('GET kv/global/once?dc=dc3');
+  });
+});
