@@ -39,6 +39,11 @@ export function isHeld(call: Call): boolean {
   return isDone(call) && call.headers['x-konsul-global-write'] !== 'pending';
 }
 
+/** Whether the answer says that a majority of the datacenters holds the write. */
+export function isDurable({ status, headers }: Call): boolean {
+  return status === 200 && headers['x-konsul-durable'] === 'true';
+}
+
 /** Whether a read got data, or the answer that there is none. */
 export function isRead({ status }: Call): boolean {
   return status === 200 || status === 404;
@@ -94,8 +99,9 @@ export function describeCall(call: Call): string {
   const times = `${call.calledAtMs.toFixed(0)}..${call.returnedAtMs.toFixed(0)} ms`;
   const index = indexOf(call) === 0 ? '' : `(index ${indexOf(call)})`;
   const pending = isDone(call) && !isHeld(call) ? '(pending)' : '';
+  const durable = isDurable(call) ? '(durable)' : '';
   const request = [`${times} ${client} at ${agent}:`, method, path, shorten(body)];
-  const words = [...request, '->', status, index, pending, shorten(text)];
+  const words = [...request, '->', status, index, pending, durable, shorten(text)];
   return words.filter((word) => word !== '').join(' ');
 }
 

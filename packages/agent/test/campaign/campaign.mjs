@@ -16,7 +16,7 @@ const USAGE = `${COMMAND} [options]
   --shape elections     three to five datacenters that elect their primary
   --shape discovery     two datacenters whose services fail; lookups are compared with the truth
   --workloads a,b       choose among these workloads only
-  --script FILE         run a script instead of seeds
+  --script FILE         run a script instead of seeds; may be repeated
   --seconds N           begin no further seed after this time
   --jobs N              processes; default: one for each core
   --verbose             print the agents' logs and the clients' calls
@@ -49,7 +49,7 @@ function readOptions() {
     jobs: text(String(availableParallelism())),
     seconds: text('999999999'),
     workloads: text(),
-    script: text(),
+    script: { type: 'string', multiple: true },
     verbose: flag,
     'no-shrink': flag,
     mistakes: flag,
@@ -74,7 +74,7 @@ const { shape } = values;
 if (!['small', 'large', 'elections', 'discovery'].includes(shape))
   refuse(`--shape must be small, large, elections or discovery, not ${shape}`);
 const hasOwnFolder = ['elections', 'discovery'].includes(shape);
-if (hasOwnFolder && values.workloads) refuse(`--shape ${shape} has one workload only`);
+if (shape === 'discovery' && values.workloads) refuse(`--shape ${shape} has one workload only`);
 
 if (values['check-mistakes']) {
   await Promise.all(mistakes.map(plantedSources));
@@ -155,7 +155,9 @@ async function runCampaign() {
   const jobs =
     values.script === undefined
       ? seedJobs(seedCount, values.workloads?.split(','))
-      : [{ script: await readFile(values.script, 'utf8') }];
+      : await Promise.all(
+          values.script.map(async (file) => ({ file, script: await readFile(file, 'utf8') })),
+        );
   const totals = {};
   const failures = [];
   let cpuSeconds = 0;
@@ -165,7 +167,7 @@ async function runCampaign() {
       totals[name] = (totals[name] ?? 0) + count;
     cpuSeconds += result.cpuSeconds;
     runCount += 1;
-    const name = values.script ?? `seed ${job.seed}`;
+    const name = job.file ?? `seed ${job.seed}`;
     const cost = `${(result.virtualMs / 1000).toFixed(0)} virtual s, ${result.cpuSeconds.toFixed(1)} CPU s`;
     console.log(
       `${name}: ${result.broken.length === 0 ? 'holds' : 'FAILS'}, trace ${result.traceHash}, ${cost}`,
@@ -204,11 +206,11 @@ async function runCampaign() {
   return failures.length === 0;
 }
 
-async function searchFor({ script, scene, workloads, needs }) {
+async function searchFor({ script, scene, workloads, needs, shape: own = shape }) {
   if (script !== undefined) return [{ script: await readFile(pathOf(script), 'utf8') }];
   if (scene !== undefined) return [{ scene }];
   const jobs = seedJobs(needs === undefined ? SEARCHED_SEEDS : RARE_SEEDS, workloads);
-  return jobs.map((job) => ({ ...job, needs }));
+  return jobs.map((job) => ({ ...job, needs, shape: own }));
 }
 
 /** Searches for each mistake with the workloads that use the code in which it is planted. */

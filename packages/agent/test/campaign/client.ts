@@ -19,15 +19,15 @@ export class Client {
   readonly name: string;
   readonly agent: SimulatedAgent;
   readonly #federation: SimulatedFederation;
-  readonly #onLine: ((line: string) => void) | undefined;
+  readonly #onCall: (call: Call, line: string) => void;
 
   constructor(
     federation: SimulatedFederation,
     name: string,
     agent: SimulatedAgent,
-    onLine?: (line: string) => void,
+    onCall: (call: Call, line: string) => void,
   ) {
-    this.#onLine = onLine;
+    this.#onCall = onCall;
     this.#federation = federation;
     this.name = name;
     this.agent = agent;
@@ -71,7 +71,7 @@ export class Client {
     };
     const line = describeCall(call);
     world.note('client', line);
-    this.#onLine?.(line);
+    this.#onCall(call, line);
     return call;
   }
 }

@@ -6,7 +6,7 @@ import { rolloutMistakes } from './rollouts/mistakes.mjs';
 /**
  * Bugs that are planted in the real code, to prove that the campaign would find them. Each replaces
  * `text`, which must occur exactly once in `file` below `src/`, while the sources are bundled; `also`
- * lists such edits of further files. Seeds with its `workloads` must then break a promise that
+ * lists such edits of further files. Seeds with its `shape` and `workloads` must then break a promise that
  * begins with `breaks`. `needs` is a regular expression for the step of a script without which the
  * mistake cannot show. A mistake that seeds rarely or never show names the `script` or the `scene`
  * that must find it.

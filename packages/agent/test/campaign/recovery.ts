@@ -70,7 +70,8 @@ export async function awaitEnding(context: WorkloadContext): Promise<Ending | Vi
     for (const path of GLOBAL_LISTS) {
       const copies = await Promise.all(servers.map((client) => client.get(path)));
       const failed = copies.filter((call) => !isRead(call));
-      const detail = failed.length > 0 ? 'a copy cannot be read' : differenceOf(copies);
+      const detail =
+        failed.length > 0 ? 'a copy cannot be read' : differenceOf(copies.map(withoutLocal));
       violation = detail === undefined ? undefined : { promise, detail, calls: failed };
       if (violation !== undefined) return false;
       if (path !== GLOBAL_LISTS[0]) continue;
@@ -87,6 +88,11 @@ export async function awaitEnding(context: WorkloadContext): Promise<Ending | Vi
   const failed = lists.filter((call) => !isDone(call));
   if (failed.length > 0) return { promise, detail: 'a list cannot be read', calls: failed };
   return { keys, setAside: lists.flatMap(setAsideIn) };
+}
+
+function withoutLocal(list: Call): Call {
+  const entries = jsonOf<{ Local?: boolean }[]>(list);
+  return entries ? { ...list, text: JSON.stringify(entries.filter(({ Local }) => !Local)) } : list;
 }
 
 function setAsideIn(list: Call): readonly SetAsideItem[] {

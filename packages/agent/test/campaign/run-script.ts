@@ -10,7 +10,7 @@ import { inflict } from './faults.js';
 import { backUpAndRestore, promote, switchTo } from './operator.js';
 import { awaitEnding, awaitRecovery } from './recovery.js';
 import { datacentersOf, formatStep, type Script, type Shape, type Step } from './script.js';
-import { Timeline } from './timeline.js';
+import { TAKEOVERS, Timeline } from './timeline.js';
 import type { Check, Violation, WorkloadContext } from './workload.js';
 import { workloadNamed } from './workloads/all.js';
 
@@ -35,6 +35,7 @@ export interface RunOptions {
 /** Runs a script against whole simulated agents, and checks the promises of its workloads. */
 export async function runScript(script: Script, { onLine }: RunOptions = {}): Promise<RunResult> {
   const { delayMs, isFallback, parts, isDiscovery, ...shape } = script.shape;
+  const logged: Violation[] = [];
   const federation = await simulateFederation({
     seed: script.seed,
     datacenters: datacentersOf(script.shape),
@@ -46,7 +47,11 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
     // The times of the calls and of the agents' log lines tell runs apart, and cost much less.
     world: { tracesNetwork: false },
     latency: { type: 'uniform', minMs: delayMs * 0.8, maxMs: delayMs * 1.2 },
-    ...(onLine && { onLog: (agent, line) => onLine(`${agent.name}: ${line}`) }),
+    onLog({ name }, line) {
+      onLine?.(`${name}: ${line}`);
+      if (!/INVARIANT_BROKEN|replicator stopped/.test(line)) return;
+      logged.push({ promise: 'no invariant is broken', detail: `${name}: ${line}`, calls: [] });
+    },
   });
   const { world } = federation;
   const run = new Run(federation, script.shape, onLine);
@@ -59,7 +64,8 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
     if (!(error instanceof SimulationError)) throw error;
     run.violations.push({ promise: NO_FAILURE, detail: error.message, calls: [] });
   }
-  const { violations, counts } = run;
+  const { counts } = run;
+  const violations = [...logged, ...(run.elections?.violations ?? []), ...run.violations];
   if (isFallback) counts['shape: runs on the fallback path'] = 1;
   for (const { name, exits } of federation.agents) {
     for (const { atMs, reason } of exits) {
@@ -82,7 +88,7 @@ class Run {
   readonly #onLine: RunOptions['onLine'];
   readonly timeline = new Timeline();
   readonly #recovered: Promise<void>;
-  readonly #elections: Elections | undefined;
+  readonly elections: Elections | undefined;
   #setRecovered = (): void => {};
 
   constructor(federation: SimulatedFederation, shape: Shape, onLine: RunOptions['onLine']) {
@@ -91,7 +97,7 @@ class Run {
     this.#recovered = new Promise((resolve) => {
       this.#setRecovered = resolve;
     });
-    this.#elections =
+    this.elections =
       shape.parts && new Elections(this.#contextOf('observer', 'elections', 0), shape);
   }
 
@@ -102,7 +108,7 @@ class Run {
 
   async play(steps: readonly Step[]): Promise<void> {
     const context = this.#contextOf('end', 'at the end', 0);
-    const elections = this.#elections;
+    const elections = this.elections;
     const unready = await elections?.begin();
     if (unready !== undefined) return void this.violations.push(unready);
     const played = steps.map((step) => this.#play(step));
@@ -111,7 +117,6 @@ class Run {
     const work = Promise.all(played);
     await Promise.race([Promise.all(trouble), work]);
     const relapse = (await elections?.awaitVotes()) ?? (await awaitRecovery(context));
-    this.violations.push(...(elections?.violations ?? []));
     if (relapse !== undefined) return void this.violations.push(relapse);
     for (const one of this.timeline.disturbances)
       one.untilMs = Math.min(one.untilMs, context.nowMs());
@@ -120,7 +125,10 @@ class Run {
     const end = await awaitEnding(context);
     if ('promise' in end) return void this.violations.push(end);
     context.count('items set aside', end.setAside.length);
-    if (end.setAside.length > 0 && this.timeline.of('promote').length === 0 && !elections) {
+    if (
+      end.setAside.length > 0 &&
+      this.timeline.of([...TAKEOVERS, 'remove', 'empty']).length === 0
+    ) {
       const detail = end.setAside
         .map(({ datacenter, key }) => `${key} in ${datacenter}`)
         .join(', ');
@@ -132,11 +140,12 @@ class Run {
   async #play(step: Step): Promise<Check | undefined> {
     const { atMs, durationMs, action } = step;
     await this.#federation.sleep(atMs);
+    if (step.trigger !== undefined && !(await this.elections?.awaitAnswer(step.trigger))) return;
     this.#onLine?.(`${this.#federation.world.clock.nowMs().toFixed(0)} ms ${formatStep(step)}`);
     // The duration is left out of the concern, so that a shortened step begins as the long one did.
     const concern = formatStep({ ...step, durationMs: 0 });
     if (action.type === 'workload') {
-      const workload = this.#elections?.workloadNamed(action.name) ?? workloadNamed(action.name);
+      const workload = this.elections?.workloadNamed(action.name) ?? workloadNamed(action.name);
       return await workload.run(this.#contextOf(concern, action.name, durationMs));
     }
     if (action.type === 'event') throw new Error(`${action.event} needs a shape for discovery`);
@@ -145,10 +154,10 @@ class Run {
       if (typeof result !== 'boolean') this.violations.push(result);
       else context.count(result ? action.type : `${action.type} that failed`);
     };
-    if (this.#elections !== undefined) {
+    if (this.elections !== undefined) {
       if (action.type !== 'fault')
-        return note(await this.#elections.operate(context, action, durationMs));
-      return void (await this.#elections.inflict(context, action.fault, durationMs));
+        return note(await this.elections.operate(context, action, durationMs));
+      return void (await this.elections.inflict(context, action.fault, durationMs));
     }
     switch (action.type) {
       case 'fault':
@@ -179,7 +188,10 @@ class Run {
         const agents = federation.agents.filter(
           (agent) => place === undefined || agent.name === place || agent.datacenter === place,
         );
-        return new Client(federation, name, pick(rng, agents) as SimulatedAgent, this.#onLine);
+        return new Client(federation, name, pick(rng, agents) as SimulatedAgent, (call, line) => {
+          this.#onLine?.(line);
+          this.elections?.onAnswer(call);
+        });
       },
       nowMs: () => clock.nowMs(),
       isOver: () => clock.nowMs() >= untilMs,

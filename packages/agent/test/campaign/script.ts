@@ -5,10 +5,13 @@ export const DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
 export const TOPOLOGIES = ['wan', 'areas', 'hub'] as const;
 const PARTS = ['voter', 'witness', 'member'] as const;
 const OPERATIONS = ['switch', 'promote', 'restore', 'force', 'remove', 'empty', 'disable'] as const;
+const TRIGGERS = ['durable', 'write', 'revocation', 'operation'] as const;
 
 /** A datacenter's part in the elections of the primary. A `member` does not vote. */
 export type Part = (typeof PARTS)[number];
 export type Operation = (typeof OPERATIONS)[number];
+/** A kind of answer: see `elections/triggers.ts`. */
+export type Trigger = (typeof TRIGGERS)[number];
 
 /** Everything that determines a run. */
 export interface Script {
@@ -38,6 +41,8 @@ export interface Step {
   /** Counted from the moment at which all datacenters hold the global data. */
   readonly atMs: number;
   readonly durationMs: number;
+  /** The step waits from `atMs` for such an answer, and begins at its instant. Needs elections. */
+  readonly trigger?: Trigger;
   readonly action: Action;
 }
 
@@ -56,6 +61,7 @@ export type Action =
 const SEED_LINE = /^seed (\d+)$/;
 const SHAPE_LINE =
   /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms( fallback)?(?: elections=(\S+)|( discovery))?$/;
+const TRIGGER_LINE = /^(at \S+ for \S+) on (\S+)( .*)$/;
 const ACTION_LINE = /^at (\d+)ms for (\d+)ms ([\w-]+) (\S+)$/;
 
 export function datacentersOf({
@@ -77,7 +83,9 @@ export function formatScript({ seed, shape, steps }: Script): string {
   ].join('\n');
 }
 
-export function formatStep({ atMs, durationMs, action }: Step): string {
+export function formatStep({ trigger, ...step }: Step): string {
+  if (trigger !== undefined) return formatStep(step).replace(/ for \S+/, `$& on ${trigger}`);
+  const { atMs, durationMs, action } = step;
   if (action.type === 'fault') {
     return formatFaultPlan([{ atMs, durationMs, fault: action.fault }]).trimEnd();
   }
@@ -121,6 +129,13 @@ function parseShape(line: string): Shape {
 }
 
 function parseStep(line: string, shape: Shape): readonly Step[] {
+  const [, head, answer, tail] = TRIGGER_LINE.exec(line) ?? [];
+  if (answer !== undefined) {
+    const trigger = shape.parts && TRIGGERS.find((one) => one === answer);
+    if (trigger !== undefined)
+      return parseStep(`${head}${tail}`, shape).map((step) => ({ ...step, trigger }));
+    throw new Error(`"on" needs elections and one of ${TRIGGERS.join(', ')} in "${line}"`);
+  }
   const [, at, duration, type, subject = ''] = ACTION_LINE.exec(line) ?? [];
   const times = { atMs: Number(at), durationMs: Number(duration) };
   if (type === 'workload') return [{ ...times, action: { type, name: subject } }];

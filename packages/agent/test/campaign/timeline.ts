@@ -1,5 +1,5 @@
 import type { Fault, FaultType } from '@konsul/simulation';
-import { type Call, isHeld } from './call.js';
+import { type Call, isDurable, isHeld } from './call.js';
 import type { Operation } from './script.js';
 
 /** The time after a fault in which elections, failure detection and retries may still show it. */
@@ -7,17 +7,23 @@ const AFTERMATH_MS = 15_000;
 /** A global write "normally reaches all connected datacenters within a second". */
 const REPLICATION_MS = 1000;
 
-/** A fault or an operator's action, as it really ran. Times are those of the world's clock. */
+/** A datacenter takes the primary's role without its consent. */
+export const TAKEOVERS = ['promote', 'election'] as const;
+/** A datacenter loses data. */
+export const LOSSES = ['restore', 'empty'] as const;
+
+/** A fault, an operator's action or an election, as it really ran, on the world's clock. */
 export interface Disturbance {
-  readonly type: FaultType | Operation | 'leave';
-  /** The agent of a fault of one machine, or the datacenter of an operator's action. */
+  readonly type: FaultType | Operation | 'leave' | 'election';
+  /** The agent of a fault of one machine, the datacenter of an operator's action, or the winner. */
   readonly targets: readonly string[];
   /** A fault as the script has it: a datacenter's name stands for all its agents. */
   readonly fault?: Fault | undefined;
+  /** For an election, the last time at which the former primary was seen to accept writes. */
   readonly fromMs: number;
   /**
-   * Infinity while it lasts. A promotion, and a restore without an answer, last until the federation
-   * has recovered.
+   * Infinity while it lasts. A promotion, an election, and a restore without an answer last until
+   * all datacenters follow one primary.
    */
   untilMs: number;
 }
@@ -41,14 +47,14 @@ export class Timeline {
     return disturbance;
   }
 
-  /** The disturbances of one type that overlap a span of time, by default the whole run. */
+  /** The disturbances of some types that overlap a span of time, by default the whole run. */
   of(
-    type: Disturbance['type'],
+    types: Disturbance['type'] | readonly Disturbance['type'][],
     fromMs: number = 0,
     untilMs: number = Number.POSITIVE_INFINITY,
   ): readonly Disturbance[] {
     return this.disturbances.filter(
-      (one) => one.type === type && one.fromMs <= untilMs && one.untilMs >= fromMs,
+      (one) => [types].flat().includes(one.type) && one.fromMs <= untilMs && one.untilMs >= fromMs,
     );
   }
 
@@ -59,19 +65,36 @@ export class Timeline {
     );
   }
 
+  /** Whether a datacenter's data was replaced by a backup, or destroyed. */
   isRestored(datacenter: string, fromMs: number, untilMs: number): boolean {
-    return this.of('restore', fromMs, untilMs).some(({ targets }) => targets.includes(datacenter));
+    return this.of(LOSSES, fromMs, untilMs).some(({ targets }) => targets.includes(datacenter));
   }
 
   /**
-   * Whether a promotion may have undone a global write: the promoted datacenter was not known to
-   * hold it, and the old primary may still have been in office.
+   * Whether a call may have gone to a datacenter that rightly took itself to be alone, and so stored
+   * `global/` as ordinary keys. It was removed, or it was emptied and a fault kept the others from
+   * telling it of its federation. The latter never calls a write durable.
+   */
+  mayStandAlone(call: Call): boolean {
+    const { datacenter, calledAtMs, returnedAtMs } = call;
+    return this.of(['remove', 'empty'], calledAtMs, returnedAtMs).some(
+      ({ type, targets, fromMs }) =>
+        targets.includes(datacenter) &&
+        (type === 'remove' || (!isDurable(call) && this.#hasFault(fromMs, returnedAtMs))),
+    );
+  }
+
+  /**
+   * Whether a new primary may have undone a global write: it was not known to hold it, and the old
+   * primary may still have been in office. No election undoes a durable write.
    */
   mayBeSetAside(write: Call): boolean {
-    return this.of('promote', write.calledAtMs).some((promotion) => {
-      const isHeldThere = isHeld(write) && promotion.targets.includes(write.datacenter);
-      const isKept = isHeldThere && write.returnedAtMs < promotion.fromMs;
-      return !this.#hasSpread(write, promotion) && (!isKept || this.mayBeErased(write));
+    if (this.mayStandAlone(write)) return true;
+    return this.of(TAKEOVERS, write.calledAtMs).some((takeover) => {
+      if (takeover.type === 'election' && isDurable(write)) return false;
+      const isHeldThere = isHeld(write) && takeover.targets.includes(write.datacenter);
+      const isKept = isHeldThere && write.returnedAtMs < takeover.fromMs;
+      return !this.#hasSpread(write, takeover) && (!isKept || this.mayBeErased(write));
     });
   }
 
@@ -80,9 +103,11 @@ export class Timeline {
    * to hold it. After a promotion the restore may also erase the list in which it was set aside.
    */
   mayBeErased(write: Call): boolean {
-    return this.of('restore', write.calledAtMs).some((restore) => {
+    if (this.mayStandAlone(write)) return true;
+    if (isDurable(write) && this.of('promote', write.calledAtMs).length === 0) return false;
+    return this.of(LOSSES, write.calledAtMs).some((restore) => {
       const isHeldElsewhere = isHeld(write) && !restore.targets.includes(write.datacenter);
-      const isKept = isHeldElsewhere && this.of('promote').length === 0;
+      const isKept = isHeldElsewhere && this.of(TAKEOVERS, write.calledAtMs).length === 0;
       return !this.#hasSpread(write, restore) && !isKept;
     });
   }
@@ -90,6 +115,12 @@ export class Timeline {
   /** Whether a global write may be missing at the end although it took effect. */
   mayBeUndone(write: Call): boolean {
     return this.mayBeSetAside(write) || this.mayBeErased(write);
+  }
+
+  #hasFault(fromMs: number, untilMs: number): boolean {
+    return this.disturbances.some(
+      (one) => one.fault !== undefined && one.fromMs <= untilMs && one.untilMs >= fromMs,
+    );
   }
 
   /** Whether a write had the time and the calm to reach all datacenters before a disturbance. */

@@ -7,7 +7,7 @@ import { describeViolations } from './report.js';
 import { runScript } from './run-script.js';
 import { formatScript, parseScript, type Script } from './script.js';
 import { shrinkScript } from './shrink-script.js';
-import { workloadNamed, workloads } from './workloads/all.js';
+import { electionWorkloads, workloadNamed, workloads } from './workloads/all.js';
 
 interface Job {
   /** The text of a script. Without it, the script is made from the next three fields. */
@@ -26,9 +26,10 @@ interface Job {
 
 function scriptOf(job: Job): Script {
   if (job.script !== undefined) return parseScript(job.script);
-  if (job.shape === 'elections') return generateElections(job.seed);
+  const chosen = job.workloads?.map(workloadNamed);
+  if (job.shape === 'elections') return generateElections(job.seed, chosen ?? electionWorkloads);
   if (job.shape === 'discovery') return generateDiscovery(job.seed);
-  return generateScript(job.seed, job.shape, job.workloads?.map(workloadNamed) ?? workloads);
+  return generateScript(job.seed, job.shape, chosen ?? workloads);
 }
 
 async function resultOf(job: Job): Promise<object> {

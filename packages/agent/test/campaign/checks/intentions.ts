@@ -1,5 +1,5 @@
 import { type Call, isDone, outcomeOf } from '../call.js';
-import type { Timeline } from '../timeline.js';
+import { TAKEOVERS, type Timeline } from '../timeline.js';
 import type { Violation } from '../workload.js';
 import { PRESENT_OR_LISTED, STAYS_REVOKED } from './promises.js';
 
@@ -36,7 +36,7 @@ export function checkPermits(
       if (!isDone(revocation) || !present.has(source) || timeline.mayBeErased(revocation))
         return [];
       // A second promotion may merge an entry that both sides have changed. It is then only listed.
-      if (timeline.of('promote').length > 1 && listed.size > 0) return [];
+      if (timeline.of(TAKEOVERS).length > 1 && listed.size > 0) return [];
       return [{ promise: STAYS_REVOKED, detail: `${source} is allowed again`, calls }];
     }
     if (!isDone(allow) || present.has(source) || timeline.mayBeErased(allow)) return [];

@@ -1,5 +1,5 @@
 import { type Call, isDone } from '../call.js';
-import type { Timeline } from '../timeline.js';
+import { LOSSES, TAKEOVERS, type Timeline } from '../timeline.js';
 import type { Violation } from '../workload.js';
 import { WINS_OVER_SEEN } from './promises.js';
 
@@ -20,8 +20,8 @@ export function checkRecreation(recreation: Recreation, timeline: Timeline): rea
   const calls = [read, deletion, creation, lateCas];
   if (!calls.every(isDone)) return [];
   const during = [read.calledAtMs, lateCas.returnedAtMs] as const;
-  const isInterrupted =
-    timeline.of('promote', ...during).length + timeline.of('restore', ...during).length > 0;
+  if (calls.some((call) => timeline.mayStandAlone(call))) return [];
+  const isInterrupted = timeline.of([...TAKEOVERS, ...LOSSES], ...during).length > 0;
   if (isInterrupted && timeline.mayBeUndone(creation)) return [];
   return [
     { promise: WINS_OVER_SEEN, detail: 'the index of a deleted key fits its successor', calls },

@@ -1,5 +1,5 @@
 import { type Call, isDone, isHeld, isRead } from '../call.js';
-import type { Timeline } from '../timeline.js';
+import { TAKEOVERS, type Timeline } from '../timeline.js';
 import type { Violation } from '../workload.js';
 import { STAYS_REVOKED } from './promises.js';
 
@@ -25,7 +25,7 @@ export function checkRevocation(revocation: Revocation, timeline: Timeline): rea
     use.datacenter === call.datacenter &&
     use.calledAtMs >= call.returnedAtMs &&
     !timeline.isRestored(use.datacenter, call.calledAtMs, use.returnedAtMs) &&
-    !(timeline.mayBeUndone(call) && timeline.of('promote', 0, use.returnedAtMs).length > 0);
+    !(timeline.mayBeUndone(call) && timeline.of(TAKEOVERS, 0, use.returnedAtMs).length > 0);
   const granted = [...uses.filter(isBound), ...(mayLapse ? [] : lastUses)].find(isRead);
   if (granted === undefined) return [];
   const detail = `the token still works in ${granted.datacenter}`;

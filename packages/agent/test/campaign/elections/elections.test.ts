@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { describeViolations } from '../report.js';
 import { runScript } from '../run-script.js';
 import { formatScript, parseScript } from '../script.js';
+import { electionWorkloads } from '../workloads/all.js';
 import { generateElections } from './generate-elections.js';
 import { playScene, scenes } from './scenes.js';
 
@@ -37,12 +38,14 @@ test('a primary whose clock stands still loses default writes, but no durable on
 });
 
 test('the seeds use all kinds of faults and operations, and are read back from their text', () => {
-  const scripts = Array.from({ length: 300 }, (_, at) => generateElections(at + 1));
+  const scripts = Array.from({ length: 300 }, (_, at) =>
+    generateElections(at + 1, electionWorkloads),
+  );
   for (const script of scripts) expect(parseScript(formatScript(script))).toEqual(script);
   const kinds = scripts.flatMap(({ steps }) =>
     steps.map(({ action }) => (action.type === 'fault' ? action.fault.type : action.type)),
   );
   expect([...new Set(kinds)].sort().join(' ')).toBe(
-    'block clock-rate crash disable empty force links partition pause promote remove restore slow-disk switch workload',
+    'block clock-rate crash disable disk-error empty force links partition pause promote remove restore slow-disk switch workload',
   );
 });

@@ -3,12 +3,16 @@ import type { Fault } from '@konsul/simulation';
 import { type Call, jsonOf } from '../call.js';
 import { inflict } from '../faults.js';
 import { backUpAndRestore, FEDERATION, switchTo, within } from '../operator.js';
-import { datacentersOf, type Operation, type Shape } from '../script.js';
+import { datacentersOf, type Operation, type Shape, type Trigger } from '../script.js';
 import type { Violation, Workload, WorkloadContext } from '../workload.js';
+import { workloadNamed } from '../workloads/all.js';
+import { Disks } from './disks.js';
 import { Names } from './names.js';
 import { Observer } from './observer.js';
 import { disable, empty, promote, rejoin, remove } from './operations.js';
 import { ALL_VOTE } from './promises.js';
+import { checkTimes } from './times.js';
+import { Triggers } from './triggers.js';
 import { bulkWrites, mixedWrites } from './writes.js';
 
 /** As long as the recovery of a federation without elections may take. */
@@ -32,6 +36,10 @@ export class Elections {
   readonly #voters: readonly string[];
   readonly #observer: Observer;
   readonly #names: Names;
+  readonly #disks: Disks;
+  readonly #triggers: Triggers;
+  readonly #hub: string | undefined;
+  readonly #late: Violation[] = [];
   /** The end of the last operation that took a vote away; Infinity while one runs. */
   #voteTakenAtMs: number | undefined;
 
@@ -40,10 +48,24 @@ export class Elections {
     this.#voters = datacentersOf(shape).filter((_, at) => shape.parts?.[at] !== 'member');
     this.#observer = new Observer(context);
     this.#names = new Names(context.federation, this.#observer);
+    this.#disks = new Disks(context);
+    this.#triggers = new Triggers(context);
+    this.#hub = shape.topology === 'hub' ? context.datacenters[0] : undefined;
   }
 
   get violations(): readonly Violation[] {
-    return this.#observer.violations;
+    return [...this.#observer.violations, ...this.#disks.violations(this.#observer), ...this.#late];
+  }
+
+  /** Call it at the instant of each answer to a client. */
+  onAnswer(call: Call): void {
+    this.#disks.onAnswer(call);
+    this.#triggers.onAnswer(call, this.#observer.primary);
+  }
+
+  /** @returns false if no such answer has come in time. */
+  awaitAnswer(trigger: Trigger): Promise<boolean> {
+    return this.#triggers.wait(trigger);
   }
 
   async begin(): Promise<Violation | undefined> {
@@ -61,13 +83,14 @@ export class Elections {
 
   workloadNamed(name: string): Workload {
     const all = [mixedWrites(this.#observer), bulkWrites(this.#observer)];
-    const workload = all.find((one) => one.name === name);
-    if (workload !== undefined) return workload;
-    throw new Error(`with elections there is no workload ${name}, only writes and bulk`);
+    return all.find((one) => one.name === name) ?? workloadNamed(name);
   }
 
   async inflict(context: WorkloadContext, fault: Fault, durationMs: number): Promise<void> {
-    await Promise.all(this.#names.faults(fault).map((one) => inflict(context, one, durationMs)));
+    const lasting = this.#names.faults(fault).map((one) => inflict(context, one, durationMs));
+    const timing = checkTimes(context, this.#observer, { fault, durationMs, hub: this.#hub });
+    const [late] = await Promise.all([timing, ...lasting]);
+    this.#late.push(...late);
   }
 
   /** @returns whether the operation took effect, or the broken promise. */
@@ -97,7 +120,7 @@ export class Elections {
     const { sleep, nowMs, timeline } = this.#context;
     await sleep(Math.max(0, (this.#voteTakenAtMs ?? -SILENCE_MS) + SILENCE_MS - nowMs()));
     // A datacenter that had promoted itself learns of its removal only when the faults have ended.
-    const removals = this.#observer.bypassedAtMs === undefined ? [] : timeline.of('remove');
+    const removals = this.#observer.isBypassed ? timeline.of('remove') : [];
     for (const datacenter of removals.flatMap(({ targets }) => targets)) {
       await sleep(SILENCE_MS);
       const violation = await rejoin(this.#context, this.#observer, datacenter);

@@ -1,8 +1,17 @@
 import { seededRng } from '@konsul/runtime';
 import type { Fault } from '@konsul/simulation';
 import { Draft, faultStep } from '../generate-script.js';
-import { datacentersOf, type Operation, type Part, type Script, type Step } from '../script.js';
+import {
+  datacentersOf,
+  type Operation,
+  type Part,
+  type Script,
+  type Step,
+  type Trigger,
+} from '../script.js';
+import type { Workload } from '../workload.js';
 import { RATE_ERROR_MAX } from './observer.js';
+import { FAILOVER_MS, FILLING_MS } from './times.js';
 
 const WORK_MS = 12_000;
 /** Most runs are small, because a run's cost grows with the square of its servers. */
@@ -46,6 +55,15 @@ const isolation = (name: string, all: readonly string[]): Fault => ({
 
 const loss = (node: string): Fault => ({ type: 'crash', node, how: 'power' });
 
+const fullDisk = (node: string): Fault => ({
+  type: 'disk-error',
+  node,
+  operation: 'grow',
+  code: 'ENOSPC',
+});
+
+const at = (trigger: Trigger, step: Step): Step => ({ ...step, trigger });
+
 const operation = (type: Operation, datacenter: string, atMs: number, durationMs = 0): Step => ({
   atMs,
   durationMs,
@@ -84,6 +102,7 @@ const faults: Readonly<Record<string, Incident>> = {
     ]);
   }),
   slowDisk: faultsOf(({ victim }) => ({ type: 'slow-disk', node: victim })),
+  fullDisk: faultsOf(({ victim }) => fullDisk(victim)),
   powerCut: ({ draft, atMs, all }) =>
     all.map((name) => faultStep(atMs, draft.between(200, 5000), loss(name))),
   /** The primary's lease lasts as long as it can, and that of the voters as short. */
@@ -124,21 +143,69 @@ const operations: Readonly<Record<string, Incident>> = {
   ],
 };
 
+/** The primary is lost at the instant of an answer, and for longer than an election takes. */
+const atAnswers: readonly Incident[] = [
+  ...(['durable', 'durable', 'write', 'revocation'] as const).map(
+    (trigger): Incident =>
+      ({ draft, atMs, all }) => {
+        const fault = draft.oneOf([loss('primary'), isolation('primary', all)]);
+        return [at(trigger, faultStep(atMs, draft.between(6000, 9000), fault))];
+      },
+  ),
+  ({ draft, atMs, secondary }) => [
+    at(
+      'operation',
+      faultStep(atMs, draft.between(6000, 9000), loss(draft.oneOf(['primary', secondary]))),
+    ),
+    operation(draft.oneOf(['switch', 'remove']), secondary, atMs + 1),
+  ],
+  ({ draft, atMs }) => [
+    at(
+      'durable',
+      operation(
+        draft.shape.topology === 'wan' ? 'empty' : 'restore',
+        'primary',
+        atMs,
+        draft.between(0, 7000),
+      ),
+    ),
+  ],
+];
+
+/** The guide's time for a failover is judged only while nothing else goes wrong. */
+const longLoss: Incident = ({ draft, atMs, all }) => {
+  const pause: Fault = { type: 'pause', node: 'primary' };
+  const fault = draft.oneOf([
+    loss('primary'),
+    isolation('primary', all),
+    pause,
+    fullDisk('primary'),
+  ]);
+  return [faultStep(atMs, FILLING_MS + FAILOVER_MS, fault)];
+};
+
 const force: Incident = ({ atMs, all }) => [
   faultStep(atMs, 22_000, isolation('secondary1', all)),
   operation('force', 'secondary1', atMs + 500),
 ];
 
 /** The script of a seed, for datacenters that elect their primary. Like `generateScript`, a swarm. */
-export function generateElections(seed: number): Script {
+export function generateElections(
+  seed: number,
+  workloads: readonly Pick<Workload, 'name'>[],
+): Script {
   const draft = new Draft(seededRng(seed), 'small');
   const [parts, serverCount] = draft.oneOf(LAYOUTS);
   const all = datacentersOf({ parts });
   const kinds = [
     ...draft.someOf(Object.values(faults), 3),
     ...draft.someOf(Object.values(operations), 2),
+    ...draft.someOf(atAnswers, 2),
   ];
-  const incidents = Array.from({ length: draft.between(2, 5) }, () => draft.oneOf(kinds));
+  const incidents =
+    draft.between(0, 7) === 0
+      ? [longLoss]
+      : Array.from({ length: draft.between(2, 5) }, () => draft.oneOf(kinds));
   // A promotion without a majority voids most promises, so few runs have one.
   if (draft.between(0, 29) === 0) incidents.push(force);
   const trouble = incidents.flatMap((incident) => {
@@ -147,10 +214,15 @@ export function generateElections(seed: number): Script {
     const [atMs, durationMs] = [draft.between(300, WORK_MS - 4000), draft.between(1000, 9000)];
     return incident({ draft, atMs, all, victim, secondary, durationMs });
   });
-  const work: Step = { atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name: 'writes' } };
+  // Consecutive seeds take turns with the second workload, so that a few seeds cover all of them.
+  const second = workloads.filter((_, place) => place === seed % workloads.length);
+  const chosen = [...second, ...draft.someOf(workloads, draft.between(0, 2))];
+  const work = [...new Set(['writes', ...chosen.map(({ name }) => name)])].map(
+    (name): Step => ({ atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name } }),
+  );
   return {
     seed,
     shape: { ...draft.shape, serverCount, isFallback: false, parts },
-    steps: [work, ...trouble.sort((left, right) => left.atMs - right.atMs)],
+    steps: [...work, ...trouble.sort((left, right) => left.atMs - right.atMs)],
   };
 }

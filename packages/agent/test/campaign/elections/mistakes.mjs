@@ -1,7 +1,7 @@
 const CORE = '../../replicator/src/core';
 const DURABLE = 'no durable write is lost';
 
-/** One mistake for each rule of ADR 28, in the order of its table. */
+/** One mistake for each rule of ADR 28, in the order of its table, and one in counting the majority. */
 export const electionMistakes = [
   {
     name: 'elections: a message leaves without a confirmed leader',
@@ -55,5 +55,13 @@ export const electionMistakes = [
     replacement: '',
     script: 'elections/scripts/restored-voter.txt',
     breaks: DURABLE,
+  },
+  {
+    name: 'elections: a voter is credited with one index too many',
+    file: `${CORE}/durability.ts`,
+    text: 'compareVersions(this.#parts.state.line, held, version) >= 0',
+    replacement: 'compareVersions(this.#parts.state.line, held, version) >= -1',
+    shape: 'elections',
+    breaks: 'a majority of the disks holds a write',
   },
 ];

@@ -1,13 +1,16 @@
-import { type Claim, compareClaims } from '@konsul/replicator';
+import { type Claim, compareClaims, isSameClaim } from '@konsul/replicator';
 import { federationStatus } from '../../../src/features/global/federation/endpoints.js';
 import type { FederationReport } from '../../../src/features/global/federation/messages.js';
 import type { SimulatedAgent } from '../../../src/testing/index.js';
+import type { Disturbance } from '../timeline.js';
 import type { Violation, WorkloadContext } from '../workload.js';
-import { ONE_PRIMARY } from './promises.js';
+import { ONE_PRIMARY, STAYS_PRIMARY } from './promises.js';
 
 const LOOK_MS = 100;
 /** A follower passes the question to its leader, which costs more, so it is asked less often. */
 const FOLLOWER_LOOK_MS = 600;
+/** A lease that a stopped clock has kept alive ends within this time after the clock runs again. */
+const LEASE_MS = 4000;
 /** Two clocks within this distance from the true rate are less than 5 % apart. */
 export const RATE_ERROR_MAX = 0.024;
 
@@ -17,14 +20,24 @@ export const RATE_ERROR_MAX = 0.024;
  */
 export class Observer {
   readonly violations: Violation[] = [];
-  /** The time at which an operator's promotion first bypassed the elections. */
-  bypassedAtMs: number | undefined;
   readonly #context: WorkloadContext;
   /** Each claim that was seen open, in the order of claims. */
   readonly #openings: { readonly claim: Claim; readonly atMs: number }[] = [];
   readonly #claims = new Map<string, Claim>();
   readonly #leaders = new Map<string, string>();
   readonly #nextLookAtMs = new Map<string, number>();
+  /** The last report of each datacenter's leader. */
+  readonly #latest = new Map<
+    string,
+    { readonly report: FederationReport; readonly atMs: number }
+  >();
+  /** The last time at which each datacenter was seen open, and at which it had a group's lease. */
+  readonly #openAtMs = new Map<string, number>();
+  readonly #leasedAtMs = new Map<string, number>();
+  /** The datacenters of which a majority makes a write durable, as often as they have changed. */
+  readonly #groups: { readonly voters: readonly string[]; fromMs: number; untilMs: number }[] = [];
+  /** The elections and promotions of which some datacenter has yet to learn. */
+  #unsettled: Disturbance[] = [];
   #open: { readonly atMs: number; readonly reports: FederationReport[] } = { atMs: 0, reports: [] };
 
   constructor(context: WorkloadContext) {
@@ -34,8 +47,37 @@ export class Observer {
   /** The last datacenter that has opened. A removal can overrule a promotion with a higher claim. */
   get primary(): string {
     const [only, other] = this.#open.reports;
-    if (this.bypassedAtMs !== undefined && only && !other) return only.primary;
+    if (this.isBypassed && only && !other) return only.primary;
     return this.#openings.at(-1)?.claim.primary ?? 'dc1';
+  }
+
+  /** Whether an operator's promotion has bypassed the elections in this run. */
+  get isBypassed(): boolean {
+    return this.#context.timeline.of('promote').length > 0;
+  }
+
+  /** Notes a promotion without a majority. It lasts until all datacenters follow one primary. */
+  noteBypass(datacenter: string): void {
+    const { timeline, nowMs } = this.#context;
+    const isKnown = this.#unsettled.some(
+      ({ type, targets }) => type === 'promote' && targets.includes(datacenter),
+    );
+    if (!isKnown) this.#unsettled.push(timeline.begin('promote', [datacenter], nowMs()));
+  }
+
+  leasedAtMs(datacenter: string): number {
+    return this.#leasedAtMs.get(datacenter) ?? 0;
+  }
+
+  /** The voters that a primary may have had in a span of time. Without elections, all members. */
+  votersDuring(fromMs: number, untilMs: number): readonly (readonly string[])[] {
+    const groups = this.#groups;
+    return groups
+      .filter(
+        (_, at) =>
+          (groups[at - 1]?.untilMs ?? 0) <= untilMs && (groups[at + 1]?.fromMs ?? fromMs) >= fromMs,
+      )
+      .map(({ voters }) => voters);
   }
 
   leaderOf(datacenter: string): string {
@@ -63,23 +105,23 @@ export class Observer {
 
   /** The time from which a claim must be closed, because another datacenter had opened after it. */
   supersededAtMs(claim: Claim): number | undefined {
-    if (this.#isExcused(claim.primary)) return undefined;
     return this.#openings.find(
       (one) => one.claim.primary !== claim.primary && compareClaims(one.claim, claim) > 0,
     )?.atMs;
   }
 
   /** The guide's exceptions: a promotion without a majority, and a primary whose clock stands still. */
-  #isExcused(primary: string): boolean {
-    const isStopped = this.#context.timeline
-      .of('clock-rate')
+  mayStayOpen(primary: string, fromMs: number, untilMs: number): boolean {
+    const { timeline } = this.#context;
+    const isStopped = timeline
+      .of('clock-rate', fromMs - LEASE_MS, untilMs)
       .some(
         ({ fault }) =>
           fault?.type === 'clock-rate' &&
           fault.node.startsWith(`${primary}-`) &&
           fault.rate < 1 - RATE_ERROR_MAX,
       );
-    return isStopped || this.bypassedAtMs !== undefined;
+    return isStopped || timeline.of('promote', fromMs, untilMs).length > 0;
   }
 
   async #look(agent: SimulatedAgent): Promise<boolean> {
@@ -95,27 +137,69 @@ export class Observer {
       this.#leaders.set(agent.datacenter, agent.name);
       this.#nextLookAtMs.delete(agent.name);
     }
+    if (isLeader) this.#latest.set(agent.datacenter, { report, atMs: askedAtMs });
     // An emptied datacenter may found a federation of its own, until an operator joins it.
     if (report.members.length < 2) return false;
     const known = this.#claims.get(agent.datacenter) ?? report;
     if (compareClaims(report, known) >= 0) this.#claims.set(agent.datacenter, report);
-    if (report.reason === 'promotion') this.bypassedAtMs ??= askedAtMs;
+    if (report.reason === 'promotion') this.noteBypass(report.datacenter);
     if (isLeader && report.state === 'open') this.#noteOpen(report, askedAtMs);
+    if (this.#unsettled.length > 0) this.#settle(report);
     return true;
+  }
+
+  #settle(claim: Claim): void {
+    const { datacenters, nowMs } = this.#context;
+    const hasAgreedSince = (sinceMs: number): boolean =>
+      datacenters.every((name) => {
+        const { report, atMs = 0 } = this.#latest.get(name) ?? {};
+        const isInStep = report?.state === 'open' || report?.state === 'level';
+        return isInStep && isSameClaim(report, claim) && atMs > sinceMs;
+      });
+    const settled = this.#unsettled.filter(({ fromMs }) => hasAgreedSince(fromMs));
+    for (const one of settled) one.untilMs = nowMs();
+    this.#unsettled = this.#unsettled.filter((one) => !settled.includes(one));
+  }
+
+  /** A planned switch in a calm federation loses nothing. Any other move counts as an election. */
+  #noteMove(from: Claim, to: Claim, atMs: number): void {
+    const { timeline, count } = this.#context;
+    if (to.primary !== from.primary) count('moves of the primary');
+    // Between two claims of one primary, another may have opened for less than a look.
+    else if (to.epoch <= from.epoch + 1) return;
+    const fromMs = this.#openAtMs.get(from.primary) ?? 0;
+    const causes = timeline.disturbances.filter(({ type }) => type !== 'election');
+    if (causes.some(({ type }) => type !== 'switch')) {
+      this.#unsettled.push(timeline.begin('election', [to.primary], fromMs));
+    } else if (causes.length === 0) {
+      const detail = `${to.primary} has replaced ${from.primary} at ${atMs.toFixed(0)} ms`;
+      this.violations.push({ promise: STAYS_PRIMARY, detail, calls: [] });
+    }
+  }
+
+  #noteVoters({ datacenter, election, members }: FederationReport, atMs: number): void {
+    const voting = election?.voters.map((voter) => voter.datacenter) ?? [];
+    if (voting.length > 1) this.#leasedAtMs.set(datacenter, atMs);
+    const voters = voting.length > 1 ? voting : members;
+    const last = this.#groups.at(-1);
+    if (last?.voters.join() === voters.join()) last.untilMs = atMs;
+    else this.#groups.push({ voters, fromMs: atMs, untilMs: atMs });
   }
 
   #noteOpen(report: FederationReport, atMs: number): void {
     const last = this.#openings.at(-1)?.claim;
     if (last === undefined || compareClaims(report, last) > 0) {
-      if (report.primary !== this.primary) this.#context.count('moves of the primary');
+      if (last !== undefined) this.#noteMove(last, report, atMs);
       this.#openings.push({ claim: report, atMs });
     }
+    this.#openAtMs.set(report.datacenter, atMs);
+    this.#noteVoters(report, atMs);
     if (this.#open.atMs !== atMs) this.#open = { atMs, reports: [] };
     const other = this.#open.reports.find(({ datacenter }) => datacenter !== report.datacenter);
     this.#open.reports.push(report);
     if (other === undefined) return;
     const older = compareClaims(other, report) < 0 ? other : report;
-    if (this.#isExcused(older.datacenter)) {
+    if (this.mayStayOpen(older.datacenter, atMs, atMs)) {
       this.#context.count('looks at two open primaries that the guide excuses');
       return;
     }

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import type { VirtualDisk } from '@konsul/simulation';
+import { eraseDisk } from '../../support/erase-disk.js';
 import { isDone, jsonOf, outcomeOf } from '../call.js';
 import { FEDERATION, statusAt, within } from '../operator.js';
 import type { Violation, WorkloadContext } from '../workload.js';
@@ -9,6 +9,8 @@ import type { Observer } from './observer.js';
 const PROMOTION_MS = 20_000;
 const JOIN_MS = 150_000;
 const LOOK_MS = 1000;
+/** Clients use an emptied datacenter for up to this time before its operator takes it back. */
+const OPERATOR_MS = 8000;
 
 /** `datacenter promote`; if `isForced`, with `-without=majority`. */
 export async function promote(
@@ -22,14 +24,16 @@ export async function promote(
   if (before?.Election === undefined) return false;
   const path = `${FEDERATION}/promote?epoch=${before.Epoch}`;
   const options = { timeoutMs: PROMOTION_MS };
+  const asking = context.timeline.begin('switch', [datacenter], context.nowMs());
   const call = await client.put(`${path}&without=${isForced ? 'majority' : 'nobody'}`, '', options);
+  asking.untilMs = context.nowMs();
   const after = jsonOf<api.FederationStatus>(call);
   if (
     after === undefined ? !isForced || outcomeOf(call) === 'refused' : after.Election !== undefined
   ) {
     return isDone(call);
   }
-  observer.bypassedAtMs ??= call.calledAtMs;
+  observer.noteBypass(datacenter);
   if (after === undefined) return false;
   context.count('promotions that bypass the elections');
   return isDone(await client.put(`${FEDERATION}/promote?epoch=${after.Epoch}&without=silent`));
@@ -71,20 +75,13 @@ export async function empty(
   if (isBusy) return false;
   const disturbance = context.timeline.begin('empty', [datacenter], context.nowMs());
   for (const name of agents) world.crash(name);
-  await Promise.all(agents.map((name) => erase(world.disk(name), '/data')));
+  await Promise.all(agents.map((name) => eraseDisk(world.disk(name))));
   await context.sleep(durationMs);
   for (const name of agents) world.restart(name);
+  await context.sleep(0, OPERATOR_MS);
   const violation = await rejoin(context, observer, datacenter);
   disturbance.untilMs = context.nowMs();
   return violation ?? true;
-}
-
-/** Leaves the file that marks a data directory, since a virtual disk cannot remove directories. */
-async function erase(disk: VirtualDisk, path: string): Promise<void> {
-  if (path.endsWith('/konsul.json')) return;
-  const names = await disk.list(path);
-  for (const name of names) await erase(disk, `${path}/${name}`);
-  await (names.length === 0 ? disk.remove(path) : disk.syncDirectory(path));
 }
 
 /** Repeats `datacenter federate` until the datacenter follows a primary that lists it. */
@@ -120,6 +117,7 @@ export async function disable(
 ): Promise<boolean> {
   const { federation } = context;
   const servers = federation.namesIn(datacenter).map((name) => federation.agent(name));
+  const disturbance = context.timeline.begin('disable', [datacenter], context.nowMs());
   const reloads = servers.map(async ({ running }) => {
     if (running === undefined) return false;
     const config = { ...running.config };
@@ -130,5 +128,7 @@ export async function disable(
     if (servers.some((server) => server.running === running)) void running.reload(config);
     return true;
   });
-  return (await Promise.all(reloads)).includes(true);
+  const isDone = (await Promise.all(reloads)).includes(true);
+  disturbance.untilMs = context.nowMs();
+  return isDone;
 }

@@ -1,11 +1,12 @@
-import type { Claim } from '@konsul/replicator';
+import { type Claim, isSameClaim } from '@konsul/replicator';
 import { randomBelow } from '@konsul/runtime';
-import { type Call, isDone, outcomeOf, toBase64 } from '../call.js';
+import { type Call, isDone, isDurable, outcomeOf, toBase64 } from '../call.js';
 import { PRESENT_OR_LISTED, REFUSED_IS_VOID } from '../checks/promises.js';
 import type { Client } from '../client.js';
+import { LOSSES } from '../timeline.js';
 import type { Ending, Violation, Workload, WorkloadContext } from '../workload.js';
 import type { Observer } from './observer.js';
-import { NO_LATE_ANSWER, STAYS_DURABLE } from './promises.js';
+import { LOSES_LITTLE, NO_LATE_ANSWER, STAYS_COPIED, STAYS_DURABLE } from './promises.js';
 
 /** Longer than an agent holds a write that waits for an election. */
 const TIMEOUT_MS = 20_000;
@@ -15,6 +16,8 @@ const SLOT_MS = 1500;
 const BULK = { transactions: 3, keys: 40, value: 'x'.repeat(5000) };
 /** The longest time that an answer needs from a server that runs to its client. */
 const ANSWER_MS = 50;
+/** Five seconds, and the step in which the primary times its writes. */
+const LOST_SPAN_MS = 5200;
 
 interface Write {
   readonly key: string;
@@ -84,8 +87,9 @@ async function writeFrom(
   while (!context.isOver()) {
     const client = context.client('writer', datacenter);
     const value = `${datacenter}-${writes.length}`;
-    const key = `global/writes/${value}`;
-    const slot = `global/slots/${Math.floor(context.nowMs() / SLOT_MS)}`;
+    // No key is the beginning of another, since disks are searched for them.
+    const key = `global/writes/${value}.`;
+    const slot = `global/slots/${Math.floor(context.nowMs() / SLOT_MS)}.`;
     const choice = randomBelow(context.rng, 8);
     if (choice < 4) writes.push(send(client, key, '', value));
     else if (choice < 6) writes.push(send(client, slot, '?durable&cas=0', value));
@@ -105,27 +109,24 @@ async function writeFrom(
 }
 
 function checkOf(writes: readonly Write[], context: WorkloadContext, observer: Observer) {
-  return (end: Ending): readonly Violation[] =>
-    writes
-      .filter((write) => wasMember(write, context))
-      .flatMap((write) => [
-        ...checkFate(write, end, context, observer),
-        ...checkTime(write, context, observer),
-      ]);
-}
-
-/** Outside of its federation, a datacenter stores `global/` as ordinary keys. */
-function wasMember({ call }: Write, { timeline }: WorkloadContext): boolean {
-  return (['empty', 'remove'] as const)
-    .flatMap((type) => timeline.of(type, call.calledAtMs, call.returnedAtMs))
-    .every(({ targets }) => !targets.includes(call.datacenter));
+  return (end: Ending): readonly Violation[] => {
+    const judged = writes.filter(({ call }) => !context.timeline.mayStandAlone(call));
+    context.count('writes to a datacenter outside, excused', writes.length - judged.length);
+    const lost = judged.filter(
+      ({ key, value, call }) => isDone(call) && end.keys.get(key) !== value,
+    );
+    return [
+      ...judged.flatMap((write) => checkFate(write, end, context)),
+      ...judged.flatMap((write) => checkTime(write, context, observer)),
+      ...lost.flatMap((write) => checkLostSpan(write, lost, context)),
+    ];
+  };
 }
 
 function checkFate(
   { key, value, call, claim }: Write,
   end: Ending,
   { timeline, count }: WorkloadContext,
-  observer: Observer,
 ): readonly Violation[] {
   const found = end.keys.get(key);
   const broken = (promise: string): Violation[] => [
@@ -135,15 +136,14 @@ function checkFate(
     return broken(REFUSED_IS_VOID);
   }
   if (!isDone(call) || found === value) return [];
-  const isDurable = call.path.includes('?durable');
-  if (isDurable && observer.bypassedAtMs === undefined) return broken(STAYS_DURABLE);
+  if (!timeline.mayBeUndone(call)) return broken(isDurable(call) ? STAYS_DURABLE : STAYS_COPIED);
   const isListed = end.setAside.some((one) => one.key === key && one.value === value);
-  const isErased = (['empty', 'restore'] as const)
-    .flatMap((type) => timeline.of(type, call.calledAtMs))
+  const isErased = timeline
+    .of(LOSSES, call.calledAtMs)
     .some(({ targets }) => claim === undefined || targets.includes(claim.primary));
   // The guide to disasters: a lost deletion may be missing from the list.
   if (!isListed && !isErased && value !== undefined) return broken(PRESENT_OR_LISTED);
-  const kind = isDurable
+  const kind = isDurable(call)
     ? 'durable writes lost to a promotion without a majority'
     : 'default writes lost';
   count(`${kind}, ${isListed ? 'listed' : 'not listed'}`);
@@ -157,6 +157,7 @@ function checkTime(
 ): readonly Violation[] {
   const supersededAtMs = claim && observer.supersededAtMs(claim);
   if (claim === undefined || supersededAtMs === undefined) return [];
+  if (observer.mayStayOpen(claim.primary, call.calledAtMs, call.returnedAtMs)) return [];
   // An answer that passes other servers, or a paused one, may have left the primary much earlier.
   const isDirect =
     federation.namesIn(claim.primary).join() === call.agent &&
@@ -165,4 +166,24 @@ function checkTime(
   if (answeredAtMs <= supersededAtMs) return [];
   const detail = `${claim.primary} had a successor from ${supersededAtMs.toFixed(0)} ms on`;
   return [{ promise: NO_LATE_ANSWER, detail, calls: [call] }];
+}
+
+/** A new leader of the primary counts the five seconds anew, and a slow clock stretches them. */
+function checkLostSpan(
+  { call, claim }: Write,
+  lost: readonly Write[],
+  { timeline, federation }: WorkloadContext,
+): readonly Violation[] {
+  const last = lost.find(
+    (one) =>
+      one.claim !== undefined &&
+      claim !== undefined &&
+      isSameClaim(one.claim, claim) &&
+      one.call.calledAtMs > call.returnedAtMs + LOST_SPAN_MS,
+  )?.call;
+  if (last === undefined || federation.agents.length > federation.datacenters.length) return [];
+  const excuses = ['crash', 'pause', 'slow-disk', 'clock-rate', 'disable', 'promote'] as const;
+  if (timeline.of([...excuses, ...LOSSES], call.calledAtMs, last.returnedAtMs).length > 0)
+    return [];
+  return [{ promise: LOSES_LITTLE, detail: `${claim?.primary} lost both`, calls: [call, last] }];
 }

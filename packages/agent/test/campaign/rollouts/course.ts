@@ -1,6 +1,6 @@
 import type { RolloutJson } from '../../rollouts/rollout-json.js';
 import type { Call, Pair } from '../call.js';
-import type { Disturbance, Timeline } from '../timeline.js';
+import { type Disturbance, LOSSES, TAKEOVERS, type Timeline } from '../timeline.js';
 import type { WorkloadContext } from '../workload.js';
 import type { Observers } from './observers.js';
 import { keyOf, NEW, type Trial } from './trial.js';
@@ -137,10 +137,7 @@ export class Course {
     const steps = [...this.trial.preparation, this.trial.start];
     const { timeline } = this;
     const fromMs = this.trial.start.calledAtMs;
-    const isAmidst = [
-      ...timeline.of('promote', fromMs, untilMs),
-      ...timeline.of('restore', fromMs, untilMs),
-    ];
+    const isAmidst = timeline.of([...TAKEOVERS, ...LOSSES, 'remove'], fromMs, untilMs);
     return isAmidst.length > 0 || steps.some((call) => timeline.mayBeUndone(call));
   }
 
@@ -157,7 +154,7 @@ export class Course {
 
   /** Whether a datacenter was the primary at some time, or an operator tried to make it so. */
   mayBePrimary(datacenter: string): boolean {
-    const moves = [...this.timeline.of('switch'), ...this.timeline.of('promote')];
+    const moves = this.timeline.of(['switch', ...TAKEOVERS]);
     return (
       datacenter === this.context.datacenters[0] ||
       moves.some(({ targets }) => targets.includes(datacenter))
@@ -167,7 +164,7 @@ export class Course {
 
 /** A cut between whole datacenters leaves each of them in working order. */
 function agentsHitBy({ type, targets, fault }: Disturbance): readonly string[] {
-  if (type === 'switch' || type === 'promote') return [];
+  if (type === 'switch' || type === 'promote' || type === 'election') return [];
   const isAgent = (name: string): boolean => name.includes('-');
   if (fault?.type === 'partition') return fault.groups.flat().filter(isAgent);
   return fault?.type === 'block' ? [...fault.from, ...fault.to].filter(isAgent) : targets;

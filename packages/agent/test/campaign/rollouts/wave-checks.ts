@@ -1,4 +1,5 @@
 import { type Call, isDone } from '../call.js';
+import { TAKEOVERS } from '../timeline.js';
 import type { Violation } from '../workload.js';
 import type { Advance, Course } from './course.js';
 import { broken } from './promises.js';
@@ -152,7 +153,7 @@ function* restartsOf(
   if (pause?.path.endsWith('pause') && isDone(pause) && next && isDone(next)) {
     if (next.returnedAtMs + ROUNDING_MS < atMs) yield ['it was continued', next.calledAtMs];
   }
-  const moves = [...timeline.of('switch'), ...timeline.of('promote')];
+  const moves = timeline.of(['switch', ...TAKEOVERS]);
   const [move] = moves;
   if (moves.length === 1 && move?.targets.includes(course.lastPrimary) && move.untilMs < atMs) {
     yield ['the primary was switched', move.fromMs];

@@ -5,8 +5,10 @@ import { ledger } from './ledger.js';
 import { localKeys } from './local-keys.js';
 import { names } from './names.js';
 import { recreatedKeys } from './recreated-keys.js';
+import { regions } from './regions.js';
 import { revocations } from './revocations.js';
 import { rollouts } from './rollouts.js';
+import { sessions } from './sessions.js';
 import { undo } from './undo.js';
 import { watches } from './watches.js';
 
@@ -23,10 +25,13 @@ export const workloads: readonly Workload[] = [
   rollouts,
 ];
 
+/** The workloads for datacenters that elect their primary, beside those of `elections/writes.ts`. */
+export const electionWorkloads: readonly Workload[] = [...workloads, sessions, regions];
+
 export function workloadNamed(name: string): Workload {
-  const workload = workloads.find((one) => one.name === name);
+  const workload = electionWorkloads.find((one) => one.name === name);
   if (workload !== undefined) return workload;
   throw new Error(
-    `there is no workload ${name}, only ${workloads.map((one) => one.name).join(', ')}`,
+    `there is no workload ${name}, only ${electionWorkloads.map((one) => one.name).join(', ')}`,
   );
 }
