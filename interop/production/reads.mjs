@@ -157,6 +157,7 @@ function keyReads() {
     forManagers('kv/classified/1', 1),
     forOperators('global/history/global/app/0', /"Revision"/),
     forManagers('global/history/global/classified/0', /"Revision"/),
+    forOperators('global/lock/global/app/0', /"Held"/),
     forOperators('global/usage', /"Items"/),
     read('rollout-prefixes', 2, 2, 0, ofRollouts),
     forOperators('rollout/open-rollout', /global\/app\/0/),

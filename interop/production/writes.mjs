@@ -45,6 +45,16 @@ async function keyCases({ dc1, dc2 }, check) {
     assert.deepEqual(await client.get('session/list'), []);
   });
 
+  await check('a global lock', async () => {
+    const token = await client.konsul('lock global/trial-lock', 'echo $KONSUL_FENCING_TOKEN');
+    const path = 'global/lock/global/trial-lock/.lock';
+    const holder = '3f0c8a52-9d3e-4b7a-8c11-2e5f7a9b0c34';
+    const { FencingToken } = await client.ok(`PUT ${path}?acquire=${holder}&ttl=1m`);
+    assert.ok(FencingToken > Number(token));
+    assert.equal((await client.get(path)).Holder, holder);
+    await client.ok(`PUT ${path}?release=${holder}`);
+  });
+
   await check('a rollout is paused, continued and aborted', async () => {
     const stateOf = async () => (await client.get('rollout/trial')).State;
     await client.konsul('rollout start -id=trial -wave=dc2 -hold=1h global/trial=staged');

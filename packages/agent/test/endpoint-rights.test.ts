@@ -233,6 +233,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'GlobalBounds.Usage': operatorRead,
   'GlobalHistory.Get': refused('key:read')({ entry: 'global/x' }),
   'GlobalHistory.Undo': refused('key:write')({ entry: 'global/x' }),
+  'GlobalLock.Apply': refused('key:write')({ action: 'renew', key: 'global/x' }),
+  'GlobalLock.Decide': refused('key:write')({ request: { action: 'renew', key: 'global/x' } }),
   'Health.ChecksInState': instances({ name: 'any' }),
   'Health.ConnectNodes': refused('service:read')({ service: 'x' }),
   'Health.NodeChecks': instances({ name: 'n1' }),

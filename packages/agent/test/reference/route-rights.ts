@@ -106,6 +106,8 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'PUT /v1/coordinate/update': refused('node:write'),
   'PUT /v1/event/fire/*': refused('event:write'),
   'GET /v1/global/history/*': refused('key:read'),
+  'GET /v1/global/lock/*': refused('key:read'),
+  'PUT /v1/global/lock/*': refused('key:write'),
   'PUT /v1/global/undo/*': refused('key:write'),
   'GET /v1/global/usage': operatorRead,
   'GET /v1/health/checks/*': readInstances,

@@ -19,6 +19,8 @@ export type ResponseErrorCode =
   | 'LOCAL_ONLY'
   /** The feature, such as access control or the mesh, is off in the configuration. */
   | 'DISABLED'
+  /** The request needs a federation, and the datacenter belongs to none. */
+  | 'NOT_FEDERATED'
   /** The object or the route does not exist. */
   | 'NOT_FOUND'
   /** The state is not the one that the request expects, so nothing was changed. */

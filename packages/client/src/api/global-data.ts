@@ -53,7 +53,26 @@ export interface GlobalUndoResult {
   readonly Rollout?: string;
 }
 
-/** The routes of the size and the history of global data. */
+/** The answer to a request that acquires, renews or releases a global lock. */
+export interface GlobalLockTerm {
+  /** Whether the caller holds the lock, for its TTL from the moment at which it sent the request. */
+  readonly Held: boolean;
+  /** Higher than that of every earlier holder, and below 2^53; 0 unless the lock is held. */
+  readonly FencingToken: number;
+}
+
+/** A global lock as the primary knows it. The texts are empty unless it is held. */
+export interface GlobalLock {
+  readonly Held: boolean;
+  readonly FencingToken: number;
+  /** The id under which the lock was acquired. */
+  readonly Holder: string;
+  /** The datacenter of the holder. */
+  readonly Datacenter: string;
+  readonly TTL: string;
+}
+
+/** The routes of the size, the history and the locks of global data. */
 export interface GlobalDataRoutes {
   'GET /v1/global/usage': { response: GlobalUsage };
   /** Answers 404 if neither the entry nor a change of it is known. */
@@ -62,5 +81,18 @@ export interface GlobalDataRoutes {
   'PUT /v1/global/undo/*entry': {
     query: { readonly to?: Uint64; readonly cas?: Uint64 };
     response: GlobalUndoResult;
+  };
+  'GET /v1/global/lock/*key': { response: GlobalLock };
+  /** Takes one of `acquire`, `renew` and `release`. The body of `acquire` becomes the key's value. */
+  'PUT /v1/global/lock/*key': {
+    query: {
+      readonly acquire?: string;
+      readonly renew?: string;
+      readonly release?: string;
+      readonly ttl?: string;
+      readonly flags?: Uint64;
+    };
+    body?: Uint8Array;
+    response: GlobalLockTerm;
   };
 }

@@ -9,6 +9,7 @@ import {
 import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
+import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { byteString, listCodec, maybeCodec, messageCodec } from '../../../store/message.js';
@@ -20,6 +21,7 @@ import {
   type KvCommand,
   setKvCommand,
 } from './commands.js';
+import { hasUnreadLock, withGlobalHolder, withGlobalHolders } from './global-lock-table.js';
 import { globalKvRule, lockedWriteOf } from './global-write.js';
 import { acquireKvCommand, type LockCommand, releaseKvCommand } from './locks.js';
 import { getKv, listKv, listKvKeys } from './pairs.js';
@@ -79,7 +81,7 @@ export const kvGet: ReadEndpoint<KeyRequest, KvPair | undefined> = {
   rule: demandAll(({ key }) => [keyRead(key)]),
   request: keyRequestCodec,
   response: foundKvPairCodec,
-  read: (state, { key }, watch) => getKv(state, key, watch),
+  read: (state, { key }, watch) => withGlobalHolder(state, getKv(state, key, watch), watch),
 };
 
 /**
@@ -105,7 +107,8 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
   request: keysRequestCodec,
   response: kvPairsCodec,
   sharing: { nameOf: ({ key }) => key },
-  read: (state, { prefix }, watch) => listKv(state, prefix, watch),
+  read: (state, { prefix }, watch) =>
+    withGlobalHolders(state, { prefix, ...listKv(state, prefix, watch) }, watch),
 };
 
 /**
@@ -135,11 +138,15 @@ export const kvApply: GlobalWriteEndpoint<KvCommand | LockCommand, boolean> = {
   response: outcomeCodec,
   global: globalKvRule,
   lockedGlobal: (command) => (command.type === 'kv-acquire' ? lockedWriteOf(command) : []),
-  command: (command, facts) =>
-    kvCommandCodec.encode(
-      command.type === 'kv-acquire' || command.type === 'kv-release'
-        ? { ...command, datacenter: facts?.datacenter ?? '' }
-        : command,
-    ),
+  command(command, facts, state) {
+    if (command.type !== 'kv-acquire' && command.type !== 'kv-release') {
+      return kvCommandCodec.encode(command);
+    }
+    // The reducer must not look at raw items, because servers of older releases would not.
+    if (command.type === 'kv-acquire' && state !== undefined && hasUnreadLock(state, command.key)) {
+      return commandFailure('INVALID', 'the key has a global lock; try again after its release');
+    }
+    return kvCommandCodec.encode({ ...command, datacenter: facts?.datacenter ?? '' });
+  },
   answer: outcomeOf,
 };

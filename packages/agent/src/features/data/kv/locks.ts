@@ -9,6 +9,7 @@ import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { delayLock, lockDelayTable } from '../sessions/lock-delays.js';
 import { type Session, sessionTable } from '../sessions/table.js';
+import { globalHolderOf } from './global-lock-table.js';
 import {
   ALL_GLOBAL_KEYS,
   deleteLocked,
@@ -17,7 +18,7 @@ import {
   refuseElsewhere,
 } from './global-locks.js';
 import { lockGrowth } from './growth.js';
-import { deleteKv, type KvWrite, unlock, writeKv } from './pairs.js';
+import { deleteKv, type KvWrite, setKv, unlock, writeKv } from './pairs.js';
 import { keyCodec, kvTable, lockTable } from './table.js';
 import { noteUnlocked } from './unlocked-keys.js';
 
@@ -34,13 +35,19 @@ export type LockOutcome = 'locked' | 'held' | 'delayed';
 
 /**
  * Writes a pair and takes its lock, unless another session holds the lock or the key is in a lock
- * delay. If the session already has the lock, only writes the pair.
+ * delay. If the session already has the lock, or the key's global lock, only writes the pair.
  */
 export function acquireKv(
   transaction: StateTransaction,
   { session: id, ...write }: LockWrite,
 ): LockOutcome | CommandFailure {
   if (id === '') return commandFailure('INVALID', 'missing session');
+  const globalHolder = globalHolderOf(transaction, write.key);
+  if (globalHolder !== '') {
+    if (globalHolder !== id.toLowerCase()) return 'held';
+    setKv(transaction, write);
+    return 'locked';
+  }
   const session = transaction.table(sessionTable).get(tableKey(id));
   if (session === undefined) {
     return commandFailure('INVALID', `invalid session ${JSON.stringify(id)}`);

@@ -2,6 +2,7 @@ import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { currentRole } from '../../global/federation/table.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
+import { globalHolderOf } from '../kv/global-lock-table.js';
 import { acquireKv, releaseKv } from '../kv/locks.js';
 import { casKv, deleteKv, deleteKvCas, deleteKvTree, setKv } from '../kv/pairs.js';
 import { type KvPair, kvTable } from '../kv/table.js';
@@ -64,7 +65,7 @@ export function stepKv(
     case 'check-index':
       return checkIndex(find(), given);
     case 'check-session':
-      return checkSession(find(), given);
+      return checkSession(find(), given, globalHolderOf(transaction, key));
     case 'check-not-exists':
       return find() === undefined ? [] : `${named} exists`;
     case 'delete':
@@ -126,11 +127,16 @@ export function failedIndexText(given: KvPair, currentIndex: number): string {
   return `failed index check for key ${quoted(given.key)}, current modify index ${currentIndex} != ${given.modifyIndex}`;
 }
 
-function checkSession(found: KvPair | undefined, given: KvPair): readonly KvPair[] | string {
+function checkSession(
+  found: KvPair | undefined,
+  given: KvPair,
+  globalHolder: string,
+): readonly KvPair[] | string {
   const name = quoted(given.key);
   if (found === undefined) return `failed to check session, key ${name} doesn't exist`;
-  if (found.session === given.session) return withoutValue(found);
-  return `failed session check for key ${name}, current session "${found.session}" != ${JSON.stringify(given.session)}`;
+  const session = globalHolder || found.session;
+  if (session === given.session) return withoutValue({ ...found, session });
+  return `failed session check for key ${name}, current session "${session}" != ${JSON.stringify(given.session)}`;
 }
 
 /**

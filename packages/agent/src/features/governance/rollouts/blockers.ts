@@ -1,6 +1,11 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import {
+  globalHolderOf,
+  globalLockTable,
+  LOCK_ITEM_PREFIX,
+} from '../../data/kv/global-lock-table.js';
 import { lockTable } from '../../data/kv/table.js';
 import { transactionReader } from '../../global/federation/global-items.js';
 import { activeRollouts, claimOn, claimText, rolloutIn, targetsOf } from './claims.js';
@@ -78,7 +83,8 @@ function startBlocker(
     if (isNaming && isNameTaken(transaction, change, changes)) return takenText(change);
     // Refuse a locked key: releasing the lock writes the key, and the rollout would block that
     // write.
-    if (transaction.table(lockTable).get(change.key) !== undefined) {
+    const isLocked = transaction.table(lockTable).get(change.key) !== undefined;
+    if (isLocked || globalHolderOf(transaction, change.key) !== '') {
       return `${describeItem(change)} is locked by a session, and cannot change in waves`;
     }
   }
@@ -99,7 +105,10 @@ function prefixBlocker(
   operation: WriteOperation,
 ): string | undefined {
   if (operation.type !== 'set' || !operation.key.startsWith(PREFIX_KEYS)) return undefined;
-  const [lock] = transaction.table(lockTable).scan(operation.key.slice(PREFIX_KEYS.length));
+  const prefix = operation.key.slice(PREFIX_KEYS.length);
+  const [bySession] = transaction.table(lockTable).scan(prefix);
+  const [global] = transaction.table(globalLockTable).scan(LOCK_ITEM_PREFIX + prefix);
+  const lock = (bySession ?? global)?.value;
   if (lock !== undefined) {
     return `key ${quoteKey(lock.key)} is locked by a session, and keys that change in waves have no locks`;
   }

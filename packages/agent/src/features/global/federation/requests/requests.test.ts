@@ -34,7 +34,9 @@ beforeEach(() => {
 });
 
 test('the kinds of global data keep the order on which the results of log entries depend', () => {
-  expect(globalKinds.map(({ number }) => number)).toEqual([0, 6, 1, 5, 2, 4, 3, 70, 71, 7, 8, 72]);
+  expect(globalKinds.map(({ number }) => number)).toEqual([
+    0, 6, 1, 5, 2, 4, 3, 70, 71, 7, 8, 72, 80, 81,
+  ]);
 });
 
 test('the primary knows every request that a log can name', () => {

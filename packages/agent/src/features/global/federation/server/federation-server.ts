@@ -29,6 +29,8 @@ export interface FederationModule extends ServerModule {
   fallbackReason(): string | undefined;
   /** Sets the function that runs after each call from another datacenter's leader. */
   onCalled(listener: () => void): void;
+  /** Adds a check of the next primary, which refuses an operator's switch by rejecting. */
+  beforeSwitch(check: (to: string) => Promise<void>): void;
 }
 
 /**
@@ -52,11 +54,13 @@ export function federationServer(server: ServerParts): FederationModule {
   });
   const setting = followExecutionSetting(server, federation);
   let afterCall = (): void => {};
+  const switchChecks: ((to: string) => Promise<void>)[] = [];
   return {
     federation,
     onCalled(listener) {
       afterCall = listener;
     },
+    beforeSwitch: (check) => void switchChecks.push(check),
     fallbackReason: () => fallbackReason(server, federation),
     answers: [
       bind(aclReplication, () => federation.aclReplication()),
@@ -75,7 +79,12 @@ export function federationServer(server: ServerParts): FederationModule {
         const text = `"${neighbour}" has no link with "${datacenter}", and learns nothing of it here`;
         throw new RequestError('DENIED', `Permission denied: ${text}`, { reason: 'BLOCKED' });
       }),
-      bind(federationAct, (request, { token }) => federation.act(request, token)),
+      bind(federationAct, async (request, { token }) => {
+        for (const check of request.action === 'switch' ? switchChecks : []) {
+          await check(request.datacenter);
+        }
+        return await federation.act(request, token);
+      }),
       bind(federationWriteBack, async (request, { token, isDurable, onDurable }) => {
         const fates = await writeItemsBack(request, {
           datacenter: context.config.datacenter,

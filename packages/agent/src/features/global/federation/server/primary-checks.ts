@@ -74,7 +74,10 @@ export class PrimaryChecks {
     return { ...result, ...confirmation };
   }
 
-  /** Like {@link around}, for a lock on a global key. Its reducer refuses it in a secondary. */
+  /**
+   * Like {@link around}, for a session's lock on a global key. Its reducer refuses it in a secondary.
+   * With elections it is durable, so that the next primary knows which keys may still have holders.
+   */
   async aroundLock(
     commit: () => Promise<Committed>,
     caller: Pick<GlobalCaller, 'isDurable'>,
@@ -90,7 +93,7 @@ export class PrimaryChecks {
     const { isDurable, notDurableBecause } = await this.#confirm(
       replicator,
       undefined,
-      this.durabilityOf(caller),
+      this.durabilityOf(caller, true),
     );
     if (notDurableBecause !== undefined) throw notDurable(notDurableBecause);
     return { ...committed, isDurable };

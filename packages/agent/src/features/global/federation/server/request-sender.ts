@@ -1,4 +1,4 @@
-import type { Claim, Version } from '@konsul/replicator';
+import { type Claim, drawId, type Version, type WriteOperation } from '@konsul/replicator';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type {
   Committed,
@@ -22,13 +22,14 @@ import { ownWriteBlocker } from './own-write.js';
 import type { PrimaryChecks } from './primary-checks.js';
 import { executeRequest, type RequestExecutorOptions } from './request-executor.js';
 import type { Accept, WriteExchange } from './write-exchange.js';
+import type { Writer } from './write-gate.js';
 
 /** After a primary or a relay has refused to take requests, none is sent for this long. */
 const FALLBACK_MS = 10_000;
 
 export interface RequestSenderOptions
   extends Pick<RequestExecutorOptions, 'holder' | 'gates' | 'propose'> {
-  readonly context: Pick<AgentContext, 'config' | 'clock' | 'metrics'>;
+  readonly context: Pick<AgentContext, 'config' | 'clock' | 'metrics' | 'rng'>;
   readonly writer: GlobalWriter;
   readonly exchange: WriteExchange;
   readonly checks: PrimaryChecks;
@@ -116,6 +117,23 @@ export class RequestSender implements GlobalRequests {
     const blockerOf = ({ primary }: Claim): RequestError | undefined =>
       ownWriteBlocker({ datacenter, primary, isLeading: isLeading() });
     return this.write(endpoint, request, { token: '', blockerOf });
+  }
+
+  /**
+   * Writes items for a caller, as this leader of the primary has decided. The write is tried once,
+   * and never goes to another primary. With elections it is durable.
+   */
+  writeHere(operations: readonly WriteOperation[], writer: Writer): Promise<GlobalWriteResult> {
+    const { checks, exchange, context } = this.#options;
+    const write = { type: 'write', claim: undefined, id: undefined, operations } as const;
+    const admit = () => exchange.admit(write, { id: drawId(context.rng), ...writer });
+    return checks.around(admit, 'with-elections');
+  }
+
+  /** Runs the checks of {@link writeHere} on the present data, and writes nothing. */
+  confirmHere(): Promise<GlobalWriteResult> {
+    const read = async (): Promise<GlobalWriteResult> => ({ refusal: '', ...NO_VERSION });
+    return this.#options.checks.around(read, 'with-elections');
   }
 
   /** Executes a request that another datacenter sent to this one, the primary. */

@@ -124,13 +124,18 @@ export class WriteExchange {
       throw new RequestError('INVALID', 'not a global write');
     }
     const { action } = command;
-    const arrived = { ...writer, id: action.id ?? command.random, operations: action.operations };
+    return await this.admit(action, { ...writer, id: action.id ?? command.random });
+  };
+
+  /** Proposes a caller's write to this datacenter's log, unless a gate refuses it. */
+  async admit(action: GlobalWrite, writer: Writer & { id: string }): Promise<GlobalWriteResult> {
+    const arrived = { ...writer, operations: action.operations };
     try {
       return await this.#passGates(action, arrived);
     } finally {
       for (const gate of this.#options.gates) gate.afterAccept?.(arrived);
     }
-  };
+  }
 
   async #passGates(action: GlobalWrite, arrived: ArrivedWrite): Promise<GlobalWriteResult> {
     const { id } = action;
