@@ -21,17 +21,21 @@ const CALLS_PER_LEASE = 3;
  */
 export class Lease {
   readonly sessionId: string;
+  /** The session's lock delay, and the TTL of a global lock that is held with it. */
+  readonly delayMs: number;
   readonly #context: Context;
   readonly #leaseMs: number;
   readonly #ending = new AbortController();
   /** Never later than the earliest time at which another session can get a lock of this one. */
   #endsAtMs = Number.NEGATIVE_INFINITY;
   #cancelEnd: Cancel = () => undefined;
+  #renewLock: (() => Promise<boolean>) | undefined;
 
-  private constructor(context: Context, sessionId: string, leaseMs: number) {
+  private constructor(context: Context, sessionId: string, delayMs: number) {
     this.#context = context;
     this.sessionId = sessionId;
-    this.#leaseMs = leaseMs;
+    this.delayMs = delayMs;
+    this.#leaseMs = delayMs * LEASE_SHARE;
   }
 
   /** Creates a session, and renews it until the lease is lost or `end` is called. */
@@ -58,7 +62,7 @@ export class Lease {
       const detail = `ttl is below the servers' session_ttl_min: ${cause.detail}`;
       throw new ApiError('INVALID', detail, { cause });
     });
-    const lease = new Lease(context, ID, leaseMs);
+    const lease = new Lease(context, ID, delayMs);
     lease.#extend(sentAtMs);
     void lease.#keepRenewing(sentAtMs);
     return lease;
@@ -81,6 +85,15 @@ export class Lease {
     return !this.signal.aborted;
   }
 
+  /**
+   * Makes the lease depend on a global lock as well, whose request was sent at `sentAtMs`. From now
+   * on a renewal counts only if `renewLock` then resolves with true.
+   */
+  include(sentAtMs: number, renewLock: () => Promise<boolean>): void {
+    this.#renewLock = renewLock;
+    this.#endAt(Math.min(this.#endsAtMs, sentAtMs + this.#leaseMs));
+  }
+
   /** Stops the renewals, and aborts the signal with `LOCK_LOST`. */
   end(reason: string): void {
     this.#cancelEnd();
@@ -99,6 +112,9 @@ export class Lease {
         ...this.limits,
       });
       if (!sessions?.length) this.end('its session has ended');
+      else if (this.#renewLock !== undefined && !(await this.#renewLock())) {
+        this.end('its key was deleted or released');
+      }
     } catch (error) {
       if (!signal.aborted) logger.debug('a session was not renewed', { id, error });
       return false;
@@ -119,7 +135,11 @@ export class Lease {
   }
 
   #extend(sentAtMs: number): void {
-    this.#endsAtMs = Math.max(this.#endsAtMs, sentAtMs + this.#leaseMs);
+    this.#endAt(Math.max(this.#endsAtMs, sentAtMs + this.#leaseMs));
+  }
+
+  #endAt(endsAtMs: number): void {
+    this.#endsAtMs = endsAtMs;
     this.#cancelEnd();
     this.#cancelEnd = this.#context.clock.schedule(this.#endsAtMs, () => this.check());
   }

@@ -11,6 +11,7 @@ import {
   refuse,
   signalRule,
 } from './context.js';
+import { acquireGlobalLock, releaseGlobalLock, takesGlobalLock } from './global-lock.js';
 import { keyOf } from './key-value.js';
 import { Lease } from './lease.js';
 import { RetryPolicy } from './retry.js';
@@ -34,8 +35,9 @@ export interface Term {
   /** Aborted before another process can get the lock, unless this process is paused. */
   readonly signal: AbortSignal;
   /**
-   * Higher than that of every earlier holder of the key in this datacenter. Send it with each write,
-   * and let the receiver refuse a token below the highest that it has seen: that stops a paused holder.
+   * Higher than that of every earlier holder of the key in this datacenter, or for a global key in
+   * the federation. Send it with each write, and let the receiver refuse a token below the highest
+   * that it has seen: that stops a paused holder.
    */
   readonly fencingToken: number;
   /** The session that holds the key, for a transaction's `check-session`. */
@@ -70,12 +72,22 @@ const RULES: OptionRules<LockOptions> = {
   },
 };
 
+/** A key, and whether it is locked in the whole federation or by a session of one datacenter. */
+interface LockedKey {
+  readonly key: string;
+  readonly isGlobal: boolean;
+}
+
 /** Acquires one key, as often as it is asked to. */
 export class Contender {
   readonly #context: Context;
   readonly #key: string;
   readonly #options: LockOptions;
   readonly #policy: RetryPolicy;
+  /** Never becomes false again, because a session's fencing token would be lower. */
+  #isGlobal = false;
+  /** The last session that has asked for the key. Its release may not have reached the servers. */
+  #askedBy = '';
 
   /** @throws ApiError `INVALID_ARGUMENT`. */
   constructor(context: Context, key: string, options: LockOptions) {
@@ -86,7 +98,12 @@ export class Contender {
     this.#policy = new RetryPolicy(context);
   }
 
-  /** Waits for the lock, with a new session whenever one is lost. @throws a final error, or the signal's reason. */
+  /**
+   * Waits for the lock, with a new session whenever one is lost. Call it only when the work under
+   * the last lock has ended.
+   *
+   * @throws a final error, or the signal's reason.
+   */
   async acquire(signal: AbortSignal): Promise<HeldLock> {
     const request = {
       name: `Lock on ${this.#key}`,
@@ -97,41 +114,48 @@ export class Contender {
       const lease = await this.#policy.repeat(signal, () => Lease.create(this.#context, request));
       const waiting = linkedController(signal, lease.signal);
       try {
-        const index = await this.#waitForKey(lease, waiting.signal);
+        const fencingToken = await this.#waitForKey(lease, waiting.signal);
         if (lease.check() && !signal.aborted)
-          return new HeldLock(this.#context, this.#key, lease, index);
+          return new HeldLock(this.#context, this.#locked, lease, fencingToken);
       } catch (error) {
         if (!waiting.signal.aborted) {
-          await giveUp(this.#context, lease, this.#key);
+          await giveUp(this.#context, lease, this.#locked);
           throw error;
         }
       } finally {
         waiting.abort();
       }
       // A request may have taken the lock, but no work has begun under it.
-      await giveUp(this.#context, lease, this.#key);
+      await giveUp(this.#context, lease, this.#locked);
     }
   }
 
-  /** @returns the key's index while this session holds it. Earlier holders have seen lower ones. */
+  get #locked(): LockedKey {
+    return { key: this.#key, isGlobal: this.#isGlobal };
+  }
+
+  /** @returns the fencing token. For a session's lock that is the key's index while it is held. */
   async #waitForKey(lease: Lease, signal: AbortSignal): Promise<number> {
-    const { api, clock, logger } = this.#context;
-    const { value: body } = this.#options;
+    const { clock, logger } = this.#context;
+    await this.#policy.repeat(signal, () => this.#chooseKind(lease, signal));
     for (let refusalCount = 0; ; ) {
       const pair = await this.#waitUntilFree(lease, signal);
-      if (pair?.Session === lease.sessionId) return pair.ModifyIndex;
-      const query = { acquire: lease.sessionId, flags: LOCK_FLAGS };
-      const call = { params: { key: this.#key }, query, body, signal, ...lease.limits };
+      if (!this.#isGlobal && pair?.Session === lease.sessionId) return pair.ModifyIndex;
       try {
-        // The next read shows the outcome, also if the answer is lost.
-        if (await api.call('PUT /v1/kv/*key', call)) continue;
+        // The datacenter may have been federated or upgraded during the wait.
+        await this.#chooseKind(lease, signal);
+        if (this.#isGlobal) {
+          const fencingToken = await this.#askPrimary(lease, pair, signal);
+          if (fencingToken !== undefined) return fencingToken;
+        } else if (await this.#askWithSession(lease, signal)) continue;
         refusalCount = 0;
       } catch (error) {
         if (signal.aborted || isApiError(error, 'TOO_LARGE')) throw error;
         this.#policy.onFailure(error);
         logger.debug('a lock was not acquired', { key: this.#key, error });
         // These codes also stand for a session that has just ended, and for some outages of Consul.
-        const isRefusal = isApiError(error, 'INVALID') || isApiError(error, 'INTERNAL');
+        const isRefusal =
+          isApiError(error, 'INVALID') || (isApiError(error, 'INTERNAL') && !this.#isGlobal);
         refusalCount = isRefusal && (await lease.renew()) ? refusalCount + 1 : 0;
         if (refusalCount === REFUSAL_COUNT_MAX) throw error;
       }
@@ -140,9 +164,47 @@ export class Contender {
     }
   }
 
-  /** @returns the key as soon as no other session holds it. */
+  async #chooseKind(lease: Lease, signal: AbortSignal): Promise<void> {
+    if (this.#isGlobal) return;
+    this.#isGlobal = await takesGlobalLock(this.#context, this.#key, { signal, ...lease.limits });
+    if (!this.#isGlobal || this.#askedBy !== lease.sessionId) return;
+    // An unanswered request may have locked the key by this session, which would then wait for itself.
+    lease.end('the key takes a global lock');
+    signal.throwIfAborted();
+  }
+
+  /** The next read shows the outcome, also if the answer is lost. */
+  #askWithSession(lease: Lease, signal: AbortSignal): Promise<boolean> {
+    this.#askedBy = lease.sessionId;
+    return this.#context.api.call('PUT /v1/kv/*key', {
+      params: { key: this.#key },
+      query: { acquire: lease.sessionId, flags: LOCK_FLAGS },
+      body: this.#options.value,
+      signal,
+      ...lease.limits,
+    });
+  }
+
+  async #askPrimary(
+    lease: Lease,
+    pair: KvPair | undefined,
+    signal: AbortSignal,
+  ): Promise<number | undefined> {
+    const key = this.#key;
+    const holder = pair?.Session;
+    if (holder && holder !== lease.sessionId) {
+      await releaseGlobalLock(this.#context, { key, holder }, { signal, ...lease.limits });
+    }
+    this.#askedBy = lease.sessionId;
+    const body = this.#options.value;
+    return await acquireGlobalLock(this.#context, lease, { key, body, signal });
+  }
+
+  /** @returns the key as soon as no other contender holds it. */
   async #waitUntilFree(lease: Lease, signal: AbortSignal): Promise<KvPair | undefined> {
-    for await (const attempt of readKey(this.#context, this.#key, signal)) {
+    // A lock that a failover has kept from being released would block all for another TTL.
+    const own = this.#isGlobal ? [lease.sessionId, this.#askedBy] : [lease.sessionId];
+    for await (const attempt of readKey(this.#context, this.#locked, signal)) {
       if (attempt.type === 'error') {
         this.#policy.onFailure(attempt.error);
         continue;
@@ -151,19 +213,19 @@ export class Contender {
       if (pair !== undefined && pair.Flags !== LOCK_FLAGS) {
         refuse(`the key "${this.#key}" exists and is no lock; delete it, or take another key`);
       }
-      if (!pair?.Session || pair.Session === lease.sessionId) return pair;
+      if (!pair?.Session || own.includes(pair.Session)) return pair;
     }
     throw signal.reason;
   }
 }
 
-/** A lock whose key is watched until the lease ends. */
+/** A lock that is held until its lease ends. */
 export class HeldLock implements Lock {
   readonly fencingToken: number;
   readonly sessionId: string;
   readonly signal: AbortSignal;
   readonly #context: Context;
-  readonly #key: string;
+  readonly #locked: LockedKey;
   readonly #lease: Lease;
   #ending: Promise<boolean> | undefined;
   #onEnded: () => void = () => undefined;
@@ -172,18 +234,20 @@ export class HeldLock implements Lock {
     this.#onEnded = resolve;
   });
 
-  constructor(context: Context, key: string, lease: Lease, fencingToken: number) {
+  constructor(context: Context, locked: LockedKey, lease: Lease, fencingToken: number) {
     this.fencingToken = fencingToken;
     this.sessionId = lease.sessionId;
     this.signal = lease.signal;
     this.#context = context;
-    this.#key = key;
+    this.#locked = locked;
     this.#lease = lease;
+    // The copy of a global key may be behind, but the renewals of its lock report a deletion.
+    if (locked.isGlobal) return;
     this.#watch().catch(() => lease.end('the answer about its key cannot be read'));
   }
 
   release(): Promise<boolean> {
-    this.#ending ??= giveUp(this.#context, this.#lease, this.#key).finally(this.#onEnded);
+    this.#ending ??= giveUp(this.#context, this.#lease, this.#locked).finally(this.#onEnded);
     return this.#ending;
   }
 
@@ -199,7 +263,7 @@ export class HeldLock implements Lock {
 
   /** Notices an operator who deletes the key. Failed reads change nothing: the lease limits the term. */
   async #watch(): Promise<void> {
-    for await (const attempt of readKey(this.#context, this.#key, this.signal)) {
+    for await (const attempt of readKey(this.#context, this.#locked, this.signal)) {
       if (attempt.type === 'error') continue;
       const [pair] = attempt.answer.status === 404 ? [] : attempt.answer.json();
       if (pair?.Session !== this.sessionId) this.#lease.end('its key was deleted or released');
@@ -207,33 +271,38 @@ export class HeldLock implements Lock {
   }
 }
 
-/** Reads are consistent, because a server that is behind may not know the holder. */
+/**
+ * Reads of a session's lock are consistent, because a server that is behind may not know the holder.
+ * Those of a global lock only tell when to ask the primary.
+ */
 function readKey(
   context: Context,
-  key: string,
+  { key, isGlobal }: LockedKey,
   signal: AbortSignal,
 ): ReturnType<typeof readAttempts<'GET /v1/kv/*key'>> {
   return readAttempts(context, 'GET /v1/kv/*key', {
     params: { key },
-    query: { consistent: true },
+    query: isGlobal ? {} : { consistent: true },
     signal,
   });
 }
 
 /** Ends a lease and its session. The key is released first, if one is given, which avoids the lock delay. */
-function giveUp(context: Context, lease: Lease, key: string | undefined): Promise<boolean> {
+function giveUp(context: Context, lease: Lease, locked: LockedKey | undefined): Promise<boolean> {
   const { api, logger } = context;
   const { sessionId: id, limits } = lease;
+  const release = ({ key, isGlobal }: LockedKey): Promise<unknown> => {
+    if (isGlobal) return releaseGlobalLock(context, { key, holder: id }, limits);
+    const query = { release: id, flags: LOCK_FLAGS };
+    return api.call('PUT /v1/kv/*key', { params: { key }, query, ...limits });
+  };
   const send = async (): Promise<boolean> => {
     try {
-      if (key !== undefined) {
-        const query = { release: id, flags: LOCK_FLAGS };
-        await api
-          .call('PUT /v1/kv/*key', { params: { key }, query, ...limits })
-          .catch((error: unknown) => {
-            // A token that may not write the key has never locked it, but its session must end.
-            if (!isApiError(error) || error.status !== 403) throw error;
-          });
+      if (locked !== undefined) {
+        await release(locked).catch((error: unknown) => {
+          // A token that may not write the key has never locked it, but its session must end.
+          if (!isApiError(error) || error.status !== 403) throw error;
+        });
       }
       await api.call('PUT /v1/session/destroy/*id', { params: { id }, ...limits });
       return true;

@@ -11,20 +11,20 @@ import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import type { ProgramCall, RunningProgram } from '../run-program.js';
 import { letterCaseWarning } from './kv/pair.js';
+import { isLockedGlobally, KILL_AFTER_MS } from './lock/global-key.js';
+import { createGlobalMutex, createGlobalSemaphore } from './lock/global-lock.js';
 import { LockKeys } from './lock/lock-keys.js';
-import { LockSession, type LockWorld } from './lock/lock-session.js';
-import { createMutex } from './lock/mutex.js';
+import { type Lock, LockSession, type LockWorld } from './lock/lock-session.js';
+import { createMutex, type MutexOptions } from './lock/mutex.js';
 import { createSemaphore } from './lock/semaphore.js';
 
-/** The time that the program has to exit after SIGTERM, before it is killed. */
-const KILL_AFTER_MS = 5000;
 const CHILD_FAILED = 2;
 
 /** `lock`. Source: Consul's command of that name. */
 export const lock: CliCommand = {
   usage: '[options] PREFIX CHILD...',
   programAt: 1,
-  help: 'Acquires a lock on the key PREFIX/.lock, runs the program CHILD, and releases the lock when the program exits. If the lock is lost, the program gets SIGTERM, and SIGKILL 5 s later.',
+  help: 'Acquires a lock on the key PREFIX/.lock, runs the program CHILD, and releases the lock when the program exits. If the lock is lost, the program gets SIGTERM, and SIGKILL 5 s later. In a federation, a PREFIX below global/ is locked for all datacenters, and the only holder gets its fencing token in KONSUL_FENCING_TOKEN.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
@@ -36,7 +36,7 @@ export const lock: CliCommand = {
     }),
     ...valueFlags({
       'monitor-retry':
-        'How often a failed read of the lock is retried, a second apart, before the lock counts as lost. Default 3.',
+        'How often a failed read of the lock is retried, a second apart, before the lock counts as lost. Default 3. A global lock is renewed instead, and counts as lost after 13 s without a renewal.',
       n: 'Number of holders that may have the lock at the same time. Default 1.',
       name: 'Name of the session.',
       timeout: 'Longest wait for the lock, such as 30s. Default: for ever.',
@@ -64,7 +64,8 @@ export const lock: CliCommand = {
     try {
       const held = await acquire(context, options, { world, interrupted });
       if (held === undefined) return 1;
-      child = context.host.runProgram(options.child);
+      const env = { ...options.child.env, ...held.env };
+      child = context.host.runProgram({ ...options.child, env });
       const isFine = await endWith(child, Promise.race([held.lost, interrupted]), context);
       await attempt('Lock release failed', held.release());
       return isFine || !context.flags.isOn('child-exit-code') ? 0 : CHILD_FAILED;
@@ -132,6 +133,8 @@ function readTimeout(flags: FlagValues): number | undefined {
 /** The lock that this command holds, with its session. */
 interface HeldLock {
   readonly lost: Promise<void>;
+  /** Further environment variables for the program. */
+  readonly env: Readonly<Record<string, string>>;
   release(): Promise<void>;
 }
 
@@ -153,26 +156,27 @@ async function acquire(
     LockSession.create(world, { name, isDeletingKeys: isShared }),
   );
   const options = { key, keys: new LockKeys(world), session, world, retryCountMax };
-  const lock = isShared ? createSemaphore(options, limit) : createMutex(options);
   const tooLate = timeoutMs === undefined ? [] : [host.pause(timeoutMs, world.signal)];
   const givenUp = Promise.race([interrupted, session.ended, ...tooLate]);
-  const isHad = await Promise.race([
-    lock.acquire().then(() => true),
-    givenUp.then(() => false),
+  const lock = await Promise.race([
+    waitForLock(options, limit),
+    givenUp.then(() => undefined),
   ]).catch(async (error: unknown) => {
     await session.destroy().catch(() => undefined);
     throw error instanceof AgentError
       ? new AgentError(error.code, `${words}: ${error.detail}`)
       : error;
   });
-  if (!isHad) {
+  if (lock === undefined) {
     complain('Shutdown triggered or timeout during lock acquisition');
     await session.destroy().catch(() => undefined);
     return undefined;
   }
   if (flags.isOn('verbose')) say(`Lock acquired: ${key}`);
+  const fencingToken = lock.fencingToken?.();
   return {
     lost: Promise.race([lock.watch(), session.ended]),
+    env: fencingToken === undefined ? {} : { KONSUL_FENCING_TOKEN: `${fencingToken}` },
     async release() {
       try {
         await lock.release();
@@ -182,6 +186,17 @@ async function acquire(
       }
     },
   };
+}
+
+/** @returns the held lock, or undefined if the command has lost its place among those that wait. */
+async function waitForLock(options: MutexOptions, limit: number): Promise<Lock | undefined> {
+  const isGlobal = (await isLockedGlobally(options.world, options.key)) !== undefined;
+  const [mutex, semaphore] = isGlobal
+    ? [createGlobalMutex, createGlobalSemaphore]
+    : [createMutex, createSemaphore];
+  const lock = limit > 1 ? semaphore(options, limit) : mutex(options);
+  const givenUp = lock.givenUp === undefined ? [] : [lock.givenUp.then(() => undefined)];
+  return await Promise.race([...givenUp, lock.acquire().then(() => lock)]);
 }
 
 /**

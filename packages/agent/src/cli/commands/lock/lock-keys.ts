@@ -18,7 +18,7 @@ export interface KeysSeen {
 }
 
 /**
- * Reads and writes the keys of a lock. All reads are consistent, because a server that is behind
+ * Reads and writes the keys of a lock. Reads are consistent by default, because a server that is behind
  * may not know the present holder.
  */
 export class LockKeys {
@@ -36,14 +36,19 @@ export class LockKeys {
     key: string,
     {
       isTree = false,
+      isConsistent = true,
       index,
-    }: { readonly isTree?: boolean; readonly index?: number | string | undefined } = {},
+    }: {
+      readonly isTree?: boolean;
+      readonly isConsistent?: boolean;
+      readonly index?: number | string | undefined;
+    } = {},
   ): Promise<KeysSeen> {
     const { client, signal } = this.#world;
     const response = await client.request('GET /v1/kv/*key', {
       params: { key },
       query: {
-        consistent: true,
+        consistent: isConsistent,
         recurse: isTree,
         ...(index === undefined ? {} : { index, wait: `${WAIT_MS}ms` }),
       },

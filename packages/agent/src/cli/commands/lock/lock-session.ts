@@ -86,6 +86,10 @@ function isGone(error: unknown): boolean {
 export interface Lock {
   /** Waits until this command holds the lock. @throws AgentError if that can never happen. */
   acquire(): Promise<void>;
+  /** Resolves if the command loses its place among those that wait. */
+  readonly givenUp?: Promise<void>;
+  /** The fencing token of the acquired lock, if it has one. */
+  fencingToken?(): number;
   /**
    * Resolves once the lock is lost, or counts as lost because too many reads of it have failed in a
    * row.

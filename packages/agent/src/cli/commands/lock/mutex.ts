@@ -7,7 +7,7 @@ import { watchKeys } from './watch-keys.js';
  * Pause before the next attempt if the lock is free but cannot be acquired. That happens during the
  * lock delay, shortly after another session has lost the lock.
  */
-const DELAY_RETRY_MS = 1000;
+export const DELAY_RETRY_MS = 1000;
 
 export interface MutexOptions {
   readonly key: string;

@@ -42,17 +42,27 @@ export function createSemaphore(options: MutexOptions, limit: number): Lock {
         const isLiving = pairs.some((pair) => pair.session === session.id);
         return isLiving && readRecord(sharedOf(pairs), limit).holders.includes(session.id);
       }),
-    async release() {
-      for (let isDone = false; !isDone; ) {
-        const shared = (await keys.read(key)).pairs[0];
-        const record = readRecord(shared, limit);
-        if (shared === undefined || !record.holders.includes(session.id)) break;
-        const rest = withoutPlace(record, session.id);
-        isDone =
-          rest.holders.length === 0
-            ? await keys.delete(key, shared.modifyIndex)
-            : await keys.write(key, { cas: shared.modifyIndex, flags }, writeRecord(rest));
-      }
-    },
+    release: () => leavePlace(options, limit),
   };
+}
+
+/** Removes this command from the list of holders, and deletes a list that is then empty. */
+export async function leavePlace(
+  { key, keys, session }: MutexOptions,
+  limit: number,
+): Promise<void> {
+  for (let isDone = false; !isDone; ) {
+    const shared = (await keys.read(key)).pairs[0];
+    const record = readRecord(shared, limit);
+    if (shared === undefined || !record.holders.includes(session.id)) break;
+    const rest = withoutPlace(record, session.id);
+    isDone =
+      rest.holders.length === 0
+        ? await keys.delete(key, shared.modifyIndex)
+        : await keys.write(
+            key,
+            { cas: shared.modifyIndex, flags: SHARED_FLAGS },
+            writeRecord(rest),
+          );
+  }
 }

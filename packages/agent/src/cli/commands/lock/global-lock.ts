@@ -1,0 +1,81 @@
+import { GlobalKey, isLockedGlobally, outlasting } from './global-key.js';
+import type { Lock } from './lock-session.js';
+import { refuseOtherUse, SHARED_FLAGS, SINGLE_FLAGS } from './lock-use.js';
+import { DELAY_RETRY_MS, type MutexOptions } from './mutex.js';
+import { leavePlace } from './semaphore.js';
+import { readRecord, withPlace, writeRecord } from './semaphore-record.js';
+
+/** Creates a lock that only one command in the whole federation can hold. */
+export function createGlobalMutex({ key, keys, session, world }: MutexOptions): Lock {
+  const own = new GlobalKey(world, key, session.id);
+  return {
+    async acquire() {
+      let index: number | undefined;
+      while (!world.signal.aborted) {
+        // The read only tells when to ask the primary.
+        const seen = await outlasting(world, () => keys.read(key, { index, isConsistent: false }));
+        const pair = seen.pairs[0];
+        if (pair !== undefined) refuseOtherUse(pair, 1);
+        const isFree = pair === undefined || pair.session === '';
+        index = isFree ? undefined : seen.index;
+        if (!isFree) continue;
+        if (await own.acquire(SINGLE_FLAGS)) return;
+        await world.host.pause(DELAY_RETRY_MS, world.signal);
+      }
+    },
+    fencingToken: () => own.fencingToken,
+    watch: () => own.lost,
+    release: () => own.release(),
+  };
+}
+
+/**
+ * Creates a lock that several commands in the whole federation can hold. Its keys are those of any
+ * semaphore, but each command holds its own key by a global lock.
+ */
+export function createGlobalSemaphore(options: MutexOptions, limit: number): Lock {
+  const { key, keys, session, world } = options;
+  const prefix = key.slice(0, key.lastIndexOf('/') + 1);
+  const own = new GlobalKey(world, prefix + session.id, session.id);
+
+  /** @returns true once the list of holders has this command, or else the index to wait at. */
+  const takePlace = async (index: number | undefined): Promise<true | number | undefined> => {
+    const seen = await keys.read(prefix, { isTree: true, index });
+    const shared = seen.pairs.find((pair) => pair.key === key);
+    if (shared !== undefined) refuseOtherUse(shared, limit);
+    const record = readRecord(shared, limit);
+    // Only a consistent read shows that no failover can lose the place.
+    if (record.holders.includes(session.id)) return true;
+    const living = new Set<string>();
+    for (const holder of record.holders) {
+      // The key of a holder ends with it. A holder whose key was deleted has yet to notice.
+      const hasKey = seen.pairs.some((pair) => pair.key === prefix + holder);
+      if (hasKey || (await isLockedGlobally(world, prefix + holder))) living.add(holder);
+    }
+    const wanted = withPlace(record, session.id, living);
+    if (wanted === undefined) return seen.index;
+    const cas = shared?.modifyIndex ?? 0;
+    await keys.write(key, { cas, flags: SHARED_FLAGS }, writeRecord(wanted));
+    return undefined;
+  };
+
+  return {
+    async acquire() {
+      while (!(await own.acquire(SHARED_FLAGS))) {
+        await world.host.pause(DELAY_RETRY_MS, world.signal);
+      }
+      let index: number | undefined;
+      while (!world.signal.aborted) {
+        const outcome = await outlasting(world, () => takePlace(index));
+        if (outcome === true) return;
+        index = outcome;
+      }
+    },
+    givenUp: own.lost,
+    watch: () => own.lost,
+    async release() {
+      await own.release();
+      await leavePlace(options, limit);
+    },
+  };
+}

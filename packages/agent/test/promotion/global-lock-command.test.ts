@@ -1,0 +1,84 @@
+// `konsul lock` on a global prefix, against real agents on virtual time.
+import { expect, test } from 'vitest';
+import type { CliHost } from '../../src/cli/command.js';
+import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
+import { AgentError } from '../../src/errors.js';
+import { type Elected, withElections } from './elected-federation.js';
+
+/** A command whose program ignores SIGTERM. */
+interface Command {
+  readonly result: Promise<CliResult>;
+  isRunning: boolean;
+  token: number;
+  finish(): void;
+}
+
+function begin({ federation }: Elected, datacenter: string, ...flags: string[]): Command {
+  const { clock } = federation.world;
+  const http: CliHost['http'] = async ({ method, url, body, timeoutMs, signal }) => {
+    const answer = await federation
+      .agent(datacenter)
+      .request(method, url.pathname + url.search, { body, timeoutMs, signal })
+      .catch((cause: Error) => Promise.reject(new AgentError('UNREACHABLE', cause.message)));
+    return { ...answer, body: answer.bytes };
+  };
+  const pause: CliHost['pause'] = (durationMs, signal) =>
+    new Promise((resolve) => {
+      const end = (): void => {
+        signal?.removeEventListener('abort', end);
+        resolve();
+      };
+      clock.schedule(clock.nowMs() + durationMs, end);
+      signal?.addEventListener('abort', end);
+    });
+  const runProgram: CliHost['runProgram'] = ({ env }) => {
+    const ended = new Promise<number>((resolve) => {
+      command.finish = () => {
+        command.isRunning = false;
+        resolve(0);
+      };
+    });
+    Object.assign(command, { isRunning: true, token: Number(env?.['KONSUL_FENCING_TOKEN']) });
+    return { ended, kill: (signal) => signal === 'SIGKILL' && command.finish() };
+  };
+  const nowMs = (): number => clock.nowMs();
+  const host = Object.assign(new FakeHost(), { http, pause, runProgram, nowMs });
+  const result = host.run('lock', `-token=${federation.token}`, ...flags, 'global/job', 'work');
+  const command: Command = { result, isRunning: false, token: 0, finish: () => undefined };
+  return command;
+}
+
+test('kills its program before a command in another datacenter starts one', () =>
+  withElections({}, async (elected) => {
+    const { federation, dc3, until, cutOff } = elected;
+    const first = begin(elected, 'dc1');
+    await until(async () => first.isRunning);
+    const second = begin(elected, 'dc2');
+    await federation.sleep(25_000);
+    expect([first.isRunning, second.isRunning]).toEqual([true, false]);
+    cutOff('dc1');
+    await until(async () => second.isRunning);
+    expect(first.isRunning).toBe(false);
+    expect(second.token).toBeGreaterThan(first.token);
+    second.finish();
+    expect(await second.result).toMatchObject({ code: 0, stderr: '' });
+    await until(async () => (await dc3.key('global/job/.lock')) === undefined);
+    expect((await first.result).stderr).toContain('Lock lost');
+  }));
+
+test('lets -n commands run in the whole federation, through an election', () =>
+  withElections({}, async (elected) => {
+    const { federation, dc2, until, crash } = elected;
+    const commands = ['dc2', 'dc3', 'dc3'].map((name) => begin(elected, name, '-n=2'));
+    const running = (): Command[] => commands.filter(({ isRunning }) => isRunning);
+    await until(async () => running().length === 2);
+    const before = running();
+    crash('dc1');
+    await federation.sleep(30_000);
+    expect(running()).toEqual(before);
+    before[0]?.finish();
+    await until(async () => running().length === 2);
+    for (const command of running()) command.finish();
+    for (const { result } of commands) expect(await result).toMatchObject({ code: 0, stderr: '' });
+    await until(async () => (await dc2.ask('GET kv/global/job/?keys')).status === 404);
+  }));

@@ -1,0 +1,74 @@
+import { type ApiErrorCode, isApiError } from '../errors.js';
+import type { Context } from './context.js';
+import type { Lease } from './lease.js';
+
+const GLOBAL_PREFIX = 'global/';
+
+/** The answers of a datacenter that stands alone, of Consul, and of older agents and servers. */
+const WITHOUT_GLOBAL_LOCKS: readonly ApiErrorCode[] = [
+  'NOT_FEDERATED',
+  'NOT_FOUND',
+  'UNSUPPORTED',
+  'UPGRADE_REQUIRED',
+];
+
+type Limits = Lease['limits'] & { readonly signal?: AbortSignal };
+
+/** Whether a key takes a global lock, rather than a session's. Rejects if that is not known yet. */
+export async function takesGlobalLock(
+  { api }: Context,
+  key: string,
+  limits: Limits,
+): Promise<boolean> {
+  if (!key.startsWith(GLOBAL_PREFIX)) return false;
+  try {
+    await api.call('GET /v1/global/lock/*key', { params: { key }, ...limits });
+    return true;
+  } catch (error) {
+    if (isApiError(error) && WITHOUT_GLOBAL_LOCKS.includes(error.code)) return false;
+    throw error;
+  }
+}
+
+/**
+ * Tries once to acquire a global lock under the id of the lease's session. On success the lease
+ * renews the lock with the session, and ends before the lock can expire.
+ *
+ * @returns the fencing token, or undefined if the lock is not free.
+ */
+export async function acquireGlobalLock(
+  { api, clock }: Context,
+  lease: Lease,
+  {
+    key,
+    body,
+    signal,
+  }: {
+    readonly key: string;
+    readonly body: string | Uint8Array | undefined;
+    readonly signal: AbortSignal;
+  },
+): Promise<number | undefined> {
+  const { sessionId: id, limits } = lease;
+  const route = 'PUT /v1/global/lock/*key';
+  const params = { key };
+  const sentAtMs = clock.nowMs();
+  const query = { acquire: id, ttl: `${lease.delayMs}ms` };
+  const { Held, FencingToken } = await api.call(route, { params, query, body, signal, ...limits });
+  if (!Held) return undefined;
+  lease.include(sentAtMs, async () => {
+    const renewal = { params, query: { renew: id }, signal: lease.signal, ...limits };
+    return (await api.call(route, renewal)).FencingToken === FencingToken;
+  });
+  return FencingToken;
+}
+
+/** Releases a global lock, if this holder has it. */
+export async function releaseGlobalLock(
+  { api }: Context,
+  { key, holder }: { readonly key: string; readonly holder: string },
+  limits: Limits,
+): Promise<void> {
+  const query = { release: holder };
+  await api.call('PUT /v1/global/lock/*key', { params: { key }, query, ...limits });
+}
