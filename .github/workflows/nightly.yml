@@ -39,6 +39,7 @@ jobs:
       - run: npm run e2e -- failover
       - run: npm run e2e -- failover --witness
       - run: npm run e2e -- failover --calm
+      - run: npm run e2e -- roots
       - run: npx vitest run test/rollouts/thirteen
         env: { ALL_TRIES: 1 }
       - run: npm run e2e -- rollout

@@ -212,6 +212,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'ConnectCA.Found': open,
   'ConnectCA.Sign': refused('service:write')({ name: 'x' }),
   'ConnectCA.SignIntermediate': operatorWrite,
+  'ConnectCA.SignWithRoot': open,
   'Coordinate.Datacenters': open,
   'Coordinate.ListNodes': less('node:read')(),
   'Coordinate.Node': refused('node:read')({ name: 'n1' }),

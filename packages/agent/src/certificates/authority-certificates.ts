@@ -21,11 +21,13 @@ export async function createRoot(
   key: KeyKind | string,
 ): Promise<KeyedCertificate> {
   const privateKeyPem = typeof key === 'string' ? key : await createKey(key);
+  // The name is the only record that an operator has supplied the key.
+  const name = typeof key === 'string' ? 'Konsul CA of supplied key' : 'Konsul CA';
   const certificatePem = await issueCertificate(
     {
       ...boundsOf(life),
       // Use a unique name: programs that trust several roots find the right one by its name.
-      commonName: `Konsul CA ${randomBytes(4).toString('hex')}`,
+      commonName: `${name} ${randomBytes(4).toString('hex')}`,
       names: { uris: [identityUri({ type: 'authority', trustDomain })] },
       use: 'authority',
     },

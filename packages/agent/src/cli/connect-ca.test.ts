@@ -22,6 +22,21 @@ describe('connect ca', () => {
     expect(sent[1]?.body).toBe(JSON.stringify(config));
   });
 
+  it('replaces a root that cannot cross-sign if the flag says so', async () => {
+    const answers = {
+      [`GET ${PATH}`]: config,
+      [`PUT ${PATH}`]: '',
+      [`PUT ${PATH}?rotate=true`]: '',
+    };
+    const host = new FakeHost(answers);
+    host.files['ca.json'] = JSON.stringify(config);
+    for (const words of [['rotate'], ['set-config', '-config-file=ca.json']]) {
+      const { sent } = await host.run('connect', 'ca', ...words, '-force-without-cross-signing');
+      const body = JSON.parse(Buffer.from(sent.at(-1)?.body ?? '').toString());
+      expect(body).toEqual({ ...config, ForceWithoutCrossSigning: true });
+    }
+  });
+
   it.each([
     [[], 'The -config-file flag is required'],
     [['-config-file=none'], 'none cannot be read: ENOENT: none'],

@@ -97,9 +97,14 @@ export const conditionKinds = {
     afterMs: 20_000,
     namesDatacenters: true,
   },
+  'service-root-key-missing': {
+    text: 'cannot reach the key of the supplied root for services, so no datacenter gets a new intermediate',
+    cure: 'Bring back the datacenter that holds the key. Or, in the primary datacenter, supply the same root and key again with "konsul connect ca set-config", supply another root, or run "konsul connect ca rotate". Konsul does not replace a supplied root by itself.',
+    namesDatacenters: true,
+  },
   'service-authority-failing': {
     text: 'cannot get or renew the authority for services',
-    cure: 'Let the leader reach the primary datacenter, with a valid acl.tokens.replication; it then renews the authority by itself.',
+    cure: 'Let the leader reach the primary datacenter, with a valid acl.tokens.replication, and let the primary reach the datacenter that holds the key of the root. The leader then renews the authority by itself.',
     afterMs: 20_000,
     namesDatacenters: true,
   },

@@ -75,7 +75,7 @@ test('a new root certificate breaks no connection between services', async () =>
   await enter({ api: first, cache: second });
 });
 
-test('a promoted datacenter creates the next root, which services that know only the old one accept', async () => {
+test('a promoted datacenter keeps the root until it is rotated, and services that know only the old one accept the next', async () => {
   const before = await activeRoot(second);
   await first.kill();
   const promote = async (without: string): Promise<void> => {
@@ -88,6 +88,9 @@ test('a promoted datacenter creates the next root, which services that know only
     if (Role !== 'primary') await promote('silent');
     expect(Role).toBe('primary');
   });
+  await enter({ early: second });
+  expect(await activeRoot(second)).toBe(before);
+  await second.put(`${CONFIGURATION}?rotate`, {});
   await eventually(async () => expect(await activeRoot(second)).not.toBe(before));
   await enter({ late: second });
   await traffic.stop();

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readCertificate } from '../../src/certificates/read-certificate.js';
 import { replaceSigner } from '../../src/features/mesh/authority/commands.js';
-import { requestIntermediate } from '../../src/features/mesh/authority/server/intermediate.js';
 import type { Root } from '../../src/features/mesh/authority/table.js';
 import { activeRoot } from '../../src/features/mesh/authority/trusted-roots.js';
 import { entryOf } from '../../src/store/command-set.js';
@@ -30,8 +29,7 @@ const leaf = async (): Promise<string> =>
   (parse(await api.get(LEAF)) as { CertPEM: string }).CertPEM;
 const endOf = (pem: string): number => readCertificate(pem).notAfterMs;
 const goTo = (wallMs: number): void => void api.clock.advanceBy(wallMs - api.clock.wallMs());
-const intermediate = () =>
-  requestIntermediate(api.requester, root, { primary: 'dc1', datacenter: 'dc2', token: '' });
+const intermediate = () => api.intermediateBelow(root);
 
 test('nothing outlives the root, which then signs nothing until it is replaced', async () => {
   const served = () => api.local.servedLeaves.inUse(api.clock.nowMs());

@@ -7,6 +7,10 @@ import {
   caSignIntermediate,
 } from '../../src/features/mesh/authority/endpoints.js';
 import { Authority } from '../../src/features/mesh/authority/server/authority.js';
+import { requestIntermediate } from '../../src/features/mesh/authority/server/intermediate.js';
+import type { Root, SignerDefinition } from '../../src/features/mesh/authority/table.js';
+import { openAuthorizer } from '../../src/request/authorizer.js';
+import { Turns } from '../../src/request/turns.js';
 import { AgentConditions } from '../../src/telemetry/conditions.js';
 import { type HarnessOptions, HttpHarness } from './http-harness.js';
 
@@ -41,17 +45,30 @@ export class AuthorityHarness extends HttpHarness {
       isLeading: () => true,
       propose: async (entry) => holder.apply(entry, holder.appliedIndex + 1),
       writeGlobally: () => Promise.reject(new Error('there is no federation')),
+      requester: () => requester,
+      turns: new Turns(),
       clock,
       rng: seededRng(2),
       logger: silentLogger,
       conditions: this.conditions,
     });
     requester.served.set(caFound.name, () => this.authority.found());
-    requester.served.set(caConfigure.name, (change: never) => this.authority.configure(change));
+    requester.served.set(caConfigure.name, (change: never) =>
+      this.authority.configure(change, openAuthorizer.permissionsOf('')),
+    );
     requester.served.set(caSignIntermediate.name, (request: never) =>
-      this.authority.signIntermediate(request),
+      this.authority.signIntermediate(request, ''),
     );
     requester.served.set(caSign.name, (request: never) => this.authority.signing.sign(request));
+  }
+
+  /** Gets an intermediate as the datacenter dc2 would. */
+  intermediateBelow(root: Root): Promise<SignerDefinition> {
+    return requestIntermediate(root, {
+      datacenter: 'dc2',
+      turns: new Turns(),
+      certify: (request) => this.requester.serve(caSignIntermediate, request),
+    });
   }
 
   override async stop(): Promise<void> {

@@ -4,10 +4,7 @@ import { createKey } from '../../src/certificates/keys.js';
 import { createRequest } from '../../src/certificates/request.js';
 import { activateRoot, replaceSigner } from '../../src/features/mesh/authority/commands.js';
 import { caRoots, caSign } from '../../src/features/mesh/authority/endpoints.js';
-import {
-  isHalfOver,
-  requestIntermediate,
-} from '../../src/features/mesh/authority/server/intermediate.js';
+import { isHalfOver } from '../../src/features/mesh/authority/server/intermediate.js';
 import { makeRoot } from '../../src/features/mesh/authority/server/make-root.js';
 import { signRequest } from '../../src/features/mesh/authority/server/sign-request.js';
 import { defaultAuthority } from '../../src/features/mesh/authority/settings.js';
@@ -289,6 +286,43 @@ describe('a new root certificate', () => {
     const answer = await api.get('/v1/connect/ca/configuration');
     expect(answer.body).not.toContain('BEGIN');
   });
+
+  test('does not replace a supplied one because of other settings', async () => {
+    const path = '/v1/connect/ca/configuration';
+    await api.put(path, { Config: { PrivateKey: await createKey({ type: 'ec', bits: 384 }) } });
+    const { ActiveRootID } = await rootsOf();
+    for (const Config of [{ LeafCertTTL: '24h' }, { PrivateKeyBits: 521 }]) {
+      expect(await api.put(path, { Config })).toMatchObject({ status: 200 });
+      expect(await rootsOf()).toMatchObject({ ActiveRootID });
+    }
+  });
+
+  test('keeps chains short enough for Java, however many roots are trusted', async () => {
+    for (let count = 0; count < 8; count += 1) await api.put(ROTATE, {});
+    expect(certificatesIn((await leafOf('web')).CertPEM)).toHaveLength(5);
+  });
+
+  test('loses the links that older releases have piled up, and later the expired ones', async () => {
+    const links: string[] = [];
+    const active = async (): Promise<Root> =>
+      (await api.requester.read(caRoots, {})).value.roots.find((one) => one.isActive) as Root;
+    for (let count = 0; count < 10; count += 1) {
+      await api.put(ROTATE, {});
+      links.unshift((await active()).intermediatePems[0] ?? '');
+    }
+    const root = { ...(await active()), intermediatePems: links };
+    const holder = api.requester.holderOf('dc1');
+    const signer = treeOf(holder.state, signerTable).get('') as SignerDefinition;
+    const grown = entryOf(activateRoot, { formerId: root.id, root, signer, atMs: 1 });
+    holder.apply(grown, holder.appliedIndex + 1);
+    expect(certificatesIn((await leafOf('web')).CertPEM)).toHaveLength(5);
+    api.authority.look();
+    await expect.poll(active).toMatchObject({ id: root.id, intermediatePems: links.slice(0, 4) });
+    api.clock.advanceBy(8761 * HOUR_MS);
+    api.authority.look();
+    await expect.poll(active).toMatchObject({ id: root.id, intermediatePems: [] });
+    expect(certificatesIn((await leafOf('web')).CertPEM)).toHaveLength(1);
+  });
 });
 
 test('a secondary datacenter refuses changes of the root, and names the primary', async () => {
@@ -314,13 +348,20 @@ test('a secondary datacenter refuses changes of the root, and names the primary'
 });
 
 describe('another datacenter', () => {
+  test('gets nothing signed by the holder of the key unless it proves to be a member', async () => {
+    const { ActiveRootID: rootId } = await rootsOf();
+    const requestPem = await createRequest(await createKey(), {});
+    const call = { from: 'dc2', name: 'dc2', rootId, requestPem, successorPem: '' };
+    const taken = api.authority.rootSigning.take({ ...call, seals: [new Uint8Array(32)] });
+    await expect(taken).rejects.toThrow('no member of the federation');
+  });
+
   test('signs with its own intermediate certificate, which the root has signed', async () => {
     const roots = await rootsOf();
     const { requester, clock } = api;
     const { value } = await requester.read(caRoots, {});
     const root = value.roots[0] as Root;
-    const place = { primary: 'dc1', datacenter: 'dc2', token: '' };
-    const signer = await requestIntermediate(requester, root, place);
+    const signer = await api.intermediateBelow(root);
     const key = await createKey();
     const uri = `spiffe://${roots.TrustDomain}/ns/default/dc/dc2/svc/web`;
     const leaf = await signRequest(

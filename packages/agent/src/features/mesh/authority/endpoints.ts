@@ -1,5 +1,5 @@
 import { type NoRequest, noRequestCodec, textCodec } from '../../../kit/plain-codecs.js';
-import { demandAll, openRule } from '../../../request/access-rule.js';
+import { demandAll, demandGlobally, openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { readValues } from '../../../store/read-table.js';
@@ -11,7 +11,9 @@ import {
   type ClientSigningRequest,
   clientCertificateCodec,
   clientSigningRequestCodec,
+  type RootSigningCall,
   type Roots,
+  rootSigningCallCodec,
   rootsCodec,
   type SignedCertificate,
   type SignedClientCertificate,
@@ -105,12 +107,26 @@ export const caSign: ServerEndpoint<SigningRequest, SignedCertificate> = {
 
 /**
  * Signs the intermediate certificate of another datacenter. `name` is the name of that datacenter.
+ * A primary without the key of the root forwards the request to the datacenter that has it.
  */
 export const caSignIntermediate: ServerEndpoint<SigningRequest, string> = {
   name: 'ConnectCA.SignIntermediate',
   kind: 'server',
-  rule: demandAll(() => [{ resource: 'operator', name: '', access: 'write' }]),
+  rule: demandGlobally(() => [{ resource: 'operator', name: '', access: 'write' }]),
   request: signingRequestCodec,
+  response: textCodec,
+  isLeaderOnly: true,
+  isRepeatable: true,
+};
+
+/** Carries a request from the primary to the datacenter that holds the key of the root. */
+export const caSignWithRoot: ServerEndpoint<RootSigningCall, string> = {
+  name: 'ConnectCA.SignWithRoot',
+  kind: 'server',
+  // The primary has checked its caller's token, which may be unknown here. The seals prove that the
+  // request comes from the federation.
+  rule: openRule,
+  request: rootSigningCallCodec,
   response: textCodec,
   isLeaderOnly: true,
   isRepeatable: true,

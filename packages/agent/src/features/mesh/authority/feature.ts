@@ -9,6 +9,7 @@ import {
   caRoots,
   caSign,
   caSignIntermediate,
+  caSignWithRoot,
 } from './endpoints.js';
 import { forgettingWrite, globalRoots, rootWrite } from './global-roots.js';
 import { type AuthorityContext, authorityRoutes } from './routes.js';
@@ -26,6 +27,7 @@ export const authority: Feature<AuthorityContext> = defineFeature({
     caFound,
     caSign,
     caSignIntermediate,
+    caSignWithRoot,
     agentCertify,
     autoEncryptSign,
   ],

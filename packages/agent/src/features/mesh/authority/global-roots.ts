@@ -31,6 +31,8 @@ export const globalRoots: GlobalKind<Root> = recordKind({
 export const rootWrite: OwnWrite<NewRoot, boolean> = ownWrite(activateRoot, outcomeCodec, {
   subjects: ({ root }) => [{ type: 'change', key: rootKey(root.id) }],
   isMet: (isMet) => isMet,
+  // An election that lost the write would bring back a root whose key has been overwritten.
+  mayRevoke: () => true,
 });
 
 /** Deletes former roots. */

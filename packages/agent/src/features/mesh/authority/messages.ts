@@ -1,5 +1,6 @@
 import type { Codec } from '../../../store/codec.js';
 import { count, flag, many, messageCodec, nested, text, texts } from '../../../store/message.js';
+import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { type AuthoritySettings, type Root, rootTable, settingsCodec } from './table.js';
 
 /**
@@ -35,6 +36,30 @@ export interface SigningRequest {
 export const signingRequestCodec: Codec<SigningRequest> = messageCodec({
   name: text(1),
   requestPem: text(2),
+});
+
+/** The request to certify another authority with the key of a root. */
+export interface RootSigningRequest extends SigningRequest {
+  readonly rootId: string;
+  /** A new root to cross-sign. If it is empty, the request is for the intermediate of `name`. */
+  readonly successorPem: string;
+}
+
+/** A {@link RootSigningRequest} on its way from the primary to the holder of the key. */
+export interface RootSigningCall extends RootSigningRequest {
+  readonly from: string;
+  /** Prove that `from` is a member of the federation, and has sent this request. */
+  readonly seals: readonly Uint8Array[];
+}
+
+/** Codec of {@link RootSigningCall}. */
+export const rootSigningCallCodec: Codec<RootSigningCall> = messageCodec({
+  name: text(1),
+  requestPem: text(2),
+  rootId: text(3),
+  successorPem: text(4),
+  from: text(5),
+  seals: many(6, ownBytesCodec),
 });
 
 /**

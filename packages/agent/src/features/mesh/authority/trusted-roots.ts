@@ -1,5 +1,5 @@
 import { type State, treeOf } from '../../../store/state.js';
-import { type Root, rootTable } from './table.js';
+import { type Root, rootTable, type SignerDefinition, signerTable } from './table.js';
 
 /** All trusted roots. */
 export function trustedRoots(state: State): readonly Root[] {
@@ -14,4 +14,9 @@ export function rootPemsOf(state: State): readonly string[] {
 /** The root that signs; undefined before the authority is created. */
 export function activeRoot(state: State): Root | undefined {
   return trustedRoots(state).find(({ isActive }) => isActive);
+}
+
+/** The certificate and key that this datacenter signs with. */
+export function signerOf(state: State): SignerDefinition | undefined {
+  return treeOf(state, signerTable).get('');
 }

@@ -3,6 +3,7 @@ import { issuedAtMs as startOf } from '../../../../certificates/certificate-life
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestOptions } from '../../../../request/requester.js';
+import type { Turns } from '../../../../request/turns.js';
 import { caRoots, caSign } from '../endpoints.js';
 import type { SignedCertificate } from '../messages.js';
 import { knownRoots, type RootsContext } from './known-roots.js';
@@ -205,21 +206,30 @@ function renewalAtMs(
 }
 
 /** Makes a key on this agent and lets a server issue the certificate. The key never leaves the agent. */
-export function leafIssuer(context: RootsContext, datacenter: string): IssueLeaf {
-  const { requester, clock } = context;
+export function leafIssuer(
+  context: RootsContext & { readonly turns: Pick<Turns, 'offload'> },
+  datacenter: string,
+): IssueLeaf {
+  const { requester, clock, turns } = context;
   return async (service, options) => {
-    const { createKey } = await import('../../../../certificates/keys.js');
-    const { createRequest } = await withLibrary(
-      () => import('../../../../certificates/request.js'),
-    );
-    const { readCertificate } = await import('../../../../certificates/read-certificate.js');
-    const { identityUri } = await import('@konsul/mesh/core');
+    const [{ createKey }, { createRequest }, { readCertificate }, { identityUri }] =
+      await turns.offload(
+        async () =>
+          [
+            await import('../../../../certificates/keys.js'),
+            await withLibrary(() => import('../../../../certificates/request.js')),
+            await import('../../../../certificates/read-certificate.js'),
+            await import('@konsul/mesh/core'),
+          ] as const,
+      );
     const { value } = (await knownRoots(context, options)).answer;
     const trustDomain = value.roots.find(({ isActive }) => isActive)?.trustDomain ?? '';
     const identity = { type: 'service', trustDomain, datacenter, service } as const;
     const serviceUri = identityUri(identity);
-    const privateKeyPem = await createKey();
-    const requestPem = await createRequest(privateKeyPem, { uris: [serviceUri] });
+    const privateKeyPem = await turns.offload(() => createKey());
+    const requestPem = await turns.offload(() =>
+      createRequest(privateKeyPem, { uris: [serviceUri] }),
+    );
     const signed = await requester.serve(caSign, { name: service, requestPem }, options);
     const { serial, notBeforeMs, notAfterMs } = readCertificate(signed.certificatePem);
     const issuedAtMs = clock.nowMs();

@@ -11,6 +11,7 @@ import {
   caFound,
   caSign,
   caSignIntermediate,
+  caSignWithRoot,
 } from '../endpoints.js';
 import type { SigningRequest } from '../messages.js';
 import { rootTable } from '../table.js';
@@ -31,6 +32,7 @@ export function authorityServer(
     ...context,
     ...globalLogOf(server),
     state: () => holder.state,
+    requester: server.requester,
     isLeading: () => consensus.isReadyLeader,
     propose: (entry) => consensus.propose(entry),
   });
@@ -39,14 +41,14 @@ export function authorityServer(
   return {
     answers: [
       bind(caFound, () => authority.found()),
-      bind(caConfigure, (change) => authority.configure(change)),
+      bind(caConfigure, (change, { may }) => authority.configure(change, may)),
       bind(caSign, (request) => authority.signing.sign(request)),
-      bind(caSignIntermediate, (request) => authority.signIntermediate(request)),
+      bind(caSignIntermediate, (request, { token }) => authority.signIntermediate(request, token)),
+      bind(caSignWithRoot, (call) => authority.rootSigning.take(call)),
       bind(autoEncryptSign, (request) => authority.signing.signClient(request)),
       bind(agentCertify, (request) => certifyClient(server, request)),
     ],
     connect(requests) {
-      authority.connect(requests);
       if (config.autoEncrypt.isIssuing) serveCertificateRequests(listener, requests, context);
     },
     strangerObjection(shown) {
@@ -84,13 +86,18 @@ async function certifyClient(
   });
 }
 
-/** Calls back when the primary datacenter or the trusted roots have changed. */
+/** Calls back when the primary datacenter, the members or the trusted roots have changed. */
 function watchRoots(holder: ServerParts['holder'], onOther: () => void): () => void {
-  let primary = roleOf(holder.state).record?.primary;
+  // A move of the primary and a removal both raise the epoch.
+  const claimOf = (): string => {
+    const { record } = roleOf(holder.state);
+    return `${record?.primary} ${record?.epoch}`;
+  };
+  let claim = claimOf();
   return holder.onChanged((touched) => {
-    const before = primary;
-    primary = roleOf(holder.state).record?.primary;
+    const before = claim;
+    claim = claimOf();
     const isOther = touched?.some(({ table }) => table === rootTable.name) ?? true;
-    if (isOther || primary !== before) onOther();
+    if (isOther || claim !== before) onOther();
   });
 }

@@ -1,20 +1,13 @@
-import { type Clock, type Logger, type Rng, randomUuid } from '@konsul/runtime';
-import type { KeyedCertificate } from '../../../../certificates/agent-certificates.js';
+import { randomUuid } from '@konsul/runtime';
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
-import type { AgentConfig } from '../../../../config/agent-config.js';
+import type { AclPermissions } from '../../../../request/access-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Requester } from '../../../../request/requester.js';
-import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf } from '../../../../store/command-set.js';
-import { type State, treeOf } from '../../../../store/state.js';
-import type { Conditions } from '../../../../telemetry/conditions.js';
-import type { OwnWrite } from '../../../global/federation/requests/own-write.js';
-import { accepted, type GlobalLog } from '../../../global/federation/server/write-everywhere.js';
-import { isFederated, roleOf } from '../../../global/federation/table.js';
-import { activateRoot, configureAuthority, forgetRoots, replaceSigner } from '../commands.js';
-import { caFound } from '../endpoints.js';
-import { forgettingWrite, rootWrite } from '../global-roots.js';
+import { conditionOf, type PartCondition } from '../../../../telemetry/conditions.js';
+import { otherPrimary, roleOf } from '../../../global/federation/table.js';
+import { configureAuthority, replaceSigner } from '../commands.js';
+import { caFound, caSignIntermediate } from '../endpoints.js';
 import type { AuthorityChange, SigningRequest } from '../messages.js';
 import {
   authoritySettings,
@@ -22,9 +15,15 @@ import {
   settingsProblem,
   testSettingsProblem,
 } from '../settings.js';
-import { type AuthoritySettings, signerTable } from '../table.js';
-import { activeRoot, trustedRoots } from '../trusted-roots.js';
-import { refuseDisabled, SigningHandler } from './signing-handler.js';
+import type { AuthoritySettings, Root } from '../table.js';
+import { activeRoot, signerOf, trustedRoots } from '../trusted-roots.js';
+import { type AuthorityOptions, commit } from './authority-options.js';
+import { KeySearch } from './key-search.js';
+import { missingKeyStep } from './missing-key.js';
+import { isKeyOf, isSupplied } from './root-certificates.js';
+import { namesRoot, RootChanges } from './root-changes.js';
+import { RootSigning } from './root-signing.js';
+import { refuseDisabled, SigningHandler, signingOf } from './signing-handler.js';
 
 const LOOK_INTERVAL_MS = 60_000;
 /**
@@ -34,26 +33,11 @@ const LOOK_INTERVAL_MS = 60_000;
 const ARRIVAL_TURNS = 50;
 const ARRIVAL_TURN_MS = 100;
 
-export interface AuthorityOptions {
-  readonly config: Pick<
-    AgentConfig,
-    'datacenter' | 'primaryDatacenter' | 'connect' | 'acl' | 'autoEncrypt' | 'domain'
-  >;
-  readonly state: () => State;
-  readonly isLeading: () => boolean;
-  /** Proposes an entry to the datacenter's own log. */
-  readonly propose: (entry: Uint8Array) => Promise<CommandResult>;
-  /** Writes data that all datacenters of a federation share. */
-  readonly writeGlobally: GlobalLog['writeGlobally'];
-  readonly clock: Clock;
-  readonly rng: Rng;
-  readonly logger: Logger;
-  readonly conditions: Conditions;
-}
-
 /**
  * The certificate authority of a datacenter, as it runs on each of its servers. All its data is
- * replicated by the log: the leader makes roots, and every server signs with the key in its state.
+ * replicated by the log: the primary's leader makes roots, and every server signs with the key in
+ * its state. That is the root's key in the datacenter that made the root, and an intermediate's in
+ * all others, whichever of them is the primary.
  *
  * The authority is only created at the first request for a certificate or root. A cluster that
  * needs no certificates therefore holds no data that an older release could not read.
@@ -62,10 +46,16 @@ export class Authority {
   readonly #options: AuthorityOptions;
   /** Issues certificates to services and client agents. */
   readonly signing: SigningHandler;
+  /** Issues certificates to other authorities. */
+  readonly rootSigning: RootSigning;
+  readonly #search: KeySearch;
+  readonly #roots: RootChanges;
   readonly #looks: Repeater;
-  #requester: Requester | undefined;
+  readonly #keyMissing: PartCondition;
   /** Changes run one at a time, since each new root depends on the one before it. */
   #changing: Promise<unknown> = Promise.resolve();
+  /** The upkeep that has yet to begin. Callers share it, which bounds the queue of changes. */
+  #nextUpkeep: Promise<void> | undefined;
 
   constructor(options: AuthorityOptions) {
     this.#options = options;
@@ -73,22 +63,21 @@ export class Authority {
     this.signing = new SigningHandler({
       ...options,
       found: async (isHere) => {
-        await this.#requester?.serve(caFound, {});
+        await options.requester().serve(caFound, {});
         await this.#until(isHere);
       },
     });
+    this.#search = new KeySearch(options);
+    this.rootSigning = new RootSigning(options, this.#search);
+    this.#roots = new RootChanges(options, this.rootSigning);
+    this.#keyMissing = conditionOf(conditions, 'service-root-key-missing');
     this.#looks = createRepeater({
       intervalMs: LOOK_INTERVAL_MS,
       clock,
       rng,
-      task: () => this.#look().then(() => conditions.clear('service-authority-failing')),
+      task: () => this.#upkeep().then(() => conditions.clear('service-authority-failing')),
       onError: (evidence) => conditions.raise('service-authority-failing', { evidence }),
     });
-  }
-
-  /** Sets the request path, through which this datacenter reaches the primary one. */
-  connect(requester: Requester): void {
-    this.#requester = requester;
   }
 
   /** Starts all work that is due, for example after a change of the leader or the roots. */
@@ -102,42 +91,82 @@ export class Authority {
 
   /**
    * Creates the certificate authority if there is none; a secondary datacenter asks the primary to
-   * do so. Rejects with `NOT_READY` if this datacenter has yet to join its configured primary.
+   * do so. Then gets this datacenter a signing certificate if it has none. Rejects with `NOT_READY`
+   * if this datacenter has yet to join its configured primary.
    */
   async found(): Promise<Record<string, never>> {
-    refuseDisabled(this.#options.config);
+    await this.#foundRoot();
+    if (signingOf(this.#options.state()) === undefined) await this.#upkeep();
+    return {};
+  }
+
+  /** Issues the signing certificate of another datacenter. */
+  async signIntermediate(request: SigningRequest, token: string): Promise<string> {
+    try {
+      return await this.rootSigning.signIntermediate(request, token);
+    } catch (error) {
+      // The datacenter may need a new root.
+      if (this.rootSigning.waiting.length > 0) this.look();
+      throw error;
+    }
+  }
+
+  /**
+   * Changes the settings, and makes a new root if the request demands one or the new settings need
+   * one.
+   */
+  async configure(change: AuthorityChange, may: AclPermissions): Promise<Record<string, never>> {
+    const { settings, isTest } = change;
+    const problem = (isTest ? testSettingsProblem : settingsProblem)(settings);
+    if (problem !== undefined) throw new RequestError('INVALID', problem);
+    this.#refuseInSecondary(change);
+    await this.#foundRoot();
+    await this.#inTurn(async () => {
+      const { state } = this.#options;
+      const root = activeRoot(state());
+      // The primary may have moved while this change waited.
+      this.#refuseInSecondary(change);
+      if (root !== undefined && this.#otherPrimary() === undefined) {
+        await this.#roots.follow(change, root, may);
+      }
+      if (!isSameSettings(authoritySettings(state()), settings)) {
+        await commit(this.#options, entryOf(configureAuthority, settings));
+      }
+    });
+    this.look();
+    return {};
+  }
+
+  #refuseInSecondary(change: AuthorityChange): void {
+    const primary = this.#otherPrimary();
+    if (primary === undefined || !namesRoot(change)) return;
+    const text = `the root is made in the primary datacenter "${primary}": ask there, with -datacenter=${primary}`;
+    throw new RequestError('INVALID', text);
+  }
+
+  async #foundRoot(): Promise<void> {
+    const { state, config, requester, rng, logger } = this.#options;
+    refuseDisabled(config);
     const awaited = this.#awaitedPrimary();
     if (!(await this.#until(() => this.#awaitedPrimary() === undefined))) {
       const text = `certificates are those of the primary datacenter "${awaited}", which this one has yet to join`;
       throw new RequestError('NOT_READY', text);
     }
-    const primary = this.#otherPrimary();
-    if (primary !== undefined) return await this.#foundBy(primary);
-    if (activeRoot(this.#options.state()) !== undefined) return {};
-    await this.#inTurn(async () => {
-      if (activeRoot(this.#options.state()) !== undefined) return;
-      const trustDomain = `${randomUuid(this.#options.rng)}.consul`;
-      const settings = authoritySettings(this.#options.state());
-      await this.#activate({ trustDomain, settings, own: undefined });
-      this.#options.logger.info('the certificate authority is founded', { trustDomain });
-    });
-    return {};
-  }
-
-  /**
-   * Asks the primary datacenter to create the certificate authority, unless its root is already
-   * here. Waits until the root is replicated, then obtains this datacenter's intermediate
-   * certificate.
-   */
-  async #foundBy(primary: string): Promise<Record<string, never>> {
-    const { state, config } = this.#options;
-    const token = config.acl.tokens.replication ?? '';
-    if (activeRoot(state()) === undefined) {
-      await this.#requester?.serve(caFound, {}, { datacenter: primary, token });
+    const isFounded = (): boolean => activeRoot(state()) !== undefined;
+    if (isFounded()) return;
+    const datacenter = this.#otherPrimary();
+    if (datacenter !== undefined) {
+      await requester().serve(caFound, {}, { datacenter, token: this.#token });
+      await this.#until(isFounded);
+      return;
     }
-    await this.#until(() => activeRoot(state()) !== undefined);
-    await this.#inTurn(() => this.#takeIntermediate(primary));
-    return {};
+    await this.#inTurn(async () => {
+      if (isFounded()) return;
+      const trustDomain = `${randomUuid(rng)}.consul`;
+      const settings = authoritySettings(state());
+      await this.#roots.activate({ trustDomain, settings, own: undefined }, 'there is none');
+      logger.info('the certificate authority is founded', { trustDomain });
+    });
   }
 
   /**
@@ -162,172 +191,116 @@ export class Authority {
     return isHere();
   }
 
-  /**
-   * Makes sure that this datacenter has a signing certificate that was issued by the active root
-   * and is in the first half of its lifetime.
-   */
-  async #takeIntermediate(primary: string): Promise<void> {
-    const { state, clock, config, logger } = this.#options;
-    const root = activeRoot(state());
-    const signer = treeOf(state(), signerTable).get('');
-    if (root === undefined || this.#requester === undefined) return;
-    const { isFoundBelow, isHalfOver, requestIntermediate } = await withLibrary(
-      () => import('./intermediate.js'),
-    );
-    const isOwnRoot = signer?.certificatePem === root.certificatePem;
-    const isInTime =
-      signer?.rootId === root.id && (isOwnRoot || !isHalfOver(signer, clock.wallMs()));
-    if (isInTime && (isOwnRoot || isFoundBelow(signer, root))) return;
-    const { datacenter } = config;
-    const token = config.acl.tokens.replication ?? '';
-    const next = await requestIntermediate(this.#requester, root, { primary, datacenter, token });
-    // A primary with an older release may issue a certificate that cannot be verified against the
-    // root, and would do so on every request. In that case keep the current certificate until it is
-    // due for renewal.
-    if (isInTime && !isFoundBelow(next, root)) return;
-    await this.#commit(entryOf(replaceSigner, next));
-    logger.info('this datacenter signs with an intermediate of its own', { primary });
+  /** Runs as a change, because a root that is being made is in the state before its key is. */
+  #upkeep(): Promise<void> {
+    this.#nextUpkeep ??= this.#inTurn(async () => {
+      this.#nextUpkeep = undefined;
+      const { state, isLeading } = this.#options;
+      const root = isLeading() ? activeRoot(state()) : undefined;
+      const isPrimary = root !== undefined && this.#otherPrimary() === undefined;
+      const isSearching = isPrimary && !isKeyOf(root, signerOf(state()));
+      if (!isSearching) {
+        this.#search.forget();
+        this.#keyMissing.clear();
+      }
+      try {
+        const signingRootIds = isSearching ? await this.#watchKey(root) : [];
+        if (isPrimary) await this.#roots.shortenChain();
+        if (isPrimary) await this.#roots.forgetFormer(signingRootIds);
+      } finally {
+        if (root !== undefined) await this.#takeIntermediate();
+      }
+    });
+    return this.#nextUpkeep;
   }
 
-  /** Issues the signing certificate of another datacenter. */
-  async signIntermediate(request: SigningRequest): Promise<string> {
+  /**
+   * Looks for the key of the active root in the other datacenters, and acts if it is missing.
+   *
+   * @returns the roots that must stay trusted, because datacenters cannot leave them yet.
+   */
+  async #watchKey(root: Root): Promise<readonly string[]> {
+    const { state, clock } = this.#options;
+    if (this.#hasComeWithoutKey(root)) {
+      await this.#replace(root, 'it has come without its key');
+      return trustedRoots(state()).map(({ id }) => id);
+    }
+    const place = await this.#search.find(root);
+    if (place.holder !== undefined) {
+      this.#keyMissing.clear();
+      return [];
+    }
+    const facts = {
+      isSupplied: isSupplied(root),
+      rootEndMs: root.notAfterMs,
+      waiting: this.rootSigning.waiting,
+      ...place,
+    };
+    const step = missingKeyStep(facts, clock.wallMs());
+    if (step.type === 'warn') this.#keyMissing.raise(step.reason);
+    if (step.type === 'replace') await this.#replace(root, step.reason);
+    return place.signingRootIds;
+  }
+
+  /**
+   * Whether nobody has ever signed below a root, as after an import from a Consul whose key is in
+   * Vault. Such a root is replaced whoever made it, unless that would end the use of a supplied one.
+   */
+  #hasComeWithoutKey(root: Root): boolean {
     const state = this.#options.state();
-    const { signIntermediate } = await withLibrary(() => import('./intermediate.js'));
-    return await signIntermediate(request, {
-      root: activeRoot(state),
-      signer: treeOf(state, signerTable).get(''),
-      settings: authoritySettings(state),
-      nowMs: this.#options.clock.wallMs(),
+    const signing = signingOf(state)?.root;
+    const hasNeverMoved = (roleOf(state).record?.epoch ?? 1) === 1;
+    return (
+      hasNeverMoved && (signing === undefined || (signing.id !== root.id && !isSupplied(signing)))
+    );
+  }
+
+  /** Makes a root like the given one, unless that has been replaced during the search for its key. */
+  async #replace({ id, trustDomain, keyType, keyBits }: Root, reason: string): Promise<void> {
+    const state = this.#options.state();
+    if (activeRoot(state)?.id !== id) return;
+    const settings = { ...authoritySettings(state), keyType, keyBits };
+    await this.#roots.activate({ trustDomain, settings, own: undefined, isForced: true }, reason);
+  }
+
+  /**
+   * Makes sure that this datacenter has the key of the active root, or a signing certificate that
+   * was issued by that root and is in the first half of its lifetime.
+   */
+  async #takeIntermediate(): Promise<void> {
+    const { state, clock, config, logger, turns } = this.#options;
+    const [root, signer] = [activeRoot(state()), signerOf(state())];
+    if (root === undefined || signer?.certificatePem === root.certificatePem) return;
+    const { isFoundBelow, isHalfOver, requestIntermediate } = await turns.offload(() =>
+      withLibrary(() => import('./intermediate.js')),
+    );
+    const isInTime = signer?.rootId === root.id && !isHalfOver(signer, clock.wallMs());
+    if (isInTime && isFoundBelow(signer, root)) return;
+    const next = await requestIntermediate(root, {
+      datacenter: config.datacenter,
+      turns,
+      certify: (request) => this.#certify(request),
     });
+    // An older release may issue a certificate that cannot be verified against the root, and would
+    // do so on every request. In that case keep the current certificate until it is due for renewal.
+    if (isInTime && !isFoundBelow(next, root)) return;
+    await commit(this.#options, entryOf(replaceSigner, next));
+    logger.info('this datacenter signs with an intermediate of its own', { root: root.id });
+  }
+
+  #certify(request: SigningRequest): Promise<string> {
+    const [datacenter, token] = [this.#otherPrimary(), this.#token];
+    return datacenter === undefined
+      ? this.rootSigning.signIntermediate(request, token)
+      : this.#options.requester().serve(caSignIntermediate, request, { datacenter, token });
+  }
+
+  get #token(): string {
+    return this.#options.config.acl.tokens.replication ?? '';
   }
 
   #otherPrimary(): string | undefined {
-    const { state, config } = this.#options;
-    const { record } = roleOf(state());
-    return record === undefined || record.primary === config.datacenter
-      ? undefined
-      : record.primary;
-  }
-
-  /**
-   * Changes the settings, and makes a new root if the request demands one or the new settings need
-   * one.
-   */
-  async configure(change: AuthorityChange): Promise<Record<string, never>> {
-    const { settings, isTest } = change;
-    const problem = (isTest ? testSettingsProblem : settingsProblem)(settings);
-    if (problem !== undefined) throw new RequestError('INVALID', problem);
-    const primary = this.#otherPrimary();
-    const bringsRoot = change.privateKeyPem !== '' || change.rootPem !== '';
-    if (primary !== undefined && (change.isRootWanted || bringsRoot)) {
-      const text = `the root is made in the primary datacenter "${primary}": ask there, with -datacenter=${primary}`;
-      throw new RequestError('INVALID', text);
-    }
-    await this.found();
-    await this.#inTurn(async () => {
-      if (this.#otherPrimary() === undefined) await this.#replaceRoot(change);
-      if (!isSameSettings(authoritySettings(this.#options.state()), settings)) {
-        await this.#commit(entryOf(configureAuthority, settings));
-      }
-    });
-    return {};
-  }
-
-  /**
-   * Makes a new root if the request demands one, supplies a different one, or names another type or
-   * size of key.
-   */
-  async #replaceRoot(change: AuthorityChange): Promise<void> {
-    const state = this.#options.state();
-    const { settings, isForced } = change;
-    const trustDomain = trustDomainOf(state);
-    const own = await ownRoot(change, trustDomain, this.#options.clock.wallMs());
-    const former = activeRoot(state);
-    const { keyType, keyBits } = settings;
-    const isOther =
-      own === undefined
-        ? former?.keyType !== keyType || former.keyBits !== keyBits
-        : own.certificatePem !== former?.certificatePem;
-    if (change.isRootWanted || isOther) {
-      await this.#activate({ trustDomain, settings, own, isForced });
-    }
-  }
-
-  async #activate(wanted: {
-    readonly trustDomain: string;
-    readonly settings: AuthoritySettings;
-    readonly own: KeyedCertificate | undefined;
-    readonly isForced?: boolean;
-  }): Promise<void> {
-    const state = this.#options.state();
-    const { clock, logger } = this.#options;
-    const former = activeRoot(state);
-    const { makeRoot } = await withLibrary(() => import('./make-root.js'));
-    const atMs = clock.wallMs();
-    const signer = treeOf(state, signerTable).get('');
-    const made = await makeRoot(wanted, { signer, roots: trustedRoots(state) }, atMs);
-    const input = { ...made, formerId: former?.id ?? '', atMs };
-    const isShared = await this.#share(rootWrite, input);
-    await this.#commit(
-      isShared ? entryOf(replaceSigner, made.signer) : entryOf(activateRoot, input),
-    );
-    if (former !== undefined) {
-      logger.info('root certificate replaced', { former: former.id, root: made.root.id });
-    }
-  }
-
-  async #look(): Promise<void> {
-    const { state, clock, isLeading } = this.#options;
-    const root = activeRoot(state());
-    if (!isLeading() || root === undefined) return;
-    const primary = this.#otherPrimary();
-    if (primary !== undefined) {
-      await this.#inTurn(() => this.#takeIntermediate(primary));
-      return;
-    }
-    await this.#inTurn(() => this.#succeed());
-    const { leafTtlMs } = authoritySettings(state());
-    // Forget a former root two leaf lifetimes after it was replaced. Its certificates have expired
-    // after one lifetime; the second allows for clocks that differ.
-    const endMs = clock.wallMs() - 2 * leafTtlMs;
-    const ids = trustedRoots(state())
-      .filter(({ isActive, replacedAtMs }) => !isActive && replacedAtMs < endMs)
-      .map(({ id }) => id);
-    if (ids.length === 0) return;
-    const isShared = await this.#share(forgettingWrite, { ids });
-    if (!isShared) await this.#commit(entryOf(forgetRoots, { ids }));
-  }
-
-  /**
-   * Makes a new root if this datacenter has become the primary and does not hold the key of the
-   * active root.
-   */
-  async #succeed(): Promise<void> {
-    const state = this.#options.state();
-    const root = activeRoot(state);
-    // The following check for the root's key is only correct after all earlier changes have
-    // finished: while a new root is being made, the state already has the root, but not yet its
-    // key.
-    if (root === undefined) return;
-    if (treeOf(state, signerTable).get('')?.certificatePem === root.certificatePem) return;
-    const { trustDomain } = root;
-    const settings = authoritySettings(state);
-    await this.#activate({ trustDomain, settings, own: undefined, isForced: true });
-  }
-
-  /**
-   * Writes a change of the roots as global data, which reaches all datacenters.
-   * @returns false, without writing anything, if there is no federation.
-   */
-  async #share<Input, Value>(write: OwnWrite<Input, Value>, input: Input): Promise<boolean> {
-    if (!isFederated(this.#options.state())) return false;
-    accepted((await this.#options.writeGlobally(write, input)).answer);
-    return true;
-  }
-
-  async #commit(entry: Uint8Array): Promise<void> {
-    const result = await this.#options.propose(entry);
-    if (result.type === 'failure') throw new RequestError('INTERNAL', result.message);
+    return otherPrimary(this.#options.state(), this.#options.config.datacenter);
   }
 
   async #inTurn(change: () => Promise<void>): Promise<void> {
@@ -337,24 +310,7 @@ export class Authority {
   }
 }
 
-function trustDomainOf(state: State): string {
-  return activeRoot(state)?.trustDomain ?? '';
-}
-
 function isSameSettings(one: AuthoritySettings, other: AuthoritySettings): boolean {
   const names = Object.keys(defaultAuthority) as (keyof AuthoritySettings)[];
   return names.every((name) => one[name] === other[name]);
-}
-
-async function ownRoot(
-  { privateKeyPem, rootPem, settings }: AuthorityChange,
-  trustDomain: string,
-  nowMs: number,
-): Promise<KeyedCertificate | undefined> {
-  if (privateKeyPem === '' && rootPem === '') return undefined;
-  const { rootOf } = await withLibrary(() => import('./make-root.js'));
-  return await rootOf(
-    { privateKeyPem, rootPem, trustDomain },
-    { nowMs, ttlMs: settings.rootTtlMs },
-  );
 }

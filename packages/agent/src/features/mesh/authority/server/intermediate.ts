@@ -1,51 +1,72 @@
 import { X509Certificate } from 'node:crypto';
 import { identityUri } from '@konsul/mesh/core';
 import { issueIntermediate } from '../../../../certificates/authority-certificates.js';
-import { isHalfOver as isLifeHalfOver } from '../../../../certificates/certificate-life.js';
+import {
+  isHalfOver as isLifeHalfOver,
+  lifeFrom,
+} from '../../../../certificates/certificate-life.js';
+import { crossSign, pathLengthOf } from '../../../../certificates/issue.js';
 import { createKey } from '../../../../certificates/keys.js';
 import { readCertificate } from '../../../../certificates/read-certificate.js';
 import { createRequest, readRequest } from '../../../../certificates/request.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Requester } from '../../../../request/requester.js';
-import { caSignIntermediate } from '../endpoints.js';
+import type { Turns } from '../../../../request/turns.js';
 import type { SigningRequest } from '../messages.js';
 import type { AuthoritySettings, Root, SignerDefinition } from '../table.js';
 import { signingLife } from './signing-life.js';
 
-/**
- * Makes a new signing key and lets the primary datacenter issue its certificate. The key stays in
- * this datacenter.
- */
+/** Makes a new signing key and has its certificate issued. The key stays in this datacenter. */
 export async function requestIntermediate(
-  requester: Requester,
   root: Root,
-  place: { readonly primary: string; readonly datacenter: string; readonly token: string },
+  how: {
+    readonly datacenter: string;
+    readonly turns: Pick<Turns, 'offload'>;
+    readonly certify: (request: SigningRequest) => Promise<string>;
+  },
 ): Promise<SignerDefinition> {
-  const { primary, datacenter, token } = place;
-  const privateKeyPem = await createKey();
+  const { datacenter, turns, certify } = how;
+  const privateKeyPem = await turns.offload(() => createKey());
   const uris = [identityUri({ type: 'authority', trustDomain: root.trustDomain })];
-  const requestPem = await createRequest(privateKeyPem, { uris });
-  const request = { name: datacenter, requestPem };
-  const options = { datacenter: primary, token };
-  const certificatePem = await requester.serve(caSignIntermediate, request, options);
+  const requestPem = await turns.offload(() => createRequest(privateKeyPem, { uris }));
+  const certificatePem = await certify({ name: datacenter, requestPem });
+  // The root may have been replaced during the request, or the primary may not be up to date.
+  if (
+    !new X509Certificate(certificatePem).verify(new X509Certificate(root.certificatePem).publicKey)
+  ) {
+    throw new RequestError(
+      'NOT_READY',
+      'the new intermediate comes from another root than the active one',
+    );
+  }
   const { keyId } = readCertificate(certificatePem);
   return { rootId: root.id, certificatePem, privateKeyPem, keyId };
 }
 
-/** Issues the signing certificate of another datacenter. Runs in the primary; rejects with a RequestError. */
+/** The active root with its key, and the settings of the datacenter that holds the key. */
+export interface SigningRoot {
+  readonly root: Root;
+  readonly signer: SignerDefinition;
+  readonly settings: AuthoritySettings;
+  readonly nowMs: number;
+}
+
+/** Cross-signs the root that is to replace the active one. Rejects if the active one may not. */
+export async function signSuccessor(
+  successorPem: string,
+  { root, signer, settings, nowMs }: SigningRoot,
+): Promise<string> {
+  if (pathLengthOf(root.certificatePem) === 0) {
+    throw new RequestError('INVALID', 'the root allows no authority below it (pathlen:0)');
+  }
+  const { ttlMs } = signingLife(root, signer, { nowMs, ttlMs: settings.intermediateTtlMs });
+  return await crossSign(successorPem, signer, lifeFrom(nowMs, ttlMs));
+}
+
+/** Issues the signing certificate of another datacenter. Rejects with a RequestError. */
 export async function signIntermediate(
   { name: datacenter, requestPem }: SigningRequest,
-  by: {
-    readonly root: Root | undefined;
-    readonly signer: SignerDefinition | undefined;
-    readonly settings: AuthoritySettings;
-    readonly nowMs: number;
-  },
+  { root, signer, settings, nowMs }: SigningRoot,
 ): Promise<string> {
-  const { root, signer, settings, nowMs } = by;
-  if (root === undefined || signer?.certificatePem !== root.certificatePem) {
-    throw new RequestError('NOT_READY', 'this datacenter does not have the key of the root yet');
-  }
   const { publicKeyPem } = await readRequest(requestPem).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
     throw new RequestError('INVALID', `the certificate request cannot be read: ${reason}`);

@@ -3,10 +3,12 @@ import type { KeyedCertificate } from '../../../../certificates/agent-certificat
 import { createRoot, type Life } from '../../../../certificates/authority-certificates.js';
 import { lifeFrom } from '../../../../certificates/certificate-life.js';
 import { crossSign, isSameKey, pathLengthOf } from '../../../../certificates/issue.js';
+import type { KeyKind } from '../../../../certificates/key-kind.js';
 import { kindOfKey } from '../../../../certificates/keys.js';
 import { readCertificate } from '../../../../certificates/read-certificate.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { AuthoritySettings, Root, RootDefinition, SignerDefinition } from '../table.js';
+import { usefulLinks } from './root-certificates.js';
 
 const RSA_BITS_MIN = 2048;
 
@@ -25,6 +27,20 @@ export interface FormerAuthority {
   readonly signer: SignerDefinition | undefined;
   /** All trusted roots. */
   readonly roots: readonly Root[];
+  /** The new root, cross-signed by another datacenter with the key of the active root. */
+  readonly crossSignedPem?: string | undefined;
+}
+
+/** Makes the key and the certificate of a root. */
+export function generateRoot(
+  { trustDomain, settings }: WantedRoot,
+  nowMs: number,
+): Promise<KeyedCertificate> {
+  return createRoot(trustDomain, { nowMs, ttlMs: settings.rootTtlMs }, kindOf(settings));
+}
+
+function kindOf({ keyType, keyBits }: AuthoritySettings): KeyKind {
+  return { type: keyType === 'rsa' ? 'rsa' : 'ec', bits: keyBits };
 }
 
 /**
@@ -32,27 +48,25 @@ export interface FormerAuthority {
  * that know only former roots accept it.
  */
 export async function makeRoot(
-  { trustDomain, settings, own, isForced = false }: WantedRoot,
+  wanted: WantedRoot,
   former: FormerAuthority,
   nowMs: number,
 ): Promise<{ readonly root: RootDefinition; readonly signer: SignerDefinition }> {
-  const { keyType, keyBits, rootTtlMs, intermediateTtlMs } = settings;
-  const kind = { type: keyType === 'rsa' ? ('rsa' as const) : ('ec' as const), bits: keyBits };
-  const { certificatePem, privateKeyPem } =
-    own ?? (await createRoot(trustDomain, { nowMs, ttlMs: rootTtlMs }, kind));
+  const { trustDomain, settings, own, isForced = false } = wanted;
+  const { certificatePem, privateKeyPem } = own ?? (await generateRoot(wanted, nowMs));
   const facts = readCertificate(certificatePem);
   // An expired authority signs nothing, and has no valid certificates left to protect.
-  const isOver = hasExpired(former, nowMs);
+  const isOver = former.crossSignedPem === undefined && hasExpired(former, nowMs);
   const vouched = isOver
     ? []
-    : await vouchFor(certificatePem, former, lifeFrom(nowMs, intermediateTtlMs));
+    : await vouchFor(certificatePem, former, lifeFrom(nowMs, settings.intermediateTtlMs));
   if (former.roots.length > 0 && vouched.length === 0 && !isForced && !isOver) {
     throw new RequestError(
       'INVALID',
-      'the former root cannot sign the new one, and services would lose their connections; set ForceWithoutCrossSigning to go on',
+      'the former root cannot sign the new one, and services would lose their connections; set ForceWithoutCrossSigning (-force-without-cross-signing) to go on',
     );
   }
-  const ownKind = kindOfKey(createPrivateKey(privateKeyPem)) ?? kind;
+  const ownKind = kindOfKey(createPrivateKey(privateKeyPem)) ?? kindOf(settings);
   const { fingerprint: id, keyId } = facts;
   return {
     root: {
@@ -62,7 +76,7 @@ export async function makeRoot(
       notBeforeMs: facts.notBeforeMs,
       notAfterMs: facts.notAfterMs,
       certificatePem,
-      intermediatePems: vouched,
+      intermediatePems: usefulLinks({ intermediatePems: vouched }, nowMs),
       keyType: ownKind.type,
       keyBits: ownKind.bits,
     },
@@ -72,20 +86,29 @@ export async function makeRoot(
 
 function hasExpired({ signer, roots }: FormerAuthority, nowMs: number): boolean {
   const root = roots.find(({ id }) => id === signer?.rootId);
-  if (signer === undefined || root === undefined) return false;
+  if (signer === undefined || root === undefined) {
+    return roots.length > 0 && roots.every(({ notAfterMs }) => notAfterMs <= nowMs);
+  }
   return Math.min(root.notAfterMs, readCertificate(signer.certificatePem).notAfterMs) <= nowMs;
 }
 
 /**
- * Cross-signs a new root, so that programs that trust only former roots accept it. Signs with the
- * datacenter's current signing key, which may belong to an older root than the latest: the latest
- * root's key can be lost when a leader fails.
+ * Cross-signs a new root, so that programs that trust only former roots accept it. Unless the
+ * holder of the active root's key has done so, this signs with the datacenter's own key. That may be
+ * an intermediate's, and belong to an older root than the latest, whose key can be lost.
  */
 async function vouchFor(
   certificatePem: string,
-  { signer, roots }: FormerAuthority,
+  { signer, roots, crossSignedPem }: FormerAuthority,
   life: Parameters<typeof crossSign>[2],
 ): Promise<readonly string[]> {
+  // Keep the earlier cross-signed certificates, for programs that know only an even older root.
+  // Each former root added at most two.
+  const linksOf = (root: Root | undefined): readonly string[] =>
+    root?.intermediatePems.slice(0, 2 * (roots.length - 1)) ?? [];
+  if (crossSignedPem !== undefined) {
+    return [crossSignedPem, ...linksOf(roots.find(({ isActive }) => isActive))];
+  }
   const signing = roots.find(({ id }) => id === signer?.rootId);
   if (signer === undefined || signing === undefined) return [];
   // Do not cross-sign unless the former root's path length constraint allows it. The chain below
@@ -94,12 +117,8 @@ async function vouchFor(
   if (pathLengthOf(signing.certificatePem) < (isRoot ? 1 : 2)) return [];
   return [
     await crossSign(certificatePem, signer, life),
-    // Include the signer if it is an intermediate of the former root, as in a datacenter that has
-    // just become the primary.
     ...(isRoot ? [] : [signer.certificatePem]),
-    // Keep the earlier cross-signed certificates, for programs that know only an even older root.
-    // Each former root added at most two.
-    ...signing.intermediatePems.slice(0, 2 * (roots.length - 1)),
+    ...linksOf(signing),
   ];
 }
 

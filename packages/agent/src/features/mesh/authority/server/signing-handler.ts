@@ -3,6 +3,7 @@ import { withLibrary } from '../../../../certificates/load-library.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { createLiveBucket } from '../../../../request/request-limits.js';
+import type { Turns } from '../../../../request/turns.js';
 import { type State, tablesIndex, treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { rootsOf } from '../endpoints.js';
@@ -13,8 +14,9 @@ import type {
   SigningRequest,
 } from '../messages.js';
 import { authoritySettings } from '../settings.js';
-import { type Root, rootKey, rootTable, signerTable } from '../table.js';
+import { type Root, rootKey, rootTable, type SignerDefinition, signerTable } from '../table.js';
 import { rootPemsOf } from '../trusted-roots.js';
+import { LINK_COUNT_MAX } from './root-certificates.js';
 import type { SigningPlace } from './sign-request.js';
 import { signingLife } from './signing-life.js';
 import { SigningTurns } from './signing-turns.js';
@@ -23,6 +25,7 @@ export interface SigningHandlerOptions {
   readonly config: Pick<AgentConfig, 'datacenter' | 'connect' | 'autoEncrypt' | 'domain'>;
   readonly state: () => State;
   readonly clock: Clock;
+  readonly turns: Pick<Turns, 'offload'>;
   /** Creates the certificate authority if necessary, and waits briefly until `isHere` is true. */
   readonly found: (isHere: () => boolean) => Promise<void>;
 }
@@ -45,7 +48,7 @@ export class SigningHandler {
   /** Issues a certificate for the caller's own key. */
   async sign(request: SigningRequest): Promise<SignedCertificate> {
     const { state, root, place, chain } = await this.#place();
-    const { signRequest } = await withLibrary(() => import('./sign-request.js'));
+    const { signRequest } = await this.#load(() => import('./sign-request.js'));
     const certificatePem = await this.#inTurn(() => signRequest(request, place));
     return {
       certificatePem: [certificatePem, ...chain].join(''),
@@ -62,7 +65,7 @@ export class SigningHandler {
       throw new RequestError('INVALID', 'auto_encrypt.allow_tls is not true on this server');
     }
     const { state, place, chain } = await this.#place();
-    const { signClientRequest } = await withLibrary(() => import('./sign-client.js'));
+    const { signClientRequest } = await this.#load(() => import('./sign-client.js'));
     const own = { ...place, domain: domain.replace(/\.$/, '') };
     const certificatePem = await this.#inTurn(() => signClientRequest(request, own));
     return {
@@ -107,14 +110,22 @@ export class SigningHandler {
         ttlMs: authoritySettings(state).leafTtlMs,
       }),
     };
-    return { state, root, place, chain: [...between, ...root.intermediatePems] };
+    // A primary of an older release lets the links grow without a bound.
+    const links = root.intermediatePems.slice(0, LINK_COUNT_MAX);
+    return { state, root, place, chain: [...between, ...links] };
+  }
+
+  #load<Module>(load: () => Promise<Module>): Promise<Module> {
+    return this.#options.turns.offload(() => withLibrary(load));
   }
 
   #inTurn(sign: () => Promise<string>): Promise<string> {
     const { signingsPerSecondMax, signingsAtOnceMax } = authoritySettings(this.#options.state());
     // If a limit per second is set, the limit on concurrent signings does not apply. Source:
     // Consul.
-    return this.#turns.run(signingsPerSecondMax > 0 ? 0 : signingsAtOnceMax, sign);
+    return this.#turns.run(signingsPerSecondMax > 0 ? 0 : signingsAtOnceMax, () =>
+      this.#options.turns.offload(sign),
+    );
   }
 }
 
@@ -128,7 +139,9 @@ export function refuseDisabled({ connect }: Pick<AgentConfig, 'connect'>): void 
  * The signing key and its root, which may be a former one. Undefined while this datacenter has no
  * signing certificate under any trusted root, as before the authority is created.
  */
-function signingOf(state: State) {
+export function signingOf(
+  state: State,
+): { readonly signer: SignerDefinition; readonly root: Root } | undefined {
   const signer = treeOf(state, signerTable).get('');
   const root = signer && treeOf(state, rootTable).get(rootKey(signer.rootId));
   return root && { signer, root };
