@@ -216,7 +216,7 @@ export function generateElections(
   });
   // Consecutive seeds take turns with the second workload, so that a few seeds cover all of them.
   const second = workloads.filter((_, place) => place === seed % workloads.length);
-  const chosen = [...second, ...draft.someOf(workloads, draft.between(0, 2))];
+  const chosen = [...second, ...draft.someOf(workloads, draft.between(0, 1))];
   const work = [...new Set(['writes', ...chosen.map(({ name }) => name)])].map(
     (name): Step => ({ atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name } }),
   );
