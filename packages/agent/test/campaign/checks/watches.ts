@@ -25,7 +25,11 @@ export function checkWatch(watch: Watch, timeline: Timeline): readonly Violation
     ];
   });
   const [last, truth] = [answers.at(-1), polls.at(-1)];
-  if (truth !== undefined && (last === undefined || isChanged(last, truth))) {
+  // An emptied datacenter counts its indexes anew, so a query with an old one waits out its time.
+  const isReset = timeline
+    .of('empty', last?.calledAtMs)
+    .some(({ targets }) => targets.includes(truth?.datacenter ?? ''));
+  if (truth !== undefined && !isReset && (last === undefined || isChanged(last, truth))) {
     const calls = last === undefined ? [truth] : [last, truth];
     violations.push({ promise: NO_MISS, detail: 'it still waits at the end', calls });
   }

@@ -1,7 +1,7 @@
 const CORE = '../../replicator/src/core';
 const DURABLE = 'no durable write is lost';
 
-/** One mistake for each rule of ADR 28, in the order of its table, and one in counting the majority. */
+/** One mistake for each rule of ADR 28, in the order of its table, then some beside those rules. */
 export const electionMistakes = [
   {
     name: 'elections: a message leaves without a confirmed leader',
@@ -63,5 +63,29 @@ export const electionMistakes = [
     replacement: 'compareVersions(this.#parts.state.line, held, version) >= -1',
     shape: 'elections',
     breaks: 'a majority of the disks holds a write',
+  },
+  {
+    name: 'elections: an emptied datacenter takes global writes for its own',
+    file: 'features/global/federation/server/standing-server.ts',
+    text: 'if (blocker === undefined) return;',
+    replacement: 'return;',
+    script: 'elections/scripts/emptied-primary.txt',
+    breaks: DURABLE,
+  },
+  {
+    name: 'elections: an emptied datacenter shows its keys to all others',
+    file: 'features/global/federation/server/standing-server.ts',
+    text: 'return loneRegionsBlocker(commonFacts());',
+    replacement: 'return undefined;',
+    script: 'elections/scripts/emptied-primary.txt',
+    breaks: "a region's data stays inside",
+  },
+  {
+    name: 'elections: a primary with a full disk keeps its lease',
+    file: `${CORE}/election/election.ts`,
+    text: 'if (logBlocker !== undefined) running?.stop();',
+    replacement: '',
+    script: 'elections/scripts/full-primary.txt',
+    breaks: 'a lost primary is replaced',
   },
 ];

@@ -1,5 +1,6 @@
 import type { Workload } from '../workload.js';
 import { globalCas } from './global-cas.js';
+import { globalLocks } from './global-locks.js';
 import { intentions } from './intentions.js';
 import { ledger } from './ledger.js';
 import { localKeys } from './local-keys.js';
@@ -26,7 +27,7 @@ export const workloads: readonly Workload[] = [
 ];
 
 /** The workloads for datacenters that elect their primary, beside those of `elections/writes.ts`. */
-export const electionWorkloads: readonly Workload[] = [...workloads, sessions, regions];
+export const electionWorkloads: readonly Workload[] = [...workloads, sessions, regions, globalLocks];
 
 export function workloadNamed(name: string): Workload {
   const workload = electionWorkloads.find((one) => one.name === name);

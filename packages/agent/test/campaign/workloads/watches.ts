@@ -83,8 +83,10 @@ class Watcher implements Watch {
   /** A machine that loses power resets no connection. The client's TCP keep-alive finds that out. */
   probeConnection(): void {
     if (this.#waiting === undefined) return;
-    const crashes = this.#context.timeline.of('crash', this.#waiting.sinceMs);
-    if (!crashes.some(({ targets }) => targets.includes(this.#client.agent.name))) return;
+    const crashes = this.#context.timeline.of(['crash', 'empty'], this.#waiting.sinceMs);
+    const { name, datacenter } = this.#client.agent;
+    if (!crashes.some(({ targets }) => targets.includes(name) || targets.includes(datacenter)))
+      return;
     this.#waiting.abort.abort(Object.assign(new Error('keep-alive'), { code: 'ECONNRESET' }));
   }
 
