@@ -13,6 +13,8 @@ export interface Standing {
    * @throws RequestError `NOT_READY` if the data may belong to a federation that would never see it.
    */
   requireOwnData(entry: Uint8Array | undefined, isDurable: boolean): void;
+  /** @throws RequestError `NOT_READY` if this datacenter is known to have lost its federation's tokens. */
+  requireTokens(): void;
   /** Why this datacenter may belong to regions that it does not know; undefined if it knows them. */
   regionsBlocker(): string | undefined;
 }

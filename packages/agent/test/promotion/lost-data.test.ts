@@ -54,6 +54,19 @@ test('an emptied first primary takes no global writes and shows no keys until it
   });
 });
 
+test('writes that reach an emptied primary wait for its successor', async () => {
+  await withElections({}, async (scenario) => {
+    const { dc1, dc2, until, status } = scenario;
+    const Policies = [{ Name: 'global-management' }];
+    const token = await dc2.ok<{ SecretID: string }>('PUT acl/token?durable', { Policies });
+    await (await destroy(scenario, 'dc1'))();
+    await until(async () => (await status('dc1'))?.LastError.includes('federate') === true);
+    expect(await status('dc2')).toMatchObject({ Primary: 'dc1' });
+    await Promise.all([dc2, dc2.as(token.SecretID)].map((caller) => caller.ok('PUT kv/global/a')));
+    expect(await dc1.key('global/a')).toBeUndefined();
+  });
+});
+
 test('an emptied voter that hears of nobody calls no write durable', async () => {
   await withElections({}, async (scenario) => {
     const { dc1, cutOff, until, status } = scenario;

@@ -27,7 +27,12 @@ export const workloads: readonly Workload[] = [
 ];
 
 /** The workloads for datacenters that elect their primary, beside those of `elections/writes.ts`. */
-export const electionWorkloads: readonly Workload[] = [...workloads, sessions, regions, globalLocks];
+export const electionWorkloads: readonly Workload[] = [
+  ...workloads,
+  sessions,
+  regions,
+  globalLocks,
+];
 
 export function workloadNamed(name: string): Workload {
   const workload = electionWorkloads.find((one) => one.name === name);

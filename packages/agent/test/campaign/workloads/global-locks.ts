@@ -1,3 +1,4 @@
+import { pick } from '@konsul/runtime';
 import { checkTerms, type Term } from '../checks/terms.js';
 import { within } from '../operator.js';
 import type { Violation, Workload, WorkloadContext } from '../workload.js';
@@ -41,7 +42,7 @@ async function runCopy(
     terms.push(term);
     context.count('terms');
     const lost = new Promise((resolve) => signal.addEventListener('abort', resolve));
-    await Promise.race([lost, context.sleep(200, 6000)]);
+    await Promise.race([lost, context.sleep(100, pick(context.rng, [500, 1500, 6000]))]);
     term.untilMs = nowMs();
   };
   const failures: Violation[] = [];

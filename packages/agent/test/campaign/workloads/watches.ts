@@ -11,6 +11,9 @@ const WAIT_MS = 600_000;
 /** Time for the last write to reach all watchers. A datacenter is asked for its services every second. */
 const SETTLING_MS = 3000;
 
+/** Datacenters ask for a whole summary again once its indexes have been too low for this time. */
+const RESET_MS = 10_000;
+
 const PATHS = [
   '/v1/kv/watched/0?',
   '/v1/kv/watched/0?stale',
@@ -43,7 +46,8 @@ export const watches: Workload = {
     await Promise.race([followed, Promise.all([poll(), ...changes])]);
     return async () => {
       for (const watcher of watchers) watcher.probeConnection();
-      await context.sleep(SETTLING_MS);
+      const isEmptied = context.timeline.of('empty').length > 0;
+      await context.sleep(SETTLING_MS + (isEmptied ? RESET_MS : 0));
       await Promise.all(watchers.map((watcher) => watcher.poll()));
       const violations = watchers.flatMap((watcher) => checkWatch(watcher, context.timeline));
       return [...violations, ...(await checkDns(context))];

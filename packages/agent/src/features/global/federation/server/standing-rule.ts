@@ -61,7 +61,8 @@ export function loneRegionsBlocker(
   return facts.wantsElections && !facts.isRemoved ? NO_OTHER_VOTER : undefined;
 }
 
-function listedText(listedBy: string): string {
+/** The cause of all refusals by a datacenter that another one lists. */
+export function listedText(listedBy: string): string {
   return `"${listedBy}" counts it as a member of a federation whose data it has lost; see "datacenter list"`;
 }
 

@@ -9,7 +9,7 @@ import { ownItemCount } from './federation-report.js';
 import { LISTEN_MS } from './federation-rule.js';
 import { federationServer } from './federation-server.js';
 import { seenDatacenters } from './seen-datacenters.js';
-import { loneRegionsBlocker, loneWriteBlocker } from './standing-rule.js';
+import { listedText, loneRegionsBlocker, loneWriteBlocker } from './standing-rule.js';
 
 /**
  * The tag in the LAN pool by which a leader names a datacenter that lists its own as a member. Only
@@ -77,6 +77,12 @@ export function standingServer(server: ServerParts): StandingModule {
       if (blocker === undefined) return;
       const what = isDurable ? 'durable writes' : 'global writes';
       throw new RequestError('NOT_READY', `"${datacenter}" accepts no ${what}: ${blocker}`);
+    },
+    requireTokens() {
+      const listedBy = isLone() ? commonFacts().listedBy : undefined;
+      if (listedBy === undefined) return;
+      const { datacenter } = context.config;
+      throw new RequestError('NOT_READY', `"${datacenter}" lacks tokens: ${listedText(listedBy)}`);
     },
     regionsBlocker() {
       if (isLone()) return loneRegionsBlocker(commonFacts());

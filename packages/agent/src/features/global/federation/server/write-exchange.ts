@@ -100,7 +100,8 @@ export class WriteExchange {
     const route = { kind: 'write', from, to: this.#options.datacenter } as const;
     const placeOfSeal = sealFinder({ content: command, seals }, route);
     const membership = membershipOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
-    if (membership === 'stranger') {
+    // A primary that has lost its data knows no member. Its callers wait for its successor.
+    if (membership === 'stranger' && this.#options.store.state.record !== undefined) {
       const text = 'Permission denied: the write comes from no member of the federation';
       throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
     }
