@@ -40,6 +40,7 @@ jobs:
       - run: npm run e2e -- failover --witness
       - run: npm run e2e -- failover --calm
       - run: npm run e2e -- roots
+      - run: npm run e2e -- failover-upgrade
       - run: npx vitest run test/rollouts/thirteen
         env: { ALL_TRIES: 1 }
       - run: npm run e2e -- rollout

@@ -3,6 +3,7 @@
 //   npm run e2e -- upgrade [--from COMMIT]
 // See "The upgrade test" in README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -68,6 +69,16 @@ async function refusalOfExecution(leader) {
   return refusal;
 }
 
+/** Asks for a global lock, which needs log format 5. @returns the refusal. */
+async function refusalOfGlobalLock(leader) {
+  const path = `/v1/global/lock/global/upgrade?acquire=${randomUUID()}`;
+  return await eventually(`${leader.name} decides about the lock`, async () => {
+    const { status, headers, text } = await leader.http(path, { method: 'PUT' });
+    assert.equal(headers.get('x-konsul-error'), 'UPGRADE_REQUIRED', `${status} ${text}`);
+    return text;
+  });
+}
+
 /**
  * Checks that a command that the old release cannot read is refused while any server still runs
  * that release. The error must name that server. If such a command entered the log, the old server
@@ -76,7 +87,12 @@ async function refusalOfExecution(leader) {
 async function isNewRefused({ cluster }) {
   const format = logFormatOf(release);
   if (format === logFormatOf(ownCheckout)) return log(`both releases read log format ${format}`);
-  const refusalOf = { 1: refusalOfRelays, 2: refusalOfRelays, 3: refusalOfExecution }[format];
+  const refusalOf = {
+    1: refusalOfRelays,
+    2: refusalOfRelays,
+    3: refusalOfExecution,
+    4: refusalOfGlobalLock,
+  }[format];
   assert(refusalOf, `this test lacks a request that needs a log format above ${format}`);
   const [upgraded, , old] = cluster.servers;
   const { Config } = await upgraded.get('/v1/agent/self');

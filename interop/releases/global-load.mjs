@@ -97,7 +97,8 @@ class Writer {
   lastError = '';
   #isStopped = false;
 
-  constructor(kind, side) {
+  constructor(kind, side, pauseFactor) {
+    this.pauseFactor = pauseFactor;
     this.kind = kind;
     this.side = side;
     this.ended = this.#run();
@@ -118,7 +119,8 @@ class Writer {
         this.lastError = error.message;
         await delay(PAUSE_MS);
       }
-      await delay(KINDS[this.kind].isContested ? CONTESTED_PAUSE_MS : PAUSE_MS);
+      const pauseMs = KINDS[this.kind].isContested ? CONTESTED_PAUSE_MS : PAUSE_MS;
+      await delay(this.pauseFactor * pauseMs);
     }
   }
 
@@ -145,10 +147,13 @@ class Writer {
 export class GlobalLoad {
   #writers;
 
-  /** @param sides - a caller with a `name` for each datacenter. */
-  constructor(sides) {
+  /**
+   * @param sides - a caller with a `name` for each datacenter.
+   * @param pauseFactor - lengthens the pauses between writes, for a test with many servers.
+   */
+  constructor(sides, pauseFactor = 1) {
     this.#writers = Object.keys(KINDS).flatMap((kind) =>
-      sides.map((side) => new Writer(kind, side)),
+      sides.map((side) => new Writer(kind, side, pauseFactor)),
     );
   }
 

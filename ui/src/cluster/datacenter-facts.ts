@@ -9,6 +9,11 @@ export function primariesOf(states: readonly api.UiDatacenter[]): ReadonlySet<st
   return new Set(states.flatMap(({ GlobalData }) => GlobalData.Value?.Primary || []));
 }
 
+/** The datacenters that are named as the home, whose rights count for global data. */
+export function homesOf(states: readonly api.UiDatacenter[]): ReadonlySet<string> {
+  return new Set(states.flatMap(({ GlobalData }) => GlobalData.Value?.Home ?? []));
+}
+
 /** How many servers a datacenter can lose, in a few words. */
 export function toleranceText({ FailureTolerance, VoterCount, Verdict }: api.UiDatacenter): string {
   if (FailureTolerance === null || VoterCount === null)

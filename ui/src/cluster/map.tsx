@@ -7,7 +7,7 @@ import { linkTo } from '../data/place';
 import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { primariesOf, withoutOutdated } from './datacenter-facts';
+import { homesOf, primariesOf, withoutOutdated } from './datacenter-facts';
 import { Explain } from './explain';
 import { globalSentence, isGlobalDataWell } from './global-data';
 import { roundTripOf } from './map-layout';
@@ -57,6 +57,7 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
         rankOf(left, name) - rankOf(right, name) || left.name.localeCompare(right.name),
     );
   const primaries = primariesOf(states);
+  const homes = homesOf(states);
   return (
     <>
       <Head title="Federation" live={live}>
@@ -82,6 +83,7 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
               roles={[
                 entry.name === own && 'this datacenter',
                 primaries.has(entry.name) && 'primary',
+                homes.has(entry.name) && 'home',
               ]}
               isExamined={at < EXAMINED_COUNT_MAX}
             />

@@ -73,6 +73,12 @@ export function logFormatBlocker(
   return `this needs servers that read log format ${needed}; not heard from yet: ${unheard.join(', ')}`;
 }
 
+/** Whether a server of the Raft group has announced an older format. Unheard servers do not count. */
+export function hasServerBelow(format: number, { servers, formats }: LogReaders): boolean {
+  const group = [...servers.voters, ...servers.votersOutgoing, ...servers.learners];
+  return group.some(({ id }) => (formats.get(id)?.format ?? format) < format);
+}
+
 /**
  * Returns the reason why a server may not join the Raft group: it could not read the entries that
  * are already written. Returns undefined if it may join.

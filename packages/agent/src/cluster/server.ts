@@ -14,6 +14,7 @@ import { Consensus } from './consensus.js';
 import { createServerRole } from './create-role.js';
 import {
   entryBlocker,
+  hasServerBelow,
   type LogReaders,
   learnFormats,
   logFormatBlocker,
@@ -164,6 +165,7 @@ export class Server {
       isBelieved: (member) => isGone(member) || isCredible(member),
       clusterId: () => this.#cluster.id,
       formatBlocker: (format) => logFormatBlocker(format, this.#logReaders),
+      hasServerBelow: (format) => hasServerBelow(format, this.#logReaders),
       whyNoSpace: () => this.#fullDisks.blocker,
       heaps: this.#heaps,
       requester: () => {

@@ -201,6 +201,7 @@ function checkFailover({ globalData, isServer }: AgentSettings, findings: Findin
   const flags = {
     automatic_failover: globalData.automaticFailover,
     witness: globalData.witness,
+    return_home_after: globalData.returnHomeAfterMs > 0,
     durable_writes: globalData.durableWrites,
   };
   for (const [key, isOn] of Object.entries(flags)) {

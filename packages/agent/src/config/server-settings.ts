@@ -125,6 +125,11 @@ export const globalDataFields = {
     'Whether this datacenter votes and holds the global data, but is never elected. It needs no `automatic_failover`.',
     { isReloaded: true },
   ],
+  returnHomeAfterMs: [
+    'duration',
+    "An elected primary hands its role back to the federation's home once that has been reachable and in sync for this long. With 0 it keeps the role. Only the primary's setting counts, so give it to all voters.",
+    { default: '0s', isReloaded: true },
+  ],
   durableWrites: [
     'flag',
     'Whether every global write is answered only once a majority of the datacenters holds it. In the primary it applies to the writes of all datacenters.',

@@ -56,8 +56,8 @@ export interface AclPermissions {
   /** Whether a caller needs the right `list` on a prefix to list the keys below it. */
   readonly isListingGuarded?: boolean;
   /**
-   * Returns the caller's rights on global data, which are its rights in the primary. Absent if this
-   * datacenter is the primary or belongs to no federation; the local rights then apply.
+   * Returns the caller's rights on global data, which are its rights in the home. Absent if this
+   * datacenter is the home or belongs to no federation; the local rights then apply.
    */
   readonly globally?: () => AclPermissions;
   /**
@@ -143,7 +143,7 @@ export function demandAll<Request>(
 
 /**
  * Like {@link demandAll}, for requests that affect all datacenters: the caller must have the rights
- * in the primary.
+ * in the federation's home.
  */
 export function demandGlobally<Request>(
   demands: (request: Request) => readonly AclDemand[],

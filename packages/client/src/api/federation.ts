@@ -46,6 +46,13 @@ export interface FederationStatus {
   readonly Role: 'none' | 'primary' | 'secondary';
   /** Empty if the datacenter belongs to no federation. */
   readonly Primary: string;
+  /**
+   * The datacenter that an operator last made the primary. Its rights count for global data, and
+   * elections do not move it. Absent outside a federation, and if an older release answers.
+   */
+  readonly Home?: string;
+  /** Present if the datacenter has servers of an older release, which take the primary for the home. */
+  readonly IgnoresHome?: boolean;
   /** Rises with every change of the primary. */
   readonly Epoch: number;
   readonly Members: readonly string[];

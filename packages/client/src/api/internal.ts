@@ -234,6 +234,8 @@ export interface UiReachedDatacenter extends ReachedDatacenter {
 /** The state of global data in a datacenter; see `FederationStatus`. */
 export interface UiGlobalData {
   readonly Primary: string;
+  /** The datacenter whose rights count for global data. Absent outside a federation. */
+  readonly Home?: string;
   readonly State: string;
   readonly Reason: string;
   readonly LagSeconds: number | null;

@@ -2,7 +2,7 @@ import type { CoreParts } from './core-parts.js';
 import { syncedVersionOf } from './history.js';
 import type { Pull } from './messages.js';
 import { isPrimary } from './role-state.js';
-import { isSameVersion, type Position } from './version.js';
+import { isSameVersion, type Position, type Version } from './version.js';
 
 /** How far a secondary is behind, as its primary sees it. */
 export interface FollowerStatus {
@@ -23,6 +23,8 @@ export class Followers {
   /** The last position up to which each secondary said that it has everything. */
   readonly #positions: Map<string, Position> = new Map();
   readonly #inSyncAtMs: Map<string, number> = new Map();
+  /** For each secondary that is behind, a version that it lacks, and when that was the newest. */
+  readonly #goals: Map<string, { readonly version: Version; readonly atMs: number }> = new Map();
   #sinceMs: number | undefined;
 
   constructor(parts: CoreParts) {
@@ -39,7 +41,8 @@ export class Followers {
 
   /**
    * Records that a message came from a secondary. If its last reported position is still the newest
-   * one, it counts as up to date now.
+   * one, it counts as up to date now. Under steady writes it never is, so the secondary also counts
+   * as up to date at an earlier time, once it holds the version that was the newest then.
    */
   noteSign(datacenter: string, nowMs: number): void {
     const position = this.#positions.get(datacenter);
@@ -47,7 +50,16 @@ export class Followers {
     const last = line.at(-1);
     if (position === undefined || position.key !== undefined || last === undefined) return;
     const top = syncedVersionOf(line) ?? { run: last.run, index: last.end };
-    if (isSameVersion(position, top)) this.#inSyncAtMs.set(datacenter, nowMs);
+    const goal = this.#goals.get(datacenter);
+    if (isSameVersion(position, top)) {
+      this.#inSyncAtMs.set(datacenter, nowMs);
+      this.#goals.delete(datacenter);
+    } else if (position.run === top.run) {
+      const isOfRun = goal?.version.run === top.run;
+      if (isOfRun && position.index < goal.version.index) return;
+      if (isOfRun) this.#inSyncAtMs.set(datacenter, goal.atMs);
+      this.#goals.set(datacenter, { version: top, atMs: nowMs });
+    }
   }
 
   /** Records the time from which lag is counted for secondaries that have not pulled yet. */

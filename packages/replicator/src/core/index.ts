@@ -32,6 +32,8 @@ export {
   /** @deprecated Use `syncedVersionOf`. */
   syncedVersionOf as levelOf,
 } from './history.js';
+export type { Home, HomeSource } from './home.js';
+export { assumedHome } from './home.js';
 export type { Item, ItemHead, ItemKind, ItemReader } from './item.js';
 export { isSameItem, isSameValue, itemKinds } from './item.js';
 export { headIn, headOf, headsIn } from './item-head.js';
@@ -63,7 +65,7 @@ export type {
 export type { Reading, SentPull } from './read-answer.js';
 export { readAnswer } from './read-answer.js';
 export type { ElectionGroup, FederationRecord } from './record.js';
-export { hasElections, isOneFederation, SECRETS_MAX } from './record.js';
+export { hasElections, homeOf, isOneFederation, SECRETS_MAX } from './record.js';
 export type { ReplicatorStatus } from './replicator-core.js';
 export { ReplicatorCore } from './replicator-core.js';
 export type {

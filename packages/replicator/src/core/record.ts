@@ -1,4 +1,5 @@
 import { type Claim, compareTexts } from './claim.js';
+import type { Home } from './home.js';
 
 /**
  * A datacenter's view of its federation: primary, members and secrets. A datacenter outside any
@@ -20,6 +21,16 @@ export interface FederationRecord extends Claim {
   readonly gone: readonly string[];
   /** Absent if elections were never turned on. Releases without elections drop the field. */
   readonly group?: ElectionGroup | undefined;
+  /** Absent until a command has brought one. Older releases drop the field. See {@link homeOf}. */
+  readonly home?: Home | undefined;
+}
+
+/**
+ * The name of the datacenter that an operator last made the primary. The primary stands in if no
+ * home is recorded, or if the home was removed.
+ */
+export function homeOf({ home, gone, primary }: FederationRecord): string {
+  return home === undefined || gone.includes(home.datacenter) ? primary : home.datacenter;
 }
 
 /** Names the Raft group of datacenters that elects the primary. */

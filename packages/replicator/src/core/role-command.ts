@@ -1,6 +1,7 @@
 import type { Claim } from './claim.js';
 import type { VoterLog } from './election/voter-state.js';
 import type { RunHistory } from './history.js';
+import type { Home } from './home.js';
 import type { Item, ItemKind } from './item.js';
 import type { Ask, Beat, Proof, Pull, Stranger } from './messages.js';
 import type { FederationRecord } from './record.js';
@@ -164,6 +165,8 @@ export interface RoleCommand {
    * ones.
    */
   readonly pool: readonly string[];
+  /** A home to record, unless a higher one is known. Older releases ignore it. */
+  readonly home?: Home | undefined;
 }
 
 /**

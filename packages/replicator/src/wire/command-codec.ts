@@ -17,6 +17,7 @@ import {
   readCatchUp,
   readClaim,
   readHistory,
+  readHome,
   readItems,
   readKey,
   readName,
@@ -24,6 +25,7 @@ import {
   readRecord,
   readVersion,
   writeCatchUp,
+  writeHome,
   writeItems,
   writeRecord,
   writeRun,
@@ -40,10 +42,11 @@ export const patiences: readonly Patience[] = ['nobody', 'silent', 'unmerged'];
 
 /** Encodes the commands in a datacenter's log. */
 export const commandCodec: Codec<RoleCommand> = codecOf({
-  encode: ({ random, pool, action }) =>
+  encode: ({ random, pool, action, home }) =>
     konsul.federation.RoleCommand.encode({
       random,
       pool: [...pool],
+      home: writeHome(home),
       ...writeAction(action),
     }).finish(),
   decode(bytes): RoleCommand {
@@ -53,6 +56,7 @@ export const commandCodec: Codec<RoleCommand> = codecOf({
       random: readText(raw.random),
       pool: readList(raw.pool, DATACENTER_COUNT_MAX, readName),
       action: readAction(raw),
+      ...readHome(raw.home),
     };
   },
 });

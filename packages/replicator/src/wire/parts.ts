@@ -1,3 +1,4 @@
+import { HOME_SOURCES, type Home } from '../core/home.js';
 import {
   type CatchUp,
   type Claim,
@@ -109,7 +110,7 @@ export function readHistory(raw: readonly Raw<'Run'>[] | null | undefined): Run[
 }
 
 export function writeRecord(record: FederationRecord): Raw<'FederationRecord'> {
-  const { id, secrets, members, gone, cuts, epoch, primary, group } = record;
+  const { id, secrets, members, gone, cuts, epoch, primary, group, home } = record;
   return {
     id,
     secrets: [...secrets],
@@ -118,7 +119,29 @@ export function writeRecord(record: FederationRecord): Raw<'FederationRecord'> {
     claim: { cuts, epoch, primary },
     groupGeneration: group?.generation ?? null,
     groupId: group?.id || null,
+    home: writeHome(home),
   };
+}
+
+export function writeHome(home: Home | undefined): Raw<'Home'> | null {
+  if (home === undefined) return null;
+  const { source, defaultPolicy = null } = home;
+  return { ...home, source: HOME_SOURCES.indexOf(source), defaultPolicy };
+}
+
+/** Reads the field `home` of a record or command, for a spread. */
+export function readHome(raw: Part<'Home'>): { readonly home?: Home } {
+  if (raw == null) return {};
+  const { defaultPolicy } = raw;
+  const home: Home = {
+    datacenter: readName(raw.datacenter),
+    source: HOME_SOURCES[raw.source ?? 0] ?? reject('an unknown source of the home'),
+    cuts: raw.cuts ?? 0,
+    epoch: raw.epoch ?? 0,
+    revision: raw.revision ?? 0,
+    ...(defaultPolicy === 'allow' || defaultPolicy === 'deny' ? { defaultPolicy } : {}),
+  };
+  return { home };
 }
 
 export function readRecord(raw: Part<'FederationRecord'>): FederationRecord {
@@ -131,6 +154,7 @@ export function readRecord(raw: Part<'FederationRecord'>): FederationRecord {
     members: readNames(members),
     gone: readNames(gone),
     ...(generation ? { group: { generation, id: readText(raw.groupId) } } : {}),
+    ...readHome(raw.home),
   };
 }
 

@@ -54,6 +54,14 @@ export class Candidates {
     return offer === 'witness';
   }
 
+  /** Whether a datacenter's last heartbeat named the present home. Older releases name none. */
+  knowsHome(datacenter: string): boolean {
+    if (datacenter === this.#parts.datacenter) return true;
+    const heard = this.#beats.get(datacenter)?.beat.record;
+    const home = this.#parts.state.record?.home?.datacenter;
+    return heard !== undefined && (heard.home?.datacenter ?? home) === home;
+  }
+
   /** Whether a datacenter's calls arrive. One lost heartbeat holds the next back for a whole timeout. */
   hasCalled(datacenter: string, nowMs: number): boolean {
     const atMs = this.#beats.get(datacenter)?.atMs ?? this.#sinceMs ?? nowMs;

@@ -1,6 +1,6 @@
 import type { RaftStatus } from '@konsul/raft/core';
 import { GROUP_CONFIG } from './group-member.js';
-import { datacenterOf } from './voter-state.js';
+import { datacenterOf, isMajority } from './voter-state.js';
 
 /** A datacenter that votes in the elections of the primary. */
 export interface VoterStatus {
@@ -26,12 +26,15 @@ export interface ElectionStatus {
    * datacenter leads the group.
    */
   readonly failureTolerance: number | undefined;
+  /** Whether a majority of the voters has heard of the present home, so that no election loses it. */
+  readonly isHomeDurable?: boolean | undefined;
 }
 
 interface StatusFacts {
   readonly raft: RaftStatus | undefined;
   readonly hasLease: boolean;
   readonly isWitness: (datacenter: string) => boolean;
+  readonly knowsHome: (datacenter: string) => boolean;
   readonly nowMs: number;
 }
 
@@ -39,6 +42,7 @@ export function electionStatusOf({
   raft,
   hasLease,
   isWitness,
+  knowsHome,
   nowMs,
 }: StatusFacts): ElectionStatus {
   const voters = (raft?.configuration.voters ?? []).map(({ id }): VoterStatus => {
@@ -54,6 +58,7 @@ export function electionStatusOf({
     leader: raft?.leader === undefined ? undefined : datacenterOf(raft.leader),
     term: raft?.term ?? 0,
     hasLease,
+    isHomeDurable: isMajority(voters, ({ datacenter }) => knowsHome(datacenter)),
     failureTolerance:
       raft?.role === 'leader' ? Math.max(0, Math.min(spareCount, successorCount)) : undefined,
   };

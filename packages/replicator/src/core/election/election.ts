@@ -3,6 +3,7 @@ import { compareClaims } from '../claim.js';
 import type { CoreParts } from '../core-parts.js';
 import type { Durability } from '../durability.js';
 import { syncedVersionOf } from '../history.js';
+import { assumedHome } from '../home.js';
 import type { Beat, GroupMessages, ResponseMessage } from '../messages.js';
 import {
   type FederationRecord,
@@ -13,7 +14,7 @@ import {
 } from '../record.js';
 import type { CommitResult } from '../replicator-io.js';
 import { keepsClaim } from '../role/electing.js';
-import type { ElectionAction, RoleAction, RoleRefusal } from '../role-command.js';
+import type { ElectionAction, RoleAction, RoleCommand, RoleRefusal } from '../role-command.js';
 import { isOpen, isPrimary } from '../role-state.js';
 import type { Version } from '../version.js';
 import { Candidates } from './candidates.js';
@@ -86,6 +87,7 @@ export class Election {
       raft: this.#group?.member.status(),
       hasLease: this.hasLease(nowMs),
       isWitness: (datacenter) => this.#candidates.isWitness(datacenter),
+      knowsHome: (datacenter) => this.#candidates.knowsHome(datacenter),
       nowMs,
     });
   }
@@ -106,6 +108,7 @@ export class Election {
     const { state, datacenter } = this.#parts;
     // The reducer has the better reason if this datacenter accepts no writes anyway.
     if (!hasElections(state.record) || !isOpen(state, datacenter)) return undefined;
+    if (action.type === 'promote' && !this.hasLease(nowMs)) return 'elected';
     if (action.type !== 'write' && action.type !== 'freeze' && action.type !== 'remove') {
       return undefined;
     }
@@ -258,7 +261,9 @@ export class Election {
     const isClaimed = state.voter?.claimTerm === term && keepsClaim(state, datacenter, term);
     if (!isClaimed || this.#rival !== undefined) {
       const isPlanned = term === this.#plannedTerm;
-      this.#propose({ type: 'lead', term, rival: this.#rival, isPlanned });
+      // The former primary may have run a release that records no home.
+      const home = record.home ?? assumedHome(record);
+      this.#propose({ type: 'lead', term, rival: this.#rival, isPlanned }, { home });
     } else if (state.freeze !== undefined) {
       // Durable writes are answered first, since only this primary can confirm them.
       const isReady = state.freeze.token === this.#provenToken && !this.#durability.isWaiting;
@@ -324,7 +329,7 @@ export class Election {
     return this.#lastChange?.version;
   }
 
-  #propose(action: ElectionAction): void {
-    this.#commandId ??= this.#parts.commit(this.#parts.commandOf(action));
+  #propose(action: ElectionAction, more: Pick<RoleCommand, 'home'> = {}): void {
+    this.#commandId ??= this.#parts.commit({ ...this.#parts.commandOf(action), ...more });
   }
 }

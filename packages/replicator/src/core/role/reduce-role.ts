@@ -4,6 +4,7 @@ import type { RoleState } from '../role-state.js';
 import { applyElection } from './electing.js';
 import { hear } from './hearing.js';
 import { admit, coldStart, found, join, remove, restore } from './membership.js';
+import { settleHome } from './moving-home.js';
 import { reap, settle } from './settling.js';
 import { freeze, handOver, promote, thaw } from './switching.js';
 import { applyAnswer, mergeAnswer } from './taking-over.js';
@@ -20,6 +21,7 @@ export function reduceRole(
 ): RoleOutcome {
   const change = new RoleChange(state, command, context);
   change.refusal = apply(change);
+  settleHome(change, state);
   return change;
 }
 

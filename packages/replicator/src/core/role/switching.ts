@@ -79,7 +79,7 @@ const patience: readonly Patience[] = ['nobody', 'silent', 'unmerged'];
 /**
  * Makes this datacenter the primary at an operator's request. It first asks all other datacenters
  * and merges their data, so that no data of a reachable member is lost. `without` lets it skip some
- * of them.
+ * of them. A primary that accepts writes only becomes the home.
  */
 export function promote(
   change: RoleChange,
@@ -88,8 +88,8 @@ export function promote(
   const { record, closed, line } = change.state;
   if (record === undefined) return 'not-federated';
   if (epoch !== record.epoch) return 'other-claim';
-  if (hasElections(record)) return 'elected';
   if (isOpen(change.state, change.context.datacenter)) return undefined;
+  if (hasElections(record)) return 'elected';
   if (syncedVersionOf(line) === undefined) return 'never-level';
   if (closed === undefined) {
     // The first promotion request must wait for all datacenters. Only a later request may skip some

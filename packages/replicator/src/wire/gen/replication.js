@@ -1151,6 +1151,7 @@ export const konsul = $root.konsul = (() => {
              * @property {Array.<string>|null} [secrets] FederationRecord secrets
              * @property {number|null} [groupGeneration] FederationRecord groupGeneration
              * @property {string|null} [groupId] FederationRecord groupId
+             * @property {konsul.federation.Home.$Properties|null} [home] FederationRecord home
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1242,6 +1243,14 @@ export const konsul = $root.konsul = (() => {
             FederationRecord.prototype.groupId = "";
 
             /**
+             * FederationRecord home.
+             * @member {konsul.federation.Home.$Properties|null|undefined} home
+             * @memberof konsul.federation.FederationRecord
+             * @instance
+             */
+            FederationRecord.prototype.home = null;
+
+            /**
              * Creates a new FederationRecord instance using the specified properties.
              * @function create
              * @memberof konsul.federation.FederationRecord
@@ -1290,6 +1299,8 @@ export const konsul = $root.konsul = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.groupGeneration);
                 if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.groupId);
+                if (message.home != null && $Object.hasOwnProperty.call(message, "home"))
+                    $root.konsul.federation.Home.encode(message.home, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1391,6 +1402,12 @@ export const konsul = $root.konsul = (() => {
                                 delete message.groupId;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.home = $root.konsul.federation.Home.decode(reader, reader.size(), $undefined, _depth + 1, message.home);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1409,6 +1426,258 @@ export const konsul = $root.konsul = (() => {
             };
 
             return FederationRecord;
+        })();
+
+        federation.Home = (function() {
+
+            /**
+             * Properties of a Home.
+             * @typedef {Object} konsul.federation.Home.$Properties
+             * @property {string|null} [datacenter] Home datacenter
+             * @property {number|null} [source] Home source
+             * @property {number|null} [cuts] Home cuts
+             * @property {number|null} [epoch] Home epoch
+             * @property {string|null} [defaultPolicy] Home defaultPolicy
+             * @property {number|null} [revision] Home revision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Home.
+             * @memberof konsul.federation
+             * @interface IHome
+             * @augments konsul.federation.Home.$Properties
+             * @deprecated Use konsul.federation.Home.$Properties instead.
+             */
+
+            /**
+             * Shape of a Home.
+             * @typedef {konsul.federation.Home.$Properties} konsul.federation.Home.$Shape
+             */
+
+            /**
+             * Constructs a new Home.
+             * @memberof konsul.federation
+             * @classdesc Represents a Home.
+             * @constructor
+             * @param {konsul.federation.Home.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Home = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Home datacenter.
+             * @member {string} datacenter
+             * @memberof konsul.federation.Home
+             * @instance
+             */
+            Home.prototype.datacenter = "";
+
+            /**
+             * Home source.
+             * @member {number} source
+             * @memberof konsul.federation.Home
+             * @instance
+             */
+            Home.prototype.source = 0;
+
+            /**
+             * Home cuts.
+             * @member {number} cuts
+             * @memberof konsul.federation.Home
+             * @instance
+             */
+            Home.prototype.cuts = 0;
+
+            /**
+             * Home epoch.
+             * @member {number} epoch
+             * @memberof konsul.federation.Home
+             * @instance
+             */
+            Home.prototype.epoch = 0;
+
+            /**
+             * Home defaultPolicy.
+             * @member {string} defaultPolicy
+             * @memberof konsul.federation.Home
+             * @instance
+             */
+            Home.prototype.defaultPolicy = "";
+
+            /**
+             * Home revision.
+             * @member {number} revision
+             * @memberof konsul.federation.Home
+             * @instance
+             */
+            Home.prototype.revision = 0;
+
+            /**
+             * Creates a new Home instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.Home
+             * @static
+             * @param {konsul.federation.Home.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.Home} Home instance
+             * @type {{
+             *   (properties: konsul.federation.Home.$Shape): konsul.federation.Home & konsul.federation.Home.$Shape;
+             *   (properties?: konsul.federation.Home.$Properties): konsul.federation.Home;
+             * }}
+             */
+            Home.create = function(properties) {
+                return new Home(properties);
+            };
+
+            /**
+             * Encodes the specified Home message. Does not implicitly {@link konsul.federation.Home.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.Home
+             * @static
+             * @param {konsul.federation.Home.$Properties} message Home message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Home.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.datacenter != null && $Object.hasOwnProperty.call(message, "datacenter") && message.datacenter !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.datacenter);
+                if (message.source != null && $Object.hasOwnProperty.call(message, "source") && message.source !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.source);
+                if (message.cuts != null && $Object.hasOwnProperty.call(message, "cuts") && message.cuts !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.cuts);
+                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && message.epoch !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.epoch);
+                if (message.defaultPolicy != null && $Object.hasOwnProperty.call(message, "defaultPolicy") && message.defaultPolicy !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.defaultPolicy);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && message.revision !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.revision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Home message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.Home
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.Home & konsul.federation.Home.$Shape} Home
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Home.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.Home();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.datacenter = value;
+                            else
+                                delete message.datacenter;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.source = value;
+                            else
+                                delete message.source;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.cuts = value;
+                            else
+                                delete message.cuts;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.epoch = value;
+                            else
+                                delete message.epoch;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.defaultPolicy = value;
+                            else
+                                delete message.defaultPolicy;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Home;
         })();
 
         federation.Sealed = (function() {
@@ -6070,6 +6339,7 @@ export const konsul = $root.konsul = (() => {
              * @property {konsul.federation.Lead.$Properties|null} [lead] RoleCommand lead
              * @property {string|null} [skip] RoleCommand skip
              * @property {number|null} [promoteWithoutMajority] RoleCommand promoteWithoutMajority
+             * @property {konsul.federation.Home.$Properties|null} [home] RoleCommand home
              * @property {"found"|"admit"|"join"|"remove"|"hear"|"promote"|"freeze"|"thaw"|"handOver"|"write"|"apply"|"merge"|"coldStart"|"restore"|"reap"|"settle"|"startElections"|"stopElections"|"joinGroup"|"leaveGroup"|"saveVoter"|"lead"|"skip"|"promoteWithoutMajority"} [action] RoleCommand action
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -6111,6 +6381,7 @@ export const konsul = $root.konsul = (() => {
              *   lead?: konsul.federation.Lead.$Shape|null;
              *   skip?: string|null;
              *   promoteWithoutMajority?: number|null;
+             *   home?: konsul.federation.Home.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
              *   ({ action?: undefined; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "found"; found: konsul.federation.Found.$Shape; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "admit"; found?: null; admit: konsul.federation.Admit.$Shape; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "join"; found?: null; admit?: null; join: konsul.federation.Joined.$Shape; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "remove"; found?: null; admit?: null; join?: null; remove: konsul.federation.Remove.$Shape; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "hear"; found?: null; admit?: null; join?: null; remove?: null; hear: konsul.federation.Hear.$Shape; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "promote"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote: konsul.federation.Promote.$Shape; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "freeze"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze: konsul.federation.Freeze.$Shape; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "thaw"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw: string; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "handOver"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver: konsul.federation.HandOver.$Shape; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "write"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write: konsul.federation.GlobalWrite.$Shape; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "apply"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply: konsul.federation.TakeOver.$Shape; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "merge"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge: konsul.federation.TakeOver.$Shape; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "coldStart"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart: konsul.federation.ColdStart.$Shape; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "restore"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore: konsul.federation.Restore.$Shape; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "reap"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap: konsul.federation.Reap.$Shape; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "settle"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle: konsul.federation.Settle.$Shape; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "startElections"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections: boolean; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "stopElections"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections: boolean; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "joinGroup"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup: boolean; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "leaveGroup"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup: string; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "saveVoter"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter: konsul.federation.VoterState.$Shape; lead?: null; skip?: null; promoteWithoutMajority?: null }|{ action?: "lead"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead: konsul.federation.Lead.$Shape; skip?: null; promoteWithoutMajority?: null }|{ action?: "skip"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip: string; promoteWithoutMajority?: null }|{ action?: "promoteWithoutMajority"; found?: null; admit?: null; join?: null; remove?: null; hear?: null; promote?: null; freeze?: null; thaw?: null; handOver?: null; write?: null; apply?: null; merge?: null; coldStart?: null; restore?: null; reap?: null; settle?: null; startElections?: null; stopElections?: null; joinGroup?: null; leaveGroup?: null; saveVoter?: null; lead?: null; skip?: null; promoteWithoutMajority: number })
@@ -6341,6 +6612,14 @@ export const konsul = $root.konsul = (() => {
              */
             RoleCommand.prototype.promoteWithoutMajority = null;
 
+            /**
+             * RoleCommand home.
+             * @member {konsul.federation.Home.$Properties|null|undefined} home
+             * @memberof konsul.federation.RoleCommand
+             * @instance
+             */
+            RoleCommand.prototype.home = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -6440,6 +6719,8 @@ export const konsul = $root.konsul = (() => {
                     writer.uint32(/* id 25, wireType 2 =*/202).string(message.skip);
                 if (message.promoteWithoutMajority != null && $Object.hasOwnProperty.call(message, "promoteWithoutMajority"))
                     writer.uint32(/* id 26, wireType 0 =*/208).uint32(message.promoteWithoutMajority);
+                if (message.home != null && $Object.hasOwnProperty.call(message, "home"))
+                    $root.konsul.federation.Home.encode(message.home, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6667,6 +6948,12 @@ export const konsul = $root.konsul = (() => {
                                 break;
                             message.promoteWithoutMajority = reader.uint32();
                             message.action = "promoteWithoutMajority";
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.home = $root.konsul.federation.Home.decode(reader, reader.size(), $undefined, _depth + 1, message.home);
                             continue;
                         }
                     }

@@ -128,6 +128,35 @@ export function report({ flags, say }: CommandContext, status: api.FederationSta
   );
 }
 
+/** Like {@link report}, and says first if the home has moved. */
+export function reportWithHome(
+  context: CommandContext,
+  before: api.FederationStatus,
+  after: api.FederationStatus,
+): void {
+  const { Home: from } = before;
+  const { Home: to } = after;
+  const isMoved = from !== undefined && to !== undefined && from !== to;
+  if (isMoved && context.flags.text('format') !== 'json') {
+    context.say(`The home has moved from ${from} to ${to}.`);
+  }
+  report(context, after);
+}
+
+/** Whether the primary is another datacenter than the home. An older release names no home. */
+export function isAway({ Primary, Home = Primary }: api.FederationStatus): boolean {
+  return Home !== Primary;
+}
+
+/** Describes a move of the home, for the operator to confirm. Empty if it stays. */
+export function planOfHome({ Home: from }: api.FederationStatus, to: string): readonly string[] {
+  if (from === undefined || from === to) return [];
+  return [
+    `${to} becomes the home in place of ${from}: its local tokens, and policies for it, count for global data.`,
+    `Those of ${from} count only there, and its auth methods give no more global tokens.`,
+  ];
+}
+
 /**
  * Reports that the datacenter is already the primary. This is not an error, since users may repeat
  * a request.

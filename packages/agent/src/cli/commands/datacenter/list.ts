@@ -4,6 +4,7 @@ import { AgentError } from '../../../errors.js';
 import {
   electionOf,
   failoverSentences,
+  homeStatusOf,
 } from '../../../features/global/federation/failover-text.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
@@ -18,7 +19,7 @@ const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last 
 /** `datacenter list`. */
 export const datacenterList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also says who votes and how many datacenters may be lost.',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
@@ -32,14 +33,21 @@ export const datacenterList: CliCommand = {
     const statuses = answers.flatMap(({ status }) => status ?? []);
     const unions = unionsOf(statuses.map(memberOf));
     const rows = answers.map((answer) => rowOf(answer, federation, unions));
+    const { Home: home, Primary: primary } = homeStatusOf(statuses) ?? {};
     if (flags.text('format') === 'json') {
       const objects = rows.map((row) => ({
         ...Object.fromEntries(COLUMNS.map((column, at) => [column.replaceAll(' ', ''), row[at]])),
+        ...(home && { Home: row[0] === home }),
         ...failoverFields(statuses, row[0] ?? ''),
       }));
       say(JSON.stringify(objects, undefined, 2));
     } else {
-      const lines = failoverSentences(statuses);
+      // The sentences about failover name a home that is not the primary.
+      const isAtHome = home !== undefined && home === primary && electionOf(statuses) !== undefined;
+      const lines = [
+        ...(isAtHome ? [`The primary is at its home, ${home}.`] : []),
+        ...failoverSentences(statuses),
+      ];
       say(
         [formatTable([COLUMNS, ...rows]), ...(lines.length === 0 ? [] : ['', ...lines])].join('\n'),
       );

@@ -10,8 +10,11 @@ import {
   change,
   changeFlags,
   checkChange,
-  report,
+  isAway,
+  type PrimaryStatus,
+  planOfHome,
   reportAlreadyPrimary,
+  reportWithHome,
   statusOf,
 } from './federation-status.js';
 
@@ -29,7 +32,7 @@ type Without = api.FederationActionQuery['without'];
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
   usage: '[options] [DATACENTER]',
-  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing. With automatic failover, it waits for the election and takes the role from the winner without loss.',
+  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing. With automatic failover, it waits for the election and takes the role from the winner without loss. The datacenter also becomes the home, whose rights count for global data, even if it is the elected primary already.',
   flags: [
     ...changeFlags,
     ...valueFlags({
@@ -46,17 +49,36 @@ export const datacenterPromote: CliCommand = {
     const primary = before.Primary;
     if (primary === '') throw new AgentError('INVALID_USAGE', `${own} belongs to no federation`);
     if (primary === own && isOpen(before)) {
+      if (isAway(before)) return await makeHome(context, { dc, status: before });
       reportAlreadyPrimary(context, before);
       return 0;
     }
     const without = unchecked<Without>(flags.text('without') ?? 'silent');
     await checkChange(client, 'promote', { dc, epoch: before.Epoch, without });
-    if (!(await isConfirmed(context, await planOfPromotion(context, before, without)))) return 2;
+    const plan = [...(await planOfPromotion(context, before, without)), ...planOfHome(before, own)];
+    if (!(await isConfirmed(context, plan))) return 2;
     const status = await promote(context, before, { dc, without });
-    report(context, status);
+    reportWithHome(context, before, status);
     return isOpen(status) ? 0 : 1;
   },
 };
+
+/** Makes an elected primary the home. @returns the exit code. */
+export async function makeHome(
+  context: CommandContext,
+  { dc, status }: PrimaryStatus,
+): Promise<number> {
+  const query = { dc, epoch: status.Epoch, without: 'nobody' } as const;
+  await checkChange(context.client, 'promote', query);
+  const { Primary: primary } = status;
+  const plan = [
+    `${primary} is the primary already, by an election.`,
+    ...planOfHome(status, primary),
+  ];
+  if (!(await isConfirmed(context, plan))) return 2;
+  reportWithHome(context, status, await change(context.client, 'promote', query));
+  return 0;
+}
 
 /**
  * Returns the datacenter that the arguments name. Returns undefined if the default applies, which

@@ -6,7 +6,8 @@ import {
   changeFlags,
   checkChange,
   namedDatacenter,
-  report,
+  planOfHome,
+  reportWithHome,
   requireMember,
   statusOf,
 } from './federation-status.js';
@@ -14,7 +15,7 @@ import {
 /** `datacenter remove`. */
 export const datacenterRemove: CliCommand = {
   usage: '[options] DATACENTER',
-  help: 'Takes a secondary datacenter out of the federation. The primary datacenter must be reachable; the removed one need not be.',
+  help: 'Takes a secondary datacenter out of the federation. The primary datacenter must be reachable; the removed one need not be. If it is the home, the primary becomes the home.',
   flags: changeFlags,
   async run(context) {
     const { client, positionals } = context;
@@ -26,9 +27,10 @@ export const datacenterRemove: CliCommand = {
     const plan = [
       `${name} leaves the federation for good; nobody waits for its answers any more.`,
       `It keeps its global keys as ordinary ones once it hears of this.`,
+      ...(status.Home === name ? planOfHome(status, status.Primary) : []),
     ];
     if (!(await isConfirmed(context, plan))) return 2;
-    report(context, await change(client, 'remove', query));
+    reportWithHome(context, status, await change(client, 'remove', query));
     return 0;
   },
 };

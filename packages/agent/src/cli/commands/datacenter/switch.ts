@@ -7,13 +7,16 @@ import {
   change,
   changeFlags,
   checkChange,
+  isAway,
   namedDatacenter,
   type PrimaryStatus,
-  report,
+  planOfHome,
   reportAlreadyPrimary,
+  reportWithHome,
   requireMember,
   statusOf,
 } from './federation-status.js';
+import { makeHome } from './promote.js';
 
 /**
  * Maximum time for a planned switch of the primary. If the new primary has not proven within 10 s
@@ -25,13 +28,17 @@ const LOOK_INTERVAL_MS = 250;
 /** `datacenter switch`. */
 export const datacenterSwitch: CliCommand = {
   usage: '[options] DATACENTER',
-  help: 'Hands the primary role to another datacenter without losing a write. Both that datacenter and the current primary must be reachable. Global writes wait until the new primary has proven that it holds all global data; if that takes more than 10 s, the primary stays the same.',
+  help: 'Hands the primary role to another datacenter without losing a write. Both that datacenter and the current primary must be reachable. Global writes wait until the new primary has proven that it holds all global data; if that takes more than 10 s, the primary stays the same. The datacenter also becomes the home, whose rights count for global data, even if it is the elected primary already.',
   flags: changeFlags,
   async run(context) {
     const { client, positionals } = context;
     const to = namedDatacenter(positionals, 'the next primary');
     const own = await statusOf(client);
     if (own.Primary === to) {
+      const primary = isAway(own) ? await askPrimary(client, own) : undefined;
+      if (primary?.status.Primary === to && isAway(primary.status)) {
+        return await makeHome(context, primary);
+      }
       reportAlreadyPrimary(context, own);
       return 0;
     }
@@ -41,11 +48,12 @@ export const datacenterSwitch: CliCommand = {
     const others = status.Members.filter((name) => name !== to);
     const plan = [
       ...planOfSwitch(status.Primary, to),
+      ...planOfHome(status, to),
       ...(await warnOfCutOff(client, { primary: to, others })),
     ];
     if (!(await isConfirmed(context, plan))) return 2;
     const after = await switchPrimary(context, { dc, status }, to);
-    report(context, after);
+    reportWithHome(context, status, after);
     return after.Primary === to ? 0 : 1;
   },
 };

@@ -6,13 +6,14 @@ export type DemoDatacenter = 'dc1' | 'dc2';
 /** The third datacenter of the tour, which only votes and holds the global data. */
 export const WITNESS = 'dc3';
 
+/** The tour cannot wait for the minutes that a real home should first be stable. */
+const VOTER = 'global_data { automatic_failover = true, return_home_after = "3s" }';
+
 /** Two datacenters of three servers and a client agent each, and a witness of one server. */
 export const demoNodes: readonly DemoNode[] = [
   ...(['dc1', 'dc2'] as const)
     .flatMap((name) => datacenter(name, SERVER_COUNT, { 'client-1': '' }))
-    .map((node) =>
-      node.isServer ? { ...node, setting: 'global_data { automatic_failover = true }' } : node,
-    ),
+    .map((node) => (node.isServer ? { ...node, setting: VOTER } : node)),
   ...datacenter(WITNESS, 1).map((node) => ({ ...node, setting: 'global_data { witness = true }' })),
 ];
 

@@ -3,6 +3,7 @@ import type { AclDemand, AclPermissions, AclResource } from '../../../request/ac
 import type { Authorizer } from '../../../request/authorizer.js';
 import { RequestError } from '../../../request/request-error.js';
 import { type State, treeOf } from '../../../store/state.js';
+import { isHomeDenying, otherHome } from '../../global/federation/home.js';
 import { otherPrimary, roleOf } from '../../global/federation/table.js';
 import { bearerOf, permissionsFrom } from './bearer-permissions.js';
 import { anonymousToken } from './built-in.js';
@@ -63,21 +64,27 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
       const token = findToken(options, secretId);
       const { datacenter, defaultPolicy } = options;
       const bearer = bearerOf(token);
-      const permissionsIn = (place: string, shown: AclToken): AclPermissions =>
-        permissionsFrom({ rules: rulesOfToken(state, shown, place), defaultPolicy, bearer });
-      const may = Object.assign(permissionsIn(datacenter, token), { isListingGuarded });
-      const primary = otherPrimary(state, datacenter);
-      if (primary === undefined) return may;
+      const rules = rulesOfToken(state, token, datacenter);
+      const here = permissionsFrom({ rules, defaultPolicy, bearer });
+      const may = Object.assign(here, { isListingGuarded });
+      const home = otherHome(state, datacenter);
+      if (home === undefined) return may;
       const globally = (): AclPermissions => {
-        // The primary datacenter does not know local tokens, so it treats their callers as
-        // anonymous.
+        // The home does not know this datacenter's local tokens, so their callers are anonymous.
         const shown = token.isLocal ? findToken(options, '') : token;
+        const isPrimary = home === roleOf(state).record?.primary;
+        const title = isPrimary ? 'the primary datacenter' : 'the home of the federation';
         const reason = token.isLocal
           ? `This token is local to "${datacenter}"; global data needs a global one`
-          : `For global data only those rights count that the token has in "${primary}", the primary datacenter`;
+          : `For global data only those rights count that the token has in "${home}", ${title}`;
         const reasonAgainst = (demand: AclDemand): string | undefined =>
           may(demand) ? reason : undefined;
-        return Object.assign(permissionsIn(primary, shown), { isListingGuarded, reasonAgainst });
+        const atHome = permissionsFrom({
+          rules: rulesOfToken(state, shown, home),
+          defaultPolicy: isHomeDenying(state) ? 'deny' : defaultPolicy,
+          bearer,
+        });
+        return Object.assign(atHome, { isListingGuarded, reasonAgainst });
       };
       return Object.assign(may, { globally });
     },

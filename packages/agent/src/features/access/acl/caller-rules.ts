@@ -20,7 +20,7 @@ interface Known {
 
 /** The parsed rules of each policy. A changed policy is a new object, so entries never go stale. */
 const readPolicies = new WeakMap<AclPolicy, PolicyRules | RulesProblem>();
-/** The rules of each token by datacenter: this datacenter and the primary. */
+/** The rules of each token by datacenter: this datacenter and the federation's home. */
 const knownTokens = new WeakMap<AclToken, Map<string, Known>>();
 const stamps = new WeakMap<object, object>();
 

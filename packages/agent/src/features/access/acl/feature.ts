@@ -1,5 +1,5 @@
 import { defineFeature, type Feature } from '../../feature.js';
-import { accessorHook } from '../../global/federation/hooks.js';
+import { accessorHook, localAccessorHook } from '../../global/federation/hooks.js';
 import { bootstrapAcl, ensureBuiltIns, noteBootstrap } from './bootstrap-commands.js';
 import {
   aclBootstrap,
@@ -86,7 +86,13 @@ export const acl: Feature = defineFeature({
   ],
   globalKinds: [globalPolicies, globalRoles, globalTokens],
   ownWrites: [bootstrapWrite, builtInsWrite, reapingWrite],
-  hooks: [accessorHook.handle((state, secret) => tokensOf(state).bySecret(secret)?.accessorId)],
+  hooks: [
+    accessorHook.handle((state, secret) => tokensOf(state).bySecret(secret)?.accessorId),
+    localAccessorHook.handle((state, secret) => {
+      const token = tokensOf(state).bySecret(secret);
+      return token?.isLocal === true ? token.accessorId : undefined;
+    }),
+  ],
   routes: aclRoutes,
   server: aclServer,
 });

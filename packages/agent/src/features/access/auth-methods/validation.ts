@@ -3,7 +3,8 @@ import { compileFilter } from '../../../kit/filter/filter-expression.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type State, treeOf } from '../../../store/state.js';
-import { otherPrimary } from '../../global/federation/table.js';
+import { otherHome } from '../../global/federation/home.js';
+import { roleOf } from '../../global/federation/table.js';
 import { IDENTITY_NAME } from '../acl/grants.js';
 import { findTemplate } from '../acl/rules/templates.js';
 import { LIFETIME_MAX_MS, LIFETIME_MIN_MS } from '../acl/token-lifetime.js';
@@ -30,8 +31,7 @@ export function methodProblem(
   datacenter: string,
 ): CommandFailure | undefined {
   const read = readMethodConfig(method);
-  const primary = otherPrimary(state, datacenter);
-  const reason = read.type === 'problem' ? read.reason : localityProblem(method, primary);
+  const reason = read.type === 'problem' ? read.reason : localityProblem(method, state, datacenter);
   if (reason !== undefined) return invalid(`Invalid Auth Method: ${reason}`);
   const { maxTokenTtlMs: ttlMs } = method;
   if (ttlMs === 0) return undefined;
@@ -42,18 +42,22 @@ export function methodProblem(
   return invalid(`MaxTokenTTL ${durationText(ttlMs)} cannot be ${bound}`);
 }
 
-function localityProblem(
+/** Returns why this datacenter cannot give the tokens that a method promises, or else undefined. */
+export function localityProblem(
   { tokenLocality }: AuthMethodDefinition,
-  primary: string | undefined,
+  state: State,
+  datacenter: string,
 ): string | undefined {
   if (!['', 'local', 'global'].includes(tokenLocality)) {
     return "TokenLocality should be one of 'local' or 'global'";
   }
-  // Only the primary datacenter may have methods with global tokens. Otherwise an administrator of
-  // one secondary could make tokens for all datacenters.
-  return tokenLocality === 'global' && primary !== undefined
-    ? `TokenLocality 'global' can only be used in the primary datacenter, which is "${primary}"`
-    : undefined;
+  // Only the home may have methods with global tokens. Otherwise an administrator of one other
+  // datacenter could make tokens for all.
+  const home = otherHome(state, datacenter);
+  if (tokenLocality !== 'global' || home === undefined) return undefined;
+  const isPrimary = home === roleOf(state).record?.primary;
+  const title = isPrimary ? 'the primary datacenter' : 'the home of the federation';
+  return `TokenLocality 'global' can only be used in ${title}, which is "${home}"`;
 }
 
 /**

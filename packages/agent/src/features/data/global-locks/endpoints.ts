@@ -7,6 +7,7 @@ import {
   bytes,
   count,
   many,
+  maybe,
   maybeNested,
   messageCodec,
   nested,
@@ -14,6 +15,7 @@ import {
   wide,
 } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+import { byRightsAtHome, type VouchedCall } from '../../global/federation/write-rights.js';
 import { type GlobalLock, globalLockCodec } from '../kv/global-lock-table.js';
 
 /** A request about a global lock. Only `acquire` uses `ttlMs`, `flags` and `value`. */
@@ -66,8 +68,7 @@ export const globalLockApply: ServerEndpoint<GlobalLockRequest, GlobalLockAnswer
 };
 
 /** A request on its way from a member of the federation to the primary. */
-export interface GlobalLockCall {
-  readonly from: string;
+export interface GlobalLockCall extends VouchedCall {
   readonly request: GlobalLockRequest;
   /** Prove that `from` is a member of the federation, and has sent this request. */
   readonly seals: readonly Uint8Array[];
@@ -78,11 +79,12 @@ export const globalLockDecide: ServerEndpoint<GlobalLockCall, GlobalLockAnswer> 
   name: 'GlobalLock.Decide',
   kind: 'server',
   isUrgent: true,
-  rule: demandGlobally(({ request }) => demandsOf(request)),
+  rule: byRightsAtHome(demandGlobally<GlobalLockCall>(({ request }) => demandsOf(request))),
   request: messageCodec<GlobalLockCall>({
     from: text(1),
     request: nested(2, globalLockRequestCodec),
     seals: many(3, ownBytesCodec),
+    vouchedFor: maybe(text(4)),
   }),
   response: answerCodec,
   isLeaderOnly: true,

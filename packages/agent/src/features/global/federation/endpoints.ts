@@ -8,12 +8,7 @@ import {
   textsCodec,
 } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import {
-  type AccessRule,
-  type AclDemand,
-  demandAll,
-  demandGlobally,
-} from '../../../request/access-rule.js';
+import { type AclDemand, demandAll, demandGlobally } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import type { Tagged } from '../../../store/command.js';
@@ -38,7 +33,7 @@ import {
 } from './messages.js';
 import { type SetAsideItem, setAsideTable } from './table.js';
 import { type WriteBackFate, type WriteBackRequest, writeBackRequestCodec } from './write-back.js';
-import { globalWriteRule } from './write-rights.js';
+import { actingRule, byRightsAtHome, decidingRule, globalWriteRule } from './write-rights.js';
 
 const bytesCodec: Codec<Uint8Array> = ownBytesCodec;
 const aclWrite: AclDemand = { resource: 'acl', name: '', access: 'write' };
@@ -61,7 +56,7 @@ export const federationCall: ServerEndpoint<FederationCall, Uint8Array> = {
   // Members need no rights, because they prove that they know the federation's secret. A joining
   // datacenter needs `acl:write`, because it has no such proof and will receive the secret and all
   // tokens.
-  rule: demandAll(({ message }) => (isGuest(message) ? [aclWrite] : [])),
+  rule: demandGlobally(({ message }) => (isGuest(message) ? [aclWrite] : [])),
   request: federationCallCodec,
   response: bytesCodec,
   isLeaderOnly: true,
@@ -76,7 +71,7 @@ export const federationWrite: ServerEndpoint<FederationWriteCall, GlobalWriteRes
   name: 'Federation.Write',
   kind: 'server',
   // The call's `seals` (proofs made with the federation's secret) show that it comes from a member.
-  rule: globalWriteRule,
+  rule: byRightsAtHome(globalWriteRule),
   request: federationWriteCallCodec,
   response: globalWriteResultCodec,
   isLeaderOnly: true,
@@ -118,10 +113,6 @@ export const federationPreview: ServerEndpoint<string, JoinForecast> = {
   isRepeatable: true,
 };
 
-// Requires rights that are valid in all datacenters. Otherwise an operator with rights in only one
-// datacenter could make that datacenter the primary.
-const deciding: AccessRule<FederationRequest, never> = demandGlobally(() => [operatorWrite]);
-
 /**
  * Executes an operator's command on the federation: `found` (create it), `join`, `promote`,
  * `switch`, `remove` or `compare`.
@@ -129,7 +120,7 @@ const deciding: AccessRule<FederationRequest, never> = demandGlobally(() => [ope
 export const federationAct: ServerEndpoint<FederationRequest, FederationReport> = {
   name: 'Federation.Act',
   kind: 'server',
-  rule: deciding,
+  rule: actingRule,
   request: federationRequestCodec,
   response: federationReportCodec,
   isLeaderOnly: true,
@@ -145,7 +136,7 @@ export const federationAct: ServerEndpoint<FederationRequest, FederationReport> 
 export const federationTrial: ServerEndpoint<FederationRequest, string> = {
   name: 'Federation.Trial',
   kind: 'server',
-  rule: deciding,
+  rule: decidingRule,
   request: federationRequestCodec,
   response: textCodec,
   isLeaderOnly: true,

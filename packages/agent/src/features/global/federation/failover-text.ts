@@ -4,7 +4,8 @@ import type * as api from '@konsul/client/api';
 export type FailoverStatus = Pick<
   api.FederationStatus,
   'Datacenter' | 'Election' | 'Offering' | 'Unheld'
->;
+> &
+  Partial<Pick<api.FederationStatus, 'Primary' | 'Home' | 'IgnoresHome'>>;
 
 /** Every write lacks a majority for a round trip, so younger ones are no news. */
 const BELOW_A_SECOND = /^(0s|[\d.]+ms)$/;
@@ -16,11 +17,16 @@ const BELOW_A_SECOND = /^(0s|[\d.]+ms)$/;
 export function failoverSentences(statuses: readonly FailoverStatus[]): readonly string[] {
   const election = electionOf(statuses);
   const unheld = statuses.flatMap((status) => unheldSentence(status) ?? []);
-  if (election !== undefined) return [...electionSentences(election), ...unheld];
+  const home = homeSentences(statuses);
+  if (election !== undefined) return [...electionSentences(election), ...home, ...unheld];
   const offering = [...new Set(statuses.flatMap(({ Offering = [] }) => Offering))].sort();
-  if (offering.length === 0) return unheld;
+  if (offering.length === 0) return [...home, ...unheld];
   const need = 'it needs automatic_failover in the primary, and two more voters';
-  return [`Automatic failover is off: ${need}. Ready to vote: ${offering.join(', ')}.`, ...unheld];
+  return [
+    `Automatic failover is off: ${need}. Ready to vote: ${offering.join(', ')}.`,
+    ...home,
+    ...unheld,
+  ];
 }
 
 /** The view of the group's leader if it is among the statuses, or else the newest view. */
@@ -29,6 +35,29 @@ export function electionOf(
 ): api.FederationElection | undefined {
   const all = statuses.flatMap(({ Election }) => Election ?? []).sort((a, b) => b.Term - a.Term);
   return all.find(({ FailureTolerance }) => FailureTolerance !== undefined) ?? all[0];
+}
+
+/** The status that knows the home best: that of the primary, or else the first that names one. */
+export function homeStatusOf<Status extends FailoverStatus>(
+  statuses: readonly Status[],
+): Status | undefined {
+  const knowing = statuses.filter(({ Home }) => Home !== undefined);
+  const leader = electionOf(statuses)?.Leader;
+  const isPrimary = ({ Datacenter, Primary }: Status): boolean =>
+    Datacenter === (leader ?? Primary);
+  return knowing.find(isPrimary) ?? knowing[0];
+}
+
+/** Says that the primary is away from its home, and which voters would ignore the home. */
+function homeSentences(statuses: readonly FailoverStatus[]): readonly string[] {
+  const { Home, Primary } = homeStatusOf(statuses) ?? {};
+  const away = `The primary is ${Primary}; rights on global data stay those of the home, ${Home}.`;
+  const older = (electionOf(statuses)?.Voters ?? [])
+    .filter(({ Witness }) => !Witness)
+    .map(({ Datacenter }) => Datacenter)
+    .filter((name) => statuses.some((one) => one.Datacenter === name && one.IgnoresHome));
+  const ignoring = `Servers of an older release in ${older.join(', ')} know no home: if their datacenter is elected, its local tokens and policies count for global data.`;
+  return [...(Home === Primary ? [] : [away]), ...(older.length === 0 ? [] : [ignoring])];
 }
 
 /** Describes the writes that a majority has lacked for a second or more. */

@@ -28,3 +28,7 @@ export const globalChangeHook: Hook<
 /** Finds the accessor id of a token's secret, by which the log names the author of a request. */
 export const accessorHook: Hook<(state: State, secret: string) => string | undefined> =
   defineHook('accessor');
+
+/** Like {@link accessorHook}, but finds only tokens that are local to this datacenter. */
+export const localAccessorHook: Hook<(state: State, secret: string) => string | undefined> =
+  defineHook('localAccessor');

@@ -1,3 +1,4 @@
+import { textCodec } from '../../../kit/plain-codecs.js';
 import type { Codec } from '../../../store/codec.js';
 import {
   count,
@@ -41,6 +42,11 @@ export interface FederationWriteCall {
   readonly isWriteBack?: boolean | undefined;
   /** A {@link Durability}; absent: the caller runs a release without durable writes. */
   readonly durability?: string | undefined;
+  /**
+   * Set by the home if it has checked the caller's rights, and the primary cannot: the accessor id of
+   * a token that is local to the home, or empty for a login.
+   */
+  readonly vouchedFor?: string | undefined;
 }
 
 /** When the answer to a write waits for a majority of the datacenters, whatever the primary's setting. */
@@ -53,6 +59,7 @@ export const federationWriteCallCodec: Codec<FederationWriteCall> = messageCodec
   seals: many(3, ownBytesCodec),
   isWriteBack: maybe(flag(4)),
   durability: maybe(text(5)),
+  vouchedFor: maybeNested(6, textCodec),
 });
 
 /** Codec of {@link FederationCall}. */
@@ -78,6 +85,8 @@ export interface FederationRequest {
    * `majority` ends the elections of the primary, if no majority of the voters answers.
    */
   readonly without: string;
+  /** For `switch`: proofs that the home itself asks for the role, having checked its caller. */
+  readonly seals?: readonly Uint8Array[] | undefined;
 }
 
 /** Codec of {@link FederationRequest}. */
@@ -86,6 +95,7 @@ export const federationRequestCodec: Codec<FederationRequest> = messageCodec({
   datacenter: text(2),
   epoch: count(3),
   without: text(4),
+  seals: maybe(many(5, ownBytesCodec)),
 });
 
 /**
@@ -146,6 +156,10 @@ export interface FederationReport {
   readonly offering?: readonly string[] | undefined;
   /** Absent if a majority of the datacenters holds all of this primary's writes. */
   readonly unheld?: UnheldReport | undefined;
+  /** The federation's home. Absent outside a federation, and in the report of an older release. */
+  readonly home?: string | undefined;
+  /** Whether a server of this datacenter is known to run a release without homes. */
+  readonly hasOlderServers?: boolean | undefined;
 }
 
 /** How far a secondary is behind, as its primary sees it. */
@@ -177,6 +191,8 @@ export const federationReportCodec: Codec<FederationReport> = messageCodec({
   election: maybeNested(19, electionReportCodec),
   offering: maybe(texts(20)),
   unheld: maybeNested(21, unheldReportCodec),
+  home: maybe(text(30)),
+  hasOlderServers: maybe(flag(31)),
 });
 
 /**

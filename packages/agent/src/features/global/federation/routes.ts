@@ -40,9 +40,10 @@ const ACTIONS = ['found', 'join', 'remove', 'promote', 'switch'] as const;
 const summaries: Readonly<Record<api.FederationAction, string>> = {
   found: 'Creates a federation with this datacenter as the primary.',
   join: 'Makes this datacenter a member of the federation of `name`.',
-  remove: 'Takes the datacenter `name` out of the federation.',
-  promote: 'Makes this datacenter the primary, when the old one is gone.',
-  switch: 'Hands the role of the primary to the datacenter `name`.',
+  remove:
+    'Takes the datacenter `name` out of the federation. If it is the home, the primary becomes the home.',
+  promote: 'Makes this datacenter the primary and the home, when the old primary is gone.',
+  switch: 'Hands the role of the primary to the datacenter `name`, which becomes the home.',
 };
 
 /** The routes by which operators see and change the federation of datacenters. */

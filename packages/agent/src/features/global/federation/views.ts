@@ -14,6 +14,7 @@ export function federationView(report: FederationReport): api.FederationStatus {
     Datacenter: datacenter,
     Role: primary === '' ? 'none' : primary === datacenter ? 'primary' : 'secondary',
     Primary: primary,
+    ...(primary === '' ? {} : homeView(report)),
     Epoch: report.epoch,
     Members: report.members,
     State: report.state,
@@ -40,6 +41,16 @@ export function federationView(report: FederationReport): api.FederationStatus {
     ...(election && { Election: electionView(election) }),
     ...(offering.length === 0 ? {} : { Offering: offering }),
     ...(unheld && { Unheld: unheldView(unheld) }),
+  };
+}
+
+function homeView({
+  home,
+  hasOlderServers,
+}: FederationReport): Pick<api.FederationStatus, 'Home' | 'IgnoresHome'> {
+  return {
+    ...(home === undefined ? {} : { Home: home }),
+    ...(home === undefined || hasOlderServers === true ? { IgnoresHome: true } : {}),
   };
 }
 

@@ -148,6 +148,7 @@ export function globalDataView(report: FederationReport): api.UiGlobalData {
   const tolerance = status.Election?.FailureTolerance;
   return {
     Primary: report.primary,
+    ...(report.home === undefined ? {} : { Home: report.home }),
     State: report.state,
     Reason: report.reason || report.lastError,
     LagSeconds: report.lagSeconds ?? null,

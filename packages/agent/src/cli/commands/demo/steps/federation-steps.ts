@@ -37,30 +37,28 @@ export const federateStep: DemoStep<DemoStage> = {
   },
 };
 
-/** Kills the primary datacenter, writes at the elected one, and starts the first again. */
+/** Kills the primary datacenter, writes at the elected one, and waits for the role to return. */
 export const promotionStep: DemoStep<DemoStage> = {
   title: 'Global data survives the loss of its primary',
   explanation: [
     'All servers of dc1 are killed. Nobody steps in: dc2 and the witness elect a new primary.',
+    'dc1 stays the home of the federation, and gets the role back once it is stable.',
   ],
-  expectation: 'dc2 kept the key and became the primary; dc1 caught up by itself when it returned',
+  expectation: 'dc2 kept the key and became the primary; dc1 caught up, and got the role back',
   agents: demoNodes,
   async run(stage) {
     const { clock, screen } = stage;
     await stage.konsul('dc1', 'kv', 'put', '-durable', CURRENCY_KEY, 'USD');
     await stage.kill(serversOf('dc1'), 'every server of dc1');
     const killedAtMs = clock.nowMs();
-    await stage.until(async () => {
-      const { text } = await stage.http(clientOf('dc2'), '/v1/operator/federation');
-      return (JSON.parse(text) as api.FederationStatus).State === 'open' || undefined;
-    });
+    await untilPrimary(stage, 'dc2');
     const kept = await stage.konsul('dc2', 'kv', 'get', CURRENCY_KEY);
     const put = await stage.konsul('dc2', 'kv', 'put', CURRENCY_KEY, 'EUR');
     const took = formatSeconds(clock.nowMs() - killedAtMs);
     if (put.exitCode !== 0) return { holds: false, saw: put.text };
     screen.line(screen.colors.bold(`Global keys were written again ${took} after the loss.`));
     await stage.restart(serversOf('dc1'));
-    const hasReturned = await untilLevel(stage, 'dc1');
+    const hasReturned = await untilPrimary(stage, 'dc1');
     await stage.untilPrinted('dc1', ['kv', 'get', CURRENCY_KEY], 'EUR');
     const { text } = await stage.konsul('dc1', 'kv', 'get', CURRENCY_KEY);
     const holds = kept.text === 'USD' && hasReturned && text === 'EUR';
@@ -96,6 +94,16 @@ async function untilAllSee(
     });
     if (isComplete !== true) throw new Error(`the area is not complete on ${server.label}`);
   }
+}
+
+/** Waits until a datacenter accepts global writes. @returns whether it was in time. */
+async function untilPrimary(stage: DemoStage, datacenter: DemoDatacenter): Promise<boolean> {
+  const isOpen = await stage.until(async () => {
+    const { status, text } = await stage.http(clientOf(datacenter), '/v1/operator/federation');
+    const isAnswered = status === 200;
+    return (isAnswered && (JSON.parse(text) as api.FederationStatus).State === 'open') || undefined;
+  });
+  return isOpen === true;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { AclSettings, AclTokenSettings } from '../../../../config/access-se
 import { entryOf } from '../../../../store/command-set.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
+import { otherHome } from '../../../global/federation/home.js';
 import { primaryOfTokens } from '../../../global/federation/server/federation-report.js';
 import {
   type GlobalLog,
@@ -93,7 +94,9 @@ export class AclReconciler {
     // In a secondary datacenter, do nothing: the primary writes the built-in policies and tokens,
     // and they are replicated here.
     if (this.#primary !== undefined && this.#primary !== config.datacenter) return;
-    const { initialManagement, initialAgent } = config.acl.tokens;
+    // An election must not turn the secrets in another datacenter's files into global tokens.
+    const isHome = otherHome(holder.state, config.datacenter) === undefined;
+    const { initialManagement, initialAgent } = isHome ? config.acl.tokens : {};
     const createTimeMs = clock.wallMs();
     const configured = [
       ...(initialManagement

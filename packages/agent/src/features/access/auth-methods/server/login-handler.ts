@@ -18,7 +18,6 @@ import {
   type GlobalLog,
   writeEverywhere,
 } from '../../../global/federation/server/write-everywhere.js';
-import { otherPrimary } from '../../../global/federation/table.js';
 import { emptyToken } from '../../acl/built-in.js';
 import { policiesOf, rolesOf } from '../../acl/lookup.js';
 import type { AclToken, TokenDefinition } from '../../acl/model.js';
@@ -31,6 +30,7 @@ import { type Identity, identityOfAccount, selectorSchema } from '../proof/ident
 import { type MethodConfig, readMethodConfig } from '../proof/method-config.js';
 import { authMethodTable, bindingRuleTable, methodKey } from '../table.js';
 import { loginWrite } from '../token-writes.js';
+import { localityProblem } from '../validation.js';
 import { reviewedAccount } from './account-review.js';
 import { createFetchDocument, DocumentError, type FetchDocument } from './fetch-document.js';
 import { signedClaims } from './jwt-proof.js';
@@ -108,14 +108,14 @@ export class LoginHandler {
     const identity = await this.#identityOf(method, config, bearerToken);
     this.#warnOfAnyAudience(method, config);
     const nowMs = clock.wallMs();
-    const isLocal = this.#givesLocal(method);
+    this.#requireLocality(method);
     const token: TokenDefinition = {
       ...emptyToken,
       ...this.#bindingsOf(method, config, identity),
       accessorId: randomUuid(rng),
       secretId: randomUuid(rng),
       description,
-      isLocal,
+      isLocal: method.tokenLocality !== 'global',
       authMethod: method.name,
       createTimeMs: nowMs,
       expirationTimeMs: method.maxTokenTtlMs === 0 ? 0 : nowMs + method.maxTokenTtlMs,
@@ -136,18 +136,17 @@ export class LoginHandler {
     });
   }
 
-  /**
-   * Whether a login gets a local token. A method with global tokens gives local ones if another
-   * datacenter is the primary.
-   */
-  #givesLocal({ name, tokenLocality }: AuthMethod): boolean {
-    if (tokenLocality !== 'global') return true;
-    const { holder, datacenter } = this.#options;
-    const primary = otherPrimary(holder.state, datacenter);
-    if (primary === undefined) return false;
-    const text = 'logins get local tokens: global ones are given in the primary datacenter alone';
-    this.#log.warn(name, text, { authMethod: name, primary });
-    return true;
+  /** Refuses a login by a method with global tokens, once the home has moved to another datacenter. */
+  #requireLocality(method: AuthMethod): void {
+    const { holder, datacenter, metrics } = this.#options;
+    const problem = localityProblem(method, holder.state, datacenter);
+    if (problem === undefined) return;
+    const { name } = method;
+    const reason = `${problem}; create the method there, or set TokenLocality to 'local' here`;
+    metrics.increment('acl.login_refused', 1, { reason: 'locality' });
+    this.#log.warn(name, 'an auth method can give no tokens', { authMethod: name, reason });
+    const text = `Permission denied: auth method ${JSON.stringify(name)} can give no tokens: ${reason}`;
+    throw new RequestError('DENIED', text);
   }
 
   async #identityOf(

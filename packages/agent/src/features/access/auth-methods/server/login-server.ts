@@ -1,5 +1,8 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
-import { globalLogOf } from '../../../global/federation/server/federation-server.js';
+import {
+  federationServer,
+  globalLogOf,
+} from '../../../global/federation/server/federation-server.js';
 import { aclLogin } from '../endpoints.js';
 import { LoginHandler } from './login-handler.js';
 
@@ -7,6 +10,12 @@ import { LoginHandler } from './login-handler.js';
 export function loginServer(server: ServerParts): ServerModule {
   const { context } = server;
   const { datacenter } = context.config;
-  const handler = new LoginHandler({ ...context, ...globalLogOf(server), datacenter });
+  const { requests } = server.use(federationServer).federation;
+  const handler = new LoginHandler({
+    ...context,
+    ...globalLogOf(server),
+    datacenter,
+    writeGlobally: (endpoint, input) => requests.writeAsHome(endpoint, input),
+  });
   return { answers: [bind(aclLogin, (request) => handler.login(request))] };
 }

@@ -6,6 +6,7 @@ import { federationServer } from '../../../global/federation/server/federation-s
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { standingServer } from '../../../global/federation/server/standing-server.js';
 import { roleOf } from '../../../global/federation/table.js';
+import { vouchedAuthor, voucherFor } from '../../../global/federation/write-rights.js';
 import {
   type GlobalLockAnswer,
   type GlobalLockCall,
@@ -40,7 +41,8 @@ export function globalLockServer(server: ServerParts): ServerModule {
       bind(globalLockApply, (request, { token }) => deliver(server, keeper, { request, token })),
       bind(globalLockDecide, (call, { token }) => {
         refuseStranger(server, call);
-        return keeper.decide(call.request, { token, datacenter: call.from });
+        const author = vouchedAuthor(call, server.holder.state);
+        return keeper.decide(call.request, { token, datacenter: call.from, ...author });
       }),
     ],
     begin: () => keeper.begin(),
@@ -121,7 +123,9 @@ async function askPrimary(
   const { clock, config } = server.context;
   const from = config.datacenter;
   const route = { from, to: primary, subject: subjectOf(request) };
-  const call = { from, request, seals: proveMember(server.holder.state, route) };
+  const { state } = server.holder;
+  const vouchedFor = voucherFor(state, from, token);
+  const call = { from, request, seals: proveMember(state, route), vouchedFor };
   const ending = new Cancellation();
   const look = (): void => {
     if (primaryOf(server) !== primary || clock.nowMs() >= untilMs) ending.abort();

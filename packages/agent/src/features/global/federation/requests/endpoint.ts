@@ -2,6 +2,7 @@ import type { ServerEndpoint } from '../../../../request/endpoint.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { federationWrite } from '../endpoints.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
+import { byRightsAtHome } from '../write-rights.js';
 import { globalRequestCodec } from './messages.js';
 import { readRequest } from './registry.js';
 
@@ -15,7 +16,7 @@ export const NOT_EXECUTING = 'not-executing';
 export const federationExecute: ServerEndpoint<FederationWriteCall, GlobalWriteResult> = {
   ...federationWrite,
   name: 'Federation.Execute',
-  rule: {
+  rule: byRightsAtHome<FederationWriteCall, GlobalWriteResult>({
     ...federationWrite.rule,
     authorise({ command }, state, may) {
       // A primary without access control takes all requests. The rules of some endpoints would
@@ -31,7 +32,7 @@ export const federationExecute: ServerEndpoint<FederationWriteCall, GlobalWriteR
         ? rule.authorise(read.request, state, may)
         : firstDenial(denials);
     },
-  },
+  }),
 };
 
 /** The text of the first denied operation of a transaction. */

@@ -3,6 +3,7 @@ import {
   drawId,
   drawSecret,
   hasElections,
+  homeOf,
   isOpen,
   isSameClaim,
   type Patience,
@@ -26,11 +27,12 @@ export interface Reporter {
   readonly isJoinExplicit: boolean;
   /** Why the datacenter is not yet in the federation that its configuration names. */
   readonly blocker: string | undefined;
+  readonly hasOlderServers?: boolean | undefined;
 }
 
 /** The state of a datacenter in its federation. */
 export function reportOf(
-  { datacenter, isJoinExplicit, blocker }: Reporter,
+  { datacenter, isJoinExplicit, blocker, hasOlderServers }: Reporter,
   state: State,
   status: ReplicatorStatus,
 ): FederationReport {
@@ -67,6 +69,8 @@ export function reportOf(
     election: hasElections(record) ? electionReportOf(status.election) : undefined,
     offering: status.offering,
     unheld: status.unheld && unheldReportOf(status.unheld),
+    home: record && homeOf(record),
+    hasOlderServers,
   };
 }
 

@@ -12,10 +12,12 @@ import {
   federationWrite,
   federationWriteBack,
 } from '../endpoints.js';
+import { HOME_FORMAT } from '../home.js';
 import { REQUEST_FORMAT } from '../replace-items.js';
 import { federationExecute } from '../requests/endpoint.js';
 import { fallbackReason, followExecutionSetting } from './execution-setting.js';
 import { Federation } from './federation.js';
+import { HomeKeeper } from './home-keeper.js';
 import type { GlobalLog } from './write-everywhere.js';
 import { writeItemsBack } from './write-items-back.js';
 
@@ -46,6 +48,7 @@ export function federationServer(server: ServerParts): FederationModule {
     startsExecuting: () =>
       context.config.globalData.primaryExecutes !== 'off' &&
       server.formatBlocker(REQUEST_FORMAT) === undefined,
+    hasOlderServers: () => server.hasServerBelow(HOME_FORMAT),
     elections: {
       part: () => electionPartOf(server),
       confirmLeadership: () => server.consensus.verifyLeadership(),
@@ -55,6 +58,13 @@ export function federationServer(server: ServerParts): FederationModule {
   const setting = followExecutionSetting(server, federation);
   let afterCall = (): void => {};
   const switchChecks: ((to: string) => Promise<void>)[] = [];
+  const act: Federation['act'] = async (request, token) => {
+    for (const check of request.action === 'switch' ? switchChecks : []) {
+      await check(request.datacenter);
+    }
+    return await federation.act(request, token);
+  };
+  const homeKeeper = new HomeKeeper(server, federation, act);
   return {
     federation,
     onCalled(listener) {
@@ -79,12 +89,7 @@ export function federationServer(server: ServerParts): FederationModule {
         const text = `"${neighbour}" has no link with "${datacenter}", and learns nothing of it here`;
         throw new RequestError('DENIED', `Permission denied: ${text}`, { reason: 'BLOCKED' });
       }),
-      bind(federationAct, async (request, { token }) => {
-        for (const check of request.action === 'switch' ? switchChecks : []) {
-          await check(request.datacenter);
-        }
-        return await federation.act(request, token);
-      }),
+      bind(federationAct, (request, { token }) => act(request, token)),
       bind(federationWriteBack, async (request, { token, isDurable, onDurable }) => {
         const fates = await writeItemsBack(request, {
           datacenter: context.config.datacenter,
@@ -103,6 +108,7 @@ export function federationServer(server: ServerParts): FederationModule {
     end: () => federation.end(),
     stop() {
       setting.stop();
+      homeKeeper.stop();
       federation.stop();
     },
   };

@@ -58,6 +58,7 @@ export interface FederationOptions extends DatacenterSources {
   readonly startsExecuting?: FederationStoreOptions['startsExecuting'];
   /** Default: this datacenter ignores elections of the primary. */
   readonly elections?: ElectionHost;
+  readonly hasOlderServers?: () => boolean;
 }
 
 /**
@@ -112,6 +113,7 @@ export class Federation {
       checks,
       datacenter: config.datacenter,
       store: this.#store,
+      holder,
       rng,
       isLeading: () => this.#replicator !== undefined,
       propose: (action) => this.#proposeInRun(action),
@@ -255,7 +257,8 @@ export class Federation {
   get #reporter(): Reporter {
     const { datacenter } = this.#options.context.config;
     const { blocker } = this.#configured;
-    return { datacenter, isJoinExplicit: this.#isJoinExplicit, blocker };
+    const hasOlderServers = this.#options.hasOlderServers?.();
+    return { datacenter, isJoinExplicit: this.#isJoinExplicit, blocker, hasOlderServers };
   }
 
   /**

@@ -58,11 +58,14 @@ export interface GlobalWriteRequest {
   /** The caller's token; empty: the caller has none, or is this datacenter itself. */
   readonly token: string;
   readonly isWriteBack?: boolean | undefined;
+  /** Whether the home makes the write on its own behalf. */
+  readonly isOwn?: boolean | undefined;
   /** Default `never`. */
   readonly durability?: Durability | undefined;
 }
 
-export interface GlobalWriteOptions extends Pick<GlobalWriteRequest, 'isWriteBack' | 'durability'> {
+export interface GlobalWriteOptions
+  extends Pick<GlobalWriteRequest, 'isWriteBack' | 'isOwn' | 'durability'> {
   /** Called before each attempt. An error that it returns ends the write. */
   readonly blockerOf?: ((claim: Claim) => RequestError | undefined) | undefined;
 }
@@ -102,9 +105,9 @@ export class GlobalWriter {
     options: GlobalWriteOptions = {},
   ): Promise<Delivery> {
     const { send } = this.#options;
-    const { isWriteBack, durability } = options;
+    const { isWriteBack, isOwn, durability } = options;
     return this.deliver(
-      (claim, id) => send({ claim, id, operations, token, isWriteBack, durability }),
+      (claim, id) => send({ claim, id, operations, token, isWriteBack, isOwn, durability }),
       options,
     );
   }

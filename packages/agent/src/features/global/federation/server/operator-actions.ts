@@ -1,6 +1,7 @@
 import {
   drawId,
   hasElections,
+  homeOf,
   isOpen,
   isPrimary,
   type Replicator,
@@ -14,17 +15,19 @@ import type { Requester } from '../../../../request/requester.js';
 import type { State } from '../../../../store/state.js';
 import { federationAct } from '../endpoints.js';
 import { globalItemsOf } from '../global-items.js';
+import { homeIn } from '../home.js';
 import type { FederationRequest } from '../messages.js';
 import { NAMED_MAX } from '../reduce.js';
 import { roleOf } from '../table.js';
 import { actionOf } from './federation-report.js';
 import { reasoned } from './join-refusal.js';
+import { isByMember, type MemberRequest, proveMember } from './member-proof.js';
 import { refusalText } from './refusal-texts.js';
 
 /** How long a promotion waits for an election, and for the switch that follows it. */
 const ELECTION_WAIT_MS = 15_000;
-/** How long a removal waits for a majority of the voters. */
-const REMOVAL_WAIT_MS = 10_000;
+/** How long a removal or a new home waits for a majority of the voters. */
+const MAJORITY_WAIT_MS = 10_000;
 const LOOK_INTERVAL_MS = 250;
 
 /** The leader of the datacenter that an operator's request is for. */
@@ -42,12 +45,42 @@ export async function carryOut(
   operated: OperatedDatacenter,
 ): Promise<void> {
   const { replicator, context } = operated;
-  const { action, datacenter } = request;
+  const { action, datacenter, epoch, seals } = request;
+  const asked = switchRequest(datacenter, context.config.datacenter, epoch);
+  if (seals !== undefined && !isByMember(operated.holder.state, asked, seals)) {
+    const text = 'Permission denied: the request comes from no member of the federation';
+    throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
+  }
   if (action === 'join') return await reasoned(datacenter, replicator.join(datacenter));
   const { refusal } = await replicator.propose(actionOf(request, context.rng));
   if (refusal === 'elected') await promoteByElection(request, token, operated);
   else if (refusal !== undefined) throw refused(refusal);
   else if (action === 'remove') await confirmRemoval(datacenter, operated);
+  else if (action === 'promote' && !(await confirmHome(request, operated))) {
+    await promoteByElection(request, token, operated);
+  }
+}
+
+/**
+ * Waits until a majority of the voters knows that the elected primary has become the home.
+ *
+ * @returns false if none does in time, and the operator has asked to go on without a majority.
+ */
+async function confirmHome(
+  { without }: FederationRequest,
+  { context: { clock }, replicator }: OperatedDatacenter,
+): Promise<boolean> {
+  const untilMs = clock.nowMs() + MAJORITY_WAIT_MS;
+  while (replicator.status().election?.isHomeDurable === false) {
+    if (clock.nowMs() >= untilMs) {
+      if (without === 'majority') return false;
+      throw notDurable(
+        'no majority of the voting datacenters has confirmed the new home; see "datacenter list" for who does not answer',
+      );
+    }
+    await pause(clock);
+  }
+  return true;
 }
 
 /**
@@ -58,7 +91,7 @@ async function confirmRemoval(
   removed: string,
   { context: { clock }, holder }: OperatedDatacenter,
 ): Promise<void> {
-  const untilMs = clock.nowMs() + REMOVAL_WAIT_MS;
+  const untilMs = clock.nowMs() + MAJORITY_WAIT_MS;
   const isConfirmed = (): boolean => {
     const { record, line } = roleOf(holder.state);
     if (record === undefined || record.members.includes(removed)) return false;
@@ -116,7 +149,7 @@ function dryRunRefusal(
  * the elections.
  */
 async function promoteByElection(
-  { epoch, without }: FederationRequest,
+  request: FederationRequest,
   token: string,
   operated: OperatedDatacenter,
 ): Promise<void> {
@@ -125,12 +158,19 @@ async function promoteByElection(
     holder,
     replicator,
   } = operated;
+  const { epoch, without } = request;
   const untilMs = clock.nowMs() + ELECTION_WAIT_MS;
   let hasMajority = false;
   while (clock.nowMs() < untilMs) {
     const role = roleOf(holder.state);
     if (!hasElections(role.record)) throw refused('other-claim');
-    if (isOpen(role, config.datacenter) && replicator.hasLease()) return;
+    if (role.record && isOpen(role, config.datacenter) && replicator.hasLease()) {
+      if (homeOf(role.record) === config.datacenter) return;
+      // This datacenter has won the election itself, which has not made it the home.
+      const action = { type: 'promote', epoch: role.record.epoch, without: 'nobody' } as const;
+      const { refusal } = await replicator.propose(action);
+      if (refusal === undefined && (await confirmHome(request, operated))) return;
+    }
     if (await askForSwitch(token, operated)) hasMajority = true;
     await pause(clock);
   }
@@ -158,7 +198,9 @@ async function askForSwitch(
   const { datacenter } = context.config;
   const { primary = datacenter, epoch = 0 } = roleOf(holder.state).record ?? {};
   if (primary === datacenter) return false;
-  const request = { action: 'switch', datacenter, epoch, without: 'nobody' };
+  const asked = switchRequest(datacenter, primary, epoch);
+  const seals = homeIn(holder.state) === datacenter ? proveMember(holder.state, asked) : undefined;
+  const request = { action: 'switch', datacenter, epoch, without: 'nobody', seals };
   try {
     await requester().serve(federationAct, request, { datacenter: primary, token });
     return true;
@@ -169,6 +211,10 @@ async function askForSwitch(
     if (isFinal) throw error;
     return false;
   }
+}
+
+function switchRequest(from: string, to: string, epoch: number): MemberRequest {
+  return { from, to, subject: `switch ${epoch}` };
 }
 
 function pause(clock: AgentContext['clock']): Promise<void> {

@@ -56,7 +56,7 @@ export async function executeRequest(
   const logged: LoggedRequest = {
     sent,
     datacenter,
-    accessorId: state.hooks.only(accessorHook)?.(state, writer.token) ?? '',
+    accessorId: writer.accessorId ?? state.hooks.only(accessorHook)?.(state, writer.token) ?? '',
     nowMs: Math.round(clock.wallMs()),
     format: entry === undefined ? 0 : formatOfEntry(entry),
     added: gates.flatMap((gate) => gate.beforeCommit?.(writer) ?? []),

@@ -9,13 +9,14 @@ import type {
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { type CommandFailureCode, commandFailure } from '../../../../store/command-failure.js';
 import { demand } from '../../../../store/message.js';
+import { otherHome } from '../home.js';
 import type { Durability, FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import { federationExecute } from '../requests/endpoint.js';
 import { isMarked } from '../requests/execution-mark.js';
 import { indexesOf, NO_VERSION, versionAt } from '../requests/indexes.js';
 import { globalRequestCodec, outcomeCodec } from '../requests/messages.js';
 import { targetsOf } from '../requests/plan.js';
-import { isFederated } from '../table.js';
+import { isFederated, otherPrimary } from '../table.js';
 import { CopyPlanner } from './copy-planner.js';
 import type { GlobalWriteOptions, GlobalWriter } from './global-writer.js';
 import { ownWriteBlocker } from './own-write.js';
@@ -134,6 +135,37 @@ export class RequestSender implements GlobalRequests {
   confirmHere(): Promise<GlobalWriteResult> {
     const read = async (): Promise<GlobalWriteResult> => ({ refusal: '', ...NO_VERSION });
     return this.#options.checks.around(read, 'with-elections');
+  }
+
+  /**
+   * Like {@link writeOwn}, for the home, wherever the primary is. While that is elsewhere, the request
+   * is planned here, since it may read data that only the home has.
+   */
+  async writeAsHome<Request, Response>(
+    endpoint: GlobalEndpoint<Request, Response>,
+    request: Request,
+  ): Promise<Committed<Response>> {
+    const { context, holder, writer, checks } = this.#options;
+    const { datacenter } = context.config;
+    const isAway = (): boolean => otherPrimary(holder.state, datacenter) !== undefined;
+    try {
+      if (!isAway()) return await this.writeOwn(endpoint, request);
+    } catch (error) {
+      // An election has ended the wait of a write that was certainly not executed.
+      if (!isAway() || !hasReason(error, 'NOT_READY')) throw error;
+    }
+    const blockerOf = (): RequestError | undefined => {
+      const home = otherHome(holder.state, datacenter);
+      if (home === undefined) return undefined;
+      return new RequestError('NOT_READY', `"${home}" has become the home of the federation`);
+    };
+    const options = { blockerOf, isOwn: true, durability: checks.durabilityOf({}) };
+    return await this.#fallback.run({
+      rule: endpoint.global,
+      request,
+      caller: { token: '' },
+      write: (operations) => writer.write(operations, '', options),
+    });
   }
 
   /** Executes a request that another datacenter sent to this one, the primary. */

@@ -13,8 +13,10 @@ import {
 import type { Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
+import type { State } from '../../../../store/state.js';
 import { federationWrite } from '../endpoints.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
+import { vouchedAuthor, voucherFor } from '../write-rights.js';
 import type { FederationStore } from './federation-store.js';
 import type { GlobalWriteRequest } from './global-writer.js';
 import type { PrimaryChecks } from './primary-checks.js';
@@ -27,7 +29,7 @@ export type Accept = (bytes: Uint8Array, writer: Writer) => Promise<GlobalWriteR
 
 /** How an encoded write or request reaches the primary's leader. */
 export interface Delivering
-  extends Pick<GlobalWriteRequest, 'claim' | 'token' | 'isWriteBack' | 'durability'> {
+  extends Pick<GlobalWriteRequest, 'claim' | 'token' | 'isWriteBack' | 'isOwn' | 'durability'> {
   /** The endpoint to call if that leader is another server. */
   readonly endpoint: typeof federationWrite;
   /** The handler to call if that leader is this server. */
@@ -37,6 +39,7 @@ export interface Delivering
 export interface WriteExchangeOptions {
   readonly datacenter: string;
   readonly store: FederationStore;
+  readonly holder: { readonly state: State };
   readonly rng: Rng;
   readonly isLeading: () => boolean;
   /** Proposes a change to this datacenter's log. @throws RequestError unless this server leads. */
@@ -71,7 +74,7 @@ export class WriteExchange {
    */
   async carry(command: Uint8Array, how: Delivering): Promise<GlobalWriteResult> {
     const { claim, token, isWriteBack, durability = 'never', endpoint, accept } = how;
-    const { datacenter, store, checks } = this.#options;
+    const { datacenter, store, holder, checks } = this.#options;
     const { primary } = claim;
     const isHere = this.#options.isLeading() && primary === datacenter;
     if (isHere)
@@ -79,7 +82,8 @@ export class WriteExchange {
     try {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
-      const call = { from: route.from, command, seals, isWriteBack, durability };
+      const vouchedFor = how.isOwn === true ? '' : voucherFor(holder.state, datacenter, token);
+      const call = { from: route.from, command, seals, isWriteBack, durability, vouchedFor };
       return await this.#options.requester().serve(endpoint, call, { datacenter: primary, token });
     } catch (error) {
       const failure =
@@ -93,10 +97,11 @@ export class WriteExchange {
 
   /** Accepts a write that another datacenter of the federation sent to this one, the primary. */
   async take(
-    { from, command, seals, durability }: FederationWriteCall,
+    call: FederationWriteCall,
     token: string,
     accept: Accept = this.#accept,
   ): Promise<GlobalWriteResult> {
+    const { from, command, seals, durability } = call;
     const route = { kind: 'write', from, to: this.#options.datacenter } as const;
     const placeOfSeal = sealFinder({ content: command, seals }, route);
     const membership = membershipOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
@@ -108,7 +113,7 @@ export class WriteExchange {
     // Either the caller or this datacenter has not yet heard that a member was removed, so the
     // caller must retry.
     if (membership !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
-    const writer = { token, datacenter: from };
+    const writer = { token, datacenter: from, ...vouchedAuthor(call, this.#options.holder.state) };
     return await this.#options.checks.around(() => accept(command, writer), durability);
   }
 

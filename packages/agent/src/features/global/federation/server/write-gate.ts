@@ -12,12 +12,14 @@ export interface ArrivedWrite extends PassingWrite {
   readonly id: string;
   /** The datacenter whose leader sent the write. */
   readonly datacenter: string;
+  /** The accessor id of the caller's token, if that is local to the home and so unknown here. */
+  readonly accessorId?: string;
   /** Whether the write is a request whose dry run failed, or did not meet its conditions. */
   readonly isFailing?: boolean;
 }
 
 /** The sender of a write, as the primary's leader knows it. */
-export type Writer = Pick<ArrivedWrite, 'token' | 'datacenter'>;
+export type Writer = Pick<ArrivedWrite, 'token' | 'datacenter' | 'accessorId'>;
 
 /**
  * The origin of a write: either a caller with a token, or a rollout, together with the accessor id

@@ -102,10 +102,10 @@ export class BoundsGate implements WriteGate {
     throw new RequestError('TOO_LARGE', refusal);
   }
 
-  #checkRate({ token, datacenter }: ArrivedWrite, state: State): void {
+  #checkRate({ token, datacenter, accessorId: vouched }: ArrivedWrite, state: State): void {
     const { settings, clock, metrics } = this.#options;
     const { writesPerSecond } = settings();
-    const accessorId = tokensOf(state).bySecret(token)?.accessorId;
+    const accessorId = vouched ?? tokensOf(state).bySecret(token)?.accessorId;
     const writer =
       accessorId === undefined
         ? `callers without a token in "${datacenter}"`

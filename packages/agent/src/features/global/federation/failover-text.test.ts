@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { failoverSentences } from './failover-text.js';
+
+const Election = {
+  Voters: ['dc1', 'dc2', 'dc3'].map((Datacenter) => ({
+    Datacenter,
+    Witness: Datacenter === 'dc3',
+  })),
+  Leader: 'dc1',
+  Term: 2,
+};
+
+test('names the voters of an older release, except a witness, which is never elected', () => {
+  const sentences = failoverSentences([
+    { Datacenter: 'dc1', Primary: 'dc1', Home: 'dc1', Election },
+    { Datacenter: 'dc2', IgnoresHome: true },
+    { Datacenter: 'dc3', IgnoresHome: true },
+    { Datacenter: 'dc4', IgnoresHome: true },
+  ]);
+  expect(sentences.slice(1)).toEqual([
+    'Servers of an older release in dc2 know no home: if their datacenter is elected, its local tokens and policies count for global data.',
+  ]);
+});
+
+test('takes the home from the elected primary, not from a former one that is cut off', () => {
+  const sentences = failoverSentences([
+    { Datacenter: 'dc2', Primary: 'dc2', Home: 'dc2' },
+    { Datacenter: 'dc1', Primary: 'dc1', Home: 'dc3', Election },
+  ]);
+  expect(sentences).toContain(
+    'The primary is dc1; rights on global data stay those of the home, dc3.',
+  );
+});
