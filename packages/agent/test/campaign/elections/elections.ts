@@ -101,6 +101,8 @@ export class Elections {
   ): Promise<boolean | Violation> {
     const datacenter = this.#names.datacenter(name);
     const observer = this.#observer;
+    // A primary without the setting rightly leaves the elections off for good.
+    if ((type === 'switch' || type === 'force') && !this.#voters.includes(datacenter)) return false;
     if (type === 'switch') return await switchTo(context, datacenter);
     if (type === 'promote' || type === 'force') {
       return await promote(context, observer, datacenter, type === 'force');

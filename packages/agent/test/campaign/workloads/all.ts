@@ -4,10 +4,12 @@ import { globalLocks } from './global-locks.js';
 import { intentions } from './intentions.js';
 import { ledger } from './ledger.js';
 import { localKeys } from './local-keys.js';
+import { logins } from './logins.js';
 import { names } from './names.js';
 import { recreatedKeys } from './recreated-keys.js';
 import { regions } from './regions.js';
 import { revocations } from './revocations.js';
+import { rights } from './rights.js';
 import { rollouts } from './rollouts.js';
 import { sessions } from './sessions.js';
 import { undo } from './undo.js';
@@ -32,6 +34,8 @@ export const electionWorkloads: readonly Workload[] = [
   sessions,
   regions,
   globalLocks,
+  rights,
+  logins,
 ];
 
 export function workloadNamed(name: string): Workload {
