@@ -139,6 +139,20 @@ describe('a move of the primary', () => {
     }));
 });
 
+test('an election gives a local token no power over the root', () =>
+  withRoot({}, async ({ dc1, root, loseHolder }) => {
+    await dc1.ok('PUT acl/policy', { Name: 'operator', Rules: 'operator = "write"' });
+    const { primary } = await loseHolder();
+    const body = { Local: true, Policies: [{ Name: 'operator' }] };
+    const local = primary.as((await primary.ok<api.AclToken>('PUT acl/token', body)).SecretID);
+    expect((await local.ask(`${CONFIGURE}?rotate`, {})).status).toBe(403);
+    for (const Config of [SUPPLIED, { PrivateKeyBits: 384 }]) {
+      expect((await local.ask(CONFIGURE, { Config })).status).toBe(403);
+    }
+    await local.ok(CONFIGURE, { Config: { LeafCertTTL: '48h' } });
+    expect((await rootIn(primary)).ID).toBe(root.ID);
+  }));
+
 describe('a generated root', () => {
   test('stays while its holder is away, until an intermediate is about to end', () =>
     withRoot(SHORT, async ({ federation, root, signs, loseHolder, skip, until, untilSigning }) => {
