@@ -96,9 +96,9 @@ test('the client’s option rejects unless the agent confirms that the write is 
   }));
 
 test.each([
-  ['a voter', VOTER, 'dc3'],
-  ['the former primary', WITNESS, 'dc1'],
-])('lost writes do not return over durable ones when %s wins the next election', (_, third, last) =>
+  ['a voter', VOTER, ['dc2', 'dc3']],
+  ['the former primary', WITNESS, ['dc1']],
+])('lost writes do not return over durable ones when %s wins the next election', (_, third, able) =>
   withElections(
     { config: ({ datacenter }) => (datacenter === 'dc3' ? third : VOTER) },
     async ({ federation, dc1, at, crash, cutOff, primaryOf, until }) => {
@@ -116,7 +116,8 @@ test.each([
       crash(second.name);
       heal();
       await federation.sleep(1_000);
-      expect(await primaryOf('dc1', 'dc2', 'dc3')).toBe(last);
+      const last = await primaryOf('dc1', 'dc2', 'dc3');
+      expect(last).toBe(able.find((name) => name !== second.name));
       await at(last).ok('PUT kv/global/later?durable', 'x');
       await until(async () => (await dc1.key('global/later')) !== undefined);
       for (const datacenter of [at(last), dc1]) {

@@ -178,6 +178,27 @@ describe('a global lock', () => {
       expect((await change(dc2, `renew=${A}`)).Held).toBe(false);
     }));
 
+  test('is open to local tokens of the home, and of no other datacenter, after an election', () =>
+    withElections({}, async ({ dc1, at, cutOff, primaryOf, untilVoters }) => {
+      await dc1.ok('PUT acl/policy?durable', {
+        Name: 'cron',
+        Rules: `key "${KEY}" { policy = "write" }`,
+      });
+      const local = async (dc: DatacenterCalls): Promise<DatacenterCalls> => {
+        const body = { Local: true, Policies: [{ Name: 'cron' }] };
+        return dc.as((await dc.ok<api.AclToken>('PUT acl/token', body)).SecretID);
+      };
+      const job = await local(dc1);
+      const term = await change(job, `acquire=${A}&ttl=5m`);
+      const mend = cutOff('dc1');
+      const primary = await primaryOf('dc2', 'dc3');
+      mend();
+      await untilVoters(...THREE);
+      expect(await change(job, `renew=${A}`)).toEqual(term);
+      const other = await local(at(primary));
+      expect((await other.ask(`PUT global/lock/${KEY}?release=${A}`)).status).toBe(403);
+    }));
+
   test('outlasts the restore of a backup that lacks it', () =>
     inFederation({ datacenters: ['dc1'] }, async ({ federation, dc1, until }) => {
       const { bytes } = await dc1.ask('GET snapshot');

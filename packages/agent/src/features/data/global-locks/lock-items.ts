@@ -44,6 +44,12 @@ export function lastFencingToken(state: State): number | undefined {
   return readItem(state, LAST_TOKEN_KEY, lastTokenCodec)?.fencingToken;
 }
 
+export function hasLocks(state: State): boolean {
+  return (
+    treeOf(state, globalLockTable).size + treeOf(state, unreadTable).count(LOCK_ITEM_PREFIX) > 0
+  );
+}
+
 export function* allLocks(state: State): Generator<GlobalLock> {
   for (const { value } of treeOf(state, globalLockTable).entries()) yield value;
   for (const { value } of treeOf(state, unreadTable).entries(LOCK_ITEM_PREFIX)) {

@@ -17,6 +17,10 @@ export class LockTimers {
     this.begunAtMs = nowMs;
   }
 
+  get count(): number {
+    return this.#ends.size;
+  }
+
   get keys(): Iterable<ByteString> {
     return this.#ends.keys();
   }

@@ -18,6 +18,7 @@ import { HELD_BY_SESSION, LOCK_FORMAT } from '../kinds.js';
 import {
   allLocks,
   grantOf,
+  hasLocks,
   lastFencingToken,
   lockOn,
   nextFencingToken,
@@ -53,7 +54,7 @@ export class LockKeeper {
   readonly #server: ServerParts;
   readonly #federation: Federation;
   /** Undefined unless this server leads. */
-  #leadership: { timers?: LockTimers | undefined; stopSweeps?: Cancel } | undefined;
+  #leadership: { timers?: LockTimers | undefined; cancelSweep?: Cancel | undefined } | undefined;
   /** The highest token that this server has proposed. The state lacks those still in the log. */
   #proposedToken = 0;
   /** The timers at the last restore of a backup, which may lack locks that are still held. */
@@ -66,31 +67,40 @@ export class LockKeeper {
     this.#server = server;
     this.#federation = server.use(federationServer).federation;
     this.stop = server.holder.onChanged((touched) => {
-      if (touched !== undefined || this.#leadership?.timers === undefined) return;
-      this.#beforeRestore = this.#leadership.timers;
-      this.#leadership.timers = undefined;
+      if (touched === undefined && this.#leadership?.timers !== undefined) {
+        this.#beforeRestore = this.#leadership.timers;
+        this.#leadership.timers = undefined;
+      }
+      this.#planSweep();
     });
   }
 
   begin(): void {
-    const { clock, logger } = this.#server.context;
     this.end();
     this.#leadership = {};
-    const leadership = this.#leadership;
-    const sweepLater = (): void => {
-      if (this.#leadership !== leadership) return;
-      leadership.stopSweeps = clock.schedule(clock.nowMs() + SWEEP_MS, () => {
-        this.#sweep()
-          .catch((error: unknown) => logger.debug('expired locks are not removed yet', { error }))
-          .finally(sweepLater);
-      });
-    };
-    sweepLater();
+    this.#planSweep();
   }
 
   end(): void {
-    this.#leadership?.stopSweeps?.();
+    this.#leadership?.cancelSweep?.();
     this.#leadership = undefined;
+  }
+
+  /** Sweeps run only while this server has locks to time, so that other servers stay idle. */
+  #planSweep(): void {
+    const { holder, context } = this.#server;
+    const leadership = this.#leadership;
+    const timers = this.#timers();
+    if (leadership === undefined || timers === undefined || leadership.cancelSweep) return;
+    if (timers.count === 0 && !hasLocks(holder.state)) return;
+    leadership.cancelSweep = context.clock.schedule(context.clock.nowMs() + SWEEP_MS, () => {
+      void this.#sweep()
+        .catch((error: unknown) => context.logger.warn('failed to remove expired locks', { error }))
+        .finally(() => {
+          leadership.cancelSweep = undefined;
+          this.#planSweep();
+        });
+    });
   }
 
   /** Rejects with a RequestError if the request is invalid, or its outcome is not confirmed. */
