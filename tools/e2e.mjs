@@ -33,6 +33,7 @@ const TESTS = [
   ['explain', 5, 'whether `konsul explain` names the causes of many faults'],
   ['failover', 8, 'the primary datacenter is killed and cut off, and another is elected'],
   ['failover-upgrade', 3, 'a federation that has failed over is upgraded by datacenters'],
+  ['global-lock', 5, 'a job in three datacenters has one leader while the primary moves'],
   ['full-heap', 2, 'three servers with small heaps outlive a writer that never stops'],
   ['fleet', 3, 'three servers under a deployment, a herd and a careless application'],
   ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],

@@ -41,6 +41,8 @@ jobs:
       - run: npm run e2e -- failover --calm
       - run: npm run e2e -- roots
       - run: npm run e2e -- failover-upgrade
+      - run: npm run e2e -- global-lock
+      - run: npm run e2e -- global-lock --mixed
       - run: npx vitest run test/rollouts/thirteen
         env: { ALL_TRIES: 1 }
       - run: npm run e2e -- rollout

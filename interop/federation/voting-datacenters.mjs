@@ -7,7 +7,7 @@ const FEDERATION = 'operator/federation';
 const OPEN_WRITES_MAX = 150;
 
 /** Starts the datacenters, links each with each, and waits until all three vote. */
-export async function startVoters(fleet, { hasWitness = false, firstEntry } = {}) {
+export async function startVoters(fleet, { hasWitness = false, firstEntry, serverCount = 3 } = {}) {
   await fleet.secure();
   const datacenters = [1, 2, 3].map((number) => {
     const isWitness = hasWitness && number === 3;
@@ -16,7 +16,11 @@ export async function startVoters(fleet, { hasWitness = false, firstEntry } = {}
       performance: { raft_multiplier: 2 },
     };
     const serverEntry = number === 1 ? firstEntry : undefined;
-    return fleet.datacenter(number, { serverCount: isWitness ? 1 : 3, serverConfig, serverEntry });
+    return fleet.datacenter(number, {
+      serverCount: isWitness ? 1 : serverCount,
+      serverConfig,
+      serverEntry,
+    });
   });
   for (const [at, dc] of datacenters.entries()) {
     await dc.startServers();
