@@ -83,4 +83,9 @@ export interface ElectionHost {
    * Called once in each heartbeat interval.
    */
   logBlocker?(): string | undefined;
+  /**
+   * The known routes to a datacenter: each names the hubs on the way, and then that datacenter.
+   * They make the failure tolerance count the loss of hubs. Default: all links are direct.
+   */
+  routesTo?(datacenter: string): readonly (readonly string[])[];
 }

@@ -24,6 +24,8 @@ export interface FederationElection {
   readonly Term: number;
   /** How many more datacenters may be lost before global writes stop. Only the leader reports it. */
   readonly FailureTolerance?: number;
+  /** The hubs that lower `FailureTolerance`, because voters reach each other only through them. */
+  readonly Hubs?: readonly string[];
 }
 
 /** The primary's writes that a majority of the datacenters lacks. They would be lost with it. */

@@ -78,7 +78,13 @@ export interface StatusRoutes {
     response: OperatorUsage;
   };
   'GET /v1/snapshot': { query: ConsistencyQuery; response: Uint8Array };
-  'PUT /v1/snapshot': { body: Uint8Array };
+  'PUT /v1/snapshot': {
+    query: {
+      /** Restore even if the loss of this datacenter's vote stops the global writes of the federation. */
+      readonly force?: boolean;
+    };
+    body: Uint8Array;
+  };
   /** Answers 403 if the caller may not restore a snapshot. */
   'GET /v1/snapshot/check': Record<never, never>;
   'PUT /v1/snapshot/import': { body: Uint8Array; response: readonly ImportRemark[] };

@@ -2,6 +2,8 @@ import { type Rng, randomBetween } from '@konsul/runtime/core';
 import type { CommittedData } from './answer-pull.js';
 import type { Claim } from './claim.js';
 import type { ReplicatorConfig } from './config.js';
+import type { RelayedRoute } from './election/failure-tolerance.js';
+import { ProgressMarks } from './election/voter-progress.js';
 import type { ItemReader } from './item.js';
 import type { ItemIndex } from './item-index.js';
 import type { Beat, RequestMessage, ResponseMessage } from './messages.js';
@@ -50,6 +52,9 @@ export class CoreParts implements CommittedData {
   logBlocker: string | undefined;
   /** The fields about elections that this datacenter's heartbeats carry. */
   announced: Pick<Beat, 'offer' | 'groupMembers'> = {};
+  /** This datacenter's routes to the voters with which it has no direct link. */
+  relayed: readonly RelayedRoute[] = [];
+  readonly progress: ProgressMarks = new ProgressMarks();
   /**
    * Set while another datacenter copies all data from this one to become the primary. Meanwhile
    * this datacenter copies nothing itself, since its data must stay the same.

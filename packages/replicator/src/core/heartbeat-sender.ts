@@ -88,7 +88,7 @@ export class HeartbeatSender {
   }
 
   #messageTo(datacenter: string): RequestMessage | undefined {
-    const { state, announced } = this.#parts;
+    const { state, announced, progress, relayed } = this.#parts;
     const { record, closed, freeze, voter } = state;
     if (record === undefined) return undefined;
     const isAsked =
@@ -100,7 +100,8 @@ export class HeartbeatSender {
       return { type: 'ask', record, question: closed.question };
     }
     const beat = beatOf(state);
-    if (freeze?.to !== datacenter) return beat && { ...beat, ...announced };
+    const ofVoters = hasElections(record) && { progress: progress.list(state), relayed };
+    if (freeze?.to !== datacenter) return beat && { ...beat, ...announced, ...ofVoters };
     const { id: federation, cuts, epoch, primary } = record;
     return { type: 'prove', federation, claim: { cuts, epoch, primary }, token: freeze.token };
   }

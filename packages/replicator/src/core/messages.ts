@@ -1,5 +1,6 @@
 import type { RaftMessage } from '@konsul/raft/core';
 import type { Claim } from './claim.js';
+import type { RelayedRoute } from './election/failure-tolerance.js';
 import type { Run, RunHistory } from './history.js';
 import type { Item } from './item.js';
 import type { FederationRecord } from './record.js';
@@ -24,6 +25,19 @@ export interface Beat {
   readonly offer?: ElectionOffer | undefined;
   /** The ids of the group's members. Only its leader sends them. */
   readonly groupMembers?: readonly string[] | undefined;
+  /** How far the sender and the other voters have come, as far as the sender has heard. */
+  readonly progress?: readonly VoterProgress[] | undefined;
+  /** The sender's routes to the voters with which it has no direct link. */
+  readonly relayed?: readonly RelayedRoute[] | undefined;
+}
+
+/** Two counters of a voter's committed state. They never fall while the voter keeps its id. */
+export interface VoterProgress {
+  readonly id: string;
+  /** Rises with each copy of global data. */
+  readonly revision: number;
+  /** Rises with each vote and each entry of the group's log. */
+  readonly saveCount: number;
 }
 
 /** A `witness` votes and holds the data, as a `voter` does, but never becomes the primary. */

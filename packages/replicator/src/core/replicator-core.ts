@@ -163,6 +163,9 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       case 'log-blocker':
         this.#parts.logBlocker = input.blocker;
         break;
+      case 'relayed':
+        this.#parts.relayed = input.routes;
+        break;
       case 'leadership-checked':
         this.#election.onLeadershipChecked(input.checkId, input.isLeader, nowMs);
         break;

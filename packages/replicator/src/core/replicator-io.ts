@@ -46,6 +46,8 @@ export type ReplicatorInput =
   | { readonly type: 'offer'; readonly offer: ElectionOffer | undefined }
   /** Why this datacenter's log accepts no commands; undefined: it does again. */
   | { readonly type: 'log-blocker'; readonly blocker: string | undefined }
+  /** This datacenter's routes to the voters with which it has no direct link. */
+  | { readonly type: 'relayed'; readonly routes: readonly (readonly string[])[] }
   /** Answers `confirm-leadership`. */
   | { readonly type: 'leadership-checked'; readonly checkId: number; readonly isLeader: boolean }
   /** Waits until a majority of the datacenters holds a version. Answered by one `durable`. */

@@ -32,6 +32,7 @@ import { isMalformed } from '../wire/malformed.js';
 import { IndexUpdater } from './index-updater.js';
 import { NOTHING, readLetter, writeLetter } from './letters.js';
 import { publishReport } from './publish-report.js';
+import { relayedRoutes } from './relayed-routes.js';
 import type { Route } from './seal.js';
 import { StatusReport } from './status-report.js';
 
@@ -78,6 +79,7 @@ export class LeaderDriver {
   readonly #unwatch: Cancel;
   #known: ReplicationTarget['state'];
   #pool: readonly string[] = [];
+  #routes = '';
   #reportAtMs = Number.NEGATIVE_INFINITY;
   #record: ReplicationTarget['state']['record'];
 
@@ -342,6 +344,11 @@ export class LeaderDriver {
     const blocker = this.#options.elections?.logBlocker?.();
     if (blocker !== this.#logBlocker) this.#driver.input({ type: 'log-blocker', blocker });
     this.#logBlocker = blocker;
+    const routes = relayedRoutes(this.#options.store.state, this.#options.elections);
+    if (routes.join('\n') !== this.#routes) {
+      this.#routes = routes.join('\n');
+      this.#driver.input({ type: 'relayed', routes });
+    }
     const datacenters = this.#options.peers.datacenters();
     if (datacenters.join('\n') === this.#pool.join('\n')) return;
     this.#pool = datacenters;

@@ -33,24 +33,35 @@ const messageTypes: readonly RaftMessage['type'][] = [
   'timeout-now',
 ];
 
-type BeatElection = Pick<Beat, 'voter' | 'offer' | 'groupMembers'>;
+type BeatElection = Pick<Beat, 'voter' | 'offer' | 'groupMembers' | 'progress' | 'relayed'>;
 
-export function writeBeatElection({ voter, offer, groupMembers = [] }: BeatElection): Raw<'Beat'> {
+export function writeBeatElection(beat: BeatElection): Raw<'Beat'> {
+  const { voter, offer, groupMembers = [], progress = [], relayed = [] } = beat;
   return {
     voterId: voter?.id ?? null,
     voterTerm: voter?.term ?? null,
     offer: offers.indexOf(offer) || null,
     groupMembers: [...groupMembers],
+    progress: [...progress],
+    relayed: relayed.map((route) => ({ datacenters: [...route] })),
   };
 }
 
 export function readBeatElection(raw: Raw<'Beat'>): BeatElection {
   const offer = offers[raw.offer ?? 0];
   const groupMembers = readNames(raw.groupMembers);
+  const progress = readList(raw.progress, COUNT_MAX, ({ id, revision, saveCount }) => ({
+    id: readName(id),
+    revision: revision ?? 0,
+    saveCount: saveCount ?? 0,
+  }));
+  const relayed = readList(raw.relayed, COUNT_MAX, ({ datacenters }) => readNames(datacenters));
   return {
     ...(raw.voterId ? { voter: { id: readText(raw.voterId), term: raw.voterTerm ?? 0 } } : {}),
     ...(offer === undefined ? {} : { offer }),
     ...(groupMembers.length === 0 ? {} : { groupMembers }),
+    ...(progress.length === 0 ? {} : { progress }),
+    ...(relayed.length === 0 ? {} : { relayed }),
   };
 }
 

@@ -1,6 +1,8 @@
 import type { CoreParts } from '../core-parts.js';
 import type { Beat } from '../messages.js';
+import { failureTolerance, type Tolerance } from './failure-tolerance.js';
 import type { Candidate } from './plan-voters.js';
+import { datacenterOf } from './voter-state.js';
 
 /** A datacenter's offer counts for this many heartbeat intervals. */
 const RECENT_BEATS = 4;
@@ -10,6 +12,7 @@ export class Candidates {
   readonly #parts: CoreParts;
   readonly #beats: Map<string, { readonly beat: Beat; readonly atMs: number }> = new Map();
   #sinceMs: number | undefined;
+  #tolerance: { readonly key: string; readonly found: Tolerance } | undefined;
 
   constructor(parts: CoreParts) {
     this.#parts = parts;
@@ -60,6 +63,27 @@ export class Candidates {
     const heard = this.#beats.get(datacenter)?.beat.record;
     const home = this.#parts.state.record?.home?.datacenter;
     return heard !== undefined && (heard.home?.datacenter ?? home) === home;
+  }
+
+  /** Whether a voter has sent a heartbeat under its id recently, or is this datacenter. */
+  isHeard(id: string, nowMs: number): boolean {
+    if (id === this.#parts.state.voter?.id) return true;
+    const last = this.#beats.get(datacenterOf(id));
+    return last?.beat.voter?.id === id && last.atMs >= this.#recentSinceMs(nowMs);
+  }
+
+  /** How many datacenters may be lost. The result is cached, since the search can take milliseconds. */
+  tolerance(reachable: readonly string[], voterCount: number): Tolerance {
+    const voters = reachable.map((datacenter) => {
+      const isOwn = datacenter === this.#parts.datacenter;
+      const { relayed = [] } = (isOwn ? this.#parts : this.#beats.get(datacenter)?.beat) ?? {};
+      return { datacenter, isWitness: this.isWitness(datacenter), relayed };
+    });
+    const key = JSON.stringify([voters, voterCount]);
+    if (this.#tolerance?.key !== key) {
+      this.#tolerance = { key, found: failureTolerance(voters, voterCount) };
+    }
+    return this.#tolerance.found;
   }
 
   /** Whether a datacenter's calls arrive. One lost heartbeat holds the next back for a whole timeout. */

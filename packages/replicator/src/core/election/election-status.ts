@@ -1,4 +1,5 @@
 import type { RaftStatus } from '@konsul/raft/core';
+import type { Candidates } from './candidates.js';
 import { GROUP_CONFIG } from './group-member.js';
 import { datacenterOf, isMajority } from './voter-state.js';
 
@@ -10,6 +11,8 @@ export interface VoterStatus {
   readonly isWitness: boolean;
   /** Whether the voter follows this leader; undefined unless this datacenter leads the group. */
   readonly isReachable: boolean | undefined;
+  /** Whether its heartbeats arrive here, under this id. True for this datacenter itself. */
+  readonly isHeard?: boolean;
 }
 
 /** The group that elects the primary, as one datacenter sees it. */
@@ -28,39 +31,40 @@ export interface ElectionStatus {
   readonly failureTolerance: number | undefined;
   /** Whether a majority of the voters has heard of the present home, so that no election loses it. */
   readonly isHomeDurable?: boolean | undefined;
+  /** The hubs that lower `failureTolerance`, because voters reach each other only through them. */
+  readonly hubs?: readonly string[];
 }
 
 interface StatusFacts {
   readonly raft: RaftStatus | undefined;
   readonly hasLease: boolean;
-  readonly isWitness: (datacenter: string) => boolean;
-  readonly knowsHome: (datacenter: string) => boolean;
+  readonly candidates: Candidates;
   readonly nowMs: number;
 }
 
 export function electionStatusOf({
   raft,
   hasLease,
-  isWitness,
-  knowsHome,
+  candidates,
   nowMs,
 }: StatusFacts): ElectionStatus {
   const voters = (raft?.configuration.voters ?? []).map(({ id }): VoterStatus => {
     const datacenter = datacenterOf(id);
     const isReachable = raft?.role === 'leader' ? follows(raft, id, nowMs) : undefined;
-    return { id, datacenter, isWitness: isWitness(datacenter), isReachable };
+    const isWitness = candidates.isWitness(datacenter);
+    return { id, datacenter, isWitness, isReachable, isHeard: candidates.isHeard(id, nowMs) };
   });
-  const reachable = voters.filter(({ isReachable }) => isReachable === true);
-  const spareCount = reachable.length - (Math.floor(voters.length / 2) + 1);
-  const successorCount = reachable.filter((voter) => !voter.isWitness).length - 1;
+  const reachable = voters.flatMap((voter) => (voter.isReachable ? [voter.datacenter] : []));
+  const tolerance =
+    raft?.role === 'leader' ? candidates.tolerance(reachable, voters.length) : undefined;
   return {
     voters: voters.sort((one, other) => (one.datacenter < other.datacenter ? -1 : 1)),
     leader: raft?.leader === undefined ? undefined : datacenterOf(raft.leader),
     term: raft?.term ?? 0,
     hasLease,
-    isHomeDurable: isMajority(voters, ({ datacenter }) => knowsHome(datacenter)),
-    failureTolerance:
-      raft?.role === 'leader' ? Math.max(0, Math.min(spareCount, successorCount)) : undefined,
+    isHomeDurable: isMajority(voters, ({ datacenter }) => candidates.knowsHome(datacenter)),
+    failureTolerance: tolerance?.count,
+    ...(tolerance?.hubs.length ? { hubs: tolerance.hubs } : {}),
   };
 }
 

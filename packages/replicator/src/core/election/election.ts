@@ -22,6 +22,7 @@ import { type ElectionStatus, electionStatusOf } from './election-status.js';
 import { GroupMember, type MemberListener } from './group-member.js';
 import { GroupTransport } from './group-transport.js';
 import { planVoters, VOTERS_MIN } from './plan-voters.js';
+import { hasGoneBack } from './voter-progress.js';
 import { datacenterOf, isMajority } from './voter-state.js';
 
 /**
@@ -64,6 +65,9 @@ export class Election {
   /** The newest version when the last change of the group was committed. */
   #lastChange: { readonly key: string; readonly version: Version } | undefined;
 
+  /** The id under which this datacenter has forgotten votes or writes. It must not use it again. */
+  #forgetful: string | undefined;
+
   constructor(parts: CoreParts, durability: Durability) {
     this.#parts = parts;
     this.#durability = durability;
@@ -86,8 +90,7 @@ export class Election {
     return electionStatusOf({
       raft: this.#group?.member.status(),
       hasLease: this.hasLease(nowMs),
-      isWitness: (datacenter) => this.#candidates.isWitness(datacenter),
-      knowsHome: (datacenter) => this.#candidates.knowsHome(datacenter),
+      candidates: this.#candidates,
       nowMs,
     });
   }
@@ -131,8 +134,12 @@ export class Election {
 
   onBeat(from: string, beat: Beat, nowMs: number): void {
     this.#candidates.note(from, beat, nowMs);
-    const { state, announced } = this.#parts;
+    const { state, announced, progress } = this.#parts;
     const { voter, record } = state;
+    if (beat.progress !== undefined && record?.members.includes(from) === true) {
+      progress.note(from, beat.progress);
+      if (hasGoneBack(state, beat.progress)) this.#forgetful = voter?.id;
+    }
     if (voter === undefined || announced.offer !== undefined || from !== record?.primary) return;
     const isRemoved = beat.groupMembers?.includes(voter.id) === false;
     if (isRemoved) this.#propose({ type: 'leave-group', id: voter.id });
@@ -214,13 +221,14 @@ export class Election {
     const { voter, record } = state;
     const running = this.#group?.member;
     if (logBlocker !== undefined) running?.stop();
-    if (running !== undefined && (running.id !== voter?.id || running.mustRestart)) {
+    const isForgetful = voter !== undefined && voter.id === this.#forgetful;
+    if (running && (running.id !== voter?.id || running.mustRestart || isForgetful)) {
       this.#group?.transport.stop();
       this.#group = undefined;
       this.#durability.endCheck(false);
     }
     if (this.#group !== undefined || voter === undefined || record?.group === undefined) return;
-    if (this.#nextStartAtMs > nowMs || logBlocker !== undefined) return;
+    if (isForgetful || this.#nextStartAtMs > nowMs || logBlocker !== undefined) return;
     this.#nextStartAtMs = nowMs + RETRY_MS;
     const transport = new GroupTransport(this.#parts, record.group.id);
     const listener: MemberListener = {
@@ -248,6 +256,10 @@ export class Election {
       if (ready.length >= VOTERS_MIN && hasElectable) this.#propose({ type: 'start-elections' });
     } else if (voter === undefined) {
       if (announced.offer !== undefined) this.#propose({ type: 'join-group' });
+    } else if (voter.id === this.#forgetful) {
+      const reason = 'this voter has returned with older data, and gives up its vote to catch up';
+      this.#parts.report({ type: 'failed', source: 'election', reason });
+      this.#propose({ type: 'leave-group', id: voter.id });
     } else if (this.#group !== undefined) this.#lead(this.#group.member, record, nowMs);
   }
 

@@ -769,6 +769,12 @@ export namespace konsul {
             /** Beat groupMembers. */
             groupMembers: string[];
 
+            /** Beat progress. */
+            progress: konsul.federation.VoterProgress.$Properties[];
+
+            /** Beat relayed. */
+            relayed: konsul.federation.RelayedRoute.$Properties[];
+
             /**
              * Creates a new Beat instance using the specified properties.
              * @param [properties] Properties to set
@@ -825,12 +831,160 @@ export namespace konsul {
                 /** Beat groupMembers */
                 groupMembers?: (string[]|null);
 
+                /** Beat progress */
+                progress?: (konsul.federation.VoterProgress.$Properties[]|null);
+
+                /** Beat relayed */
+                relayed?: (konsul.federation.RelayedRoute.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Beat. */
             type $Shape = konsul.federation.Beat.$Properties;
+        }
+
+        /**
+         * Properties of a VoterProgress.
+         * @deprecated Use konsul.federation.VoterProgress.$Properties instead.
+         */
+        interface IVoterProgress extends konsul.federation.VoterProgress.$Properties {
+        }
+
+        /** Represents a VoterProgress. */
+        class VoterProgress {
+
+            /**
+             * Constructs a new VoterProgress.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.VoterProgress.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VoterProgress id. */
+            id: string;
+
+            /** VoterProgress revision. */
+            revision: number;
+
+            /** VoterProgress saveCount. */
+            saveCount: number;
+
+            /**
+             * Creates a new VoterProgress instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VoterProgress instance
+             */
+            static create(properties: konsul.federation.VoterProgress.$Shape): konsul.federation.VoterProgress & konsul.federation.VoterProgress.$Shape;
+            static create(properties?: konsul.federation.VoterProgress.$Properties): konsul.federation.VoterProgress;
+
+            /**
+             * Encodes the specified VoterProgress message. Does not implicitly {@link konsul.federation.VoterProgress.verify|verify} messages.
+             * @param message VoterProgress message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.VoterProgress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VoterProgress message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.VoterProgress & konsul.federation.VoterProgress.$Shape} VoterProgress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.VoterProgress & konsul.federation.VoterProgress.$Shape;
+        }
+
+        namespace VoterProgress {
+
+            /** Properties of a VoterProgress. */
+            interface $Properties {
+
+                /** VoterProgress id */
+                id?: (string|null);
+
+                /** VoterProgress revision */
+                revision?: (number|null);
+
+                /** VoterProgress saveCount */
+                saveCount?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VoterProgress. */
+            type $Shape = konsul.federation.VoterProgress.$Properties;
+        }
+
+        /**
+         * Properties of a RelayedRoute.
+         * @deprecated Use konsul.federation.RelayedRoute.$Properties instead.
+         */
+        interface IRelayedRoute extends konsul.federation.RelayedRoute.$Properties {
+        }
+
+        /** Represents a RelayedRoute. */
+        class RelayedRoute {
+
+            /**
+             * Constructs a new RelayedRoute.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: konsul.federation.RelayedRoute.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RelayedRoute datacenters. */
+            datacenters: string[];
+
+            /**
+             * Creates a new RelayedRoute instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RelayedRoute instance
+             */
+            static create(properties: konsul.federation.RelayedRoute.$Shape): konsul.federation.RelayedRoute & konsul.federation.RelayedRoute.$Shape;
+            static create(properties?: konsul.federation.RelayedRoute.$Properties): konsul.federation.RelayedRoute;
+
+            /**
+             * Encodes the specified RelayedRoute message. Does not implicitly {@link konsul.federation.RelayedRoute.verify|verify} messages.
+             * @param message RelayedRoute message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: konsul.federation.RelayedRoute.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RelayedRoute message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {konsul.federation.RelayedRoute & konsul.federation.RelayedRoute.$Shape} RelayedRoute
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): konsul.federation.RelayedRoute & konsul.federation.RelayedRoute.$Shape;
+        }
+
+        namespace RelayedRoute {
+
+            /** Properties of a RelayedRoute. */
+            interface $Properties {
+
+                /** RelayedRoute datacenters */
+                datacenters?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RelayedRoute. */
+            type $Shape = konsul.federation.RelayedRoute.$Properties;
         }
 
         /** Offer enum. */

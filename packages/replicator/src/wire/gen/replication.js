@@ -1866,6 +1866,8 @@ export const konsul = $root.konsul = (() => {
              * @property {number|null} [voterTerm] Beat voterTerm
              * @property {konsul.federation.Offer|null} [offer] Beat offer
              * @property {Array.<string>|null} [groupMembers] Beat groupMembers
+             * @property {Array.<konsul.federation.VoterProgress.$Properties>|null} [progress] Beat progress
+             * @property {Array.<konsul.federation.RelayedRoute.$Properties>|null} [relayed] Beat relayed
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1893,6 +1895,8 @@ export const konsul = $root.konsul = (() => {
             const Beat = function (properties) {
                 this.seen = [];
                 this.groupMembers = [];
+                this.progress = [];
+                this.relayed = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1964,6 +1968,22 @@ export const konsul = $root.konsul = (() => {
             Beat.prototype.groupMembers = $util.emptyArray;
 
             /**
+             * Beat progress.
+             * @member {Array.<konsul.federation.VoterProgress.$Properties>} progress
+             * @memberof konsul.federation.Beat
+             * @instance
+             */
+            Beat.prototype.progress = $util.emptyArray;
+
+            /**
+             * Beat relayed.
+             * @member {Array.<konsul.federation.RelayedRoute.$Properties>} relayed
+             * @memberof konsul.federation.Beat
+             * @instance
+             */
+            Beat.prototype.relayed = $util.emptyArray;
+
+            /**
              * Creates a new Beat instance using the specified properties.
              * @function create
              * @memberof konsul.federation.Beat
@@ -2013,6 +2033,12 @@ export const konsul = $root.konsul = (() => {
                 if (message.groupMembers != null && message.groupMembers.length)
                     for (let i = 0; i < message.groupMembers.length; ++i)
                         writer.uint32(/* id 8, wireType 2 =*/66).string(message.groupMembers[i]);
+                if (message.progress != null && message.progress.length)
+                    for (let i = 0; i < message.progress.length; ++i)
+                        $root.konsul.federation.VoterProgress.encode(message.progress[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
+                if (message.relayed != null && message.relayed.length)
+                    for (let i = 0; i < message.relayed.length; ++i)
+                        $root.konsul.federation.RelayedRoute.encode(message.relayed[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2121,6 +2147,22 @@ export const konsul = $root.konsul = (() => {
                             message.groupMembers.push(reader.stringVerify());
                             continue;
                         }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.progress && message.progress.length))
+                                message.progress = [];
+                            message.progress.push($root.konsul.federation.VoterProgress.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.relayed && message.relayed.length))
+                                message.relayed = [];
+                            message.relayed.push($root.konsul.federation.RelayedRoute.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2139,6 +2181,351 @@ export const konsul = $root.konsul = (() => {
             };
 
             return Beat;
+        })();
+
+        federation.VoterProgress = (function() {
+
+            /**
+             * Properties of a VoterProgress.
+             * @typedef {Object} konsul.federation.VoterProgress.$Properties
+             * @property {string|null} [id] VoterProgress id
+             * @property {number|null} [revision] VoterProgress revision
+             * @property {number|null} [saveCount] VoterProgress saveCount
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a VoterProgress.
+             * @memberof konsul.federation
+             * @interface IVoterProgress
+             * @augments konsul.federation.VoterProgress.$Properties
+             * @deprecated Use konsul.federation.VoterProgress.$Properties instead.
+             */
+
+            /**
+             * Shape of a VoterProgress.
+             * @typedef {konsul.federation.VoterProgress.$Properties} konsul.federation.VoterProgress.$Shape
+             */
+
+            /**
+             * Constructs a new VoterProgress.
+             * @memberof konsul.federation
+             * @classdesc Represents a VoterProgress.
+             * @constructor
+             * @param {konsul.federation.VoterProgress.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const VoterProgress = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * VoterProgress id.
+             * @member {string} id
+             * @memberof konsul.federation.VoterProgress
+             * @instance
+             */
+            VoterProgress.prototype.id = "";
+
+            /**
+             * VoterProgress revision.
+             * @member {number} revision
+             * @memberof konsul.federation.VoterProgress
+             * @instance
+             */
+            VoterProgress.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * VoterProgress saveCount.
+             * @member {number} saveCount
+             * @memberof konsul.federation.VoterProgress
+             * @instance
+             */
+            VoterProgress.prototype.saveCount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new VoterProgress instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.VoterProgress
+             * @static
+             * @param {konsul.federation.VoterProgress.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.VoterProgress} VoterProgress instance
+             * @type {{
+             *   (properties: konsul.federation.VoterProgress.$Shape): konsul.federation.VoterProgress & konsul.federation.VoterProgress.$Shape;
+             *   (properties?: konsul.federation.VoterProgress.$Properties): konsul.federation.VoterProgress;
+             * }}
+             */
+            VoterProgress.create = function(properties) {
+                return new VoterProgress(properties);
+            };
+
+            /**
+             * Encodes the specified VoterProgress message. Does not implicitly {@link konsul.federation.VoterProgress.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.VoterProgress
+             * @static
+             * @param {konsul.federation.VoterProgress.$Properties} message VoterProgress message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            VoterProgress.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
+                if (message.saveCount != null && $Object.hasOwnProperty.call(message, "saveCount") && (typeof message.saveCount === "object" ? message.saveCount.low || message.saveCount.high : message.saveCount !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.saveCount);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a VoterProgress message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.VoterProgress
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.VoterProgress & konsul.federation.VoterProgress.$Shape} VoterProgress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            VoterProgress.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.VoterProgress();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.saveCount = value;
+                            else
+                                delete message.saveCount;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VoterProgress;
+        })();
+
+        federation.RelayedRoute = (function() {
+
+            /**
+             * Properties of a RelayedRoute.
+             * @typedef {Object} konsul.federation.RelayedRoute.$Properties
+             * @property {Array.<string>|null} [datacenters] RelayedRoute datacenters
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RelayedRoute.
+             * @memberof konsul.federation
+             * @interface IRelayedRoute
+             * @augments konsul.federation.RelayedRoute.$Properties
+             * @deprecated Use konsul.federation.RelayedRoute.$Properties instead.
+             */
+
+            /**
+             * Shape of a RelayedRoute.
+             * @typedef {konsul.federation.RelayedRoute.$Properties} konsul.federation.RelayedRoute.$Shape
+             */
+
+            /**
+             * Constructs a new RelayedRoute.
+             * @memberof konsul.federation
+             * @classdesc Represents a RelayedRoute.
+             * @constructor
+             * @param {konsul.federation.RelayedRoute.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RelayedRoute = function (properties) {
+                this.datacenters = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RelayedRoute datacenters.
+             * @member {Array.<string>} datacenters
+             * @memberof konsul.federation.RelayedRoute
+             * @instance
+             */
+            RelayedRoute.prototype.datacenters = $util.emptyArray;
+
+            /**
+             * Creates a new RelayedRoute instance using the specified properties.
+             * @function create
+             * @memberof konsul.federation.RelayedRoute
+             * @static
+             * @param {konsul.federation.RelayedRoute.$Properties=} [properties] Properties to set
+             * @returns {konsul.federation.RelayedRoute} RelayedRoute instance
+             * @type {{
+             *   (properties: konsul.federation.RelayedRoute.$Shape): konsul.federation.RelayedRoute & konsul.federation.RelayedRoute.$Shape;
+             *   (properties?: konsul.federation.RelayedRoute.$Properties): konsul.federation.RelayedRoute;
+             * }}
+             */
+            RelayedRoute.create = function(properties) {
+                return new RelayedRoute(properties);
+            };
+
+            /**
+             * Encodes the specified RelayedRoute message. Does not implicitly {@link konsul.federation.RelayedRoute.verify|verify} messages.
+             * @function encode
+             * @memberof konsul.federation.RelayedRoute
+             * @static
+             * @param {konsul.federation.RelayedRoute.$Properties} message RelayedRoute message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RelayedRoute.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.datacenters != null && message.datacenters.length)
+                    for (let i = 0; i < message.datacenters.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.datacenters[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RelayedRoute message from the specified reader or buffer.
+             * @function decode
+             * @memberof konsul.federation.RelayedRoute
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {konsul.federation.RelayedRoute & konsul.federation.RelayedRoute.$Shape} RelayedRoute
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RelayedRoute.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.konsul.federation.RelayedRoute();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.datacenters && message.datacenters.length))
+                                message.datacenters = [];
+                            message.datacenters.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RelayedRoute;
         })();
 
         /**

@@ -6,7 +6,7 @@ import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
 import { readImage } from '../snapshot/read-image.js';
-import { snapshotRestore } from '../snapshot/restore.js';
+import { forceFlag, snapshotRestore } from '../snapshot/restore.js';
 import { filesOf } from './create.js';
 import { restoreKeys } from './restore-keys.js';
 
@@ -20,6 +20,7 @@ export const backupRestore: CliCommand = {
   flags: [
     ...clientFlags,
     ...confirmFlags,
+    ...forceFlag,
     ...valueFlags({
       datacenter: 'Datacenter to restore. Default: that of the agent.',
       file: 'File to read.',

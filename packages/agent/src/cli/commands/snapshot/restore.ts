@@ -6,12 +6,17 @@ import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
 import { readImage } from './read-image.js';
 
+export const forceFlag: CliCommand['flags'] = booleanFlags({
+  force: "Restore even if the loss of this datacenter's vote stops global writes.",
+});
+
 /** `snapshot restore`. Source: Consul's command of that name. */
 export const snapshotRestore: CliCommand = {
   usage: '[options] FILE',
   help: 'Replaces the replicated state of one datacenter by the state saved in a file. Writes since the file was saved are lost, except that in a federation the global data is merged with that of the other datacenters. A restore never changes which datacenter is the primary.',
   flags: [
     ...clientFlags,
+    ...forceFlag,
     ...booleanFlags({
       yes: 'Has no effect: this command never asks for confirmation. Accepted for scripts that always pass it.',
     }),
@@ -27,7 +32,8 @@ export const snapshotRestore: CliCommand = {
     if (own.toLowerCase() !== datacenter && own !== '') {
       complain(`Warning: ${path} is of datacenter "${datacenter}", and this one is "${own}".`);
     }
-    const call = client.call('PUT /v1/snapshot', { body: bytes });
+    const query = flags.isOn('force') ? { force: true } : {};
+    const call = client.call('PUT /v1/snapshot', { body: bytes, query });
     await attempt('Error restoring snapshot', call);
     say('Restored snapshot');
     return 0;

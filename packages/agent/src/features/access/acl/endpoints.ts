@@ -29,6 +29,7 @@ const tokensCodec = listCodec(tokenTable.record);
 export const policyGet: ReadEndpoint<AclQuery, readonly AclPolicy[]> = {
   name: 'ACL.PolicyRead',
   kind: 'read',
+  readsGlobal: () => true,
   rule: reader,
   request: queryCodec,
   response: policiesCodec,
@@ -43,6 +44,7 @@ export const policyGet: ReadEndpoint<AclQuery, readonly AclPolicy[]> = {
 export const policyList: ReadEndpoint<AclQuery, readonly AclPolicy[], Filtered<AclPolicy>> = {
   name: 'ACL.PolicyList',
   kind: 'read',
+  readsGlobal: () => true,
   rule: reader,
   request: queryCodec,
   response: policiesCodec,
@@ -53,6 +55,7 @@ export const policyList: ReadEndpoint<AclQuery, readonly AclPolicy[], Filtered<A
 export const roleGet: ReadEndpoint<AclQuery, readonly AclRole[]> = {
   name: 'ACL.RoleRead',
   kind: 'read',
+  readsGlobal: () => true,
   rule: reader,
   request: queryCodec,
   response: rolesCodec,
@@ -71,6 +74,7 @@ export const roleGet: ReadEndpoint<AclQuery, readonly AclRole[]> = {
 export const roleList: ReadEndpoint<AclQuery, readonly AclRole[], Filtered<AclRole>> = {
   name: 'ACL.RoleList',
   kind: 'read',
+  readsGlobal: () => true,
   rule: reader,
   request: queryCodec,
   response: rolesCodec,

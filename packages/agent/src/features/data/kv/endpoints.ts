@@ -21,6 +21,7 @@ import {
   type KvCommand,
   setKvCommand,
 } from './commands.js';
+import { GLOBAL_PREFIX } from './global-keys.js';
 import { hasUnreadLock, withGlobalHolder, withGlobalHolders } from './global-lock-table.js';
 import { globalKvRule, lockedWriteOf } from './global-write.js';
 import { acquireKvCommand, type LockCommand, releaseKvCommand } from './locks.js';
@@ -78,6 +79,7 @@ function keyRead(name: ByteString): AclDemand {
 export const kvGet: ReadEndpoint<KeyRequest, KvPair | undefined> = {
   name: 'KVS.Get',
   kind: 'read',
+  readsGlobal: ({ key }) => key.startsWith(GLOBAL_PREFIX),
   rule: demandAll(({ key }) => [keyRead(key)]),
   request: keyRequestCodec,
   response: foundKvPairCodec,
@@ -103,6 +105,7 @@ function listedKeys<Item>(
 export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPair>> = {
   name: 'KVS.List',
   kind: 'read',
+  readsGlobal: ({ prefix }) => prefix.startsWith(GLOBAL_PREFIX),
   rule: listedKeys(({ key }) => key),
   request: keysRequestCodec,
   response: kvPairsCodec,
@@ -118,6 +121,7 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
 export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<ByteString>> = {
   name: 'KVS.ListKeys',
   kind: 'read',
+  readsGlobal: ({ prefix }) => prefix.startsWith(GLOBAL_PREFIX),
   rule: listedKeys((key) => key),
   request: keysRequestCodec,
   response: keysCodec,

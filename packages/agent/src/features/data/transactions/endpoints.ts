@@ -7,6 +7,7 @@ import { entryOf } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { meshProblem } from '../catalog/mesh.js';
 import { portsProblem } from '../catalog/named-ports.js';
+import { GLOBAL_PREFIX } from '../kv/global-keys.js';
 import { lockedWriteOf } from '../kv/global-write.js';
 import { txnCommand } from './commands.js';
 import { globalTxnRule } from './global-txn.js';
@@ -43,6 +44,7 @@ const rule: AccessRule<TxnRequest, readonly TxnItem[]> = {
 export const txnRead: ReadEndpoint<TxnRequest, readonly TxnItem[], Filtered<TxnItem>> = {
   name: 'Txn.Read',
   kind: 'read',
+  readsGlobal: ({ operations }) => operations.some(({ kv }) => kv?.key.startsWith(GLOBAL_PREFIX)),
   rule,
   request: txnRequestCodec,
   response: txnItemsCodec,

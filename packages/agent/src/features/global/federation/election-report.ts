@@ -19,6 +19,8 @@ export interface ElectionReport {
   readonly term: number;
   /** How many more datacenters may be lost; 0 unless the reporting datacenter leads the group. */
   readonly failureTolerance: number;
+  /** The hubs that lower `failureTolerance`. */
+  readonly hubs: readonly string[];
 }
 
 /** Codec of {@link ElectionReport}. */
@@ -30,6 +32,7 @@ export const electionReportCodec: Codec<ElectionReport> = messageCodec({
   leader: text(2),
   term: count(3),
   failureTolerance: count(4),
+  hubs: texts(9),
 });
 
 /** `status` is undefined on a server that does not lead its datacenter. */
@@ -43,6 +46,7 @@ export function electionReportOf(status: ElectionStatus | undefined): ElectionRe
     leader: status?.leader ?? '',
     term: status?.term ?? 0,
     failureTolerance: status?.failureTolerance ?? 0,
+    hubs: status?.hubs ?? [],
   };
 }
 

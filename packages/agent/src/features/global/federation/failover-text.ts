@@ -69,11 +69,14 @@ export function unheldSentence({ Datacenter, Unheld }: FailoverStatus): string |
   return `A majority has lacked the writes of ${Datacenter}${after} up to index ${UpToIndex}${count} for ${Age}. They are missing in ${Lacking.join(', ')}.`;
 }
 
-function electionSentences({
-  Voters,
-  Leader,
-  FailureTolerance,
-}: api.FederationElection): readonly string[] {
+/** Names the hubs that lower the failure tolerance. */
+export function hubSentences({ Hubs = [] }: api.FederationElection): readonly string[] {
+  if (Hubs.length === 0) return [];
+  return [`Voters reach each other only through ${Hubs.join(' or ')}: link them directly.`];
+}
+
+function electionSentences(election: api.FederationElection): readonly string[] {
+  const { Voters, Leader, FailureTolerance } = election;
   const names = Voters.map(({ Datacenter, Witness, Reachable }) => {
     const notes = [...(Witness ? ['witness'] : []), ...(Reachable === false ? ['silent'] : [])];
     return notes.length === 0 ? Datacenter : `${Datacenter} (${notes.join(', ')})`;
@@ -84,8 +87,9 @@ function electionSentences({
     return [voters, 'No primary is elected: an election is running, or most voters are missing.'];
   }
   if (FailureTolerance === undefined) return [voters];
+  const hubs = hubSentences(election);
   if (FailureTolerance === 0)
-    return [voters, 'The loss of one more datacenter can stop global writes.'];
+    return [voters, 'The loss of one more datacenter can stop global writes.', ...hubs];
   const noun = FailureTolerance === 1 ? 'datacenter' : 'datacenters';
-  return [voters, `Global writes survive the loss of ${FailureTolerance} ${noun}.`];
+  return [voters, `Global writes survive the loss of ${FailureTolerance} ${noun}.`, ...hubs];
 }

@@ -59,6 +59,7 @@ function electionView({
   leader,
   term,
   failureTolerance,
+  hubs,
 }: ElectionReport): api.FederationElection {
   const isLeading = voters.some(({ isReachable }) => isReachable);
   return {
@@ -70,6 +71,7 @@ function electionView({
     Leader: leader,
     Term: term,
     ...(isLeading ? { FailureTolerance: failureTolerance } : {}),
+    ...(hubs.length === 0 ? {} : { Hubs: hubs }),
   };
 }
 

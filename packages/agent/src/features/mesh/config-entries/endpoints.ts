@@ -51,6 +51,7 @@ export function entryDemands(
 export const configGet: ReadEndpoint<EntryQuery, readonly ConfigEntry[]> = {
   name: 'ConfigEntry.Get',
   kind: 'read',
+  readsGlobal: () => true,
   rule: demandAll((query, state) => entryDemands(state, query, 'read')),
   request: queryCodec,
   response: entriesCodec,
@@ -70,6 +71,7 @@ const visible: AccessRule<unknown, readonly ConfigEntry[]> = {
 export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Filtered<ConfigEntry>> = {
   name: 'ConfigEntry.List',
   kind: 'read',
+  readsGlobal: () => true,
   rule: visible,
   request: queryCodec,
   response: entriesCodec,

@@ -152,6 +152,7 @@ export const intentionList: ReadEndpoint<
 > = {
   name: 'Intention.List',
   kind: 'read',
+  readsGlobal: () => true,
   rule: listOf(
     ({ source, destination }, may) =>
       may(sourceRead(source)) || may(intentionDemand(destination, 'read')),
@@ -175,6 +176,7 @@ export const intentionMatch: ReadEndpoint<
 > = {
   name: 'Intention.Match',
   kind: 'read',
+  readsGlobal: () => true,
   rule: demandAll(({ by, names }, state) =>
     names.flatMap((name) =>
       by === 'source'
@@ -207,6 +209,7 @@ export interface CheckRequest {
 export const intentionCheck: ReadEndpoint<CheckRequest, readonly Intention[]> = {
   name: 'Intention.Check',
   kind: 'read',
+  readsGlobal: () => true,
   rule: demandAll(({ destination, isAuthorization }, state) => {
     const known = treeOf(state, configTable).get(entryKey(INTENTIONS_KIND, destination));
     const access = isAuthorization ? 'write' : 'read';

@@ -3,6 +3,7 @@ import {
   electionOf,
   type FailoverStatus,
   failoverSentences,
+  hubSentences,
   unheldSentence,
 } from '../../global/federation/failover-text.js';
 
@@ -27,6 +28,7 @@ export function explainFailover(statuses: readonly FailoverStatus[]): FailoverDi
   }
   if (FailureTolerance === 0) {
     const evidence = [voters, ...(silent.length === 0 ? [] : [`silent: ${silent.join(', ')}`])];
+    evidence.push(...hubSentences(election));
     causes.push({ cause: 'no-spare-datacenter', subject: SUBJECT, evidence });
   }
   const evidence = statuses.flatMap((status) => unheldSentence(status) ?? []);

@@ -8,6 +8,8 @@ import { tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import { serviceTable } from '../../data/catalog/table.js';
+import { lockTable } from '../../data/kv/table.js';
+import { sessionTable } from '../../data/sessions/table.js';
 import { destinationsOf } from '../../mesh/config-entries/destinations.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
 import {
@@ -145,11 +147,34 @@ class Border implements Residency {
     );
   }
 
-  #has(region: Region, { resource, name, isPrefix, ignoresRegions }: AclDemand): boolean {
+  #has(region: Region, demand: AclDemand): boolean {
+    const { resource, name, access, isPrefix, ignoresRegions } = demand;
     if (ignoresRegions === true) return false;
     if (resource === 'key') return isPrefix ? hasKeyBelow(region, name) : hasKey(region, name);
+    if (resource === 'node') return access === 'write' && this.#hasNode(region, name);
+    if (resource === 'session') return access === 'write' && this.#hasSession(region, name);
     if (resource !== 'service' || region.services.length === 0) return false;
     return isPrefix === true || this.#hasService(region, name);
+  }
+
+  /** A write to a node can remove its instances, change their address or health, and end its sessions. */
+  #hasNode(region: Region, node: string): boolean {
+    const prefix = tableKey(node);
+    for (const { value } of treeOf(this.#state, serviceTable).entries(prefix)) {
+      if (this.#hasService(region, value.service)) return true;
+    }
+    for (const { value } of treeOf(this.#state, sessionTable, 'node').entries(prefix)) {
+      if (this.#hasSession(region, value.id)) return true;
+    }
+    return false;
+  }
+
+  /** The end of a session releases or deletes the keys that it holds. */
+  #hasSession(region: Region, id: string): boolean {
+    for (const { value } of treeOf(this.#state, lockTable, 'session').entries(tableKey(id))) {
+      if (hasKey(region, value.key)) return true;
+    }
+    return false;
   }
 
   /** A proxy has the address and the health of its service, so it belongs to the same region. */
@@ -204,6 +229,8 @@ function standInsOf(state: State, region: Region): ReadonlySet<string> {
 function subjectText({ resource, name, isPrefix }: AclDemand): string {
   if (resource === 'key')
     return isPrefix ? `a part of the tree of ${keyText(name)}` : keyText(name);
+  // The names of the keys and services behind a node or a session must not leave the region.
+  if (resource !== 'service') return `the data of ${resource} ${JSON.stringify(name)}`;
   return isPrefix ? 'a part of the catalogue' : `service ${JSON.stringify(name)}`;
 }
 

@@ -16,6 +16,7 @@ import { healthServiceChecks, healthServiceNodes } from '../../data/health/endpo
 import { kvApply, kvGet, kvKeys, kvList } from '../../data/kv/endpoints.js';
 import { queryExecute, queryInstances } from '../../data/queries/endpoints.js';
 import { resolveQuery } from '../../data/queries/resolve.js';
+import { sessionApply } from '../../data/sessions/endpoints.js';
 import { summaryPlaces } from '../../data/summary/endpoints.js';
 import { txnApply, txnRead } from '../../data/transactions/endpoints.js';
 import type { TxnRequest } from '../../data/transactions/messages.js';
@@ -44,8 +45,14 @@ function ofInstance(instance: ServiceDefinition | undefined): readonly AclDemand
   return [...ofService(instance), ...subject('service', connectNameOf(instance))];
 }
 
+/** An access rule names a session by its node. A region needs the id, to find the held keys. */
+function ofEndedSession(id: string | undefined): readonly AclDemand[] {
+  return id === undefined ? [] : [{ resource: 'session', name: id, access: 'write' }];
+}
+
 function ofTransaction({ operations }: TxnRequest): readonly AclDemand[] {
-  return operations.flatMap(({ kv, service }) => [
+  return operations.flatMap(({ kv, service, sessionId }) => [
+    ...ofEndedSession(sessionId),
     ...subject('key', kv?.key),
     ...ofInstance(service),
   ]);
@@ -60,7 +67,12 @@ const NAMINGS: ReadonlyMap<string, Naming> = new Map([
   names(txnApply, ofTransaction),
   names(catalogRegister, ({ service }) => ofInstance(service)),
   // The right on the node would otherwise be enough.
-  names(catalogDeregister, (request, state) => deregistrationDemands(state, request)),
+  names(catalogDeregister, (request, state) =>
+    deregistrationDemands(state, request).filter(({ resource }) => resource === 'service'),
+  ),
+  names(sessionApply, (one) =>
+    one.type === 'session-create' ? [] : one.ids.flatMap(ofEndedSession),
+  ),
   names(catalogServiceNodes, ofService),
   names(catalogConnectNodes, ofService),
   names(healthServiceNodes, ofService),

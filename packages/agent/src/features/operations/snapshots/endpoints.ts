@@ -3,7 +3,15 @@ import { writeEndpoint } from '../../../kit/write-endpoint.js';
 import { type AccessRule, demandGlobally } from '../../../request/access-rule.js';
 import type { ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
-import { count, listCodec, messageCodec, nested, text } from '../../../store/message.js';
+import {
+  count,
+  flag,
+  listCodec,
+  maybe,
+  messageCodec,
+  nested,
+  text,
+} from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { type ImportBatch, type ImportResult, importResultCodec } from './import/batch.js';
 import { batchProblem } from './import/batch-problem.js';
@@ -46,6 +54,8 @@ export interface RestorePiece {
   /** The index at which the image was saved; 0 from an agent that does not send it. */
   readonly index: number;
   readonly bytes: Uint8Array;
+  /** Whether to restore even if that stops the global writes of the federation. */
+  readonly isForced?: boolean | undefined;
 }
 
 /** Codec of {@link RestorePiece}. */
@@ -55,6 +65,7 @@ export const restorePieceCodec: Codec<RestorePiece> = messageCodec({
   sizeBytes: count(3),
   bytes: nested(4, ownBytesCodec),
   index: count(5),
+  isForced: maybe(flag(6)),
 });
 
 /**

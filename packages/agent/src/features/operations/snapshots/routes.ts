@@ -79,10 +79,11 @@ async function restore(
   });
   const { origin, state } = await openOrRefuse(context, archive);
   const index = Number.isSafeInteger(origin.index) ? Math.max(0, origin.index) : 0;
+  const isForced = request.isOn('force');
   const id = [0, 1, 2, 3].map(() => rng.uint32().toString(16)).join('');
   for (let offset = 0; offset === 0 || offset < state.length; offset += PIECE_BYTES) {
     const bytes = state.subarray(offset, offset + PIECE_BYTES);
-    const piece = { id, offset, sizeBytes: state.length, index, bytes };
+    const piece = { id, offset, sizeBytes: state.length, index, bytes, isForced };
     await requester.serve(snapshotRestore, piece, request.options);
   }
   return done();

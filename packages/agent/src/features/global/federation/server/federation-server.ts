@@ -53,6 +53,7 @@ export function federationServer(server: ServerParts): FederationModule {
       part: () => electionPartOf(server),
       confirmLeadership: () => server.consensus.verifyLeadership(),
       logBlocker: server.whyNoSpace,
+      routesTo: (datacenter) => use(reachServer).reach.pathsTo(datacenter),
     },
   });
   const setting = followExecutionSetting(server, federation);

@@ -32,8 +32,8 @@ export interface FederationStoreOptions {
   readonly startsExecuting?: (() => boolean) | undefined;
 }
 
-/** Sees an answer of the primary before it is applied. Resolves with true if it is now outdated. */
-type ApplyGuard = (answer: Extract<RoleAction, { readonly type: 'apply' }>) => Promise<boolean>;
+/** Sees another datacenter's data before it is taken over. Resolves with true if it is now outdated. */
+type ApplyGuard = (answer: Extract<RoleAction, { type: 'apply' | 'merge' }>) => Promise<boolean>;
 
 /** Gives the replicator access to the replicated state of this datacenter. */
 export class FederationStore implements ReplicationTarget {
@@ -81,7 +81,8 @@ export class FederationStore implements ReplicationTarget {
   }
 
   async commit(command: RoleCommand): Promise<CommitResult> {
-    if (command.action.type === 'apply' && (await this.#guard?.(command.action))) {
+    const { action } = command;
+    if ((action.type === 'apply' || action.type === 'merge') && (await this.#guard?.(action))) {
       return { refusal: 'outdated', reply: undefined, version: undefined, setAside: [] };
     }
     const { datacenter, propose, startsExecuting } = this.#options;

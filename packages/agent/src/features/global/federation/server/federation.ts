@@ -2,6 +2,7 @@ import {
   type CommitResult,
   createReplicator,
   type ElectionHost,
+  type ElectionStatus,
   holdsVersion,
   isPrimary,
   type Replicator,
@@ -261,10 +262,7 @@ export class Federation {
     return { datacenter, isJoinExplicit: this.#isJoinExplicit, blocker, hasOlderServers };
   }
 
-  /**
-   * The reason why this datacenter has not yet joined the configured federation. Undefined if
-   * nothing is wrong.
-   */
+  /** Why this datacenter has not yet joined the configured federation, if something is wrong. */
   get blocker(): string | undefined {
     return this.#configured.blocker;
   }
@@ -361,6 +359,10 @@ export class Federation {
   /** Another datacenter that lists this one, which has lost its data. Only a leader knows it. */
   get listedBy(): string | undefined {
     return this.#replicator?.status().listedBy;
+  }
+
+  get election(): ElectionStatus | undefined {
+    return this.#replicator?.status().election;
   }
 
   /** The time since this secondary was last in sync with the primary. Undefined if unknown. */

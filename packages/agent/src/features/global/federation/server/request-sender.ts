@@ -21,6 +21,7 @@ import { CopyPlanner } from './copy-planner.js';
 import type { GlobalWriteOptions, GlobalWriter } from './global-writer.js';
 import { ownWriteBlocker } from './own-write.js';
 import type { PrimaryChecks } from './primary-checks.js';
+import { ReadConfirmer } from './read-confirmer.js';
 import { executeRequest, type RequestExecutorOptions } from './request-executor.js';
 import type { Accept, WriteExchange } from './write-exchange.js';
 import type { Writer } from './write-gate.js';
@@ -47,6 +48,7 @@ export class RequestSender implements GlobalRequests {
   readonly #options: RequestSenderOptions;
   readonly #fallback: CopyPlanner;
   readonly #execute: Accept;
+  readonly #reads: ReadConfirmer;
   /** When the last request was refused as unknown; undefined if it was executed. */
   #refusedAtMs: number | undefined;
 
@@ -55,6 +57,7 @@ export class RequestSender implements GlobalRequests {
     const executor = { ...options, clock, datacenter: config.datacenter };
     this.#options = options;
     this.#fallback = new CopyPlanner(options.holder, clock);
+    this.#reads = new ReadConfirmer(options.holder, options.writer);
     this.#execute = (bytes, writer) => executeRequest(executor, bytes, writer);
   }
 
@@ -99,6 +102,10 @@ export class RequestSender implements GlobalRequests {
       caller,
       write: (operations) => writer.write(operations, token, sending),
     });
+  }
+
+  confirmRead(): Promise<void> {
+    return this.#reads.confirm();
   }
 
   writeLocked(

@@ -3,12 +3,17 @@ import {
   type CommitResult,
   commandCodec,
   drawId,
+  hasElections,
   isMalformed,
+  isOpen,
+  isSameClaim,
   membershipOf,
   type Replicator,
   type RoleAction,
   sealFinder,
   sealsOf,
+  syncedVersionOf,
+  type Version,
 } from '@konsul/replicator';
 import type { Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
@@ -130,6 +135,8 @@ export class WriteExchange {
       throw new RequestError('INVALID', 'not a global write');
     }
     const { action } = command;
+    const newest = action.operations.length === 0 ? this.#newestFor(action) : undefined;
+    if (newest !== undefined) return { refusal: '', ...newest };
     return await this.admit(action, { ...writer, id: action.id ?? command.random });
   };
 
@@ -141,6 +148,18 @@ export class WriteExchange {
     } finally {
       for (const gate of this.#options.gates) gate.afterAccept?.(arrived);
     }
+  }
+
+  /**
+   * The answer to an empty write at an elected primary. It needs no log entry, so that consistent
+   * reads neither grow the log nor count as writes; the group confirms the primary instead.
+   */
+  #newestFor({ claim }: GlobalWrite): Version | undefined {
+    const { store, datacenter } = this.#options;
+    const { record, line, freeze } = store.state;
+    if (record === undefined || claim === undefined || !hasElections(record)) return undefined;
+    const isCurrent = isOpen(store.state, datacenter) && isSameClaim(claim, record);
+    return isCurrent && freeze === undefined ? syncedVersionOf(line) : undefined;
   }
 
   async #passGates(action: GlobalWrite, arrived: ArrivedWrite): Promise<GlobalWriteResult> {

@@ -1,5 +1,11 @@
-import { newestLostWrite, type RoleAction, type WriteOperation } from '@konsul/replicator';
+import {
+  mergeModeOf,
+  newestLostWrite,
+  type RoleAction,
+  type WriteOperation,
+} from '@konsul/replicator';
 import { paceOf } from '@konsul/runtime';
+import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { byteStringOf, fromByteString } from '../../../../store/byte-string.js';
@@ -22,6 +28,9 @@ import { reportsBefore } from '../report.js';
 /** How often the primary plans anew because other writes came between. The caller then retries. */
 const ATTEMPTS = 8;
 const KEYS_LOGGED_MAX = 20;
+const RETRY_MS_MAX = 10_000;
+/** Bounds the reports that wait for a primary, to 64 MiB. Further revocations are only listed. */
+const KEPT_MAX = 256;
 
 /**
  * Sends this datacenter's lost revocations to the primary before replication overwrites them, and
@@ -29,39 +38,85 @@ const KEYS_LOGGED_MAX = 20;
  *
  * Nothing records how far this work has come. Until the primary has committed the revocations, this
  * datacenter keeps its own values, so a new leader on either side finds the same differences again.
+ *
+ * An elected datacenter must merge a later primary's data before it can write. Its leader keeps the
+ * revocations which that merge overwrites, and sends them once there is a primary.
  */
 export function revocationServer(server: ServerParts): ServerModule {
   const { store } = server.use(federationServer).federation;
-  store.beforeApply((answer) => sendRevocations(server, answer));
-  return { answers: [bind(federationRevoke, (call) => takeReport(server, call))] };
+  const { holder, context } = server;
+  const kept: RevocationReport[] = [];
+  const sender = createRepeater({
+    ...context,
+    intervalMs: RETRY_MS_MAX,
+    async task() {
+      for (let report = kept[0]; report !== undefined; report = kept[0]) {
+        const { record, closed } = roleOf(holder.state);
+        if (closed !== undefined) return;
+        if (record !== undefined) await send(server, report, record.primary);
+        kept.shift();
+      }
+    },
+    onError: (error) => context.logger.warn('lost revocations are not applied yet', { error }),
+  });
+  const stopWatching = holder.onChanged(() => {
+    if (kept.length > 0 && roleOf(holder.state).closed === undefined) sender.trigger();
+  });
+  store.beforeApply(async (answer) => {
+    const role = roleOf(holder.state);
+    // The reducer refuses an answer for another revision, and its differences would mean nothing.
+    if (answer.revision !== role.revision) return false;
+    if (answer.type === 'apply') return await sendRevocations(server, answer);
+    const isReplacing = mergeModeOf(role, answer.line) === 'replace';
+    if (isReplacing && kept.length < KEPT_MAX) kept.push(...reportsBefore(holder.state, answer));
+    return false;
+  });
+  return {
+    answers: [bind(federationRevoke, (call) => takeReport(server, call))],
+    stop() {
+      stopWatching();
+      sender.stop();
+    },
+  };
+}
+
+/** @returns whether the primary has changed an item; undefined if it knows no revocations. */
+async function send(
+  { holder, context, requester }: ServerParts,
+  part: RevocationReport,
+  to: string,
+): Promise<boolean | undefined> {
+  const from = context.config.datacenter;
+  const report = reportCodec.encode(part);
+  const seals = proveMember(holder.state, { from, to, subject: subjectOf(report) });
+  try {
+    const call = { from, report, seals };
+    const keys = await requester().serve(federationRevoke, call, { datacenter: to, token: '' });
+    return keys.length > 0;
+  } catch (error) {
+    if (hasReason(error, 'UNSUPPORTED')) return undefined;
+    throw error;
+  }
 }
 
 /** @returns whether the primary has changed an item, which makes its answer outdated. */
 async function sendRevocations(
-  { holder, context, requester }: ServerParts,
+  server: ServerParts,
   answer: Extract<RoleAction, { readonly type: 'apply' }>,
 ): Promise<boolean> {
-  const { state } = holder;
-  // The reducer refuses an answer for another revision, and its differences would mean nothing.
-  if (answer.revision !== roleOf(state).revision) return false;
-  const [from, to] = [context.config.datacenter, answer.claim.primary];
+  const { state } = server.holder;
+  const { primary } = answer.claim;
   let isChanged = false;
-  for (const part of reportsBefore(state, answer)) {
-    const report = reportCodec.encode(part);
-    const seals = proveMember(state, { from, to, subject: subjectOf(report) });
-    try {
-      const call = { from, report, seals };
-      const keys = await requester().serve(federationRevoke, call, { datacenter: to, token: '' });
-      isChanged ||= keys.length > 0;
-    } catch (error) {
-      if (!hasReason(error, 'UNSUPPORTED')) throw error;
-      if (newestLostWrite(roleOf(state).line, answer.line) === undefined) break;
-      context.logger.warn(
-        'the primary, or a hub on the way to it, runs an older release, so revoked rights may be back; see "konsul datacenter set-aside"',
-        { primary: to },
-      );
-      break;
-    }
+  for (const report of reportsBefore(state, answer)) {
+    const hasChanged = await send(server, report, primary);
+    isChanged ||= hasChanged === true;
+    if (hasChanged !== undefined) continue;
+    if (newestLostWrite(roleOf(state).line, answer.line) === undefined) break;
+    server.context.logger.warn(
+      'the primary, or a hub on the way to it, runs an older release, so revoked rights may be back; see "konsul datacenter set-aside"',
+      { primary },
+    );
+    break;
   }
   return isChanged;
 }

@@ -116,6 +116,11 @@ export class AgentReach implements Relays {
     });
   }
 
+  /** All known routes to a datacenter, the best first. */
+  pathsTo(datacenter: string): readonly (readonly string[])[] {
+    return this.#reach.routesTo(datacenter).map(({ path }) => path);
+  }
+
   /** Whether a neighbour said that it reaches the datacenter. */
   isAdvertisedBy(neighbour: string, datacenter: string): boolean {
     return this.#reach.routesTo(datacenter).some(({ path }) => path[0] === neighbour);
