@@ -1,4 +1,5 @@
 import type { Workload } from '../workload.js';
+import { currentReads } from './current-reads.js';
 import { globalCas } from './global-cas.js';
 import { globalLocks } from './global-locks.js';
 import { intentions } from './intentions.js';
@@ -36,6 +37,7 @@ export const electionWorkloads: readonly Workload[] = [
   globalLocks,
   rights,
   logins,
+  currentReads,
 ];
 
 export function workloadNamed(name: string): Workload {
