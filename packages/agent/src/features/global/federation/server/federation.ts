@@ -84,10 +84,7 @@ export class Federation {
    * may have been restored from a backup.
    */
   #hasFollowed = false;
-  /**
-   * Resolves when the new run (a new series of version numbers) has begun; global writes wait for
-   * it.
-   */
+  /** Resolves when the new run (a series of versions) has begun; global writes wait for it. */
   #runBegun: Promise<void> = Promise.resolve();
   readonly #seenDatacenters: () => readonly string[];
 
