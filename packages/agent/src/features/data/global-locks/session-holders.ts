@@ -20,13 +20,12 @@ export const FORMER_SESSION_MS: number = 15_000 + LOCK_DELAY_MAX_MS;
 export function maySessionHold(state: State, key: ByteString, primaryMs: number): boolean {
   const delays = treeOf(state, lockDelayTable);
   if ((treeOf(state, lockTable).get(key) ?? delays.get(key)) !== undefined) return true;
-  // Before the first global lock, the lost primary may have run a release whose session locks are
-  // not durable, so that they leave no trace here.
-  if (delays.get(ALL_GLOBAL_KEYS) !== undefined && lastFencingToken(state) === undefined) {
-    return true;
-  }
   // A session lock writes its key, and the end of a global lock deletes it.
   const isLeft = treeOf(state, kvTable).get(key) !== undefined && lockOn(state, key) === undefined;
+  // Before the first global lock, the lost primary may have run a release whose session locks are
+  // not durable, so that they leave no trace here.
+  const mayHaveHeld = isLeft || lastFencingToken(state) === undefined;
+  if (mayHaveHeld && delays.get(ALL_GLOBAL_KEYS) !== undefined) return true;
   const { record, line } = roleOf(state);
   const hasMoved = line.some(({ primary }) => primary !== record?.primary);
   return isLeft && hasMoved && primaryMs < FORMER_SESSION_MS;

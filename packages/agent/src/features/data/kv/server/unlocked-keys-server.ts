@@ -44,7 +44,10 @@ export function unlockedKeysServer(server: ServerParts): ServerModule {
   });
   return {
     answers: [bind(kvDeleteUnlocked, (call) => deleteAsPrimary(server, call))],
-    stop: () => repeater.stop(),
+    stop() {
+      leaseWatch.stop();
+      repeater.stop();
+    },
   };
 }
 
