@@ -9,7 +9,6 @@ import {
 import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
-import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { byteString, listCodec, maybeCodec, messageCodec } from '../../../store/message.js';
@@ -22,7 +21,7 @@ import {
   setKvCommand,
 } from './commands.js';
 import { GLOBAL_PREFIX } from './global-keys.js';
-import { hasUnreadLock, withGlobalHolder, withGlobalHolders } from './global-lock-table.js';
+import { refuseUnreadLock, withGlobalHolder, withGlobalHolders } from './global-lock-table.js';
 import { globalKvRule, lockedWriteOf } from './global-write.js';
 import { acquireKvCommand, type LockCommand, releaseKvCommand } from './locks.js';
 import { getKv, listKv, listKvKeys } from './pairs.js';
@@ -146,11 +145,9 @@ export const kvApply: GlobalWriteEndpoint<KvCommand | LockCommand, boolean> = {
     if (command.type !== 'kv-acquire' && command.type !== 'kv-release') {
       return kvCommandCodec.encode(command);
     }
-    // The reducer must not look at raw items, because servers of older releases would not.
-    if (command.type === 'kv-acquire' && state !== undefined && hasUnreadLock(state, command.key)) {
-      return commandFailure('INVALID', 'the key has a global lock; try again after its release');
-    }
-    return kvCommandCodec.encode({ ...command, datacenter: facts?.datacenter ?? '' });
+    const refusal =
+      command.type === 'kv-acquire' ? refuseUnreadLock(state, command.key) : undefined;
+    return refusal ?? kvCommandCodec.encode({ ...command, datacenter: facts?.datacenter ?? '' });
   },
   answer: outcomeOf,
 };

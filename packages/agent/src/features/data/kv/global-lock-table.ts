@@ -1,5 +1,6 @@
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
+import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type Filtered, filterMap } from '../../../store/filtered.js';
 import type { Indexed } from '../../../store/indexed.js';
 import {
@@ -14,7 +15,7 @@ import { type QueryAnswer, type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { defineTable, type Table } from '../../../store/table.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import { unreadTable } from '../../global/federation/table.js';
+import { isFederated, unreadTable } from '../../global/federation/table.js';
 import { GLOBAL_PREFIX } from './global-keys.js';
 import type { KvPair } from './table.js';
 
@@ -67,9 +68,17 @@ export function globalHolderOf(transaction: StateTransaction, key: ByteString): 
   return transaction.table(globalLockTable).get(LOCK_ITEM_PREFIX + key)?.holder ?? '';
 }
 
-/** Whether a key has a global lock that this datacenter still keeps as raw bytes. */
-export function hasUnreadLock(state: State, key: ByteString): boolean {
-  return treeOf(state, unreadTable).get(LOCK_ITEM_PREFIX + key) !== undefined;
+/**
+ * Refuses a session's lock on a key whose global lock this datacenter still keeps as raw bytes. Only
+ * the leader may ask: the reducer must not look at raw items, because older releases would not.
+ */
+export function refuseUnreadLock(
+  state: State | undefined,
+  key: ByteString,
+): CommandFailure | undefined {
+  if (state === undefined || !isFederated(state)) return undefined;
+  if (treeOf(state, unreadTable).get(LOCK_ITEM_PREFIX + key) === undefined) return undefined;
+  return commandFailure('INVALID', 'the key has a global lock; try again after its release');
 }
 
 /**

@@ -3,11 +3,21 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { keyWrite } from '../../../../test/support/primary-log.js';
 import { StateLog } from '../../../../test/support/state-log.js';
 import type { CommandResult } from '../../../store/command-failure.js';
-import { treeOf } from '../../../store/state.js';
-import { type ItemVersion, roleOf, versionTable } from '../../global/federation/table.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { StateTransaction } from '../../../store/state-transaction.js';
+import {
+  type ItemVersion,
+  roleOf,
+  unreadTable,
+  versionTable,
+} from '../../global/federation/table.js';
 import { EntryHistory } from '../../governance/global-history/entry-history.js';
 import { globalHistoryHead } from '../../governance/global-history/global-kinds.js';
 import { HEAD_KEY, headCodec } from '../../governance/global-history/table.js';
+import { txnApply } from '../transactions/endpoints.js';
+import { noRecord } from '../transactions/messages.js';
+import { kvApply } from './endpoints.js';
+import { globalLockCodec, LOCK_ITEM_PREFIX } from './global-lock-table.js';
 import { type KvPair, kvTable } from './table.js';
 
 const KEY = 'global/lock';
@@ -118,5 +128,33 @@ describe('a lock on a global key', () => {
     expect(pair()).toMatchObject({ session: '', lockIndex: 1 });
     log.apply({ type: 'session-end', ids: ['one'] });
     expect(pair()).toBeDefined();
+  });
+});
+
+describe('a global lock that is kept as raw bytes', () => {
+  /** What the leader does with the two requests by which a session can lock the key. */
+  function commandsOn(state: State): readonly unknown[] {
+    const transaction = new StateTransaction(state, log.index + 1);
+    const held = { key: KEY, holder: 'a', fencingToken: 1, ttlMs: 1, datacenter: 'dc2', flags: 0n };
+    const item = { key: LOCK_ITEM_PREFIX + KEY, kind: 80, value: globalLockCodec.encode(held) };
+    transaction.table(unreadTable).put({ ...item, modifyIndex: 1 });
+    const locked = transaction.commit().state;
+    const write = { key: KEY, value: new Uint8Array(0), flags: 0n, session: 'one' };
+    const kv = { ...write, lockIndex: 0, createIndex: 0, modifyIndex: 0 };
+    const operations = [{ ...noRecord, verb: 'lock', kv, sessionId: undefined }];
+    return [
+      kvApply.command({ type: 'kv-acquire', ...write, datacenter: '' }, undefined, locked),
+      txnApply.command({ operations, datacenter: '' }, undefined, locked),
+    ];
+  }
+
+  it('keeps sessions from its key, also in a transaction', () => {
+    const refusal = { message: expect.stringContaining('has a global lock') };
+    expect(commandsOn(log.state)).toMatchObject([refusal, refusal]);
+  });
+
+  it('counts for nothing outside a federation', () => {
+    const entry = expect.any(Uint8Array);
+    expect(commandsOn(new StateLog().state)).toEqual([entry, entry]);
   });
 });

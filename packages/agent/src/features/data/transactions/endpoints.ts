@@ -8,6 +8,7 @@ import type { Filtered } from '../../../store/filtered.js';
 import { meshProblem } from '../catalog/mesh.js';
 import { portsProblem } from '../catalog/named-ports.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
+import { refuseUnreadLock } from '../kv/global-lock-table.js';
 import { lockedWriteOf } from '../kv/global-write.js';
 import { txnCommand } from './commands.js';
 import { globalTxnRule } from './global-txn.js';
@@ -60,11 +61,16 @@ const plainApply = writeEndpoint<LoggedTxn, readonly TxnItem[]>(txnCommand, {
 /** A transaction that changes something. */
 export const txnApply: GlobalWriteEndpoint<LoggedTxn, readonly TxnItem[]> = {
   ...plainApply,
-  command: ({ operations }, facts, state) =>
-    entryOf(txnCommand, {
+  command({ operations }, facts, state) {
+    for (const { verb, kv } of operations) {
+      const refusal = kv && verb === 'lock' ? refuseUnreadLock(state, kv.key) : undefined;
+      if (refusal !== undefined) return refusal;
+    }
+    return entryOf(txnCommand, {
       operations: operations.flatMap((operation) => loggedOperations(operation, state)),
       datacenter: facts?.datacenter ?? '',
-    }),
+    });
+  },
   answer(result, request) {
     const items = plainApply.answer(result);
     return isFailure(items) ? items : withoutGuards(items, request?.operations ?? []);
