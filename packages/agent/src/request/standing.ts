@@ -43,3 +43,16 @@ export function untilRegionsAreKnown(
     },
   });
 }
+
+/**
+ * Call it before a consistent read of global data. Regions are global data too, so a datacenter
+ * that cannot know them may lack any item.
+ *
+ * @throws RequestError `NOT_READY` in such a datacenter.
+ */
+export function requireGlobalData(standing: Standing | undefined): void {
+  const blocker = standing?.regionsBlocker();
+  if (blocker === undefined) return;
+  const text = `this datacenter cannot read global data consistently: ${blocker}; without ?consistent, the read shows its copy`;
+  throw new RequestError('NOT_READY', text);
+}

@@ -38,6 +38,8 @@ test('an emptied first primary takes no global writes and shows no keys until it
     await Promise.all([
       expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), listed),
       expectRefusal(dc1.ask(ONCE, 'again'), listed),
+      expectRefusal(dc1.ask('GET kv/global/once?consistent'), listed),
+      expectRefusal(dc1.ask('GET config/region?consistent'), listed),
       expectRefusal(dc1.ask('DELETE kv/global/once'), listed),
       expectRefusal(dc1.ask('PUT acl/policy', { Name: 'mine' }), listed),
       ...reads.map((path) => expectRefusal(dc2.ask(`GET kv/${path}dc=dc1`), /knows its regions/)),
@@ -77,6 +79,8 @@ test('an emptied voter that hears of nobody calls no write durable', async () =>
     await expectRefusal(dc1.ask(ONCE, 'again'), /it has just started/);
     await until(async () => (await status('dc1'))?.State === 'open');
     await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /knows no other member/);
+    await expectRefusal(dc1.ask('GET kv/global/once?consistent'), /knows no other member/);
+    expect((await dc1.ask('GET kv/local?consistent')).status).toBe(404);
     // The first datacenter of a new federation looks the same, and must create tokens for the others.
     await dc1.ok('PUT acl/token', {});
 
@@ -107,5 +111,6 @@ test('a datacenter that was removed stands alone', async () => {
     const { headers } = await dc3.ask(`${ONCE}&durable`, 'mine');
     expect(headers['x-konsul-durable']).toBe('true');
     await dc1.ok('GET kv/global/once?dc=dc3');
+    await dc3.ok('GET kv/global/once?consistent');
   });
 });
