@@ -1,7 +1,11 @@
 import type { ByteString } from '../../../store/byte-string.js';
 import type { GlobalLock } from '../kv/global-lock-table.js';
 
-type Timed = Pick<GlobalLock, 'key' | 'fencingToken' | 'ttlMs'>;
+type Timed = Pick<GlobalLock, 'key' | 'holder' | 'fencingToken' | 'ttlMs'>;
+
+interface End extends Pick<GlobalLock, 'holder' | 'fencingToken'> {
+  atMs: number;
+}
 
 /**
  * The times of the global locks, as one leader measures them during one run of the primary. A lock
@@ -10,7 +14,7 @@ type Timed = Pick<GlobalLock, 'key' | 'fencingToken' | 'ttlMs'>;
 export class LockTimers {
   readonly run: string;
   readonly begunAtMs: number;
-  readonly #ends: Map<ByteString, { readonly fencingToken: number; atMs: number }> = new Map();
+  readonly #ends: Map<ByteString, End> = new Map();
 
   constructor(run: string, nowMs: number) {
     this.run = run;
@@ -41,15 +45,25 @@ export class LockTimers {
     return nowMs < (this.#ends.get(key)?.atMs ?? nowMs);
   }
 
+  hasRunning(nowMs: number): boolean {
+    for (const { atMs } of this.#ends.values()) if (nowMs < atMs) return true;
+    return false;
+  }
+
+  /** Forgets the last lock that was seen on a key, if it was this holder's. */
+  release(key: ByteString, holder: string): void {
+    if (this.#ends.get(key)?.holder === holder) this.forget(key);
+  }
+
   /** Call it only for a key without a lock. */
   forget(key: ByteString): void {
     this.#ends.delete(key);
   }
 
-  #endOf({ key, fencingToken, ttlMs }: Timed, nowMs: number): { atMs: number } {
+  #endOf({ key, holder, fencingToken, ttlMs }: Timed, nowMs: number): End {
     const known = this.#ends.get(key);
     if (known?.fencingToken === fencingToken) return known;
-    const end = { fencingToken, atMs: nowMs + ttlMs };
+    const end = { holder, fencingToken, atMs: nowMs + ttlMs };
     this.#ends.set(key, end);
     return end;
   }

@@ -25,7 +25,7 @@ import {
   removalOf,
 } from '../lock-items.js';
 import { LockTimers } from '../lock-timers.js';
-import { problemOf } from '../request-problem.js';
+import { problemOf, refuseChange } from '../request-problem.js';
 import { maySessionHold } from '../session-holders.js';
 
 /** The time between two searches for expired locks. */
@@ -57,8 +57,8 @@ export class LockKeeper {
   #leadership: { timers?: LockTimers | undefined; cancelSweep?: Cancel | undefined } | undefined;
   /** The highest token that this server has proposed. The state lacks those still in the log. */
   #proposedToken = 0;
-  /** The timers at the last restore of a backup, which may lack locks that are still held. */
-  #beforeRestore: LockTimers | undefined;
+  /** The timers at the restores of backups, which may lack locks that are still held. */
+  #beforeRestores: readonly LockTimers[] = [];
   #switch: { readonly token: string; readonly seenAtMs: number } | undefined;
 
   readonly stop: Cancel;
@@ -68,7 +68,8 @@ export class LockKeeper {
     this.#federation = server.use(federationServer).federation;
     this.stop = server.holder.onChanged((touched) => {
       if (touched === undefined && this.#leadership?.timers !== undefined) {
-        this.#beforeRestore = this.#leadership.timers;
+        const all = [...this.#beforeRestores, this.#leadership.timers];
+        this.#beforeRestores = all.filter((one) => one.hasRunning(server.context.clock.nowMs()));
         this.#leadership.timers = undefined;
       }
       this.#planSweep();
@@ -113,9 +114,18 @@ export class LockKeeper {
     if (timers === undefined) return refused('not-primary');
     const lock = lockOn(holder.state, key);
     const isOwn = lock?.holder === request.holder;
-    if (action === 'release') return isOwn ? await this.#remove(lock, caller) : NOT_HELD;
+    if (action === 'release') {
+      const answer = isOwn ? await this.#remove(lock, caller) : NOT_HELD;
+      const isGone = lockOn(holder.state, key)?.holder !== request.holder;
+      if (isGone)
+        for (const one of [timers, ...this.#beforeRestores]) one.release(key, request.holder);
+      return answer;
+    }
     const isRunning = lock !== undefined && !timers.isExpired(lock, context.clock.nowMs());
-    if (isRunning && isOwn) return await this.#renew(lock, timers);
+    if (isRunning && isOwn) {
+      if (action === 'acquire') refuseChange(request, lock, treeOf(holder.state, kvTable).get(key));
+      return await this.#renew(lock, timers);
+    }
     if (action === 'renew') return await this.#confirmed(timers, undefined);
     const blocker = formatBlocker(LOCK_FORMAT);
     if (blocker !== undefined) {
@@ -159,7 +169,7 @@ export class LockKeeper {
       throw new RequestError('INVALID', `the key ${name} changes in waves, so it cannot be locked`);
     }
     if (maySessionHold(state, key, clock.nowMs() - timers.begunAtMs)) return NOT_HELD;
-    if (this.#beforeRestore?.isRunning(key, clock.nowMs()) === true) return NOT_HELD;
+    if (this.#beforeRestores.some((one) => one.isRunning(key, clock.nowMs()))) return NOT_HELD;
     const last = Math.max(this.#proposedToken, lastFencingToken(state) ?? 0);
     const fencingToken = nextFencingToken(last, clock.wallMs());
     this.#proposedToken = fencingToken;
