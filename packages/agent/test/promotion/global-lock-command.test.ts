@@ -1,9 +1,11 @@
 // `konsul lock` on a global prefix, against real agents on virtual time.
 import { expect, test } from 'vitest';
 import type { CliHost } from '../../src/cli/command.js';
+import { SHARED_FLAGS } from '../../src/cli/commands/lock/lock-use.js';
 import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { AgentError } from '../../src/errors.js';
-import { type Elected, withElections } from './elected-federation.js';
+import { inFederation } from '../federation/simulated-calls.js';
+import { type Elected, electedOf, withElections } from './elected-federation.js';
 
 /** A command whose program ignores SIGTERM. */
 interface Command {
@@ -80,5 +82,36 @@ test('lets -n commands run in the whole federation, through an election', () =>
     await until(async () => running().length === 2);
     for (const command of running()) command.finish();
     for (const { result } of commands) expect(await result).toMatchObject({ code: 0, stderr: '' });
+    await until(async () => (await dc2.ask('GET kv/global/job/?keys')).status === 404);
+  }));
+
+test('ends the programs of a semaphore whose list of holders is deleted', () =>
+  inFederation({}, async (scenario) => {
+    const commands = ['dc1', 'dc2'].map((name) => begin(electedOf(scenario), name, '-n=2'));
+    await scenario.until(async () => commands.every(({ isRunning }) => isRunning));
+    await scenario.dc1.ok('DELETE kv/global/job/.lock');
+    await scenario.until(async () => commands.every(({ isRunning }) => !isRunning));
+    for (const { result } of commands) expect((await result).stderr).toContain('Lock lost');
+  }));
+
+test('counts the places of sessions, until they are lost with their primary', () =>
+  withElections({}, async (elected) => {
+    const { federation, dc1, dc2, until, crash } = elected;
+    const Holders: Record<string, boolean> = {};
+    for (const _ of [1, 2]) {
+      const body = { Behavior: 'delete', Checks: [] };
+      const { ID } = await dc1.ok<{ ID: string }>('PUT session/create', body);
+      await dc1.ok(`PUT kv/global/job/${ID}?acquire=${ID}&flags=${SHARED_FLAGS}`, '');
+      Holders[ID] = true;
+    }
+    await dc1.ok(`PUT kv/global/job/.lock?durable&flags=${SHARED_FLAGS}`, { Limit: 2, Holders });
+    const command = begin(elected, 'dc2', '-n=2');
+    await federation.sleep(5000);
+    crash('dc1');
+    await federation.sleep(75_000);
+    expect(command.isRunning).toBe(false);
+    await until(async () => command.isRunning);
+    command.finish();
+    expect(await command.result).toMatchObject({ code: 0, stderr: '' });
     await until(async () => (await dc2.ask('GET kv/global/job/?keys')).status === 404);
   }));

@@ -1,9 +1,11 @@
+import type { ApiKvPair } from '../kv/pair.js';
 import { GlobalKey, isLockedGlobally, outlasting } from './global-key.js';
 import type { Lock } from './lock-session.js';
 import { refuseOtherUse, SHARED_FLAGS, SINGLE_FLAGS } from './lock-use.js';
 import { DELAY_RETRY_MS, type MutexOptions } from './mutex.js';
 import { leavePlace } from './semaphore.js';
 import { readRecord, withPlace, writeRecord } from './semaphore-record.js';
+import { watchKeys } from './watch-keys.js';
 
 /** Creates a lock that only one command in the whole federation can hold. */
 export function createGlobalMutex({ key, keys, session, world }: MutexOptions): Lock {
@@ -38,6 +40,26 @@ export function createGlobalSemaphore(options: MutexOptions, limit: number): Loc
   const prefix = key.slice(0, key.lastIndexOf('/') + 1);
   const own = new GlobalKey(world, prefix + session.id, session.id);
 
+  const isLiving = async (holderKey: string, pair: ApiKvPair | undefined): Promise<boolean> => {
+    // The key of a holder ends with it. A holder whose key was deleted has yet to notice.
+    if (pair?.flags !== SHARED_FLAGS) return (await isLockedGlobally(world, holderKey)) === true;
+    if (pair.session !== '' && pair.session !== session.id) return true;
+    // The key of a session outlives a lost primary. The present one grants it only if no session
+    // can hold it, and the release deletes it.
+    const left = new GlobalKey(world, holderKey, session.id);
+    if (!(await left.acquire(SHARED_FLAGS))) return true;
+    await left.release();
+    return false;
+  };
+
+  const isListed = ([shared]: readonly ApiKvPair[]): boolean => {
+    try {
+      return readRecord(shared, limit).holders.includes(session.id);
+    } catch {
+      return false;
+    }
+  };
+
   /** @returns true once the list of holders has this command, or else the index to wait at. */
   const takePlace = async (index: number | undefined): Promise<true | number | undefined> => {
     const seen = await keys.read(prefix, { isTree: true, index });
@@ -48,9 +70,8 @@ export function createGlobalSemaphore(options: MutexOptions, limit: number): Loc
     if (record.holders.includes(session.id)) return true;
     const living = new Set<string>();
     for (const holder of record.holders) {
-      // The key of a holder ends with it. A holder whose key was deleted has yet to notice.
-      const hasKey = seen.pairs.some((pair) => pair.key === prefix + holder);
-      if (hasKey || (await isLockedGlobally(world, prefix + holder))) living.add(holder);
+      const pair = seen.pairs.find((one) => one.key === prefix + holder);
+      if (await isLiving(prefix + holder, pair)) living.add(holder);
     }
     const wanted = withPlace(record, session.id, living);
     if (wanted === undefined) return seen.index;
@@ -72,7 +93,11 @@ export function createGlobalSemaphore(options: MutexOptions, limit: number): Loc
       }
     },
     givenUp: own.lost,
-    watch: () => own.lost,
+    watch() {
+      // Failed reads change nothing: the renewals of the own key limit the term.
+      const patient = { keys, world, retryCountMax: Number.POSITIVE_INFINITY };
+      return Promise.race([own.lost, watchKeys(patient, { key, isTree: false }, isListed)]);
+    },
     async release() {
       await own.release();
       await leavePlace(options, limit);
