@@ -1,3 +1,5 @@
+import type { Answer } from '../calls/answer.js';
+import type { AnswerOptions } from '../calls/call-options.js';
 import { type ApiErrorCode, isApiError } from '../errors.js';
 import type { Context } from './context.js';
 import type { Lease } from './lease.js';
@@ -64,11 +66,11 @@ export async function acquireGlobalLock(
 }
 
 /** Releases a global lock, if this holder has it. */
-export async function releaseGlobalLock(
+export function releaseGlobalLock(
   { api }: Context,
   { key, holder }: { readonly key: string; readonly holder: string },
-  limits: Limits,
-): Promise<void> {
+  limits: Limits & AnswerOptions,
+): Promise<Answer<unknown>> {
   const query = { release: holder };
-  await api.call('PUT /v1/global/lock/*key', { params: { key }, query, ...limits });
+  return api.request('PUT /v1/global/lock/*key', { params: { key }, query, ...limits });
 }

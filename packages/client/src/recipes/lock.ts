@@ -1,9 +1,11 @@
 import { checkOptions, type OptionRules, option } from '@konsul/runtime';
 import type { KvPair } from '../api/kv.js';
+import type { Answer } from '../calls/answer.js';
 import { linkedController, sleepUntil } from '../calls/timers.js';
 import { RETRY_MS_MIN } from '../core/query-pace.js';
 import { isApiError } from '../errors.js';
 import {
+  CALL_MS_MAX,
   type Context,
   type DurationOption,
   durationRule,
@@ -14,7 +16,7 @@ import {
 import { acquireGlobalLock, releaseGlobalLock, takesGlobalLock } from './global-lock.js';
 import { keyOf } from './key-value.js';
 import { Lease } from './lease.js';
-import { RetryPolicy } from './retry.js';
+import { outlastOverload, RetryPolicy } from './retry.js';
 import { readAttempts } from './watch.js';
 
 export interface LockOptions {
@@ -289,22 +291,26 @@ function readKey(
 
 /** Ends a lease and its session. The key is released first, if one is given, which avoids the lock delay. */
 function giveUp(context: Context, lease: Lease, locked: LockedKey | undefined): Promise<boolean> {
-  const { api, logger } = context;
-  const { sessionId: id, limits } = lease;
-  const release = ({ key, isGlobal }: LockedKey): Promise<unknown> => {
+  const { api, clock, logger } = context;
+  const id = lease.sessionId;
+  const limits = { ...lease.limits, accepts: [429] };
+  const untilMs = clock.nowMs() + CALL_MS_MAX;
+  const release = ({ key, isGlobal }: LockedKey): Promise<Answer<unknown>> => {
     if (isGlobal) return releaseGlobalLock(context, { key, holder: id }, limits);
     const query = { release: id, flags: LOCK_FLAGS };
-    return api.call('PUT /v1/kv/*key', { params: { key }, query, ...limits });
+    return api.request('PUT /v1/kv/*key', { params: { key }, query, ...limits });
   };
   const send = async (): Promise<boolean> => {
     try {
       if (locked !== undefined) {
-        await release(locked).catch((error: unknown) => {
+        await outlastOverload(context, untilMs, () => release(locked)).catch((error: unknown) => {
           // A token that may not write the key has never locked it, but its session must end.
           if (!isApiError(error) || error.status !== 403) throw error;
         });
       }
-      await api.call('PUT /v1/session/destroy/*id', { params: { id }, ...limits });
+      await outlastOverload(context, untilMs, () =>
+        api.request('PUT /v1/session/destroy/*id', { params: { id }, ...limits }),
+      );
       return true;
     } catch (error) {
       logger.warn('a session was not ended, and will expire', { id, error });

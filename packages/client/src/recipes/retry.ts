@@ -1,3 +1,4 @@
+import type { Answer } from '../calls/answer.js';
 import { sleepUntil } from '../calls/timers.js';
 import { retryDelayMs } from '../core/query-pace.js';
 import { type ApiErrorCode, isApiError, isRefusal } from '../errors.js';
@@ -57,5 +58,28 @@ export class RetryPolicy {
         signal,
       );
     }
+  }
+}
+
+/**
+ * Repeats a call that the agent refuses with 429 and `Retry-After`, unless the pause would end after
+ * `untilMs`. Such a call has had no effect. `send` must accept the status 429.
+ *
+ * @throws the error of the last call.
+ */
+export async function outlastOverload(
+  { clock, rng }: Context,
+  untilMs: number,
+  send: () => Promise<Answer<unknown>>,
+): Promise<void> {
+  for (;;) {
+    const answer = await send();
+    if (answer.status !== 429) return;
+    // The random part keeps refused clients from returning together.
+    const pauseMs =
+      Number(answer.header('Retry-After')) * 1000 + retryDelayMs(rng, 1, RETRY_MS_MAX);
+    const atMs = clock.nowMs() + pauseMs;
+    if (!(pauseMs > 0 && atMs <= untilMs)) throw answer.toError();
+    await new Promise<void>((resolve) => clock.schedule(atMs, resolve));
   }
 }
