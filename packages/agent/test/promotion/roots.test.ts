@@ -4,12 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { issueCertificate } from '../../src/certificates/issue.js';
 import { createKey, publicKeyOf } from '../../src/certificates/keys.js';
 import { signerOf } from '../../src/features/mesh/authority/trusted-roots.js';
-import type { DatacenterCalls } from '../federation/simulated-calls.js';
+import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
 import { certificatesIn, isTrusted } from '../support/certificate-chains.js';
 import { eraseDisk } from '../support/erase-disk.js';
-import { type Elected, VOTER, withElections } from './elected-federation.js';
+import { type Elected, electedOf, VOTER, withElections } from './elected-federation.js';
 
 const CONFIGURE = 'PUT connect/ca/configuration';
+const CONNECT = 'connect { enabled = true }';
 const DAY_MS = 86_400_000;
 const MINUTE_MS = 60_000;
 /** With intermediates of eight minutes, a holder counts as away after one. */
@@ -55,7 +56,7 @@ interface WithRoot extends Elected {
 
 /** Runs a test in three voters that sign below a root of dc1. */
 function withRoot(Config: object, play: (scenario: WithRoot) => Promise<void>): Promise<void> {
-  const config = (): string => `${VOTER}\nconnect { enabled = true }`;
+  const config = (): string => `${VOTER}\n${CONNECT}`;
   return withElections({ config }, async (elected) => {
     const { at, until, federation } = elected;
     const untilSigning: WithRoot['untilSigning'] = (...names) =>
@@ -214,6 +215,38 @@ describe('a supplied root', () => {
         await until(async () => !(await explanationOf(primary)).includes(KEY_MISSING));
       },
     ));
+
+  test('stays when the only primary that there ever was returns without its data', () =>
+    inFederation({ datacenters: ALL, acl: false, config: () => CONNECT }, async (plain) => {
+      const { federation, dc1, dc2, crash, until, status } = electedOf(plain);
+      await dc1.ok(CONFIGURE, { Config: SUPPLIED });
+      await federation.sleep(2000);
+      const { ID } = await rootIn(dc2);
+      const [restart, restartLate] = [crash('dc1'), crash('dc3')];
+      await eraseDisk(federation.world.disk('dc1-server1'));
+      restart();
+      await until(async () => (await status('dc1'))?.State === 'closed');
+      await federation.sleep(2000);
+      restartLate();
+      await until(async () => (await status('dc1'))?.State === 'open');
+      await federation.sleep(90_000);
+      expect((await rootIn(dc2)).ID).toBe(ID);
+      expect(await explanationOf(dc1)).toContain(KEY_MISSING);
+    }));
+
+  test('stays when the request that supplies it fails before the key is stored', () => {
+    const config = (): string => `${CONNECT}\nglobal_data { durable_writes = true }`;
+    return inFederation({ config }, async (plain) => {
+      const { federation, dc1, dc2, cutOff } = electedOf(plain);
+      await chainIn(dc1);
+      const heal = cutOff('dc2');
+      expect((await dc1.ask(CONFIGURE, { Config: SUPPLIED })).status).toBe(500);
+      heal();
+      await federation.sleep(150_000);
+      expect((await rootIn(dc2)).RootCert.trim()).toBe(SUPPLIED.RootCert.trim());
+      expect(await explanationOf(dc1)).toContain(KEY_MISSING);
+    });
+  });
 
   test('stays when its holder is removed, and takes its key back from the operator', () =>
     withRoot(SUPPLIED, async ({ federation, root, signs, loseHolder, skip }) => {

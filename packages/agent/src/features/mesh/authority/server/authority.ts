@@ -248,11 +248,15 @@ export class Authority {
    */
   #hasComeWithoutKey(root: Root): boolean {
     const state = this.#options.state();
+    const { record, closed } = roleOf(state);
+    // An emptied primary gets the root back while it is closed, and opens under a new epoch.
+    if ((record?.epoch ?? 1) !== 1 || closed !== undefined) return false;
     const signing = signingOf(state)?.root;
-    const hasNeverMoved = (roleOf(state).record?.epoch ?? 1) === 1;
-    return (
-      hasNeverMoved && (signing === undefined || (signing.id !== root.id && !isSupplied(signing)))
-    );
+    if (signing === undefined) return true;
+    // An import brings another trust domain. A root of this one was supplied here, and its key was
+    // not stored because the write failed.
+    const isSuppliedHere = isSupplied(root) && root.trustDomain === signing.trustDomain;
+    return signing.id !== root.id && !isSupplied(signing) && !isSuppliedHere;
   }
 
   /** Makes a root like the given one, unless that has been replaced during the search for its key. */
