@@ -52,6 +52,11 @@ export class Neighbours {
     this.#parts.report({ type: 'other-federation', datacenter, primary });
   }
 
+  /** The datacenters that have shown the record of their federation. */
+  federated(): readonly string[] {
+    return [...this.#records.keys()];
+  }
+
   connectedCount(nowMs: number): number {
     const aliveSinceMs = this.#aliveSinceMs(nowMs);
     return [...this.#heardAtMs.values()].filter((atMs) => atMs >= aliveSinceMs).length;

@@ -53,6 +53,8 @@ export interface ReplicatorStatus {
    * the datacenters.
    */
   readonly listedBy: string | undefined;
+  /** The datacenters whose lists of members `listedBy` has looked at. */
+  readonly federated?: readonly string[] | undefined;
   /** How far each of the other members is behind; empty unless this datacenter is the primary. */
   readonly followers: readonly FollowerStatus[];
   /** The group that elects the primary; absent while elections are off. */
@@ -121,6 +123,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       lastError: this.#parts.logBlocker ?? lastError,
       failureCount,
       listedBy: this.#neighbours.listedBy(),
+      federated: this.#neighbours.federated(),
       followers: this.#followers.status(nowMs),
       election: this.#election.status(nowMs),
       offering: this.#election.offering(nowMs),
@@ -145,7 +148,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         break;
       case 'call-failed':
         this.#heartbeats.finish(input.callId);
-        this.#election.onAnswer(input.callId, undefined);
+        this.#election.onAnswer(input.callId, undefined, nowMs);
         this.#puller.onFailure(input.callId, input.reason, nowMs);
         break;
       case 'committed-command':
@@ -255,7 +258,8 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         this.#onJoin(from, requestId, message.isPreview === true);
         return;
       case 'prove':
-        if (message.federation === this.#parts.state.record?.id) this.#election.onAskedToProve();
+        if (message.federation === this.#parts.state.record?.id)
+          this.#election.onAskedToProve(nowMs);
         this.#parts.respond(requestId, prove(this.#parts.state, message));
         return;
       case 'group':
@@ -301,7 +305,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   }
 
   #onResponse(callId: number, message: ResponseMessage | undefined, nowMs: number): void {
-    this.#election.onAnswer(callId, message);
+    this.#election.onAnswer(callId, message, nowMs);
     const from = this.#heartbeats.finish(callId) ?? this.#puller.onResponse(callId, message, nowMs);
     if (from === undefined) return;
     this.#noteSign(from, message, nowMs);

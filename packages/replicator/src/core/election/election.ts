@@ -58,8 +58,8 @@ export class Election {
   #rival: FederationRecord | undefined;
   /** The token of the planned switch whose target has proven that it holds all writes. */
   #provenToken: string | undefined;
-  /** The term in which the primary last asked this datacenter to prove that it holds all writes. */
-  #askedTerm: number | undefined;
+  /** When the primary last asked this datacenter to prove that it holds all writes. */
+  #asked: { readonly term: number | undefined; readonly atMs: number } | undefined;
   /** The term that a planned switch to this datacenter begins. */
   #plannedTerm: number | undefined;
   /** The newest version when the last change of the group was committed. */
@@ -136,6 +136,9 @@ export class Election {
     this.#candidates.note(from, beat, nowMs);
     const { state, announced, progress } = this.#parts;
     const { voter, record } = state;
+    // During a switch the primary sends this datacenter no heartbeats, but one can be overtaken.
+    const isLater = this.#askedAgoMs(nowMs) >= this.#parts.config.beatIntervalMs;
+    if (from === record?.primary && isLater) this.#asked = undefined;
     if (beat.progress !== undefined && record?.members.includes(from) === true) {
       progress.note(from, beat.progress);
       if (hasGoneBack(state, beat.progress)) this.#forgetful = voter?.id;
@@ -158,18 +161,18 @@ export class Election {
   }
 
   /** Notes that the primary is about to hand its role to this datacenter. */
-  onAskedToProve(): void {
-    this.#askedTerm = this.#parts.state.voter?.log.hardState.term;
+  onAskedToProve(nowMs: number): void {
+    this.#asked = { term: this.#parts.state.voter?.log.hardState.term, atMs: nowMs };
   }
 
   onCall({ from, requestId, message }: GroupCall, nowMs: number): void {
-    if (!this.#receive(from, message)) this.#parts.respond(requestId, undefined);
+    if (!this.#receive(from, message, nowMs)) this.#parts.respond(requestId, undefined);
     else this.#group?.transport.hold(from, requestId, message.messages, nowMs);
   }
 
-  onAnswer(callId: number, message: ResponseMessage | undefined): void {
+  onAnswer(callId: number, message: ResponseMessage | undefined, nowMs: number): void {
     const from = this.#group?.transport.finish(callId);
-    if (from !== undefined && message?.type === 'group') this.#receive(from, message);
+    if (from !== undefined && message?.type === 'group') this.#receive(from, message, nowMs);
   }
 
   onLeadershipChecked(checkId: number, isLeader: boolean, nowMs: number): void {
@@ -198,13 +201,21 @@ export class Election {
     this.#group.transport.go(nowMs);
   }
 
+  #askedAgoMs(nowMs: number): number {
+    return nowMs - (this.#asked?.atMs ?? Number.NEGATIVE_INFINITY);
+  }
+
   /** @returns false if the messages are not for this datacenter's group. */
-  #receive(from: string, { group, messages }: GroupMessages): boolean {
+  #receive(from: string, { group, messages }: GroupMessages, nowMs: number): boolean {
     if (this.#group === undefined || group !== this.#parts.state.record?.group?.id) return false;
     for (const message of messages) {
       if (datacenterOf(message.from) !== from) continue;
       // A switch can be cancelled or interrupted until the primary has handed the leadership over.
-      const isSwitch = message.type === 'timeout-now' && message.term === this.#askedTerm;
+      // The primary also hands it over by itself, which must not move the home.
+      const isSwitch =
+        message.type === 'timeout-now' &&
+        message.term === this.#asked?.term &&
+        this.#askedAgoMs(nowMs) <= this.#parts.config.freezeMsMax;
       if (isSwitch) this.#plannedTerm = message.term + 1;
       this.#group.member.input({ type: 'message', message });
     }

@@ -7,6 +7,7 @@ import { HttpError } from '../../../kit/http/http-error.js';
 import type { JsonReader } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
+import { RequestError } from '../../../request/request-error.js';
 import type { RouteContext } from '../../route-context.js';
 import { policyBody, roleBody } from './acl-body.js';
 import { type AclQuery, policyGet, policyList, roleGet, roleList } from './endpoints.js';
@@ -114,8 +115,8 @@ function methodsOf<Definition extends Named, Value extends Definition, View, Lis
     definition: Definition,
   ): Promise<ApiResponse<View>> => {
     const written = await requester.write(endpoint, definition, options);
-    const { value } = await requester.read(kind.get, { id: written.id, name: '' }, options);
-    return json(kind.view(value[0] ?? written));
+    const reading = requester.read(kind.get, { id: written.id, name: '' }, options);
+    return json(kind.view(await readBack(reading, written)));
   };
   return {
     list: {
@@ -186,4 +187,20 @@ export async function bodyOf<T>(
 
 function titleOf(word: string): string {
   return word.slice(0, 1).toUpperCase() + word.slice(1);
+}
+
+/**
+ * The object that a read shows after a write, or else the written one, whose links lack their names.
+ * A caller with rights in the home alone may write here but not read, and must learn of its success.
+ */
+export async function readBack<Value>(
+  reading: Promise<{ readonly value: readonly Value[] }>,
+  written: Value,
+): Promise<Value> {
+  try {
+    return (await reading).value[0] ?? written;
+  } catch (error) {
+    if (error instanceof RequestError && error.code === 'DENIED') return written;
+    throw error;
+  }
 }

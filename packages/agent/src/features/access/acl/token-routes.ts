@@ -14,7 +14,7 @@ import { aclBootstrap, tokenGet, tokenList, tokenSelf } from './endpoints.js';
 import { expandedTokenView } from './expanded-view.js';
 import { tokenExpansion } from './expansion.js';
 import { type AclToken, isExpired, type TokenDefinition } from './model.js';
-import { bodyOf, isLinked } from './named-routes.js';
+import { bodyOf, isLinked, readBack } from './named-routes.js';
 import { notFound, nothingDeleted } from './not-found.js';
 import { tokenView } from './views.js';
 import { tokenCreate, tokenDelete, tokenUpdate } from './write-endpoints.js';
@@ -190,8 +190,8 @@ async function showWritten(
   written: AclToken,
 ): Promise<ApiResponse<api.AclToken>> {
   const { accessorId } = written;
-  const { value } = await requester.read(tokenGet, { accessorId }, request.options);
-  return json(tokenView(value[0] ?? written));
+  const reading = requester.read(tokenGet, { accessorId }, request.options);
+  return json(tokenView(await readBack(reading, written)));
 }
 
 async function updateToken(

@@ -3,15 +3,19 @@ import { type Disk, decodeText, type Logger } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
+import { otherHome } from '../../../global/federation/home.js';
 import { primaryOfTokens } from '../../../global/federation/server/federation-report.js';
 import {
   type GlobalLog,
   writeEverywhere,
 } from '../../../global/federation/server/write-everywhere.js';
+import { roleOf } from '../../../global/federation/table.js';
 import { type BootstrapResult, noteBootstrap } from '../bootstrap-commands.js';
+import { anonymousToken } from '../built-in.js';
+import { tokensOf } from '../lookup.js';
 import type { TokenDefinition } from '../model.js';
 import { bootstrapWrite } from '../own-writes.js';
-import { bootstrapTable } from '../table.js';
+import { bootstrapTable, GLOBAL_TOKENS, tokenTable } from '../table.js';
 
 /**
  * A file in the leader's data directory that allows another bootstrap. Writing it proves access to
@@ -23,6 +27,8 @@ export interface AclBootstrapOptions extends GlobalLog {
   readonly datacenter: string;
   /** The primary datacenter of the configuration, whose tokens are valid everywhere. */
   readonly primaryDatacenter: string | undefined;
+  /** The secret of the agent token that the leader creates before any bootstrap. */
+  readonly initialAgent?: string | undefined;
   /** The data directory. Without one, there can be no reset file. */
   readonly dataDirectory: string | undefined;
   readonly disk: Disk;
@@ -32,7 +38,8 @@ export interface AclBootstrapOptions extends GlobalLog {
 /**
  * Makes the first management token. Another one needs a reset file that contains the log index of
  * the last bootstrap; without the file, the result has that index and no token. Rejects with a
- * RequestError if the file contains another index, or if this is a secondary datacenter.
+ * RequestError if the file contains another index, or if this datacenter is not both the primary
+ * and the home.
  */
 export async function bootstrap(
   options: AclBootstrapOptions,
@@ -44,6 +51,13 @@ export async function bootstrap(
     const where = `the first token is made in the primary datacenter "${primary}"`;
     throw new RequestError('DENIED', `ACL support disabled: ${where}`, { reason: 'DISABLED' });
   }
+  // Whoever can write to the disks of an elected primary must not gain a global token by that.
+  const home = otherHome(holder.state, datacenter);
+  if (home !== undefined) {
+    const where = `the first token is made in the home of the federation, "${home}", while that is the primary`;
+    throw new RequestError('DENIED', `ACL support disabled: ${where}`, { reason: 'DISABLED' });
+  }
+  if (isBootstrappedElsewhere(options)) await options.consensus.propose(entryOf(noteBootstrap, {}));
   const last = treeOf(holder.state, bootstrapTable).get('')?.resetIndex;
   if (last === undefined)
     return await writeEverywhere(options, bootstrapWrite, { token, resetIndex: 0 });
@@ -70,4 +84,21 @@ export async function bootstrap(
     logger.warn('the reset index of the bootstrap was not renewed', { error });
   });
   return made;
+}
+
+/**
+ * Whether a former primary has made the first token, and this datacenter has no record of that. The
+ * record is local, and the token may have been deleted before this datacenter could copy it. Any
+ * global token that only a manager can have created proves the bootstrap.
+ */
+function isBootstrappedElsewhere({
+  holder: { state },
+  initialAgent,
+}: AclBootstrapOptions): boolean {
+  const hasMoved = (roleOf(state).record?.epoch ?? 1) > 1;
+  if (!hasMoved || treeOf(state, bootstrapTable).size > 0) return false;
+  const builtIn = [anonymousToken.secretId, initialAgent].filter(
+    (secret) => secret && tokensOf(state).bySecret(secret)?.isLocal === false,
+  );
+  return treeOf(state, tokenTable).count(GLOBAL_TOKENS) > builtIn.length;
 }

@@ -15,8 +15,9 @@ export function aclServer(server: ServerParts): ServerModule {
       bind(aclBootstrap, (token) => {
         const { datacenter, dataDirectory, settings } = config;
         const { primaryDatacenter } = settings;
+        const { initialAgent } = config.acl.tokens;
         return bootstrap(
-          { ...log, datacenter, dataDirectory, primaryDatacenter, disk, logger },
+          { ...log, datacenter, dataDirectory, primaryDatacenter, initialAgent, disk, logger },
           token,
         );
       }),

@@ -4,6 +4,7 @@ import type { ServerModule, ServerParts } from '../../../../cluster/server-modul
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { treeOf } from '../../../../store/state.js';
 import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
+import { otherHome } from '../../../global/federation/home.js';
 import { primaryOfTokens } from '../../../global/federation/server/federation-report.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import {
@@ -29,8 +30,8 @@ export interface FirstEntriesOptions extends GlobalLog {
 
 /**
  * Writes the missing entries of `config_entries.bootstrap`, once each time this server becomes the
- * leader. A secondary datacenter writes none. An entry that an operator deletes is not written
- * again until the next change of the leader.
+ * leader. Only a primary that is also the home writes them. An entry that an operator deletes is
+ * not written again until the next change of the leader.
  */
 export class FirstEntries {
   readonly #options: FirstEntriesOptions;
@@ -73,9 +74,10 @@ export class FirstEntries {
   async #write(): Promise<void> {
     const { config, holder, logger } = this.#options;
     const primary = primaryOfTokens(holder.state, config.settings.primaryDatacenter);
-    // Config entries are shared by the whole federation, so only the primary datacenter writes the
-    // bootstrap entries from its configuration.
+    // Config entries are shared by the whole federation, so only the files of a primary that an
+    // operator has chosen count.
     if (primary !== undefined && primary !== config.datacenter) return;
+    if (otherHome(holder.state, config.datacenter) !== undefined) return;
     for (const entry of firstEntries(config)) {
       if (!this.#isDue) return;
       const { kind, name } = entry;
