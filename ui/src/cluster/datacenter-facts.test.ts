@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
-import { lagText, withoutOutdated } from './datacenter-facts';
+import { badgeOf, lagText, withoutOutdated } from './datacenter-facts';
 
 test('a datacenter that is not reached has an unknown lag, whatever it said last', () => {
   const Value = { Primary: 'dc1', State: 'level', Reason: '', LagSeconds: 0 };
@@ -12,4 +12,13 @@ test('a datacenter that is not reached has an unknown lag, whatever it said last
     { Datacenter: 'dc3', Route: ['dc3'] },
   ];
   expect(withoutOutdated(states, others).map(lagText)).toEqual(['lag unknown', 'lag 0 s']);
+});
+
+test('the map marks the home while another datacenter is the primary', () => {
+  const badges = (Primary: string) => {
+    const states = [{ GlobalData: { Value: { Primary, Home: 'dc1' } } } as api.UiDatacenter];
+    return ['dc1', 'dc2'].map((name) => badgeOf(name, states));
+  };
+  expect(badges('dc1')).toEqual(['primary', undefined]);
+  expect(badges('dc2')).toEqual(['home', 'primary']);
 });

@@ -9,6 +9,12 @@ export function primariesOf(states: readonly api.UiDatacenter[]): ReadonlySet<st
   return new Set(states.flatMap(({ GlobalData }) => GlobalData.Value?.Primary || []));
 }
 
+/** The role that the map shows on a datacenter. A home that is also the primary shows the latter. */
+export function badgeOf(name: string, states: readonly api.UiDatacenter[]): string | undefined {
+  if (primariesOf(states).has(name)) return 'primary';
+  return homesOf(states).has(name) ? 'home' : undefined;
+}
+
 /** The datacenters that are named as the home, whose rights count for global data. */
 export function homesOf(states: readonly api.UiDatacenter[]): ReadonlySet<string> {
   return new Set(states.flatMap(({ GlobalData }) => GlobalData.Value?.Home ?? []));

@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { lagText, primariesOf, toleranceText } from './datacenter-facts';
+import { badgeOf, lagText, toleranceText } from './datacenter-facts';
 import { BOX, type Link, layOut, type Place } from './map-layout';
 
 const LABEL_WIDTH = 64;
@@ -19,7 +19,6 @@ interface PictureProps {
 /** The datacenters as boxes, and the routes to them as lines. */
 export function Picture({ own, others, states }: PictureProps): JSX.Element {
   const { width, height, places, links } = layOut(own, others);
-  const primaries = primariesOf(states);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must be able to scroll a wide picture
     <section class="map" aria-label="Map" tabIndex={0}>
@@ -39,7 +38,7 @@ export function Picture({ own, others, states }: PictureProps): JSX.Element {
             key={place.name}
             place={place}
             state={states.find(({ Datacenter }) => Datacenter === place.name)}
-            isPrimary={primaries.has(place.name)}
+            badge={badgeOf(place.name, states)}
           />
         ))}
       </svg>
@@ -68,12 +67,12 @@ function Line({ link }: { readonly link: Link }): JSX.Element {
 interface BoxProps {
   readonly place: Place;
   readonly state: api.UiDatacenter | undefined;
-  readonly isPrimary: boolean;
+  readonly badge: string | undefined;
 }
 
-function Box({ place, state, isPrimary }: BoxProps): JSX.Element {
+function Box({ place, state, badge }: BoxProps): JSX.Element {
   const { name, x, y } = place;
-  const lengthMax = isPrimary ? 11 : 18;
+  const lengthMax = badge === undefined ? 18 : 11;
   const isLost = place.state === 'lost';
   return (
     <g
@@ -84,11 +83,11 @@ function Box({ place, state, isPrimary }: BoxProps): JSX.Element {
       <text class="name" x={PADDING} y="27">
         {name.length > lengthMax ? `${name.slice(0, lengthMax - 1)}…` : name}
       </text>
-      {isPrimary && (
+      {badge !== undefined && (
         <g class="badge" transform={`translate(${BOX.width - BADGE.width - 10} 12)`}>
           <rect width={BADGE.width} height={BADGE.height} rx={BADGE.height / 2} />
           <text x={BADGE.width / 2} y="14" text-anchor="middle">
-            primary
+            {badge}
           </text>
         </g>
       )}
