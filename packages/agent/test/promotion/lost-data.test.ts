@@ -1,7 +1,8 @@
-import { expect, test } from 'vitest';
-import { inFederation } from '../federation/simulated-calls.js';
+import { describe, expect, test } from 'vitest';
+import type { AgentPlace, FederationOptions } from '../../src/testing/index.js';
+import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
 import { eraseDisk } from '../support/erase-disk.js';
-import { type Elected, electedOf, withElections } from './elected-federation.js';
+import { type Elected, electedOf, VOTER, withElections } from './elected-federation.js';
 
 const ONCE = 'PUT kv/global/once?cas=0';
 const REGION = { Kind: 'region', Name: 'eu', Datacenters: ['dc1'], KeyPrefixes: ['eu/'] };
@@ -101,6 +102,74 @@ test('without elections, an emptied secondary that is cut off takes no global wr
     await dc2.ok('PUT kv/local', 'x');
     heal();
     await until(async () => (await dc2.key('global/once'))?.value === 'first');
+  });
+});
+
+test('an emptied voter whose areas were lost with its data calls no write durable', async () => {
+  await withElections({ topology: 'areas', acl: false }, async (scenario) => {
+    const { federation, dc1, primaryOf } = scenario;
+    await dc1.ok(`${ONCE}&durable`, 'first');
+    const start = await destroy(scenario, 'dc1');
+    await primaryOf('dc2', 'dc3');
+    await start();
+    await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /"dc." has yet to answer/);
+    await federation.sleep(45_000);
+    await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /"dc." has yet to answer/);
+  });
+});
+
+/** Runs a test in linked datacenters that start without data, and that no operator federates. */
+function withoutFederation(
+  options: Partial<FederationOptions>,
+  play: (scenario: Elected) => Promise<void>,
+): Promise<void> {
+  return inFederation({ acl: false, ...options }, async (plain) => {
+    const scenario = electedOf(plain);
+    const starts = [];
+    for (const name of plain.federation.datacenters) starts.push(await destroy(scenario, name));
+    await Promise.all(starts.map((start) => start()));
+    await play(scenario);
+  });
+}
+
+async function expectDurable(calls: DatacenterCalls): Promise<void> {
+  const { text, headers } = await calls.ask(`${ONCE}&durable`, 'mine');
+  expect([text.trim(), headers['x-konsul-durable']]).toEqual(['true', 'true']);
+}
+
+describe('a datacenter that really stands alone', () => {
+  test('takes durable writes from its first start, with automatic_failover', () =>
+    withoutFederation({ datacenters: ['dc1'], config: () => VOTER }, ({ dc1 }) =>
+      expectDurable(dc1),
+    ));
+
+  test.each([
+    ['no federation', ''],
+    ['a federation of its own', 'dc2'],
+  ])('answers a linked one that has %s, with automatic_failover', (_, primary) => {
+    const config = ({ datacenter }: AgentPlace): string =>
+      datacenter === 'dc1' ? VOTER : `primary_datacenter = "${primary}"`;
+    return withoutFederation(
+      { config, serverCount: 3 },
+      async ({ federation, dc1, dc2, status }) => {
+        await federation.sleep(primary === '' ? 0 : 15_000);
+        await expectDurable(dc1);
+        await federation.sleep(1000);
+        for (let count = 0; count < 6; count += 1) await dc2.ok('GET kv/global/once?stale&dc=dc1');
+        await dc2.ok('GET health/service/web?dc=dc1');
+        expect((await status('dc1'))?.Members).not.toContain('dc2');
+      },
+    );
+  });
+
+  test('takes global writes although primary_datacenter names one without a federation', () => {
+    const config = ({ datacenter }: AgentPlace): string =>
+      datacenter === 'dc1' ? 'primary_datacenter = ""' : '';
+    return withoutFederation({ config }, async ({ dc2 }) => {
+      await dc2.ok('PUT kv/global/a', 'x');
+      await dc2.ok('DELETE kv/global/a');
+      await expectDurable(dc2);
+    });
   });
 });
 

@@ -102,6 +102,8 @@ export interface PortListener {
    * ends before that.
    */
   adopt(connection: DialledConnection, onEnd: (isUsed: boolean) => void): void;
+  /** If set, it gets the datacenter of each peer that is refused for lack of a handler. */
+  onUnserved?: ((datacenter: string) => void) | undefined;
   /** The number of open connections, including those whose hello has not arrived. */
   readonly connectionCount: number;
   /** Stops accepting and destroys every connection. */
@@ -152,6 +154,7 @@ export function createPortListener(options: PortListenerOptions): PortListener {
 }
 
 class Listener implements PortListener {
+  onUnserved: PortListener['onUnserved'];
   readonly #options: PortListenerOptions;
   readonly #identity: PeerIdentity;
   readonly #clock: Clock;
@@ -359,6 +362,7 @@ class Listener implements PortListener {
     });
     if (route === undefined || refusal !== undefined) {
       this.#refuse(greeting, refusal ?? unknownProtocol(hello), remote);
+      if (refusal === undefined) this.onUnserved?.(hello.datacenter);
       return;
     }
     this.#metrics.increment('rpc.port.accepted', 1, { protocol });

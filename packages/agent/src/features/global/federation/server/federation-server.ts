@@ -30,7 +30,7 @@ export interface FederationModule extends ServerModule {
   /** Why this leader plans global writes on its own copy; undefined: the primary executes them. */
   fallbackReason(): string | undefined;
   /** Sets the function that runs after each call from another datacenter's leader. */
-  onCalled(listener: () => void): void;
+  onCalled(listener: (from: string) => void): void;
   /** Adds a check of the next primary, which refuses an operator's switch by rejecting. */
   beforeSwitch(check: (to: string) => Promise<void>): void;
 }
@@ -57,7 +57,7 @@ export function federationServer(server: ServerParts): FederationModule {
     },
   });
   const setting = followExecutionSetting(server, federation);
-  let afterCall = (): void => {};
+  let afterCall = (_from: string): void => {};
   const switchChecks: ((to: string) => Promise<void>)[] = [];
   const act: Federation['act'] = async (request, token) => {
     for (const check of request.action === 'switch' ? switchChecks : []) {
@@ -75,7 +75,7 @@ export function federationServer(server: ServerParts): FederationModule {
     fallbackReason: () => fallbackReason(server, federation),
     answers: [
       bind(aclReplication, () => federation.aclReplication()),
-      bind(federationCall, (call) => federation.handle(call).finally(afterCall)),
+      bind(federationCall, (call) => federation.handle(call).finally(() => afterCall(call.from))),
       bind(federationWrite, (call, { token }) => federation.take(call, token)),
       bind(federationExecute, (call, { token }) => federation.requests.take(call, token)),
       bind(federationStatus, () => federation.lastKnown(group.contact.agoMs)),

@@ -6,6 +6,7 @@ import {
   holdsVersion,
   isPrimary,
   type Replicator,
+  type ReplicatorStatus,
   type RoleAction,
   type Version,
   type WriteOperation,
@@ -353,9 +354,9 @@ export class Federation {
     return this.#replicator?.hasLease() ?? true;
   }
 
-  /** Another datacenter that lists this one, which has lost its data. Only a leader knows it. */
-  get listedBy(): string | undefined {
-    return this.#replicator?.status().listedBy;
+  /** Whether other datacenters list this one, as after a loss of its data. Only a leader knows it. */
+  get listings(): Pick<ReplicatorStatus, 'listedBy' | 'federated'> | undefined {
+    return this.#replicator?.status();
   }
 
   get election(): ElectionStatus | undefined {

@@ -8,8 +8,11 @@ const ALONE: LoneFacts = {
   own: 'dc1',
   configured: undefined,
   wantsElections: false,
-  isLinked: true,
+  answered: [],
+  unanswered: ['dc2'],
+  isSearching: false,
   isListening: true,
+  isNew: false,
   hasOwnItems: false,
   isJoinExplicit: false,
 };
@@ -28,10 +31,11 @@ function allowed(differences: Partial<LoneFacts>): string {
 }
 
 const ALL = 'write delete durable outsiders';
+const ANSWERED = { answered: ['dc2'], unanswered: [] };
 
 test.each<[Partial<LoneFacts>, string]>([
   [{}, ALL],
-  [{ configured: 'dc1', isLinked: false }, ALL],
+  [{ configured: 'dc1', unanswered: [] }, ALL],
   [{ configured: 'dc1', isFounder: true }, ALL],
   [{ configured: 'dc2', wantsElections: true, isRemoved: true }, ALL],
   [{ configured: 'dc1' }, 'write delete outsiders'],
@@ -40,6 +44,17 @@ test.each<[Partial<LoneFacts>, string]>([
   [{ wantsElections: true }, ''],
   [{ wantsElections: true, isListening: false }, 'write delete'],
   [{ wantsElections: true, isFounder: true }, 'write delete'],
+  [{ wantsElections: true, unanswered: [], isSearching: true }, ''],
+  [{ wantsElections: true, unanswered: [] }, 'write delete durable'],
+  [{ wantsElections: true, unanswered: [], isNew: true }, 'write delete'],
+  [{ wantsElections: true, ...ANSWERED, isNew: true }, ALL],
+  [{ wantsElections: true, answered: ['dc3'], isFounder: true }, 'write delete'],
+  [{ configured: 'dc1', ...ANSWERED }, ALL],
+  [{ configured: 'dc2', ...ANSWERED }, ALL],
+  [{ configured: 'dc2', answered: ['dc2'], unanswered: ['dc3'] }, 'write delete outsiders'],
+  [{ configured: 'dc2', answered: ['dc3'], unanswered: [] }, 'outsiders'],
+  [{ configured: 'dc2', unanswered: [] }, 'write delete outsiders'],
+  [{ listedBy: 'dc2', ...ANSWERED }, ''],
   [{ listedBy: 'dc2' }, ''],
   [{ listedBy: 'dc2', hasOwnItems: true }, 'delete'],
   [{ listedBy: 'dc2', hasOwnItems: true, isJoinExplicit: true }, ''],

@@ -1,8 +1,10 @@
+import type { Answers } from './membership-inquiry.js';
+
 /**
  * The facts about a datacenter that knows no other member of a federation. It may really stand
  * alone, or it may be a member that has lost its data and has not returned yet.
  */
-export interface LoneFacts {
+export interface LoneFacts extends Answers {
   /** Another datacenter that lists this one as a member. */
   readonly listedBy: string | undefined;
   /** Whether it has founded a federation, which nobody has joined. */
@@ -14,10 +16,10 @@ export interface LoneFacts {
   readonly configured: string | undefined;
   /** Whether `automatic_failover` or `witness` is set, which makes sense only beside others. */
   readonly wantsElections: boolean;
-  /** Whether it has seen another datacenter, or is set to look for one. */
-  readonly isLinked: boolean;
   /** Whether its leader is so new that the other datacenters may not have called it yet. */
   readonly isListening: boolean;
+  /** Whether its leader is so new that not even a datacenter with a working route has called it. */
+  readonly isNew: boolean;
   readonly hasOwnItems: boolean;
   /** Whether it returns to its federation only by a join, as with access control. */
   readonly isJoinExplicit: boolean;
@@ -29,36 +31,53 @@ export interface LoneWrite {
   readonly isDeletion: boolean;
 }
 
-/** Why a datacenter must not take a global write for its own; undefined if it may. */
+/**
+ * Why a datacenter must not take a global write for its own; undefined if it may. Its settings only
+ * raise a doubt, which the answers of the other datacenters end.
+ */
 export function loneWriteBlocker(facts: LoneFacts, write: LoneWrite): string | undefined {
-  const { listedBy, isFounder, configured, wantsElections, isLinked, hasOwnItems } = facts;
+  const { listedBy, isFounder, configured, wantsElections, hasOwnItems } = facts;
   if (listedBy !== undefined) {
     // Such a datacenter returns by itself once its own items are deleted.
     const isClearing = write.isDeletion && hasOwnItems && !isFounder && !facts.isJoinExplicit;
     return isClearing && !write.isDurable ? undefined : listedText(listedBy);
   }
   if (facts.isRemoved) return undefined;
-  if (write.isDurable && wantsElections) return NO_OTHER_VOTER;
+  const doubt = doubtOf(facts);
+  if (write.isDurable && wantsElections && doubt !== undefined) return `${ELECTING}, and ${doubt}`;
   if (isFounder) return undefined;
+  if (write.isDurable && wantsElections && facts.isNew && facts.answered.length === 0)
+    return JUST_STARTED;
   if (configured !== undefined && configured !== facts.own) {
+    const isAwaited = !facts.answered.includes(configured);
+    const isLinked = doubt !== undefined || facts.answered.length > 0;
     // With items of its own, it does not join until an operator says so.
-    const isJoining = write.isDurable || !hasOwnItems;
+    const isJoining = write.isDurable
+      ? isAwaited || doubt !== undefined
+      : isAwaited && isLinked && !hasOwnItems;
     return isJoining
       ? `it has yet to join "${configured}", which primary_datacenter names`
       : undefined;
   }
   const expectsOthers = wantsElections || (write.isDurable && configured !== undefined);
-  return expectsOthers && isLinked && facts.isListening
-    ? 'it has just started, and the other datacenters may still count it as a member'
-    : undefined;
+  return expectsOthers && doubt !== undefined && facts.isListening ? JUST_STARTED : undefined;
 }
 
 /** Why a datacenter may belong to regions that it does not know; undefined if nothing suggests so. */
 export function loneRegionsBlocker(
-  facts: Pick<LoneFacts, 'listedBy' | 'isRemoved' | 'wantsElections'>,
+  facts: Pick<LoneFacts, 'listedBy' | 'isRemoved' | 'wantsElections'> & Answers,
 ): string | undefined {
   if (facts.listedBy !== undefined) return listedText(facts.listedBy);
-  return facts.wantsElections && !facts.isRemoved ? NO_OTHER_VOTER : undefined;
+  if (!facts.wantsElections || facts.isRemoved) return undefined;
+  // The caller's own datacenter must be among those that have answered.
+  const doubt = doubtOf(facts) ?? (facts.answered.length === 0 ? NOBODY : undefined);
+  return doubt && `${ELECTING}, and ${doubt}`;
+}
+
+/** Who has yet to say whether it lists this datacenter. */
+function doubtOf({ unanswered, isSearching }: Answers): string | undefined {
+  if (isSearching) return 'the servers in retry_join_wan have yet to answer';
+  return unanswered.length === 0 ? undefined : `"${unanswered[0]}" has yet to answer`;
 }
 
 /** The cause of all refusals by a datacenter that another one lists. */
@@ -66,5 +85,8 @@ export function listedText(listedBy: string): string {
   return `"${listedBy}" counts it as a member of a federation whose data it has lost; see "datacenter list"`;
 }
 
-const NO_OTHER_VOTER =
-  'it is set to take part in automatic failover, but knows no other member of a federation';
+const ELECTING =
+  'it is set to take part in automatic failover, knows no other member of a federation';
+const JUST_STARTED =
+  'it has just started, and the other datacenters may still count it as a member';
+const NOBODY = 'no other datacenter has answered';

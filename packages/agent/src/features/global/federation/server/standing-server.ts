@@ -1,5 +1,5 @@
 import { syncedVersionOf } from '@konsul/replicator';
-import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Standing } from '../../../../request/standing.js';
@@ -8,14 +8,14 @@ import { roleOf } from '../table.js';
 import { ownItemCount } from './federation-report.js';
 import { LISTEN_MS } from './federation-rule.js';
 import { federationServer } from './federation-server.js';
-import { seenDatacenters } from './seen-datacenters.js';
+import { type Answers, MembershipInquiry } from './membership-inquiry.js';
 import { listedText, loneRegionsBlocker, loneWriteBlocker } from './standing-rule.js';
+import { StandingTags } from './standing-tags.js';
 
-/**
- * The tag in the LAN pool by which a leader names a datacenter that lists its own as a member. Only
- * the leader hears from other datacenters, but every server answers their stale reads.
- */
-const LISTED_TAG = 'listed_by';
+const INQUIRY_INTERVAL_MS = 1000;
+/** Members that have not given a datacenter up call it within this time. Requests wait longer. */
+const FIRST_CALL_MS = 5000;
+const NO_ANSWERS: Answers = { answered: [], unanswered: [], isSearching: false };
 
 export interface StandingModule extends ServerModule {
   readonly standing: Standing;
@@ -23,71 +23,63 @@ export interface StandingModule extends ServerModule {
 
 /** Keeps a member of a federation that has lost its data from acting as if it stood alone. */
 export function standingServer(server: ServerParts): StandingModule {
-  const { context, holder, lan, consensus, widePools } = server;
+  const { context, holder, lan, consensus } = server;
   const { federation, onCalled } = server.use(federationServer);
-  const seen = seenDatacenters({
-    wideMembers: () => widePools().flatMap((pool) => pool.members()),
-  });
+  const inquiry = new MembershipInquiry(server);
+  const tags = new StandingTags(lan);
   let leadingSinceMs = 0;
-  let announced: string | undefined;
-  /** The value of the tag on another server. */
-  let heard: string | undefined;
 
-  const isLone = (): boolean => {
-    const { record } = roleOf(holder.state);
-    return record === undefined || (record.members.length === 1 && record.cuts === 0);
-  };
-  const commonFacts = () => {
-    const { automaticFailover, witness } = context.config.globalData;
+  const commonFacts = (needsAnswers = wantsElections(server)) => {
+    const { listedBy, federated = [] } = federation.listings ?? {};
     return {
-      listedBy: consensus.isReadyLeader ? federation.listedBy : heard,
+      ...(needsAnswers ? inquiry.answers(federated) : NO_ANSWERS),
+      listedBy: consensus.isReadyLeader ? listedBy : tags.heard.listedBy,
       isRemoved: roleOf(holder.state).removal !== undefined,
-      wantsElections: automaticFailover === true || witness === true,
+      wantsElections: wantsElections(server),
     };
   };
   const announce = (): void => {
-    const listedBy = isLone() ? federation.listedBy : undefined;
-    if (listedBy === announced) return;
-    announced = listedBy;
-    const { [LISTED_TAG]: _, ...tags } = lan.localMember().tags;
-    lan.setTags(listedBy === undefined ? tags : { ...tags, [LISTED_TAG]: listedBy }).catch(() => {
-      announced = lan.localMember().tags[LISTED_TAG];
-    });
+    const facts = isLone(server) && consensus.isReadyLeader ? commonFacts() : undefined;
+    const isAlone = facts?.wantsElections === true && loneRegionsBlocker(facts) === undefined;
+    tags.announce({ listedBy: facts?.listedBy, isAlone });
   };
-  onCalled(announce);
+  const repeater = createRepeater({
+    ...context,
+    intervalMs: INQUIRY_INTERVAL_MS,
+    task: async () => {
+      if (!isDoubtful(server) || !isLone(server) || !consensus.isReadyLeader) return announce();
+      for (const name of commonFacts(true).unanswered) void inquiry.ask(name).then(announce);
+      announce();
+    },
+    onError: (error) => context.logger.debug('failed to ask the other datacenters', { error }),
+  });
+  onCalled((from) => {
+    if (isLone(server)) inquiry.noteDialler(from);
+    announce();
+  });
 
   const standing: Standing = {
     requireOwnData(entry, isDurable) {
-      if (!isLone()) return;
-      const { state } = holder;
-      const { datacenter, settings, acl, retryJoinWan } = context.config;
-      const facts = {
-        ...commonFacts(),
-        isFounder: roleOf(state).record !== undefined,
-        own: datacenter,
-        configured: settings.primaryDatacenter?.toLowerCase(),
-        isLinked: retryJoinWan.length > 0 || seen().some((name) => name !== datacenter),
-        isListening: context.clock.nowMs() < leadingSinceMs + LISTEN_MS,
-        hasOwnItems: ownItemCount(state) > 0,
-        isJoinExplicit: acl.isEnabled === true,
-      };
+      if (!isLone(server)) return;
+      const facts = { ...commonFacts(isDoubtful(server)), ...writeFacts(server, leadingSinceMs) };
       const { commands } = server.group.replicated.schema;
-      const isDeletion = entry !== undefined && growthOfEntry(commands, entry, state) === 'none';
+      const isDeletion =
+        entry !== undefined && growthOfEntry(commands, entry, holder.state) === 'none';
       const blocker = loneWriteBlocker(facts, { isDurable, isDeletion });
       if (blocker === undefined) return;
       const what = isDurable ? 'durable writes' : 'global writes';
-      throw new RequestError('NOT_READY', `"${datacenter}" accepts no ${what}: ${blocker}`);
+      throw new RequestError('NOT_READY', `"${facts.own}" accepts no ${what}: ${blocker}`);
     },
     requireTokens() {
-      const listedBy = isLone() ? commonFacts().listedBy : undefined;
+      const listedBy = isLone(server) ? commonFacts(false).listedBy : undefined;
       if (listedBy === undefined) return;
       const { datacenter } = context.config;
       throw new RequestError('NOT_READY', `"${datacenter}" lacks tokens: ${listedText(listedBy)}`);
     },
     regionsBlocker() {
-      if (isLone()) return loneRegionsBlocker(commonFacts());
-      const isCopied = syncedVersionOf(roleOf(holder.state).line) !== undefined;
-      return isCopied ? undefined : 'it is still copying the global data';
+      if (!isLone(server)) return copyBlocker(server);
+      if (tags.heard.isAlone === true && !consensus.isReadyLeader) return undefined;
+      return loneRegionsBlocker(commonFacts());
     },
   };
   return {
@@ -96,10 +88,41 @@ export function standingServer(server: ServerParts): StandingModule {
       leadingSinceMs = context.clock.nowMs();
     },
     end: announce,
-    membersChanged() {
-      heard = (isLone() ? lan.members() : []).find(
-        ({ status, tags }) => status === 'alive' && LISTED_TAG in tags && decodeServerTags(tags),
-      )?.tags[LISTED_TAG];
-    },
+    stop: () => repeater.stop(),
+    membersChanged: () => tags.read(isLone(server)),
+  };
+}
+
+function isLone({ holder }: ServerParts): boolean {
+  const { record } = roleOf(holder.state);
+  return record === undefined || (record.members.length === 1 && record.cuts === 0);
+}
+
+function wantsElections({ context }: ServerParts): boolean {
+  const { automaticFailover, witness } = context.config.globalData;
+  return automaticFailover === true || witness === true;
+}
+
+/** Whether the settings suggest a federation. Without them, nobody is asked. */
+function isDoubtful(server: ServerParts): boolean {
+  return wantsElections(server) || server.context.config.settings.primaryDatacenter !== undefined;
+}
+
+function copyBlocker({ holder }: ServerParts): string | undefined {
+  const isCopied = syncedVersionOf(roleOf(holder.state).line) !== undefined;
+  return isCopied ? undefined : 'it is still copying the global data';
+}
+
+function writeFacts({ context, holder: { state } }: ServerParts, leadingSinceMs: number) {
+  const { datacenter, settings, acl } = context.config;
+  const leadingMs = context.clock.nowMs() - leadingSinceMs;
+  return {
+    isFounder: roleOf(state).record !== undefined,
+    own: datacenter,
+    configured: settings.primaryDatacenter?.toLowerCase(),
+    isListening: leadingMs < LISTEN_MS,
+    isNew: leadingMs < FIRST_CALL_MS,
+    hasOwnItems: ownItemCount(state) > 0,
+    isJoinExplicit: acl.isEnabled === true,
   };
 }

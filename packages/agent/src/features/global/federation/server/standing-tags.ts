@@ -1,0 +1,58 @@
+import type { Serf } from '@konsul/serf';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+
+const LISTED_TAG = 'listed_by';
+const ALONE_TAG = 'alone';
+
+/** What the leader of a datacenter without other members has found out. */
+export interface Finding {
+  /** Another datacenter that lists this one as a member. */
+  readonly listedBy?: string | undefined;
+  /** Whether the other datacenters have all answered, and none lists this one. */
+  readonly isAlone?: boolean;
+}
+
+/**
+ * Passes the leader's finding to the other servers, by tags in the LAN pool. Only the leader hears
+ * from other datacenters, but every server answers their stale reads.
+ */
+export class StandingTags {
+  readonly #lan: Serf;
+  #announced: Readonly<Record<string, string>> = {};
+  #heard: Finding = {};
+
+  constructor(lan: Serf) {
+    this.#lan = lan;
+  }
+
+  /** `isAlone` outlasts the leader that has said it, so that stale reads need no leader. */
+  get heard(): Finding {
+    return this.#heard;
+  }
+
+  announce({ listedBy, isAlone }: Finding): void {
+    const wanted: Readonly<Record<string, string>> = {
+      ...(listedBy === undefined ? {} : { [LISTED_TAG]: listedBy }),
+      ...(isAlone === true ? { [ALONE_TAG]: '1' } : {}),
+    };
+    if ([LISTED_TAG, ALONE_TAG].every((tag) => wanted[tag] === this.#announced[tag])) return;
+    this.#announced = wanted;
+    if (isAlone === true) this.#heard = { isAlone };
+    const { [LISTED_TAG]: _listed, [ALONE_TAG]: _alone, ...tags } = this.#lan.localMember().tags;
+    this.#lan.setTags({ ...tags, ...wanted }).catch(() => {
+      this.#announced = this.#lan.localMember().tags;
+    });
+  }
+
+  /** Reads the tags of the servers. A member of a federation forgets them. */
+  read(isLone: boolean): void {
+    const members = isLone ? this.#lan.members() : [];
+    const tagOf = (tag: string): string | undefined =>
+      members.find(
+        ({ status, tags }) => status === 'alive' && tag in tags && decodeServerTags(tags),
+      )?.tags[tag];
+    const listedBy = tagOf(LISTED_TAG);
+    const wasAlone = this.#heard.isAlone === true || tagOf(ALONE_TAG) !== undefined;
+    this.#heard = { listedBy, isAlone: isLone && listedBy === undefined && wasAlone };
+  }
+}
