@@ -45,14 +45,19 @@ export function untilRegionsAreKnown(
 }
 
 /**
- * Call it before a consistent read of global data. Regions are global data too, so a datacenter
- * that cannot know them may lack any item.
+ * Call it on the leader before a consistent read of global data. Regions are global data too, so a
+ * datacenter that cannot know them may lack any item. But one that takes durable writes for its own
+ * must also show them.
  *
- * @throws RequestError `NOT_READY` in such a datacenter.
+ * @throws RequestError `NOT_READY` if the data may be that of a federation.
  */
 export function requireGlobalData(standing: Standing | undefined): void {
   const blocker = standing?.regionsBlocker();
   if (blocker === undefined) return;
-  const text = `this datacenter cannot read global data consistently: ${blocker}; without ?consistent, the read shows its copy`;
-  throw new RequestError('NOT_READY', text);
+  try {
+    standing?.requireOwnData(undefined, true);
+  } catch (cause) {
+    const text = `this datacenter cannot read global data consistently: ${blocker}; without ?consistent, the read shows its copy`;
+    throw new RequestError('NOT_READY', text, { cause });
+  }
 }

@@ -139,9 +139,10 @@ async function expectDurable(calls: DatacenterCalls): Promise<void> {
 
 describe('a datacenter that really stands alone', () => {
   test('takes durable writes from its first start, with automatic_failover', () =>
-    withoutFederation({ datacenters: ['dc1'], config: () => VOTER }, ({ dc1 }) =>
-      expectDurable(dc1),
-    ));
+    withoutFederation({ datacenters: ['dc1'], config: () => VOTER }, async ({ dc1 }) => {
+      await expectDurable(dc1);
+      await dc1.ok('GET kv/global/once?consistent');
+    }));
 
   test.each([
     ['no federation', ''],
