@@ -215,6 +215,11 @@ async function run(directory, kind, heapMib) {
     await konsul(directory, 'snapshot', 'restore', `-http-addr=${client.address}`, 'full.snap');
     await client.get('/v1/kv/fill/1?keys');
     await healthy();
+    // A reading taken during the restore includes the backup's bytes and the former state.
+    await until('each heap is measured after the restore', async () => {
+      for (const gauge of await Promise.all(servers.map(metricsOf)))
+        assert(gauge('runtime.heap_live_bytes') <= LIVE_SHARE_MAX * heapMib * MIB);
+    });
     await report('the backup of the full state is restored');
   } finally {
     await Promise.all([writer?.stop(), ...agents.map((agent) => agent.stop('SIGKILL'))]);
@@ -229,21 +234,27 @@ async function checkBecomes(client, verb, status) {
   });
 }
 
-/** Keeps a server down until the log has moved on. It then starts with its former state. */
-async function fallBehind(server, client) {
-  await server.stop('SIGKILL');
-  const files = await readdir(join(server.dataDirectory, 'raft/snapshots'));
-  assert(
-    files.some((name) => name.endsWith('.snapshot')),
-    `${server.name} has no snapshot of its own to start with`,
-  );
+/** Lengthens the log by `count` entries, without growth of the state. */
+async function replaceValues(client, count) {
   const write = async (first) => {
-    for (let number = first; number < 3000; number += 20) {
+    for (let number = first; number < count; number += 20) {
       const value = String(number).padStart(4, '0');
       await eventually('a value is replaced', () => client.put('/v1/kv/counter', value));
     }
   };
   await Promise.all(Array.from({ length: 20 }, (_, first) => write(first)));
+}
+
+/** Keeps a server down until the log has moved on. It then starts with its former state. */
+async function fallBehind(server, client) {
+  // A few large values can fill a heap before the log is long enough for a snapshot.
+  await replaceValues(client, 1200);
+  await eventually(`${server.name} has a snapshot of its own to start with`, async () => {
+    const files = await readdir(join(server.dataDirectory, 'raft/snapshots'));
+    assert(files.some((name) => name.endsWith('.snapshot')));
+  });
+  await server.stop('SIGKILL');
+  await replaceValues(client, 3000);
   // The leader's snapshot is written in the background.
   await delay(5000);
   await server.start();
