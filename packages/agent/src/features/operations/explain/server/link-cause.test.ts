@@ -2,7 +2,7 @@ import { RpcError } from '@konsul/rpc';
 import { SerfError } from '@konsul/serf';
 import { expect, test } from 'vitest';
 import { RequestError } from '../../../../request/request-error.js';
-import { linkFailure } from './link-cause.js';
+import { isOverloadedAtPresent, linkFailure } from './link-cause.js';
 
 const coded = (code: string, text = code): Error => Object.assign(new Error(text), { code });
 const dial = (cause: Error): RpcError => new RpcError('DIAL_FAILED', 'dial tcp', { cause });
@@ -52,4 +52,10 @@ test.each([
   ['interrupted', undefined],
 ])('the cause %s is found from %s', (cause, error) => {
   expect(linkFailure(error).cause).toBe(cause);
+});
+
+test('a call that timed out shows overload, but a dial that was refused earlier does not', () => {
+  expect(isOverloadedAtPresent(new RpcError('DEADLINE_EXCEEDED', 'late'))).toBe(true);
+  const refused = new RpcError('DIAL_FAILED', 'the server is busy', { refusalCode: 'BUSY' });
+  expect(isOverloadedAtPresent(refused)).toBe(false);
 });

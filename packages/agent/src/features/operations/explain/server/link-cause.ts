@@ -53,6 +53,12 @@ export function linkFailure(error: unknown): LinkFailure {
   return { cause: found?.[0] ?? 'interrupted', detail };
 }
 
+/** A pool that backs off repeats the error of its last dial, which says nothing about the present. */
+export function isOverloadedAtPresent(error: unknown): boolean {
+  if (isRpcError(error) && error.code === 'DIAL_FAILED') return false;
+  return linkFailure(error).cause === 'overloaded';
+}
+
 function textOf(error: unknown): string {
   if (isRpcError(error)) return error.remote?.message ?? error.detail;
   return isSerfError(error) ? joinReasons(error) : String(error);

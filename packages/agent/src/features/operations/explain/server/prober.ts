@@ -25,7 +25,7 @@ import type {
   LinkFailure,
   ServerFinding,
 } from '../findings.js';
-import { linkFailure } from './link-cause.js';
+import { isOverloadedAtPresent, linkFailure } from './link-cause.js';
 import { withOwnCertificate } from './own-certificate-cause.js';
 
 const DIAL_TIMEOUT_MS = 2000;
@@ -227,7 +227,7 @@ export class Prober {
       // after an earlier failure, although the probe has just connected successfully.
       return await answerWithin(LOOK_TIMEOUT_MS, clock, () =>
         ask().catch(async (error) => {
-          if (linkFailure(error).cause === 'overloaded') throw error;
+          if (isOverloadedAtPresent(error)) throw error;
           await connections.renew(peer);
           return await ask();
         }),
