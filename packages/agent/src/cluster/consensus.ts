@@ -1,5 +1,12 @@
 import { isRaftError, type Raft } from '@konsul/raft';
-import { type Clock, type Endpoint, type Logger, parseEndpoint } from '@konsul/runtime';
+import {
+  type CancelSignal,
+  type Clock,
+  type Endpoint,
+  type Logger,
+  parseEndpoint,
+} from '@konsul/runtime';
+import { cancelled } from '../request/local-read.js';
 import { leaderOverloaded, RequestError } from '../request/request-error.js';
 import type { CommandResult } from '../store/command-failure.js';
 import { EntryPacker } from './entry-packer.js';
@@ -110,11 +117,13 @@ export class Consensus {
     }
   }
 
-  async verifyLeadership(): Promise<void> {
+  /** Waits as long as this server's disk stalls, so a caller that may leave must give its signal. */
+  async verifyLeadership(signal?: CancelSignal): Promise<void> {
     try {
-      await this.raft.verifyLeader();
+      // The cast is safe: a read uses only the members of a `CancelSignal`.
+      await this.raft.verifyLeader(signal && { signal: signal as AbortSignal });
     } catch (error) {
-      throw proposalError(error);
+      throw signal?.aborted === true ? cancelled() : proposalError(error);
     }
   }
 

@@ -96,7 +96,7 @@ export class DefaultReads {
   #answerAtLeader(call: Call): Promise<Answer> {
     const { role, answerHere } = this.#options;
     if (!hasUnappliedEntries(role)) return answerHere(call);
-    return role.verifyLeadership().then(() => answerHere(call));
+    return role.verifyLeadership(call.signal).then(() => answerHere(call));
   }
 
   async #answerAtFollower(call: Call): Promise<Answer> {

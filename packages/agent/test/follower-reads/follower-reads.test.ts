@@ -137,6 +137,29 @@ test.each([1000, 30_000])(
   },
 );
 
+test('a leader whose disk stalls ends the reads of callers that have left', async () => {
+  await inDatacenter({}, async ({ world, sleep }, { leader }) => {
+    const endedReads = async (): Promise<number> => {
+      const { text } = await leader.request('GET', '/v1/agent/metrics/prometheus');
+      return Number(/^konsul_api_http\S*_count\{.*GET.*kv.*\} (\d+)/m.exec(text)?.[1]);
+    };
+    await put(leader, 'old');
+    for (let count = 0; count < 3; count += 1) await leader.request('GET', KEY);
+    const before = await endedReads();
+    const undo = world.disk(leader.name).stallSyncs();
+    const writing = leader.request('PUT', '/v1/kv/a', { body: 'new' });
+    await sleep(100);
+    const reads = [KEY, '/v1/kv/b', `${KEY}&consistent`].map((path) =>
+      leader.request('GET', path, { timeoutMs: 200 }),
+    );
+    await Promise.allSettled(reads);
+    await sleep(100);
+    expect((await endedReads()) - before).toBe(3);
+    undo();
+    await writing;
+  });
+});
+
 test('a query at a server that is cut off never ends with old data, and goes on after a short cut', async () => {
   await inDatacenter({}, async (federation, { leader, followers: [follower] }) => {
     const others = federation.namesIn('dc1').filter((name) => name !== follower.name);

@@ -1,3 +1,5 @@
+import type { CancelSignal } from '@konsul/runtime';
+
 /**
  * How a cached answer compares with the answer that a new read would give.
  *
@@ -50,7 +52,7 @@ export interface CacheValidator {
    */
   check(): Freshness | 'unconfirmed' | undefined;
   /** Like `check`, after asking a server if that is necessary. Never rejects. */
-  confirm(): Promise<Freshness | undefined>;
+  confirm(signal?: CancelSignal): Promise<Freshness | undefined>;
   /** Counts one request against this agent's rate limit. @throws RequestError RATE_LIMITED */
   admit(): void;
   /**

@@ -1,4 +1,4 @@
-import type { Clock } from '@konsul/runtime';
+import type { CancelSignal, Clock } from '@konsul/runtime';
 import { hasUnappliedEntries } from '../answering-server.js';
 import type { ServerRole } from '../server-role.js';
 import type { CacheValidator, Freshness, Validity } from './cache-validator.js';
@@ -36,10 +36,10 @@ export class LocalValidator implements CacheValidator {
     return freshness && !isStale && hasUnappliedEntries(role) ? 'unconfirmed' : freshness;
   }
 
-  async confirm(): Promise<Freshness | undefined> {
+  async confirm(signal?: CancelSignal): Promise<Freshness | undefined> {
     const checked = this.check();
     if (checked !== 'unconfirmed') return checked;
-    return await this.#options.role.verifyLeadership().then(
+    return await this.#options.role.verifyLeadership(signal).then(
       () => this.#freshness(),
       () => undefined,
     );

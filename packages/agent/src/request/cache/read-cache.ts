@@ -72,7 +72,8 @@ export class ReadCache {
       if (known === undefined || checked === undefined) return undefined;
       const { validator } = known;
       const { answer } = fromOther(known);
-      const freshness = checked === 'unconfirmed' ? await validator.confirm() : checked;
+      const freshness =
+        checked === 'unconfirmed' ? await validator.confirm(options.signal) : checked;
       return freshness && { answer: { ...answer, ...freshness }, validator };
     };
     const cached = await fromCache();

@@ -140,7 +140,7 @@ export class Responder {
     cached: CachedHttpResponse,
     key?: string,
   ): Promise<RenderedResponse> {
-    const freshness = await cached.validator.confirm();
+    const freshness = await cached.validator.confirm(exchange.signal);
     if (freshness === undefined) return await this.#byRoute(exchange, key, { isAdmitted: true });
     cached.stamp(freshness);
     return this.#use(exchange, cached);
