@@ -17,9 +17,13 @@ function* ending(transaction: StateTransaction): Generator<undefined> {
   for (const { key: item, value } of transaction.table(globalLockTable).entries('')) {
     const { key, flags, ttlMs } = value;
     transaction.table(globalLockTable).delete(item);
-    if (transaction.table(kvTable).get(key)?.flags === flags) deleteKv(transaction, key);
-    const delayMs = Math.min(ttlMs, LOCK_DELAY_MAX_MS);
-    transaction.table(lockDelayTable).put({ key, delayMs, modifyIndex: transaction.index });
+    const pair = transaction.table(kvTable).get(key);
+    // A session can have locked the key while an older release kept the lock as raw bytes.
+    if (pair === undefined || pair.session === '') {
+      if (pair?.flags === flags) deleteKv(transaction, key);
+      const delayMs = Math.min(ttlMs, LOCK_DELAY_MAX_MS);
+      transaction.table(lockDelayTable).put({ key, delayMs, modifyIndex: transaction.index });
+    }
     yield;
   }
 }
