@@ -37,6 +37,20 @@ describe('a session whose holder cannot read its global key consistently', () =>
       expect((await dc1.ask(`GET kv/${KEY}?consistent`)).status).toBe(500);
     }));
 
+  test('with Behavior=delete has its key deleted everywhere once the primary is back', () =>
+    withElections({}, async ({ federation, dc1, dc2, cutOff, primaryOf, until }) => {
+      const body = { Checks: [], Behavior: 'delete' };
+      const { ID } = await dc1.ok<{ ID: string }>('PUT session/create', body);
+      expect(await dc1.ok(`PUT kv/${KEY}?acquire=${ID}`, 'x')).toBe(true);
+      await until(async () => (await dc2.key(KEY)) !== undefined);
+      const heal = cutOff('dc1');
+      await primaryOf('dc2', 'dc3');
+      await federation.sleep(15_000);
+      expect((await dc1.ask(`PUT session/renew/${ID}`)).status).toBe(404);
+      heal();
+      await until(async () => ((await dc1.key(KEY)) ?? (await dc2.key(KEY))) === undefined);
+    }));
+
   test('ends in a former primary that is cut off after it has heard of its successor', () =>
     withElections({}, async ({ federation, dc1, cutOff, status, until }) => {
       const renew = await lockBySession(dc1, KEY);

@@ -7,6 +7,7 @@ import { type State, treeOf } from '../../../../store/state.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { otherPrimary, roleOf } from '../../../global/federation/table.js';
 import { endSessionsCommand } from '../../sessions/commands.js';
+import { sessionTable } from '../../sessions/table.js';
 import { GLOBAL_PREFIX } from '../global-keys.js';
 import { endGlobalLocksCommand } from '../global-locks.js';
 import { lockTable } from '../table.js';
@@ -60,14 +61,19 @@ export class LeaseWatch {
     const nowMs = context.clock.nowMs();
     this.#lostAtMs = isUnleased ? (this.#lostAtMs ?? nowMs) : undefined;
     if (this.#lostAtMs === undefined || nowMs - this.#lostAtMs < GRACE_MS) return;
-    // The sessions come first, since the next leader can find them only by their locks.
-    await this.#endSessions(holder.state);
+    const locked = holder.state;
+    const isDeleting = (id: string): boolean =>
+      treeOf(locked, sessionTable).get(tableKey(id))?.isDeletingKeys === true;
+    // Most sessions come first, since the next leader can find them only by their locks. One that
+    // deletes its keys must lose them first: the successor would set a deletion made here aside.
+    await this.#endSessions(locked, (id) => !isDeleting(id));
     await consensus.propose(entryOf(endGlobalLocksCommand, {}));
+    await this.#endSessions(locked, isDeleting);
     context.logger.warn('locks on global keys have ended, since this primary has no majority');
   }
 
   /** Spares sessions that hold local keys too, which must not depend on other datacenters. */
-  async #endSessions(locked: State): Promise<void> {
+  async #endSessions(locked: State, isChosen: (id: string) => boolean = () => true): Promise<void> {
     const { context, consensus } = this.#server;
     const pace = paceOf(context.clock);
     const bySession = treeOf(locked, lockTable, 'session');
@@ -77,7 +83,7 @@ export class LeaseWatch {
       const own = tableKey(value.session);
       if (bySession.count(own) === bySession.count(own + GLOBAL_PREFIX)) ids.add(value.session);
     }
-    const rest = [...ids];
+    const rest = [...ids].filter(isChosen);
     while (rest.length > 0) {
       const part = { ids: rest.splice(-SESSIONS_PER_ENTRY) };
       await consensus.propose(entryOf(endSessionsCommand, part));
