@@ -1,4 +1,5 @@
 import type * as api from '@konsul/client/api';
+import { writeFileAtomically } from '@konsul/runtime';
 import { describe, expect, test } from 'vitest';
 import { inFederation } from '../federation/simulated-calls.js';
 import { eraseDisk } from '../support/erase-disk.js';
@@ -29,14 +30,22 @@ async function hideFirstToken({ federation, dc1, crash, until, status }: Elected
 }
 
 describe('a primary that has never seen the first token makes no second one', () => {
-  test('after an election', () =>
+  test('after an election, except with a reset file', () =>
     withSettingsOfDc2('', async (elected) => {
       await hideFirstToken(elected);
       await elected.federation.sleep(5000);
       await elected.untilVoters('dc1', 'dc2', 'dc3');
       await electDc2(elected);
-      const { text } = await elected.dc2.as('').ask('PUT acl/bootstrap');
-      expect(text).toContain('the home of the federation, "dc1"');
+      const { federation, dc2, status } = elected;
+      const { text } = await dc2.as('').ask('PUT acl/bootstrap');
+      const number = /reset index: ([1-9]\d*)/.exec(text)?.[1] ?? expect.fail(text);
+      const disk = federation.world.disk('dc2-server1');
+      await writeFileAtomically(disk, '/data', 'acl-bootstrap-reset', Buffer.from(number));
+      const { SecretID } = await dc2.as('').ok<api.AclToken>('PUT acl/bootstrap');
+      expect((await dc2.as('').ask('PUT acl/bootstrap')).status).toBe(403);
+      const epoch = (await status('dc2'))?.Epoch;
+      await dc2.as(SecretID).ok(`PUT operator/federation/promote?epoch=${epoch}`);
+      expect((await status('dc2'))?.Home).toBe('dc2');
     }));
 
   test('after a switch', () =>

@@ -38,8 +38,7 @@ export interface AclBootstrapOptions extends GlobalLog {
 /**
  * Makes the first management token. Another one needs a reset file that contains the log index of
  * the last bootstrap; without the file, the result has that index and no token. Rejects with a
- * RequestError if the file contains another index, or if this datacenter is not both the primary
- * and the home.
+ * RequestError if the file contains another index, or if this datacenter is not the primary.
  */
 export async function bootstrap(
   options: AclBootstrapOptions,
@@ -49,12 +48,6 @@ export async function bootstrap(
   const primary = primaryOfTokens(holder.state, options.primaryDatacenter);
   if (primary !== undefined && primary !== datacenter) {
     const where = `the first token is made in the primary datacenter "${primary}"`;
-    throw new RequestError('DENIED', `ACL support disabled: ${where}`, { reason: 'DISABLED' });
-  }
-  // Whoever can write to the disks of an elected primary must not gain a global token by that.
-  const home = otherHome(holder.state, datacenter);
-  if (home !== undefined) {
-    const where = `the first token is made in the home of the federation, "${home}", while that is the primary`;
     throw new RequestError('DENIED', `ACL support disabled: ${where}`, { reason: 'DISABLED' });
   }
   if (isBootstrappedElsewhere(options)) await options.consensus.propose(entryOf(noteBootstrap, {}));
@@ -89,14 +82,18 @@ export async function bootstrap(
 /**
  * Whether a former primary has made the first token, and this datacenter has no record of that. The
  * record is local, and the token may have been deleted before this datacenter could copy it. Any
- * global token that only a manager can have created proves the bootstrap.
+ * global token that only a manager can have created proves the bootstrap. An elected primary
+ * assumes one without proof, since an election must give nobody a right.
  */
 function isBootstrappedElsewhere({
   holder: { state },
+  datacenter,
   initialAgent,
 }: AclBootstrapOptions): boolean {
+  if (treeOf(state, bootstrapTable).size > 0) return false;
+  if (otherHome(state, datacenter) !== undefined) return true;
   const hasMoved = (roleOf(state).record?.epoch ?? 1) > 1;
-  if (!hasMoved || treeOf(state, bootstrapTable).size > 0) return false;
+  if (!hasMoved) return false;
   const builtIn = [anonymousToken.secretId, initialAgent].filter(
     (secret) => secret && tokensOf(state).bySecret(secret)?.isLocal === false,
   );
