@@ -40,7 +40,7 @@ export function standingServer(server: ServerParts): StandingModule {
   };
   const announce = (): void => {
     const facts = isLone(server) && consensus.isReadyLeader ? commonFacts() : undefined;
-    const isAlone = facts?.wantsElections === true && loneRegionsBlocker(facts) === undefined;
+    const isAlone = facts?.wantsElections && loneRegionsBlocker(facts) === undefined;
     tags.announce({ listedBy: facts?.listedBy, isAlone });
   };
   const repeater = createRepeater({
@@ -53,6 +53,8 @@ export function standingServer(server: ServerParts): StandingModule {
     },
     onError: (error) => context.logger.debug('failed to ask the other datacenters', { error }),
   });
+  const readTags = (): void => tags.read(isLone(server), consensus.raft.status().leader?.id);
+  const stopReading = consensus.onLeaderChanged(readTags);
   onCalled((from) => {
     if (isLone(server)) inquiry.noteDialler(from);
     announce();
@@ -88,8 +90,11 @@ export function standingServer(server: ServerParts): StandingModule {
       leadingSinceMs = context.clock.nowMs();
     },
     end: announce,
-    stop: () => repeater.stop(),
-    membersChanged: () => tags.read(isLone(server)),
+    stop() {
+      stopReading();
+      repeater.stop();
+    },
+    membersChanged: readTags,
   };
 }
 

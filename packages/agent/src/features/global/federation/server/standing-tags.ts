@@ -9,7 +9,7 @@ export interface Finding {
   /** Another datacenter that lists this one as a member. */
   readonly listedBy?: string | undefined;
   /** Whether the other datacenters have all answered, and none lists this one. */
-  readonly isAlone?: boolean;
+  readonly isAlone?: boolean | undefined;
 }
 
 /**
@@ -25,19 +25,20 @@ export class StandingTags {
     this.#lan = lan;
   }
 
-  /** `isAlone` outlasts the leader that has said it, so that stale reads need no leader. */
+  /** `isAlone` lasts while there is no live leader, so that stale reads need no leader. */
   get heard(): Finding {
     return this.#heard;
   }
 
+  /** A server that does not lead announces an empty finding. */
   announce({ listedBy, isAlone }: Finding): void {
+    if (isAlone !== undefined) this.#heard = { listedBy, isAlone };
     const wanted: Readonly<Record<string, string>> = {
       ...(listedBy === undefined ? {} : { [LISTED_TAG]: listedBy }),
       ...(isAlone === true ? { [ALONE_TAG]: '1' } : {}),
     };
     if ([LISTED_TAG, ALONE_TAG].every((tag) => wanted[tag] === this.#announced[tag])) return;
     this.#announced = wanted;
-    if (isAlone === true) this.#heard = { isAlone };
     const { [LISTED_TAG]: _listed, [ALONE_TAG]: _alone, ...tags } = this.#lan.localMember().tags;
     this.#lan.setTags({ ...tags, ...wanted }).catch(() => {
       this.#announced = this.#lan.localMember().tags;
@@ -45,14 +46,21 @@ export class StandingTags {
   }
 
   /** Reads the tags of the servers. A member of a federation forgets them. */
-  read(isLone: boolean): void {
+  read(isLone: boolean, leaderId: string | undefined): void {
     const members = isLone ? this.#lan.members() : [];
     const tagOf = (tag: string): string | undefined =>
       members.find(
         ({ status, tags }) => status === 'alive' && tag in tags && decodeServerTags(tags),
       )?.tags[tag];
     const listedBy = tagOf(LISTED_TAG);
-    const wasAlone = this.#heard.isAlone === true || tagOf(ALONE_TAG) !== undefined;
-    this.#heard = { listedBy, isAlone: isLone && listedBy === undefined && wasAlone };
+    const leader = members.find(
+      ({ status, tags }) =>
+        status === 'alive' && leaderId !== undefined && decodeServerTags(tags)?.id === leaderId,
+    );
+    const isAlone =
+      leader === undefined
+        ? this.#heard.isAlone === true || tagOf(ALONE_TAG) !== undefined
+        : ALONE_TAG in leader.tags;
+    this.#heard = { listedBy, isAlone: isLone && listedBy === undefined && isAlone };
   }
 }
