@@ -115,6 +115,9 @@ test('an emptied voter whose areas were lost with its data calls no write durabl
     await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /"dc." has yet to answer/);
     await federation.sleep(45_000);
     await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /"dc." has yet to answer/);
+    scenario.cutOff('dc1');
+    await federation.sleep(95_000);
+    await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /"dc." has yet to answer/);
   });
 });
 
@@ -136,6 +139,18 @@ async function expectDurable(calls: DatacenterCalls): Promise<void> {
   const { text, headers } = await calls.ask(`${ONCE}&durable`, 'mine');
   expect([text.trim(), headers['x-konsul-durable']]).toEqual(['true', 'true']);
 }
+
+test('an emptied voter that finds only another emptied one searches on for five minutes', () => {
+  const config = (): string => `${VOTER}
+    primary_datacenter = ""
+    retry_join_wan = ["10.1.0.1", "10.2.0.1", "10.3.0.1"]`;
+  return withoutFederation({ config }, async ({ federation, dc1 }) => {
+    await federation.sleep(6000);
+    await expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), /retry_join_wan have yet to answer/);
+    await federation.sleep(300_000);
+    await expectDurable(dc1);
+  });
+});
 
 describe('a datacenter that really stands alone', () => {
   test('takes durable writes from its first start, with automatic_failover', () =>
@@ -161,6 +176,27 @@ describe('a datacenter that really stands alone', () => {
         expect((await status('dc1'))?.Members).not.toContain('dc2');
       },
     );
+  });
+
+  test('stops waiting for a linked one after force-leave, under a new leader', () => {
+    const config = ({ datacenter }: AgentPlace): string =>
+      datacenter === 'dc1' ? VOTER : 'primary_datacenter = ""';
+    return withoutFederation({ config, serverCount: 3 }, async ({ federation, dc1, crash }) => {
+      await expectDurable(dc1);
+      crash('dc2');
+      const hasFailed = async (): Promise<boolean> => {
+        const members = await dc1.ok<{ Status: number }[]>('GET agent/members?wan');
+        return members.filter(({ Status }) => Status !== 1).length === 3;
+      };
+      while (!(await hasFailed())) await federation.sleep(10_000);
+      await dc1.ok('POST operator/raft/transfer-leader');
+      await federation.sleep(6000);
+      await expectRefusal(dc1.ask('PUT kv/global/a?durable'), /"dc2" has yet to answer/);
+      for (const name of federation.namesIn('dc2'))
+        await dc1.ok(`PUT agent/force-leave/${name}.dc2?wan`);
+      await federation.sleep(5000);
+      await dc1.ok('PUT kv/global/a?durable');
+    });
   });
 
   test('takes global writes although primary_datacenter names one without a federation', () => {

@@ -1,15 +1,21 @@
+import { isIP } from 'node:net';
 import { parseEndpoint, timeoutSignal } from '@konsul/runtime';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { hasReason } from '../../../../request/request-error.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { aclReplication } from '../acl-replication.js';
-import { seenDatacenters } from './seen-datacenters.js';
 
 const ANSWER_MS_MAX = 5000;
 /** The other side of a network area dials at least every 30 s, until the area exists here. */
 const DIALLED_MS = 90_000;
 /** Peers state their own datacenters, and could invent any number of them. */
 const DIALLER_COUNT_MAX = 100;
+/**
+ * How long after its start a server waits for the rest of `retry_join_wan`, once it has found some
+ * datacenter. That one may be emptied too, but the other addresses may also be out of date.
+ */
+const SEARCH_MS = 300_000;
 
 /** What a leader has learnt from the datacenters that could list its own as a member. */
 export interface Answers {
@@ -17,7 +23,7 @@ export interface Answers {
   readonly answered: readonly string[];
   /** The others that this server knows of. */
   readonly unanswered: readonly string[];
-  /** Whether `retry_join_wan` names other servers, and no other datacenter has been seen. */
+  /** Whether `retry_join_wan` names servers that have not been found, and are still awaited. */
   readonly isSearching: boolean;
 }
 
@@ -27,39 +33,43 @@ export interface Answers {
  */
 export class MembershipInquiry {
   readonly #server: ServerParts;
-  readonly #seen: () => readonly string[];
+  readonly #startedAtMs: number;
   readonly #unfederated = new Set<string>();
   readonly #asking = new Set<string>();
   /** Network areas are lost with the data, so their peers are known only by their attempts. */
   readonly #dialledAtMs = new Map<string, number>();
+  /** Whether another datacenter has ever answered, or has been seen to leave. */
+  #hasFoundOther = false;
 
   constructor(server: ServerParts) {
     this.#server = server;
-    this.#seen = seenDatacenters({
-      wideMembers: () => server.widePools().flatMap((pool) => pool.members()),
-      reached: () => server.use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
-    });
+    this.#startedAtMs = server.context.clock.nowMs();
     server.listener.onUnserved = (datacenter) => this.noteDialler(datacenter);
   }
 
   /** Notes a datacenter that has tried to reach this one, perhaps over a link that is lost here. */
   noteDialler(datacenter: string): void {
-    const isKept = this.#dialledAtMs.has(datacenter) || this.#diallers().length < DIALLER_COUNT_MAX;
+    const isKept = this.#dialledAtMs.has(datacenter) || this.#dialledAtMs.size < DIALLER_COUNT_MAX;
     if (isKept) this.#dialledAtMs.set(datacenter, this.#server.context.clock.nowMs());
   }
 
   /** @param federated the datacenters that have shown their members. */
   answers(federated: readonly string[]): Answers {
-    const { datacenter } = this.#server.context.config;
-    const others = [...new Set([...this.#seen(), ...this.#diallers()])].filter(
-      (name) => name !== datacenter,
-    );
+    const { context } = this.#server;
     const isAnswered = (name: string): boolean =>
       this.#unfederated.has(name) || federated.includes(name);
+    const { present, left } = this.#inPools();
+    this.#forgetDiallers((name) => isAnswered(name) || present.has(name) || left.has(name));
+    const reached = this.#server.use(reachServer).reach.routes.map(({ datacenter }) => datacenter);
+    const others = [...new Set([...present, ...reached, ...this.#dialledAtMs.keys()])]
+      .filter((name) => name !== context.config.datacenter)
+      .sort();
+    const answered = others.filter(isAnswered);
+    this.#hasFoundOther ||= answered.length > 0 || left.size > 0;
     return {
-      answered: others.filter(isAnswered),
+      answered,
       unanswered: others.filter((name) => !isAnswered(name)),
-      isSearching: others.length === 0 && this.#namesOtherServers(),
+      isSearching: others.every(isAnswered) && this.#isSearching(),
     };
   }
 
@@ -80,18 +90,35 @@ export class MembershipInquiry {
     }
   }
 
-  #diallers(): readonly string[] {
-    const sinceMs = this.#server.context.clock.nowMs() - DIALLED_MS;
-    for (const [name, atMs] of this.#dialledAtMs)
-      if (atMs < sinceMs) this.#dialledAtMs.delete(name);
-    return [...this.#dialledAtMs.keys()];
+  /** The other datacenters in the gossip pools: those whose servers have all left, and the rest. */
+  #inPools(): { readonly present: ReadonlySet<string>; readonly left: ReadonlySet<string> } {
+    const { context, widePools } = this.#server;
+    const present = new Set<string>();
+    const left = new Set<string>();
+    for (const { tags, status } of widePools().flatMap((pool) => pool.members())) {
+      const name = decodeServerTags(tags)?.datacenter;
+      if (name === undefined || name === context.config.datacenter) continue;
+      (status === 'left' ? left : present).add(name);
+    }
+    for (const name of present) left.delete(name);
+    return { present, left };
   }
 
-  #namesOtherServers(): boolean {
+  /** Silence alone is no reason to forget a dialler, since it may merely be cut off. */
+  #forgetDiallers(isKnownOtherwise: (datacenter: string) => boolean): void {
+    const sinceMs = this.#server.context.clock.nowMs() - DIALLED_MS;
+    for (const [name, atMs] of this.#dialledAtMs)
+      if (atMs < sinceMs && isKnownOtherwise(name)) this.#dialledAtMs.delete(name);
+  }
+
+  #isSearching(): boolean {
     const { context, wan } = this.#server;
+    if (this.#hasFoundOther && context.clock.nowMs() - this.#startedAtMs >= SEARCH_MS) return false;
     const { retryJoinWan, startJoinWan, ports } = context.config;
     return [...retryJoinWan, ...startJoinWan].some((address) => {
       const { host, port } = parseEndpoint(address, ports.serfWan) ?? {};
+      // A host name matches no member, so it may stand for the datacenter that was found.
+      if (this.#hasFoundOther && isIP(host ?? '') === 0) return false;
       return !wan
         ?.members()
         .some(({ endpoint }) => endpoint.host === host && endpoint.port === port);
