@@ -97,6 +97,8 @@ function samples(): Readonly<Record<string, Sample>> {
     'GET /v1/catalog/node/*': { path: '/v1/catalog/node/n1' },
     'GET /v1/catalog/service/*': { path: '/v1/catalog/service/web' },
     'PUT /v1/coordinate/update': { body: { Node: 'n1', Coord: coordinate } },
+    'GET /v1/global/lock/*': { path: '/v1/global/lock/global/x' },
+    'PUT /v1/global/lock/*': { path: `/v1/global/lock/global/x?acquire=${UNKNOWN}` },
     'GET /v1/health/checks/*': { path: '/v1/health/checks/web' },
     'GET /v1/health/node/*': { path: '/v1/health/node/n1' },
     'GET /v1/health/service/*': { path: '/v1/health/service/web' },

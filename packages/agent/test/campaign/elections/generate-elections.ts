@@ -92,6 +92,12 @@ const faults: Readonly<Record<string, Incident>> = {
     to: 'secondaries',
     link: { lossRatio: draft.oneOf([0.1, 0.3]) },
   })),
+  farSecondary: faultsOf(({ secondary }) => ({
+    type: 'links',
+    from: 'primary',
+    to: secondary,
+    link: { latency: { type: 'fixed', ms: 400 } },
+  })),
   leader: faultsOf(({ draft, victim, all }) => {
     const node = `${victim}-leader`;
     return draft.oneOf<Fault>([

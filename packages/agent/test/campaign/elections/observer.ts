@@ -4,7 +4,7 @@ import type { FederationReport } from '../../../src/features/global/federation/m
 import type { SimulatedAgent } from '../../../src/testing/index.js';
 import type { Disturbance } from '../timeline.js';
 import type { Violation, WorkloadContext } from '../workload.js';
-import { ONE_PRIMARY, STAYS_PRIMARY } from './promises.js';
+import { ONE_PRIMARY, STAYS_HOME, STAYS_PRIMARY } from './promises.js';
 
 const LOOK_MS = 100;
 /** A follower passes the question to its leader, which costs more, so it is asked less often. */
@@ -38,6 +38,8 @@ export class Observer {
   readonly #groups: { readonly voters: readonly string[]; fromMs: number; untilMs: number }[] = [];
   /** The elections and promotions of which some datacenter has yet to learn. */
   #unsettled: Disturbance[] = [];
+  #home: string | undefined;
+  readonly #usedCommands = new Set<Disturbance>();
   #open: { readonly atMs: number; readonly reports: FederationReport[] } = { atMs: 0, reports: [] };
 
   constructor(context: WorkloadContext) {
@@ -177,6 +179,22 @@ export class Observer {
     }
   }
 
+  /** Each command explains one move. A promotion without a majority lets two homes compete. */
+  #noteHome({ home }: FederationReport, atMs: number): void {
+    const former = this.#home;
+    if (home === undefined || home === former) return;
+    this.#home = home;
+    if (former === undefined || this.isBypassed) return;
+    const { timeline } = this.#context;
+    const command = [
+      ...timeline.of('switch').filter(({ targets }) => targets.includes(home)),
+      ...timeline.of('remove').filter(({ targets }) => targets.includes(former)),
+    ].find((one) => !this.#usedCommands.has(one));
+    const detail = `${home} has replaced ${former} at ${atMs.toFixed(0)} ms`;
+    if (command === undefined) this.violations.push({ promise: STAYS_HOME, detail, calls: [] });
+    else this.#usedCommands.add(command);
+  }
+
   #noteVoters({ datacenter, election, members }: FederationReport, atMs: number): void {
     const voting = election?.voters.map((voter) => voter.datacenter) ?? [];
     if (voting.length > 1) this.#leasedAtMs.set(datacenter, atMs);
@@ -192,6 +210,7 @@ export class Observer {
       if (last !== undefined) this.#noteMove(last, report, atMs);
       this.#openings.push({ claim: report, atMs });
     }
+    if (last === undefined || compareClaims(report, last) >= 0) this.#noteHome(report, atMs);
     this.#openAtMs.set(report.datacenter, atMs);
     this.#noteVoters(report, atMs);
     if (this.#open.atMs !== atMs) this.#open = { atMs, reports: [] };

@@ -8,4 +8,5 @@ export const CLOSES_IN_TIME = 'a primary without its majority stops accepting wr
 export const REPLACED_IN_TIME = 'a lost primary is replaced within 12 s';
 export const LOSES_LITTLE = 'a lost primary takes about five seconds of writes at most with it';
 export const STAYS_PRIMARY = 'the primary does not move without a cause';
+export const STAYS_HOME = 'only an operator moves the home';
 export const STAYS_COPIED = 'only a change of the primary loses writes, and only its last ones';

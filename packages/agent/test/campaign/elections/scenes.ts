@@ -153,6 +153,24 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
     return await stage.verdict(true);
   },
 
+  /** dc3 has copied only the first part of what it missed when it must replace the primary. */
+  async 'the winner has half of a large copy'(stage) {
+    await stage.start(['voter', 'witness', 'voter']);
+    stage.allowOnly('dc1-dc2');
+    const value = new Uint8Array(20_000);
+    for (let count = 0; count < 60; count += 1) {
+      const key = `global/before/${count}`;
+      await stage.site('dc1').replicator.write([{ type: 'set', key, kind: 0, value }]);
+    }
+    const isDurable = await stage.writeDurably();
+    stage.heal();
+    await stage.until(() => stage.site('dc3').store.values().size > 0);
+    stage.allowOnly('dc2-dc3');
+    if (stage.site('dc3').store.values().has(KEY)) throw new Error('one part has brought all');
+    await stage.until(() => stage.isOpen('dc3'));
+    return await stage.verdict(isDurable);
+  },
+
   /** The group begins with the primary as its only voter, which is cut off at that moment. */
   async 'the primary is the only voter'(stage) {
     await stage.start(['non-voter', 'non-voter', 'non-voter']);

@@ -12,12 +12,16 @@ import { LOSES_LITTLE, NO_LATE_ANSWER, STAYS_COPIED, STAYS_DURABLE } from './pro
 const TIMEOUT_MS = 20_000;
 /** All datacenters compete for the same key during this time. */
 const SLOT_MS = 1500;
+const KEPT_MS_MAX = 3000;
 /** Together these exceed one answer to a pull. */
 const BULK = { transactions: 3, keys: 40, value: 'x'.repeat(5000) };
 /** The longest time that an answer needs from a server that runs to its client. */
 const ANSWER_MS = 50;
 /** Five seconds, and the step in which the primary times its writes. */
 const LOST_SPAN_MS = 5200;
+
+/** The errors after which, by the reference of the HTTP API, a write has not happened. */
+const VOID_CODES = ['NOT_READY', 'NO_LEADER', 'NO_PATH_TO_DATACENTER', 'DATACENTER_UNREACHABLE'];
 
 interface Write {
   readonly key: string;
@@ -95,11 +99,14 @@ async function writeFrom(
     else if (choice < 6) writes.push(send(client, slot, '?durable&cas=0', value));
     else {
       const write = send(client, key, '?durable', value);
-      const isDeleted = choice === 7;
+      // A fault between the write and its deletion leaves some datacenters with the key.
+      const keptMs = choice === 7 ? randomBelow(context.rng, KEPT_MS_MAX) : undefined;
       writes.push(
-        write.then((done) =>
-          isDeleted && isDone(done.call) ? send(client, key, '?durable') : done,
-        ),
+        write.then(async (done) => {
+          if (keptMs === undefined || !isDone(done.call)) return done;
+          await context.sleep(keptMs);
+          return await send(client, key, '?durable');
+        }),
       );
     }
     // Only the primary's own writes are acknowledged while it is cut off, so it writes the most.
@@ -132,9 +139,9 @@ function checkFate(
   const broken = (promise: string): Violation[] => [
     { promise, detail: `${key} ends as ${found?.slice(0, 20) ?? 'missing'}`, calls: [call] },
   ];
-  if (outcomeOf(call) === 'refused' && value !== undefined && found === value) {
-    return broken(REFUSED_IS_VOID);
-  }
+  const isVoid =
+    outcomeOf(call) === 'refused' || VOID_CODES.includes(`${call.headers['x-konsul-error']}`);
+  if (isVoid && value !== undefined && found === value) return broken(REFUSED_IS_VOID);
   if (!isDone(call) || found === value) return [];
   if (!timeline.mayBeUndone(call)) return broken(isDurable(call) ? STAYS_DURABLE : STAYS_COPIED);
   const isListed = end.setAside.some((one) => one.key === key && one.value === value);

@@ -3,7 +3,7 @@ import type { Timeline } from '../timeline.js';
 import type { Violation, Workload } from '../workload.js';
 
 /** Elections resume within this time once three datacenters can vote again. */
-const RESUMING_MS = 15_000;
+export const RESUMING_MS = 15_000;
 
 /** After each durable write of a new key, every datacenter is asked for it with `?consistent`. */
 export const currentReads: Workload = {
@@ -19,7 +19,8 @@ export const currentReads: Workload = {
       return reads.filter(({ status }) => status === 404).map((read) => missed(write, read));
     };
     const rounds: Promise<Violation[]>[] = [];
-    for (; !context.isOver(); await context.sleep(200, 900))
+    // Rounds overlap on a slow link, so that a read arrives while an earlier one is confirmed.
+    for (; !context.isOver(); await context.sleep(100, 700))
       rounds.push(writeAndRead(`/v1/kv/global/current/${rounds.length}.`));
     const misses = (await Promise.all(rounds)).flat();
     return () => misses.filter(({ calls }) => !isExcused(calls, context.timeline));
