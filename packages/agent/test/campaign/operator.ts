@@ -83,8 +83,9 @@ export async function backUpAndRestore(
   if (backup?.status !== 200 || !isDone(await client.put(marker, 'after'))) return false;
   await context.sleep(ageMs);
   const disturbance = timeline.begin('restore', [datacenter], nowMs());
+  // Without `force`, a restore is refused while another voter is away, which is the hardest case.
   const restored = await client.agent
-    .request('PUT', '/v1/snapshot', { body: backup.bytes, timeoutMs: RESULT_WAIT_MS })
+    .request('PUT', '/v1/snapshot?force', { body: backup.bytes, timeoutMs: RESULT_WAIT_MS })
     .catch(() => undefined);
   federation.world.note(
     'operator',
