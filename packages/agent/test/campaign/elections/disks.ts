@@ -23,6 +23,8 @@ export class Disks {
   /** By server, oldest first. */
   readonly #synced = new Map<string, Synced[]>();
   readonly #looks: Look[] = [];
+  /** By key. If such a write was lost, the key's deletion has nothing to write. */
+  readonly #lastWrites = new Map<string, Call>();
 
   constructor(context: WorkloadContext) {
     this.#context = context;
@@ -38,8 +40,12 @@ export class Disks {
 
   onAnswer(call: Call): void {
     const { datacenters, timeline, count } = this.#context;
-    const key = isDurable(call) && !timeline.mayStandAlone(call) ? this.#keyOf(call) : undefined;
+    const key = isDurable(call) ? this.#keyOf(call) : undefined;
     if (key === undefined) return;
+    const earlier = this.#lastWrites.get(key);
+    this.#lastWrites.set(key, call);
+    if (timeline.mayStandAlone(call)) return;
+    if (call.method === 'DELETE' && earlier && timeline.mayBeUndone(earlier)) return;
     // A check-and-set that has failed vouches for the earlier write that it saw.
     const sinceMs = isDone(call) ? call.calledAtMs : 0;
     const holders = datacenters.filter((name) => this.#holds(name, key, sinceMs));
