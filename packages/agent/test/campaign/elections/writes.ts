@@ -189,7 +189,9 @@ function checkLostSpan(
       one.call.calledAtMs > call.returnedAtMs + LOST_SPAN_MS,
   )?.call;
   if (last === undefined || federation.agents.length > federation.datacenters.length) return [];
-  const excuses = ['crash', 'pause', 'slow-disk', 'clock-rate', 'disable', 'promote'] as const;
+  const excuses = ['crash', 'pause', 'slow-disk', 'clock-rate', 'disable'] as const;
+  // A promotion without a majority sets aside all that its datacenter has missed, however long ago.
+  if (timeline.of('promote', call.calledAtMs).length > 0) return [];
   if (timeline.of([...excuses, ...LOSSES], call.calledAtMs, last.returnedAtMs).length > 0)
     return [];
   return [{ promise: LOSES_LITTLE, detail: `${claim?.primary} lost both`, calls: [call, last] }];

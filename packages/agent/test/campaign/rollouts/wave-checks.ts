@@ -173,8 +173,14 @@ function* restartsOf(
 export function* checkWatched({ trial, timeline, entries }: Course): Iterable<Violation> {
   for (const { call, record } of entries) {
     for (const [at, { Watched, Unwatched }] of record.Waves.slice(0, record.Wave).entries()) {
-      const listed = [...Watched, ...Unwatched.map(({ Datacenter }) => Datacenter)].sort().join();
-      if (listed !== [...(trial.waves[at] ?? [])].sort().join()) {
+      const names = [...Watched, ...Unwatched.map(({ Datacenter }) => Datacenter)];
+      const listed = names.sort().join();
+      // A wave leaves out the datacenters that are no members when it opens.
+      const removals = timeline.of('remove', trial.start.calledAtMs, call.returnedAtMs);
+      const expected = (trial.waves[at] ?? []).filter(
+        (name) => names.includes(name) || !removals.some(({ targets }) => targets.includes(name)),
+      );
+      if (listed !== expected.sort().join()) {
         yield broken(8, `wave ${at + 1} lists ${listed}`, call);
       } else if (at === 0 && Watched.length === 0) {
         yield broken(8, 'the first wave opened without a watched datacenter', call);
