@@ -294,7 +294,7 @@ export class Forwarder {
           rng,
         );
         if (waitMs === undefined) throw fromRpcError(error);
-        const isNews = await news.wait(waitMs, clock, call.signal);
+        const isNews = await news.wait(waitMs * this.#pauseShare(call, error), clock, call.signal);
         // An early retry after a change of the leader does not increase the backoff.
         if (isNews) continue;
         attemptCount += 1;
@@ -367,6 +367,16 @@ export class Forwarder {
     // fetches the parts itself.
     if (call.longAnswerUse === 'notice') return Answer.ofNotice(call.endpoint, envelope);
     return await askForParts(call, long);
+  }
+
+  /**
+   * The pauses of a blocking query grow with its wait, and a new leader ends them. Nothing announces
+   * the end of `NOT_READY`, so after it a query pauses only as long as a plain read.
+   */
+  #pauseShare(call: Call, error: unknown): number {
+    const isNotReady = error instanceof RequestError && error.code === 'NOT_READY';
+    if (!isNotReady || call.options.minIndex === 0) return 1;
+    return this.#options.holdTimeoutMs / this.#holdTimeoutMs(call);
   }
 
   #holdTimeoutMs(call: Call): number {

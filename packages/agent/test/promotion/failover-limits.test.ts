@@ -41,6 +41,22 @@ test('a consistent read of global data is current in every datacenter, or fails'
     expect([await valueAt(dc2), await valueAt(dc3)]).toEqual(['second', 'second']);
   }));
 
+test('consistent blocking queries that begin during a failover see the first write after it', () =>
+  withElections(withWitness, async ({ federation, dc1, dc2, crash, primaryOf }) => {
+    await dc1.ok('PUT kv/global/a?durable', 'first');
+    await federation.sleep(1000);
+    const index = (await dc2.ask('GET kv/global/a')).headers['x-consul-index'];
+    crash('dc1');
+    const seen: string[] = [];
+    const queries = Array.from({ length: 5 }, async () => {
+      seen.push((await dc2.ask(`GET kv/global/a?consistent&raw&index=${index}&wait=10m`)).text);
+    });
+    await primaryOf('dc2');
+    await dc2.ok('PUT kv/global/a?durable', 'second');
+    await federation.sleep(2000);
+    expect(seen).toEqual(queries.map(() => 'second'));
+  }));
+
 test('without elections, a consistent read needs no other datacenter', () =>
   inFederation({}, async ({ federation, dc1, dc2, inSync }) => {
     await dc1.ok('PUT kv/global/a', 'x');
