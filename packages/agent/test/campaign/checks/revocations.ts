@@ -18,7 +18,8 @@ export interface Revocation {
  */
 export function checkRevocation(revocation: Revocation, timeline: Timeline): readonly Violation[] {
   const { call, uses, lastUses } = revocation;
-  if (!isDone(call)) return [];
+  // A datacenter outside the federation sets its own changes aside when it joins again.
+  if (!isDone(call) || timeline.mayStandAlone(call)) return [];
   const mayLapse = timeline.mayBeErased(call);
   const isBound = (use: Call): boolean =>
     isHeld(call) &&
