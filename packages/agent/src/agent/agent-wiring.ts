@@ -14,8 +14,8 @@ import { withRecovery } from '../control/agent-recovery.js';
 import { awaitingSetup, awaitSetup } from '../control/await-access-setup.js';
 import { RemoteAuthorizer } from '../control/remote-authorizer.js';
 import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authorizer.js';
+import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
-import { standingServer } from '../features/global/federation/server/standing-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
 import { reachServer } from '../features/links/reach/server/reach-server.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
@@ -247,7 +247,7 @@ export function createServer(
     modules: features.flatMap(({ server }) => server ?? []),
     services: (use) => ({
       globalRequests: use(federationServer).federation.requests,
-      standing: use(standingServer).standing,
+      dataLossGuard: use(dataLossServer).dataLossGuard,
       withinBounds: use(boundsServer).withinBounds,
       strangerObjection: use(authorityServer).strangerObjection,
     }),

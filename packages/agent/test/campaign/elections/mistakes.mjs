@@ -66,7 +66,7 @@ export const electionMistakes = [
   },
   {
     name: 'elections: an emptied datacenter takes global writes for its own',
-    file: 'features/global/federation/server/standing-server.ts',
+    file: 'features/global/federation/server/data-loss-server.ts',
     text: 'if (blocker === undefined) return;',
     replacement: 'return;',
     script: 'elections/scripts/emptied-primary.txt',
@@ -74,7 +74,7 @@ export const electionMistakes = [
   },
   {
     name: 'elections: an emptied datacenter shows its keys to all others',
-    file: 'features/global/federation/server/standing-server.ts',
+    file: 'features/global/federation/server/data-loss-server.ts',
     text: 'return loneRegionsBlocker(commonFacts());',
     replacement: 'return undefined;',
     script: 'elections/scripts/emptied-primary.txt',
@@ -130,7 +130,7 @@ export const electionMistakes = [
   },
   {
     name: 'elections: an emptied datacenter trusts its regions before it has copied them',
-    file: 'features/global/federation/server/standing-server.ts',
+    file: 'features/global/federation/server/data-loss-server.ts',
     text: 'syncedVersionOf(roleOf(holder.state).line) !== undefined',
     replacement: 'roleOf(holder.state).record !== undefined',
     script: 'elections/scripts/emptied-without-its-regions.txt',

@@ -132,7 +132,7 @@ describe('a lock on a global key', () => {
 });
 
 describe('a global lock that is kept as raw bytes', () => {
-  /** What the leader does with the two requests by which a session can lock the key. */
+  /** The commands that the leader makes of the two requests by which a session can lock the key. */
   function commandsOn(state: State): readonly unknown[] {
     const transaction = new StateTransaction(state, log.index + 1);
     const held = { key: KEY, holder: 'a', fencingToken: 1, ttlMs: 1, datacenter: 'dc2', flags: 0n };

@@ -2,9 +2,9 @@ import { Cancellation } from '@konsul/runtime';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
 import { byteStringOf } from '../../../../store/byte-string.js';
+import { dataLossServer } from '../../../global/federation/server/data-loss-server.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
-import { standingServer } from '../../../global/federation/server/standing-server.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { vouchedAuthor, voucherFor } from '../../../global/federation/write-rights.js';
 import {
@@ -40,7 +40,7 @@ export function globalLockServer(server: ServerParts): ServerModule {
     answers: [
       bind(globalLockApply, (request, { token }) => deliver(server, keeper, { request, token })),
       bind(globalLockDecide, (call, { token }) => {
-        refuseStranger(server, call);
+        refuseNonMember(server, call);
         const author = vouchedAuthor(call, server.holder.state);
         return keeper.decide(call.request, { token, datacenter: call.from, ...author });
       }),
@@ -55,7 +55,7 @@ function subjectOf(request: GlobalLockRequest): string {
   return `global-lock ${byteStringOf(globalLockRequestCodec.encode(request))}`;
 }
 
-function refuseStranger({ holder, context }: ServerParts, call: GlobalLockCall): void {
+function refuseNonMember({ holder, context }: ServerParts, call: GlobalLockCall): void {
   const { from, request, seals } = call;
   const route = { from, to: context.config.datacenter, subject: subjectOf(request) };
   if (isByMember(holder.state, route, seals)) return;
@@ -84,7 +84,7 @@ async function deliver(
     // A member that has lost its data must neither grant locks, nor send its callers to sessions.
     const { automaticFailover, witness } = config.globalData;
     const isDurable = automaticFailover === true || witness === true;
-    server.use(standingServer).standing.requireOwnData(undefined, isDurable);
+    server.use(dataLossServer).dataLossGuard.requireOwnData(undefined, isDurable);
     const primary = primaryOf(server);
     if (primary === undefined) {
       const text = `"${config.datacenter}" belongs to no federation, so its keys are locked with sessions`;

@@ -17,7 +17,7 @@ const DIALLER_COUNT_MAX = 100;
  */
 const SEARCH_MS = 300_000;
 
-/** What a leader has learnt from the datacenters that could list its own as a member. */
+/** The answers of the datacenters that could list this one as a member. */
 export interface Answers {
   /** The datacenters that have shown their members, or belong to no federation. */
   readonly answered: readonly string[];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type LoneFacts, loneRegionsBlocker, loneWriteBlocker } from './standing-rule.js';
+import { type LoneFacts, loneRegionsBlocker, loneWriteBlocker } from './data-loss-rule.js';
 
 const ALONE: LoneFacts = {
   listedBy: undefined,

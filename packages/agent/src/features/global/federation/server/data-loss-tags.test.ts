@@ -1,12 +1,12 @@
 import type { Serf } from '@konsul/serf';
 import { expect, test } from 'vitest';
-import { StandingTags } from './standing-tags.js';
+import { DataLossTags } from './data-loss-tags.js';
 
 const ALONE = { alone: '1' };
 
 function followerOfA() {
   const leader = { status: 'alive', tags: {} };
-  const tags = new StandingTags({ members: () => [leader] } as unknown as Serf);
+  const tags = new DataLossTags({ members: () => [leader] } as unknown as Serf);
   return (status: string, own: object, leaderId: string | undefined): boolean | undefined => {
     leader.status = status;
     leader.tags = { role: 'consul', dc: 'dc1', port: '8300', id: 'a', ...own };

@@ -4,7 +4,7 @@ import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 const LISTED_TAG = 'listed_by';
 const ALONE_TAG = 'alone';
 
-/** What the leader of a datacenter without other members has found out. */
+/** The result of the inquiry by the leader of a datacenter without other members. */
 export interface Finding {
   /** Another datacenter that lists this one as a member. */
   readonly listedBy?: string | undefined;
@@ -16,7 +16,7 @@ export interface Finding {
  * Passes the leader's finding to the other servers, by tags in the LAN pool. Only the leader hears
  * from other datacenters, but every server answers their stale reads.
  */
-export class StandingTags {
+export class DataLossTags {
   readonly #lan: Serf;
   #announced: Readonly<Record<string, string>> = {};
   #heard: Finding = {};

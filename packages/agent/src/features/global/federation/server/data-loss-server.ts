@@ -1,32 +1,32 @@
 import { syncedVersionOf } from '@konsul/replicator';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
+import type { DataLossGuard } from '../../../../request/data-loss-guard.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Standing } from '../../../../request/standing.js';
 import { growthOfEntry } from '../../../../store/command-set.js';
 import { roleOf } from '../table.js';
+import { listedText, loneRegionsBlocker, loneWriteBlocker } from './data-loss-rule.js';
+import { DataLossTags } from './data-loss-tags.js';
 import { ownItemCount } from './federation-report.js';
 import { LISTEN_MS } from './federation-rule.js';
 import { federationServer } from './federation-server.js';
 import { type Answers, MembershipInquiry } from './membership-inquiry.js';
-import { listedText, loneRegionsBlocker, loneWriteBlocker } from './standing-rule.js';
-import { StandingTags } from './standing-tags.js';
 
 const INQUIRY_INTERVAL_MS = 1000;
 /** Members that have not given a datacenter up call it within this time. Requests wait longer. */
 const FIRST_CALL_MS = 5000;
 const NO_ANSWERS: Answers = { answered: [], unanswered: [], isSearching: false };
 
-export interface StandingModule extends ServerModule {
-  readonly standing: Standing;
+export interface DataLossModule extends ServerModule {
+  readonly dataLossGuard: DataLossGuard;
 }
 
 /** Keeps a member of a federation that has lost its data from acting as if it stood alone. */
-export function standingServer(server: ServerParts): StandingModule {
+export function dataLossServer(server: ServerParts): DataLossModule {
   const { context, holder, lan, consensus } = server;
   const { federation, onCalled } = server.use(federationServer);
   const inquiry = new MembershipInquiry(server);
-  const tags = new StandingTags(lan);
+  const tags = new DataLossTags(lan);
   let leadingSinceMs = 0;
 
   const commonFacts = (needsAnswers = wantsElections(server)) => {
@@ -60,7 +60,7 @@ export function standingServer(server: ServerParts): StandingModule {
     announce();
   });
 
-  const standing: Standing = {
+  const dataLossGuard: DataLossGuard = {
     requireOwnData(entry, isDurable) {
       if (!isLone(server)) return;
       const facts = { ...commonFacts(isDoubtful(server)), ...writeFacts(server, leadingSinceMs) };
@@ -85,7 +85,7 @@ export function standingServer(server: ServerParts): StandingModule {
     },
   };
   return {
-    standing,
+    dataLossGuard,
     begin() {
       leadingSinceMs = context.clock.nowMs();
     },

@@ -74,7 +74,7 @@ export function loneRegionsBlocker(
   return doubt && `${ELECTING}, and ${doubt}`;
 }
 
-/** Who has yet to say whether it lists this datacenter. */
+/** Names the datacenters that have yet to say whether they list this one. */
 function doubtOf({ unanswered, isSearching }: Answers): string | undefined {
   if (isSearching) return 'the servers in retry_join_wan have yet to answer';
   return unanswered.length === 0 ? undefined : `"${unanswered[0]}" has yet to answer`;

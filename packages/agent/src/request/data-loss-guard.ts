@@ -5,7 +5,7 @@ import { RequestError } from './request-error.js';
  * Tells a datacenter that stands alone from a member of a federation that lacks the global data,
  * for example because its disks were lost.
  */
-export interface Standing {
+export interface DataLossGuard {
   /**
    * Call it on the leader before a caller's write of global data.
    *
@@ -51,11 +51,11 @@ export function untilRegionsAreKnown(
  *
  * @throws RequestError `NOT_READY` if the data may be that of a federation.
  */
-export function requireGlobalData(standing: Standing | undefined): void {
-  const blocker = standing?.regionsBlocker();
+export function requireGlobalData(dataLossGuard: DataLossGuard | undefined): void {
+  const blocker = dataLossGuard?.regionsBlocker();
   if (blocker === undefined) return;
   try {
-    standing?.requireOwnData(undefined, true);
+    dataLossGuard?.requireOwnData(undefined, true);
   } catch (cause) {
     const text = `this datacenter cannot read global data consistently: ${blocker}; without ?consistent, the read shows its copy`;
     throw new RequestError('NOT_READY', text, { cause });
