@@ -14,7 +14,7 @@ export const HOME_SOURCES: readonly HomeSource[] = ['assumed', 'kept', 'named'];
 
 /**
  * The home of a federation: the datacenter that an operator last made the primary. Elections do not
- * move it. Each datacenter keeps the highest home that it has heard of, by {@link compareHomes}.
+ * move it. Each datacenter keeps the highest home that it has heard of, by `compareHomes`.
  */
 export interface Home {
   readonly datacenter: string;
