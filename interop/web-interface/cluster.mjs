@@ -42,7 +42,7 @@ function untilReady(server) {
 
 /** Prepares all agents. Nothing runs before `start`. */
 export async function createCluster(directory) {
-  const tokens = { initial_management: ROOT, agent: ROOT };
+  const tokens = { initial_management: ROOT, agent: ROOT, dns: ROOT };
   const acl = { enabled: true, default_policy: 'deny', tokens };
   const near = (name, host, flags, config = {}) =>
     new AgentProcess({

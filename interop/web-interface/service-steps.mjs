@@ -75,7 +75,7 @@ export async function readService(visitor, { servers: [server], client }) {
   await server.put('/v1/connect/intentions/exact?source=web&destination=db', { Action: 'allow' });
   await server.put('/v1/connect/intentions/exact?source=*&destination=web', { Action: 'deny' });
   await visitor.turnTo('services/web');
-  await visitor.sees('Both instances work.');
+  await visitor.seesVerdict('Both instances work.');
   for (const text of ['canary (1 of 2)', 'shop', '1.5 (1 of 2)', 'through 127.0.0.1:9191'])
     await visitor.sees(text);
   await visitor.sees(/web → db\s*allow/);
@@ -115,7 +115,7 @@ export async function switchMaintenance(visitor, { servers: [server], client }) 
   await visitor.press('Begin maintenance');
   await visitor.sees('This node is in maintenance.');
   await visitor.press('End maintenance');
-  await visitor.sees('This node works.');
+  await visitor.seesVerdict('This node works.');
   await checkView(visitor, 'nodes/app-1');
 }
 
@@ -139,7 +139,7 @@ export async function surveyFederation(visitor, { servers: [, oregon, singapore]
   await checkPage(visitor, 'all-services');
   await visitor.press('internal');
   await visitor.follow('singapore 1/1');
-  await visitor.sees('The only instance works.');
+  await visitor.seesVerdict('The only instance works.');
   assert.equal(await visitor.page.getByRole('button', { name: 'maintenance' }).count(), 0);
   await visitor.visit('frankfurt');
   await singapore.stop('SIGKILL');

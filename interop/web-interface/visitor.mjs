@@ -62,6 +62,11 @@ export class Visitor {
     return this.page.getByText(text).first().waitFor();
   }
 
+  /** Waits for the verdict of the explanation. The one that a page shows before it may differ. */
+  seesVerdict(text) {
+    return this.page.locator('[data-examined]', { hasText: text }).first().waitFor();
+  }
+
   press(name) {
     return this.page.getByRole('button', { name, exact: true }).click();
   }
