@@ -61,3 +61,4 @@ export type {
   StreamTransport,
 } from './transport.js';
 export { trustAnchors } from './trust-anchors.js';
+export { warnOnce } from './warn-once.js';
