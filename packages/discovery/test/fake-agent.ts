@@ -75,3 +75,9 @@ export class FakeAgent {
     response.end(JSON.stringify(entries));
   }
 }
+
+/** An instance that accepts requests and never answers. */
+export async function startHangingInstance(): Promise<{ port: number; server: Server }> {
+  const server = createServer();
+  return { port: await listen(server), server };
+}

@@ -45,6 +45,18 @@ test('an instance that failed gets no call while others work', () => {
   for (let call = 0; call < 10; call += 1) expect(balancer.choose(0)?.id).toBe('b');
 });
 
+test('an instance that keeps failing gets few calls, even from a caller with one call a second', () => {
+  const balancer = balancerOf(near);
+  const failedAtMs: number[] = [];
+  for (let nowMs = 0; nowMs < 600_000; nowMs += 1000) {
+    const chosen = balancer.choose(nowMs)!;
+    if (chosen.id === 'a') failedAtMs.push(nowMs);
+    balancer.onEnded(chosen, chosen.id === 'a', nowMs);
+  }
+  expect(failedAtMs.length).toBeLessThan(30);
+  expect(failedAtMs.at(-1)).toBeGreaterThan(550_000);
+});
+
 test('a datacenter whose calls fail gets one call a second, and all of them back by and by', () => {
   const balancer = balancerOf([...near, ...far]);
   for (let call = 0; call < settings.failureCountMax; call += 1) {

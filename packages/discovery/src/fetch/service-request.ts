@@ -1,13 +1,7 @@
 import type { Dispatcher } from 'undici';
+import { outcomeOfAbort, outcomeOfStatus } from '../core/call-outcome.js';
 import type { ChosenInstance, DiscoveredService } from '../node/discover.js';
-
-/**
- * Statuses with which a proxy or a server says that it cannot handle the request. They count as
- * failures of the datacenter.
- */
-const FAILURE_STATUS = new Set([502, 503, 504]);
-const REPEATABLE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS']);
-const ATTEMPT_COUNT_MAX = 3;
+import { isRepeatable, ServiceCall } from '../node/service-call.js';
 
 /** A dummy controller, for errors that occur before a request has its own. */
 const NO_CONTROLLER: Dispatcher.DispatchController = {
@@ -28,8 +22,7 @@ export class ServiceRequest implements Dispatcher.DispatchHandler {
   readonly #dispatch: Dispatcher.Dispatch;
   readonly #request: Dispatcher.DispatchOptions;
   readonly #handler: Dispatcher.DispatchHandler;
-  readonly #tried: ChosenInstance[] = [];
-  #service: DiscoveredService | undefined;
+  #call: ServiceCall | undefined;
   #isSent = false;
   #status = 0;
 
@@ -44,16 +37,19 @@ export class ServiceRequest implements Dispatcher.DispatchHandler {
   }
 
   sendTo(service: DiscoveredService): void {
-    this.#service = service;
+    this.#call = new ServiceCall(service);
+    this.#send(this.#call);
+  }
+
+  #send(call: ServiceCall): void {
     try {
-      const instance = service.choose(this.#tried);
-      this.#tried.push(instance);
+      const instance = call.next();
       this.#isSent = false;
       const url = new URL(this.#request.origin ?? '');
       const headers = withHost(this.#request.headers, url.host);
       this.#dispatch({ ...this.#request, origin: originOf(url, instance), headers }, this);
     } catch (error) {
-      this.#done(false);
+      call.end('unknown');
       this.fail(error);
     }
   }
@@ -70,7 +66,7 @@ export class ServiceRequest implements Dispatcher.DispatchHandler {
   }
 
   onRequestUpgrade(...given: Parameters<Upgrade>): void {
-    this.#done(false);
+    this.#call?.end('success');
     this.#handler.onRequestUpgrade?.(...given);
   }
 
@@ -84,39 +80,32 @@ export class ServiceRequest implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(...given: Parameters<End>): void {
-    this.#done(FAILURE_STATUS.has(this.#status));
+    this.#call?.end(outcomeOfStatus(this.#status));
     this.#handler.onResponseEnd?.(...given);
   }
 
   onResponseError(controller: Dispatcher.DispatchController, error: Error): void {
-    const isAborted = controller?.aborted === true && this.#isSent;
-    this.#done(!isAborted);
-    if (!isAborted && this.#mayGoOn() && this.#service !== undefined) this.#sendAgain(error);
-    else this.#handler.onResponseError?.(controller, error);
+    const call = this.#call;
+    if (controller?.aborted === true && this.#isSent) {
+      // An answer that waits for its reader is not late.
+      const reason = controller.paused ? undefined : (controller.reason ?? error);
+      call?.end(outcomeOfAbort(reason, this.#status));
+    } else {
+      call?.end('failure');
+      if (call?.hasNext && this.#maySendAgain()) {
+        this.#send(call);
+        return;
+      }
+    }
+    this.#handler.onResponseError?.(controller, error);
   }
 
-  #sendAgain(error: Error): void {
-    const service = this.#service;
-    const isAnyLeft = service?.instances.some(
-      ({ node, id, datacenter }) =>
-        !this.#tried.some(
-          (tried) => tried.id === id && tried.node === node && tried.datacenter === datacenter,
-        ),
-    );
-    if (service !== undefined && isAnyLeft === true) this.sendTo(service);
-    else this.fail(error);
-  }
-
-  #mayGoOn(): boolean {
-    if (this.#tried.length >= ATTEMPT_COUNT_MAX || this.#status !== 0) return false;
+  #maySendAgain(): boolean {
+    if (this.#status !== 0) return false;
     if (!this.#isSent) return true;
     const { method, body } = this.#request;
     const isWhole = body === undefined || body === null || typeof body === 'string';
-    return isWhole && REPEATABLE_METHODS.has(method.toUpperCase());
-  }
-
-  #done(hasFailed: boolean): void {
-    this.#tried.at(-1)?.done(hasFailed);
+    return isWhole && isRepeatable(method);
   }
 }
 

@@ -49,9 +49,14 @@ export type DiscoveryEvents = {
 export interface ChosenInstance extends Instance {
   /**
    * Reports the end of the call; call it once. Pass `true` if the instance did not accept the call,
-   * or did not answer.
+   * or did not answer in time.
    */
   readonly done: (hasFailed?: boolean) => void;
+  /**
+   * Reports the end of a call that says nothing about the instance, such as one that its caller
+   * cancelled. Call it in place of `done`.
+   */
+  readonly release: () => void;
 }
 
 const EVENT_NAMES: EventNames<DiscoveryEvents> = { changed: true };
@@ -156,7 +161,11 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
       if (!isDone) this.#balancer.onEnded(instance, hasFailed, this.#clock.nowMs());
       isDone = true;
     };
-    return { ...instance, done };
+    const release = (): void => {
+      if (!isDone) this.#balancer.onReleased(instance);
+      isDone = true;
+    };
+    return { done, release, ...instance };
   }
 
   /** Reads the first list, then follows the changes until {@link stop}. */
@@ -169,6 +178,11 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
   stop(): void {
     this.#list.stop();
     this.#failover?.stop();
+  }
+
+  /** Calls {@link stop}, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stop();
   }
 
   #onList(text = '[]'): void {
