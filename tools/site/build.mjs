@@ -10,6 +10,13 @@ import { packagesInOrder } from '../release/pack.mjs';
 import { useTemporaryFolder } from '../temporary-folder.mjs';
 import { findDeadLinks } from './dead-links.mjs';
 import { writePages } from './pages.mjs';
+import {
+  GROUP_ORDER,
+  groupExport,
+  introductionOf,
+  missingNames,
+  sortMainNames,
+} from './reference.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const site = `${root}site`;
@@ -26,12 +33,13 @@ const packages = packagesInOrder().map(({ folder, manifest: { name, description 
 });
 
 useTemporaryFolder();
-const { index, sections } = writePages(mkdtempSync(join(tmpdir(), 'pages-')), packages);
+const { front, sections } = writePages(mkdtempSync(join(tmpdir(), 'pages-')), packages);
 const app = await Application.bootstrap({
   options: `${root}typedoc.json`,
   entryPoints: [...specifiers.keys()],
-  readme: index,
+  readme: front,
   projectDocuments: sections,
+  groupOrder: GROUP_ORDER,
   markdownItLoader: (parser) => parser.core.ruler.push('plain-headings', plainHeadings),
 });
 app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
@@ -39,9 +47,28 @@ app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
   const source = context.getSymbolFromReflection(reflection).declarations[0].fileName;
   reflection.name = specifiers.get(source);
 });
+app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
+  const documents = project.getReflectionsByKind(ReflectionKind.Document);
+  for (const page of documents) page.relevanceBoost = page.frontmatter.boost;
+  for (const module of project.children) {
+    for (const child of module.children ?? []) {
+      const target = child.tryGetTargetReflectionDeep?.() ?? child;
+      groupExport(child, module.name, `/${project.getSymbolIdFromReflection(target).packagePath}`);
+    }
+    const { folder, description } = packages.find(({ name }) => name === module.name) ?? {};
+    if (folder === undefined) continue;
+    const readme = documents.find(({ frontmatter }) => frontmatter.path === `${folder}/README.md`);
+    module.comment = introductionOf(`${root}${folder}/README.md`, description, readme);
+  }
+});
 
 const project = await app.convert();
 if (project === undefined) process.exit(1);
+for (const module of project.children) {
+  sortMainNames(module);
+  for (const name of missingNames(module))
+    app.logger.error(`main-names.mjs does not fit ${module.name}: ${name} is missing`);
+}
 app.validate(project);
 await app.generateDocs(project, site);
 for (const line of findDeadLinks(site)) app.logger.error(`Dead link: ${line}`);

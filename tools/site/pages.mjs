@@ -6,7 +6,14 @@ import { fileURLToPath } from 'node:url';
 import { linksOf, rewriteLinks } from '../markdown-links.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
+const FRONT = 'README.md';
 const INDEX = 'docs/README.md';
+/** The weight of a page in the search. An exact name in the reference has about 100. */
+const BOOSTS = [
+  [/^docs\/guides\//, 300],
+  [/^packages\/[^/]+\/README\.md$/, 100],
+  [/^docs\/(?!adr\/|section-|README)/, 15],
+];
 /** Browsers show these files as they are. Other files get a page, or they would be downloaded. */
 const MEDIA = /\.(png|svg|json)$/;
 
@@ -17,12 +24,12 @@ const read = (path) => readFileSync(root + path, 'utf8');
 const titleOf = (text) => /^# (.+)$/m.exec(text)?.[1].replaceAll('`', '');
 
 /**
- * Writes the manual's index and all that it leads to. Each section of the index is a page at the
- * top, and its pages have the names that it gives them. Every other page stands below the nearest
- * page that links to it.
+ * Writes the README as the front page, the manual's index, and all that they lead to. Each section of
+ * the index is a page at the top, and its pages have the names that it gives them. Every other page
+ * stands below the nearest page that links to it.
  *
  * @param {{ name: string, folder: string, description: string, modules: string[] }[]} packages
- * @returns {{ index: string, sections: string[] }} the paths of these pages in `folder`.
+ * @returns {{ front: string, sections: string[] }} the paths of these pages in `folder`.
  */
 export function writePages(folder, packages) {
   const index = `${read(INDEX)}\n${packagesSection(packages)}`;
@@ -30,9 +37,10 @@ export function writePages(folder, packages) {
     .split(/^#(?=# )/m)
     .slice(1)
     .map((text, at) => ({ path: `docs/section-${at}.md`, text }));
-  const overview = { path: 'README.md', text: read('README.md'), title: 'Overview' };
-  const top = [overview, ...sections];
-  const known = new Set([INDEX, overview.path]);
+  // The index is the parent of the pages to which only the front page leads.
+  const top = [{ path: INDEX, text: index, title: 'All pages' }, ...sections];
+  const frontLinks = linksOf(FRONT, read(FRONT));
+  const known = new Set([INDEX, FRONT]);
   const write = (path, text) => {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
@@ -47,7 +55,7 @@ export function writePages(folder, packages) {
   const queue = top.toReversed();
   for (const { path, text, title = titleOf(text) } of queue) {
     const children = [];
-    for (const { label, target } of linksOf(path, text)) {
+    for (const { label, target } of linksOf(path, text).concat(path === INDEX ? frontLinks : [])) {
       const child = pathOf(target);
       if (known.has(child) || target === path) continue;
       // A decision belongs to the list of decisions, whichever page mentions it first.
@@ -62,11 +70,14 @@ export function writePages(folder, packages) {
         queue.push({ ...(isInIndex && { title: label.replaceAll('`', '') }), ...pageOf(target) });
       }
     }
-    const front = `title: ${JSON.stringify(title)}\nchildren: ${JSON.stringify(children)}`;
-    write(path, `---\n${front}\n---\n${linkToPages(path, text)}`);
+    const boost = BOOSTS.find(([pattern]) => pattern.test(path))?.[1] ?? 1;
+    const facts = Object.entries({ title, path, boost, children }).map(
+      ([name, value]) => `${name}: ${JSON.stringify(value)}\n`,
+    );
+    write(path, `---\n${facts.join('')}---\n${linkToPages(path, text)}`);
   }
-  write(INDEX, linkToPages(INDEX, index));
-  return { index: join(folder, INDEX), sections: top.map(({ path }) => join(folder, path)) };
+  write(FRONT, linkToPages(FRONT, read(FRONT)));
+  return { front: join(folder, FRONT), sections: top.map(({ path }) => join(folder, path)) };
 }
 
 function packagesSection(packages) {

@@ -1,0 +1,23 @@
+/**
+ * The names with which the users of an entry point begin. They open its page in the reference. Every
+ * package's main entry point needs a line.
+ *
+ * @type {Readonly<Record<string, readonly string[]>>}
+ */
+export const MAIN_NAMES = {
+  '@konsul/agent': ['startAgent', 'loadConfig', 'Agent'],
+  '@konsul/agent/testing': ['startTestAgent', 'simulateFederation'],
+  '@konsul/area-transport': ['createAreaTransport', 'areaKey'],
+  '@konsul/client': ['createClient', 'Client', 'KeyValue', 'Registration', 'Lock', 'ApiError'],
+  '@konsul/discovery': ['discover', 'DiscoveredService'],
+  '@konsul/discovery/fetch': ['useServiceNames'],
+  '@konsul/federation-router': ['createFederationRouter', 'FederationRouter', 'attachPool'],
+  '@konsul/mesh': ['serveAs', 'connectService', 'Caller'],
+  '@konsul/raft': ['createRaft', 'Raft', 'StateMachine', 'createWalLogStore'],
+  '@konsul/replicator': ['createReplicator', 'Replicator', 'MemoryStore'],
+  '@konsul/rpc': ['createPortListener', 'createRpcServer', 'createConnectionPool'],
+  '@konsul/runtime': ['Driver', 'ProtocolCore', 'Clock', 'Logger'],
+  '@konsul/serf': ['createSerf', 'Serf', 'SerfEvents'],
+  '@konsul/simulation': ['World', 'generateFaultPlan', 'checkLinearizability'],
+  '@konsul/swim': ['createSwim', 'Swim', 'SwimEvents'],
+};
