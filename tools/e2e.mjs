@@ -37,6 +37,12 @@ const TESTS = [
   ['full-heap', 2, 'three servers with small heaps outlive a writer that never stops'],
   ['fleet', 3, 'three servers under a deployment, a herd and a careless application'],
   ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],
+  [
+    'generated-clients',
+    2,
+    'a Go and a Python client that are generated from the OpenAPI document',
+    ['interop/generated-clients.mjs'],
+  ],
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
   ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],

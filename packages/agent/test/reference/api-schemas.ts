@@ -44,6 +44,9 @@ const SOURCE = fileURLToPath(new URL('../../../client/src/api/routes.ts', import
 const PREFIX = '#/components/schemas/';
 export const BYTES: Schema = { type: 'string', format: 'binary' };
 
+/** Generators do not know the format `uint64`, and take 32 bits for it. */
+export const INT64: Schema = { type: 'integer', format: 'int64' };
+
 let cached: ApiSchemas | undefined;
 
 /** Reads the types of `@konsul/client/api`. The result is cached, because the compiler takes seconds. */
@@ -66,7 +69,8 @@ function generate(): ApiSchemas {
   );
   const all = {
     ...root.definitions,
-    Uint64: { ...root.definitions['Uint64'], type: 'integer', format: 'uint64' },
+    Uint64: { ...root.definitions['Uint64'], ...INT64 },
+    Float64: { ...root.definitions['Float64'], type: 'number', format: 'double' },
   };
   const resolve = (schema: Schema = {}): Schema =>
     root.definitions[referredName(schema) ?? ''] ?? schema;
@@ -105,12 +109,27 @@ function generate(): ApiSchemas {
 /** Adapts one value of the generated schema. */
 function forOpenApi(key: string, value: unknown): unknown {
   if (key === '$ref') return PREFIX + String(value).split('/').at(-1);
+  if (key === 'properties') return withOneSpelling(value as object);
   const { properties, additionalProperties = true, ...others } = Object(value) as Schema;
-  if (properties === undefined || key === 'properties') return value;
+  if ([others.type].flat().includes('number')) return wholeNumber(value as Schema);
+  if (properties === undefined) return value;
   if ('BYTES_PER_ELEMENT' in properties) return BYTES;
   // Later releases add fields, so a client that is generated from the document must accept more.
   // Only an object whose type is open says so.
   return { ...others, properties, ...(additionalProperties !== false && { additionalProperties }) };
+}
+
+/** Keeps the first of the fields that differ only in letter case, since Go gives them one name. */
+function withOneSpelling(properties: object): object {
+  const names = Object.keys(properties).map((name) => name.toLowerCase());
+  return Object.fromEntries(
+    Object.entries(properties).filter(([name], at) => names.indexOf(name.toLowerCase()) === at),
+  );
+}
+
+function wholeNumber({ type, ...others }: Schema): Schema {
+  const types = Array.isArray(type) && type.map((one) => (one === 'number' ? 'integer' : one));
+  return { ...others, ...INT64, ...(types && { type: types }) };
 }
 
 /** The types that a value refers to, also through other types. */

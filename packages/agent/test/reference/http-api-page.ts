@@ -21,6 +21,21 @@ their token: \`http_config.allow_write_http_from\` accepts writes only from the 
 \`http_config.block_endpoints\` refuses all requests to the listed path prefixes.
 `;
 
+const GENERATED_CLIENTS = `## Clients for other languages
+
+Consul's client libraries work with the agent. For Konsul's own routes, generate a client; Go and Python are tested:
+
+\`\`\`sh
+openapi-generator-cli generate -i docs/openapi.json -g go -o konsul-client
+\`\`\`
+
+Many flags count by their presence, as in Consul: \`?recurse=false\` deletes a whole tree. So the document gives every flag
+the single value 1. Pass \`ON\` in Go and \`True\` in Python, or leave the flag out. Python refuses \`False\`; in Go \`false\`
+does not compile, but a literal \`0\` does, and may turn the flag on.
+
+Whole numbers are \`int64\`. So Go cannot read a key whose \`Flags\` are 2^63 or more, such as the keys of a semaphore.
+`;
+
 interface DescribedRoute {
   readonly route: Route;
   readonly parameters: ReadonlySet<string>;
@@ -47,6 +62,7 @@ export async function httpApiPage(): Promise<string> {
     'A route with `index` in the column "waits for" supports blocking queries: a GET with `?index=` waits until the data\nhas changed or the waiting time is over. Such a route also accepts the [parameters of reads](agent-http-parameters.md#parameters-of-reads).\nA route with `hash` in that column waits in the same way, but compares a hash of its response instead of an index.',
     '',
     ...table(['route', 'methods', 'what it does', 'parameters', 'waits for'], rows),
+    GENERATED_CLIENTS,
     '## Errors',
     '',
     'An answer with an error status has its reason as text, and a code in the header `X-Konsul-Error`. Programs should\ndecide by the code. Later releases may add codes.',

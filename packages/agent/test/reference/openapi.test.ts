@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { problemOfAnswer } from '../../../../test-support/openapi-check.mjs';
 import type { HttpMethod } from '../../src/kit/http/route.js';
 import { apiSchemas } from './api-schemas.js';
-import { apiRoutes, callsOf } from './openapi.js';
+import { apiRoutes, callsOf, openApiDocument } from './openapi.js';
 import { clusterParameters } from './query-parameters.js';
 import { parametersOf } from './route-probe.js';
 
@@ -38,6 +38,33 @@ test('every query parameter that a handler reads is in the types', async () => {
     (method) => `${method} /v1/operator/keyring: local-only`,
   );
   expect(missing).toEqual(refused);
+});
+
+test('a generated client cannot send "false" for a flag, and rounds no number', () => {
+  const found: string[] = [];
+  JSON.parse(openApiDocument(), (key, value) => {
+    if (value?.in === 'query' && value.schema.type === 'boolean') found.push(`flag ${value.name}`);
+    const types = [value?.type].flat();
+    if (types.includes('number') && value.format !== 'double') found.push(`fraction ${key}`);
+    if (types.includes('integer') && value.format !== 'int64' && !value.enum) found.push(key);
+    if (value?.operationId !== undefined && !value.summary) found.push(value.operationId);
+    return value;
+  });
+  expect(found).toEqual([]);
+});
+
+test('the names in a generated Go client differ', () => {
+  const { paths, components } = JSON.parse(openApiDocument());
+  const constants = Object.values<{ enum?: string[]; 'x-enum-varnames'?: string[] }>(
+    components.schemas,
+  ).flatMap(
+    (schema) => schema['x-enum-varnames'] ?? schema.enum?.map((w) => w.toUpperCase()) ?? [],
+  );
+  const methods = Object.values<Record<string, { operationId?: string }>>(paths)
+    .flatMap(Object.values)
+    .flatMap(({ operationId: id }) => (id === undefined ? [] : [id, `${id}Execute`]));
+  const names = [...constants, ...methods];
+  expect(names.filter((name, at) => names.indexOf(name) !== at)).toEqual([]);
 });
 
 test('the check of answers finds a further, a missing and a wrong field', () => {

@@ -1,7 +1,14 @@
 import { allRoutes } from '../../src/features/registry.js';
 import type { Route } from '../../src/kit/http/route.js';
 import { VERSION } from '../../src/version.js';
-import { type ApiCall, apiSchemas, BYTES, type Schema } from './api-schemas.js';
+import {
+  type ApiCall,
+  apiSchemas,
+  BYTES,
+  INT64,
+  referredName,
+  type Schema,
+} from './api-schemas.js';
 import { errorCodes } from './error-codes.js';
 import { clusterParameters, ownParameters, readParameters } from './query-parameters.js';
 import { probeContext } from './route-probe.js';
@@ -9,6 +16,29 @@ import { probeContext } from './route-probe.js';
 const MEANINGS = { ...ownParameters, ...readParameters, ...clusterParameters };
 const TEXT = { 'text/plain': { schema: { type: 'string' } } };
 const ERROR_HEADERS = { 'X-Konsul-Error': { $ref: '#/components/headers/ErrorCode' } };
+
+/**
+ * Many flags count by their presence, so `recurse=false` deletes a whole tree. A generated client must
+ * be unable to send that. openapi-generator checks only named enums, and ignores or garbles those of
+ * booleans. Python takes `True` for 1.
+ */
+const FLAG = {
+  description: 'Turns a flag on. Leave the parameter out to turn it off.',
+  type: 'integer',
+  enum: [1],
+  'x-enum-varnames': ['ON'],
+};
+
+/** These enums share words with others, and all constants of a Go client are in one package. */
+const ENUM_PREFIXES = {
+  AggregatedStatus: 'AGGREGATED',
+  CatalogVerb: 'CATALOG',
+  SessionBehavior: 'BEHAVIOR',
+};
+/** A Go client has a method `XExecute` for each operation `X`. Python's name stays the same. */
+const OPERATION_IDS: Readonly<Record<string, string>> = {
+  getQueryByIdExecute: 'getQueryByIDExecute',
+};
 
 /** The calls of one method of a route. There are several if a parameter changes the answer's type. */
 export function callsOf(route: Route, method: string): readonly ApiCall[] {
@@ -57,16 +87,31 @@ export function openApiDocument(): string {
         },
         Index: {
           description: 'The `index` for the next blocking query.',
-          schema: { type: 'integer', format: 'uint64' },
+          schema: INT64,
         },
       },
       responses: {
         Error: { description: 'The reason of the failure.', headers: ERROR_HEADERS, content: TEXT },
       },
-      schemas: apiSchemas().definitions,
+      schemas: { ...apiSchemas().definitions, ...prefixedEnums(), Flag: FLAG },
     },
   };
   return `${JSON.stringify(document, null, 1)}\n`;
+}
+
+function prefixedEnums(): Readonly<Record<string, object>> {
+  const { definitions } = apiSchemas();
+  const wordsOf = (schema: Schema = {}): readonly unknown[] =>
+    schema.enum ??
+    schema.anyOf?.flatMap(wordsOf) ??
+    (schema.$ref === undefined ? [schema.const] : wordsOf(definitions[referredName(schema) ?? '']));
+  const entries = Object.entries(ENUM_PREFIXES).map(([name, prefix]) => {
+    const words = wordsOf(definitions[name]);
+    const names = words.map((word) => `${prefix}_${word}`.toUpperCase().replaceAll('-', '_'));
+    const { description } = definitions[name] ?? {};
+    return [name, { description, type: 'string', enum: words, 'x-enum-varnames': names }];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** The parameters that most reads have, which the document lists once. */
@@ -92,7 +137,6 @@ function pathItem(route: Route): [string, object] {
     operation(route, method, named),
   ]);
   const item = {
-    summary: route.summary,
     ...(parameters.length > 0 && { parameters }),
     ...Object.fromEntries(operations),
   };
@@ -102,10 +146,10 @@ function pathItem(route: Route): [string, object] {
 function operation(route: Route, method: string, path: string): object {
   const calls = callsOf(route, method);
   const words = path.slice('/v1/'.length).replace(/[:*]/g, 'by-').split(/\W+/);
-  const operationId =
+  const id =
     method.toLowerCase() +
     words.map((word) => word.replace(/^./, (first) => first.toUpperCase())).join('');
-  const named = { operationId, tags: [words[0]] };
+  const named = { operationId: OPERATION_IDS[id] ?? id, summary: route.summary, tags: [words[0]] };
   const error = { $ref: '#/components/responses/Error' };
   const [main] = calls;
   if (main === undefined) return { ...named, deprecated: true, responses: { default: error } };
@@ -140,13 +184,20 @@ function operation(route: Route, method: string, path: string): object {
 function contentOf(schemas: readonly Schema[], bytesType = '*/*'): object | undefined {
   if (schemas.length === 0) return undefined;
   const isBytes = ({ format }: Schema): boolean => format === BYTES.format;
-  const json = schemas.filter((schema) => !isBytes(schema));
+  const json = schemas.filter((schema) => !isBytes(schema)).map(withoutEmptyChoice);
   return {
     ...(json.length > 0 && {
       'application/json': { schema: json.length === 1 ? json[0] : { anyOf: json } },
     }),
     ...(schemas.some(isBytes) && { [bytesType]: { schema: BYTES } }),
   };
+}
+
+/** Generated Go cannot read a choice that includes the empty object, so any value is allowed then. */
+function withoutEmptyChoice(schema: Schema): Schema {
+  const isEmpty = ({ additionalProperties }: Schema): boolean =>
+    'not' in Object(additionalProperties);
+  return schema.anyOf?.some(isEmpty) ? {} : schema;
 }
 
 function queryParameters(calls: readonly ApiCall[]): readonly object[] {
@@ -168,6 +219,15 @@ function queryParameters(calls: readonly ApiCall[]): readonly object[] {
 
 function queryParameter(name: string, { description, ...schema }: Schema): object {
   const meaning = (description ?? MEANINGS[name])?.replace(/\[([^\]]+)\]\([^)]+\)/g, '$1');
-  const warning = schema.type === 'boolean' ? ' Leave it out for false.' : '';
-  return { name, in: 'query', description: `${meaning ?? ''}${warning}`.trim(), schema };
+  return { name, in: 'query', description: meaning ?? '', schema: parameterSchema(schema) };
+}
+
+/**
+ * Generators send a choice of types as an object. A query needs no choice: it spells a number like its
+ * text, and one value like a list of one.
+ */
+function parameterSchema(schema: Schema): Schema {
+  if (schema.type === 'boolean') return { $ref: '#/components/schemas/Flag' };
+  if (Array.isArray(schema.type)) return INT64;
+  return schema.anyOf?.find(({ type }) => type === 'array') ?? schema;
 }

@@ -1,5 +1,5 @@
 import type { Coordinate } from './coordinate.js';
-import type { FilterQuery, TextMap } from './shared.js';
+import type { FilterQuery, Float64, TextMap } from './shared.js';
 
 /** A member of a gossip pool. */
 export interface AgentMember {
@@ -62,7 +62,7 @@ export interface AgentHost {
   readonly CPU: readonly {
     readonly cpu: number;
     readonly modelName: string;
-    readonly mhz: number;
+    readonly mhz: Float64;
   }[];
   readonly Host: {
     readonly hostname: string;
@@ -83,7 +83,7 @@ export interface MetricsInfo {
   readonly Timestamp: string;
   readonly Gauges: readonly GaugeValue[];
   /** Konsul reports none. */
-  readonly Points: readonly { readonly Name: string; readonly Points: readonly number[] }[];
+  readonly Points: readonly { readonly Name: string; readonly Points: readonly Float64[] }[];
   readonly Counters: readonly SampledValue[];
   readonly Samples: readonly SampledValue[];
 }
@@ -91,7 +91,7 @@ export interface MetricsInfo {
 /** The last value of a gauge. */
 export interface GaugeValue {
   readonly Name: string;
-  readonly Value: number;
+  readonly Value: Float64;
   readonly Labels: TextMap;
 }
 
@@ -100,12 +100,12 @@ export interface SampledValue {
   readonly Name: string;
   readonly Count: number;
   /** The sum for each second. */
-  readonly Rate: number;
-  readonly Sum: number;
-  readonly Min: number;
-  readonly Max: number;
-  readonly Mean: number;
-  readonly Stddev: number;
+  readonly Rate: Float64;
+  readonly Sum: Float64;
+  readonly Min: Float64;
+  readonly Max: Float64;
+  readonly Mean: Float64;
+  readonly Stddev: Float64;
   readonly Labels: TextMap;
 }
 

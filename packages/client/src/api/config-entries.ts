@@ -1,6 +1,7 @@
 import type { ServiceIntentionSource } from './intentions.js';
 import type {
   Duration,
+  Float64,
   FilterQuery,
   RaftIndexes,
   ReadQuery,
@@ -78,7 +79,7 @@ export interface ServiceResolverConfigEntry extends ConfigEntryBase {
 /** A share of the connections to a service. */
 export interface ServiceSplit {
   /** In percent. The weights of an entry add up to 100. */
-  readonly Weight?: number;
+  readonly Weight?: Float64;
   readonly Service?: string;
   readonly ServiceSubset?: string;
   readonly Namespace?: string;

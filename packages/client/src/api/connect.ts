@@ -1,4 +1,4 @@
-import type { Duration, RaftIndexes, ReadQuery, TextMap, Timestamp } from './shared.js';
+import type { Duration, Float64, RaftIndexes, ReadQuery, TextMap, Timestamp } from './shared.js';
 
 /** A root certificate of the service mesh. */
 export interface CaRoot extends RaftIndexes {
@@ -56,7 +56,7 @@ export interface CaProviderConfig {
   /** A root of your own, in PEM. Answers never have it. */
   readonly RootCert?: string;
   /** The limit of certificates that are signed in a second; 0: none. */
-  readonly CSRMaxPerSecond?: number;
+  readonly CSRMaxPerSecond?: Float64;
   /** The limit of certificates that are signed at once; 0: none. */
   readonly CSRMaxConcurrent?: number;
   /** Allows short lifetimes, for tests. */

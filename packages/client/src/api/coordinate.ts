@@ -1,14 +1,14 @@
-import type { ReadQuery } from './shared.js';
+import type { Float64, ReadQuery } from './shared.js';
 
 /** A position from which round-trip times are estimated. All distances are in seconds. */
 export interface Coordinate {
-  readonly Vec: readonly number[];
+  readonly Vec: readonly Float64[];
   /** How uncertain the position is. It has no unit. */
-  readonly Error: number;
+  readonly Error: Float64;
   /** A correction that is added to every distance. */
-  readonly Adjustment: number;
+  readonly Adjustment: Float64;
   /** The delay of the node's own link. */
-  readonly Height: number;
+  readonly Height: Float64;
 }
 
 /** The position of a node in one network segment. */

@@ -1,4 +1,4 @@
-import type { Base64, ReadQuery, Timestamp, Uint64 } from './shared.js';
+import type { Base64, Float64, ReadQuery, Timestamp, Uint64 } from './shared.js';
 
 /** The size of global data, and the limits of the primary. A limit of 0 means none. */
 export interface GlobalUsage {
@@ -8,7 +8,7 @@ export interface GlobalUsage {
   readonly Items: number;
   readonly MaxItems: number;
   /** The limit of writes for each datacenter. */
-  readonly WritesPerSecond: number;
+  readonly WritesPerSecond: Float64;
   readonly History: {
     readonly Recording: boolean;
     readonly Bytes: number;

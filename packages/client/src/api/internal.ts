@@ -1,6 +1,6 @@
 import type { ReachedDatacenter } from './areas.js';
 import type { Rollout } from './rollouts.js';
-import type { HashQuery, ReadQuery, Timestamp } from './shared.js';
+import type { Float64, HashQuery, ReadQuery, Timestamp } from './shared.js';
 
 /** One reason why something does not work. */
 export interface ExplanationCause {
@@ -203,7 +203,7 @@ export interface UiSeenServer {
   readonly Gossip: string;
   /** Why a call failed; empty if it did not. */
   readonly Failure: string;
-  readonly CallMs: number | null;
+  readonly CallMs: Float64 | null;
 }
 
 /** One server's view of the others. */
@@ -228,7 +228,7 @@ export interface UiServers {
 /** Another datacenter, and the route to it. */
 export interface UiReachedDatacenter extends ReachedDatacenter {
   /** The time since the last answer over the route. */
-  readonly AgeMs: number | null;
+  readonly AgeMs: Float64 | null;
 }
 
 /** The state of global data in a datacenter; see `FederationStatus`. */
@@ -238,7 +238,7 @@ export interface UiGlobalData {
   readonly Home?: string;
   readonly State: string;
   readonly Reason: string;
-  readonly LagSeconds: number | null;
+  readonly LagSeconds: Float64 | null;
   /** Sentences about automatic failover: who votes, and which writes a majority lacks. */
   readonly Failover?: readonly string[];
   /** How many more datacenters may be lost. Only an elected primary reports it. */

@@ -1,6 +1,9 @@
 /** An unsigned 64-bit number: a `bigint` if a `number` would round it. */
 export type Uint64 = number | bigint;
 
+/** A number that may have a fraction. Every other `number` of the API is whole. */
+export type Float64 = number;
+
 /** A duration in the spelling of Go, such as `10s` or `1m30s`. */
 export type Duration = string;
 
