@@ -132,3 +132,8 @@ export function reasonOf(thrown: unknown): string {
 export function refuseOption(problem: string): never {
   throw new RaftError('INVALID_CONFIG', problem);
 }
+
+/** Throws the error for an invalid argument of a call. */
+export function refuseCall(problem: string): never {
+  throw new RaftError('REFUSED', problem);
+}

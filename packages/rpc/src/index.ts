@@ -22,11 +22,11 @@ export type { CallContext, RpcHandler } from './node/call-context.js';
 export { type MethodErrorOptions, methodError } from './node/call-failure.js';
 // For the side that opens connections and makes calls.
 export type { CallOptions, StreamingCallOptions } from './node/caller-connection.js';
-export type { ConnectionOptions, ConnectionPool } from './node/connection-pool.js';
 export { createConnectionPool } from './node/connection-pool.js';
 export type { DialledConnection, DialOptions, Peer } from './node/dialer.js';
 export { dial } from './node/dialer.js';
 export type { GatewayFinder, Gateways } from './node/peer-paths.js';
+export type { ConnectionOptions, ConnectionPool } from './node/pool.js';
 export type { PoolOptions } from './node/pool-options.js';
 export type { PooledStream } from './node/pooled-stream.js';
 export type { PortListener, PortListenerOptions } from './node/port-listener.js';

@@ -82,6 +82,13 @@ export function describeValue(value: unknown): string {
   return keys.length === 0 ? 'an empty object' : `an object with ${keys.join(', ')}`;
 }
 
+/** Like {@link describeValue}, but hides a long text: in the place of an object it may be a key. */
+export function describeKind(value: unknown): string {
+  const mayBeSecret = typeof value === 'string' && value.length >= SECRET_LENGTH_MIN;
+  return mayBeSecret ? `a text of ${value.length} characters` : describeValue(value);
+}
+
+const SECRET_LENGTH_MIN = 16;
 const TEXT_LENGTH_MAX = 80;
 
 function describePlain(value: unknown): string {
@@ -109,7 +116,7 @@ export function isOtherThing(value: object): boolean {
 
 function findProblem(options: unknown, rules: AnyRules, path: string): string | undefined {
   if (typeof options !== 'object' || options === null || isOtherThing(options)) {
-    return `${path === '' ? 'options' : path} must be an object; it is ${describeValue(options)}`;
+    return `${path === '' ? 'options' : path} must be an object; it is ${describeKind(options)}`;
   }
   const prefix = path === '' ? '' : `${path}.`;
   const all: Readonly<Record<string, OptionRule>> = { ...rules.required, ...rules.optional };

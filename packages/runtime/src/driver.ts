@@ -82,6 +82,10 @@ export class Driver<Input, Effect> {
     this.#cancelTimer = undefined;
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stop();
+  }
+
   #scheduleDrain(): void {
     if (this.#isDrainScheduled) return;
     this.#isDrainScheduled = true;

@@ -1,3 +1,4 @@
+import { type EventEmitter, once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { createEventHub } from './events.js';
 import { type LogFields, silentLogger } from './logger.js';
@@ -106,6 +107,16 @@ describe('an event hub', () => {
     expect(() => hub.on(undefined as never, () => undefined)).toThrow(
       'there is no event undefined',
     );
+  });
+
+  it('rejects `once` of node:events with a fault', async () => {
+    const hub = createEventHub<{ left: []; fault: [unknown] }>(silentLogger, {
+      left: true,
+      fault: true,
+    });
+    const left = once(hub as unknown as EventEmitter, 'left');
+    hub.emit('fault', new Error('a defect'));
+    await expect(left).rejects.toThrow('a defect');
   });
 
   it('allows a listener to remove itself during its call', () => {

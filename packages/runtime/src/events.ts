@@ -12,12 +12,21 @@ export type EventNames<Events extends EventMap> = Readonly<Record<keyof Events, 
 /** A listener of one event. */
 export type Listener<Arguments extends readonly unknown[]> = (...values: Arguments) => void;
 
-/** The part of an event source that users of a package see: adding and removing listeners. */
+/**
+ * The part of an event source that users of a package see: adding and removing listeners. `once` and
+ * `on` of `node:events` work with it. They listen to `error`, which stands for the event `fault` if
+ * the source has one, and is never emitted otherwise.
+ */
 export interface EventSource<Events extends EventMap> {
   on<Name extends keyof Events & string>(name: Name, listener: Listener<Events[Name]>): void;
   once<Name extends keyof Events & string>(name: Name, listener: Listener<Events[Name]>): void;
   /** Removes a listener, even if it was added several times. */
   off<Name extends keyof Events & string>(name: Name, listener: Listener<Events[Name]>): void;
+  /** The same as `off`. */
+  removeListener<Name extends keyof Events & string>(
+    name: Name,
+    listener: Listener<Events[Name]>,
+  ): void;
 }
 
 /** An event source with `emit`. Its owner keeps it private. */
@@ -25,12 +34,27 @@ export interface EventHub<Events extends EventMap> extends EventSource<Events> {
   emit<Name extends keyof Events & string>(name: Name, ...values: Events[Name]): void;
 }
 
+/** The base of a class whose users listen to the events of its hub. The methods need no `this`. */
+export class HubSource<Events extends EventMap> implements EventSource<Events> {
+  readonly on: EventSource<Events>['on'];
+  readonly once: EventSource<Events>['once'];
+  readonly off: EventSource<Events>['off'];
+  readonly removeListener: EventSource<Events>['off'];
+
+  constructor(hub: EventSource<Events>) {
+    this.on = hub.on;
+    this.once = hub.once;
+    this.off = hub.off;
+    this.removeListener = hub.off;
+  }
+}
+
 /**
  * Creates an event source that is isolated from errors in its listeners. If a listener throws or
  * rejects, the error is logged and the next listener runs.
  *
- * @param names - the events that exist. Listening to any other name throws a TypeError. Default:
- * every name is accepted.
+ * @param names - the events that exist. Listening to any other name but `error` throws a TypeError.
+ * Default: every name is accepted.
  */
 export function createEventHub<Events extends EventMap>(
   logger: Logger,
@@ -51,7 +75,7 @@ export function createEventHub<Events extends EventMap>(
   };
 
   const add = (name: string, listener: AnyListener, isOnce: boolean): void => {
-    if (names !== undefined && !Object.hasOwn(names, name)) {
+    if (names !== undefined && !Object.hasOwn(names, name) && name !== 'error') {
       const hint = suggestion(String(name), Object.keys(names), String);
       throw new TypeError(`there is no event ${String(name)}${hint}`);
     }
@@ -77,15 +101,19 @@ export function createEventHub<Events extends EventMap>(
     emitter.on(name, guard);
   };
 
+  const off: EventSource<Events>['off'] = (name, listener) => {
+    const known = listener as unknown as AnyListener;
+    for (const guard of guards.get(name)?.get(known) ?? []) forget(name, known, guard);
+  };
+
   return {
     on: (name, listener) => add(name, listener as unknown as AnyListener, false),
     once: (name, listener) => add(name, listener as unknown as AnyListener, true),
-    off(name, listener) {
-      const known = listener as unknown as AnyListener;
-      for (const guard of guards.get(name)?.get(known) ?? []) forget(name, known, guard);
-    },
+    off,
+    removeListener: off,
     emit(name, ...values) {
       emitter.emit(name, ...values);
+      if (name === 'fault') emitter.emit('error', ...values);
     },
   };
 }

@@ -1,4 +1,5 @@
 import {
+  describeKind,
   describeValue,
   isOtherThing,
   nestedOptions,
@@ -34,10 +35,10 @@ export const bytes: OptionRule = rule('a Uint8Array', isBytes);
 export const callback: OptionRule = rule('a function', (value) => typeof value === 'function');
 
 /** An object whose content is checked elsewhere. */
-export const group: OptionRule = rule(
-  'an object',
-  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
-);
+export const group: OptionRule = (value, key) =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? undefined
+    : `${key} must be an object; it is ${describeKind(value)}`;
 
 /**
  * An object with any keys. Refuses arrays, and also maps and other class instances without fields
@@ -90,7 +91,7 @@ export function methods<Shape>(...names: readonly (keyof Shape & string)[]): Opt
   return (value, key) => {
     const isObject = typeof value === 'object' && value !== null;
     if (!isObject) {
-      return `${key} must be an object with the methods ${list}; it is ${describeValue(value)}`;
+      return `${key} must be an object with the methods ${list}; it is ${describeKind(value)}`;
     }
     const missing = names.find((name) => typeof Reflect.get(value, name) !== 'function');
     if (missing === undefined) return undefined;

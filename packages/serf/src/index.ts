@@ -1,3 +1,4 @@
+export { type GossipKey, Keyring, type KeyringSource } from '@konsul/swim';
 export type { SerfConfigInput } from './config.js';
 export { resolveConfig } from './config.js';
 export * from './core/index.js';

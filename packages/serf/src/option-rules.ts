@@ -51,7 +51,7 @@ const wire: OptionRule = Object.assign(
 
 /** The rules for arguments of a member's methods. */
 export const SERF_ARGUMENT_RULES: Readonly<
-  Record<'name' | 'member' | 'payload' | 'tags' | 'peers' | 'key', OptionRule>
+  Record<'name' | 'member' | 'payload' | 'tags' | 'peers', OptionRule>
 > = {
   name: anyText,
   member: option.rule(
@@ -61,7 +61,6 @@ export const SERF_ARGUMENT_RULES: Readonly<
   payload: option.bytes,
   tags,
   peers: option.texts,
-  key: option.bytes,
 };
 
 export const QUERY_OPTION_RULES: OptionRules<QueryOptions> = {

@@ -1,7 +1,9 @@
 import type { Clock, Disk, Endpoint, EventSource, Logger, Metrics, Rng } from '@konsul/runtime';
 import type {
+  GossipKey,
   HostLookup,
   Keyring,
+  KeyringSource,
   MemberlistCodecOptions,
   RetryJoinOptions,
   SwimConfig,
@@ -43,8 +45,11 @@ export interface SerfOptions {
   readonly transport?: SwimTransport;
   /** Label, compression and limits of the wire format. */
   readonly wire?: Omit<MemberlistCodecOptions, 'keyring'>;
-  /** The keys of an encrypted pool. Keyring queries change them. Default none. */
-  readonly keyring?: Keyring;
+  /**
+   * The keys of an encrypted pool: one key as bytes or base64, a list with the primary key first, the
+   * text of a keyring file, or a `Keyring`. Keyring queries change a `Keyring` in place. Default none.
+   */
+  readonly keyring?: KeyringSource;
   /**
    * Saves the keyring after a query has changed it. The member that sent the query is answered when
    * the promise resolves. If it rejects, the error is logged and its message is sent as the answer.
@@ -185,19 +190,22 @@ export type KeyResult = KeyTally;
  */
 export interface KeyManager {
   /** Adds a key on all members, so that they can decrypt with it. */
-  install(key: Uint8Array, options?: KeyOptions): Promise<KeyResult>;
+  install(key: GossipKey, options?: KeyOptions): Promise<KeyResult>;
   /** Makes an installed key the one for encryption. */
-  use(key: Uint8Array, options?: KeyOptions): Promise<KeyResult>;
+  use(key: GossipKey, options?: KeyOptions): Promise<KeyResult>;
   /** Removes a key that is not in use for encryption. */
-  remove(key: Uint8Array, options?: KeyOptions): Promise<KeyResult>;
+  remove(key: GossipKey, options?: KeyOptions): Promise<KeyResult>;
   list(options?: KeyOptions): Promise<KeyResult>;
 }
 
 /** The lifecycle state of a member. `left` means that it has left the pool and can be stopped. */
 export type SerfState = 'new' | 'running' | 'leaving' | 'left' | 'stopped';
 
-/** One member of a pool. Several may run in one process if their transports have different addresses. */
-export interface Serf extends EventSource<SerfEvents> {
+/**
+ * One member of a pool. Several may run in one process if their transports have different addresses.
+ * `await using` stops it, without a leave.
+ */
+export interface Serf extends EventSource<SerfEvents>, AsyncDisposable {
   readonly config: SerfConfig;
   readonly state: SerfState;
   /** Members with any status, including this one. */
@@ -226,9 +234,9 @@ export interface Serf extends EventSource<SerfEvents> {
    * at the same moment. Our own address may be among the peers and does not count. Names that do not
    * resolve yet are looked up again.
    *
-   * @returns the number of other members that accepted, 1 or more.
+   * @returns the number of other members that accepted; 0 only if {@link leave} ended the attempts.
    * @throws SerfError INVALID_ADDRESS for a text that is not an address; NOT_RUNNING, even if the member is
-   * stopped later; or the reason of `signal`.
+   * stopped later; or the reason of `signal`. A stop or an abort is no unhandled rejection.
    */
   retryJoin(peers: readonly string[], options?: RetryJoinOptions & JoinOptions): Promise<number>;
   /**

@@ -100,12 +100,12 @@ describe('a wrong argument is refused by the call, and the member continues:', (
     [
       'no key',
       (serf) => serf.keys.install(wrong()),
-      'KEY] key must be a Uint8Array, not of type und',
+      'KEY] key must be a Uint8Array or a text in base64, not of type und',
     ],
     [
-      'a key that is a text',
+      'a key that is not base64',
       (serf) => serf.keys.use(wrong('sixteen byte key')),
-      'KEY] key must be a Uint8Array, not of type string',
+      'KEY] key must be in base64, and this text has other characters',
     ],
     [
       'a factor',

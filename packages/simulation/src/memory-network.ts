@@ -1,4 +1,9 @@
-import type { DatagramTransport, Endpoint, StreamTransport } from '@konsul/runtime';
+import {
+  type DatagramTransport,
+  disposable,
+  type Endpoint,
+  type StreamTransport,
+} from '@konsul/runtime';
 import { MemoryDatagramTransport } from './memory-datagram-transport.js';
 import { MemoryStreamTransport } from './memory-stream-transport.js';
 import { NetworkFabric } from './network-fabric.js';
@@ -26,13 +31,13 @@ export class MemoryNetwork {
   }
 
   /** Makes a datagram transport at `at`. Port 0 lets the network choose a port when the transport listens. */
-  datagram(at: Endpoint): DatagramTransport {
-    return new MemoryDatagramTransport(this.#fabric, at);
+  datagram(at: Endpoint): DatagramTransport & AsyncDisposable {
+    return disposable(new MemoryDatagramTransport(this.#fabric, at));
   }
 
   /** Makes a stream transport at `at`. Port 0 lets the network choose a port when the transport listens. */
-  stream(at: Endpoint): StreamTransport {
-    return new MemoryStreamTransport(this.#fabric, at);
+  stream(at: Endpoint): StreamTransport & AsyncDisposable {
+    return disposable(new MemoryStreamTransport(this.#fabric, at));
   }
 
   /** Cuts hosts in different groups off from each other. Hosts in no group reach all hosts. */

@@ -79,6 +79,10 @@ export class VirtualFile implements DiskFile {
     return Promise.resolve();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #write(position: number, bytes: Uint8Array): Promise<ContentChange> {
     return this.#perform('write', () => {
       const grownBytes = Math.max(0, position + bytes.length - this.#inode.sizeBytes);

@@ -4,7 +4,8 @@ export * from './core/index.js';
 export type { SwimErrorCode, SwimErrorOptions } from './errors.js';
 export { isSwimError, SwimError } from './errors.js';
 export type { SwimEvents } from './events.js';
-export { Keyring, keyringRule } from './keyring.js';
+export { type GossipKey, readGossipKey } from './key-text.js';
+export { Keyring, type KeyringSource, keyringOf, keyringRule } from './keyring.js';
 export type { AnnouncedPlace, HostLookup, PeerResolution } from './node/addresses.js';
 export {
   announcedPlace,
@@ -19,13 +20,13 @@ export { createNetworkTransport } from './node/network-transport.js';
 export type { RejectionLog, RejectionLogOptions } from './node/rejection-log.js';
 export { createRejectionLog } from './node/rejection-log.js';
 export type { RetryJoin, RetryJoinOptions } from './node/retry-join.js';
-export { othersAmong, retryJoin } from './node/retry-join.js';
+export { othersAmong, quietOnAbort, retryJoin } from './node/retry-join.js';
 export type { SwimIoEffect, SwimIoOptions } from './node/swim-io.js';
 export { SwimIo } from './node/swim-io.js';
 export { createSwim } from './node/swim-node.js';
 export { RETRY_JOIN_OPTION_RULES, transportRule, tuningRule } from './option-rules.js';
 export type { JoinResult, Swim, SwimOptions } from './swim.js';
-export type { SwimTransport } from './transport.js';
+export { disposableTransport, type SwimTransport } from './transport.js';
 export type { CodecLimits } from './wire/codec-limits.js';
 export type { MemberlistCodecOptions } from './wire/memberlist-codec.js';
 export { createMemberlistCodec, wireRule } from './wire/memberlist-codec.js';

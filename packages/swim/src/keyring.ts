@@ -1,5 +1,6 @@
-import { type OptionRule, option } from '@konsul/runtime';
-import { SwimError } from './errors.js';
+import { invariant, type OptionRule, option } from '@konsul/runtime';
+import { isSwimError, SwimError } from './errors.js';
+import { type GossipKey, keysInText, readGossipKey } from './key-text.js';
 import { type CipherKey, createCipherKey } from './wire/encryption.js';
 
 /**
@@ -21,12 +22,12 @@ export class Keyring {
   #keys: readonly CipherKey[] = [];
 
   /**
-   * @param keys - the keys, the primary one first; each has 16, 24 or 32 bytes (AES-128,
-   * 192 or 256) and is copied.
+   * @param keys - one key, a list with the primary key first, or the text of a keyring file. Each key
+   * has 16, 24 or 32 bytes (AES-128, 192 or 256) and is copied.
    * @throws SwimError INVALID_KEY.
    */
-  constructor(keys: readonly Uint8Array[] = []) {
-    for (const key of keys) this.add(key);
+  constructor(keys: GossipKey | readonly GossipKey[] = []) {
+    for (const key of listOf(keys)) this.add(key);
   }
 
   get size(): number {
@@ -48,21 +49,18 @@ export class Keyring {
    *
    * @throws SwimError INVALID_KEY when it is not 16, 24 or 32 bytes long.
    */
-  add(key: Uint8Array): void {
-    requireBytes(key);
-    const cipherKey = createCipherKey(key);
-    if (cipherKey === undefined) {
-      throw new SwimError('INVALID_KEY', `key must be 16, 24 or 32 bytes long, not ${key.length}`);
-    }
+  add(key: GossipKey): void {
+    const cipherKey = createCipherKey(readGossipKey(key));
+    invariant(cipherKey !== undefined, 'a key that was read has the length of a cipher');
     if (this.#indexOf(key) === -1) this.#keys = [...this.#keys, cipherKey];
   }
 
   /**
    * Makes an installed key the primary one.
    *
-   * @throws SwimError KEY_NOT_INSTALLED; INVALID_KEY when the key is not a Uint8Array.
+   * @throws SwimError KEY_NOT_INSTALLED; INVALID_KEY when the key is neither bytes nor base64.
    */
-  use(key: Uint8Array): void {
+  use(key: GossipKey): void {
     const index = this.#indexOf(key);
     const primary = this.#keys[index];
     if (primary === undefined) {
@@ -74,9 +72,9 @@ export class Keyring {
   /**
    * Removes a key. Removing a key that is not installed has no effect.
    *
-   * @throws SwimError KEY_IS_PRIMARY; INVALID_KEY when the key is not a Uint8Array.
+   * @throws SwimError KEY_IS_PRIMARY; INVALID_KEY when the key is neither bytes nor base64.
    */
-  remove(key: Uint8Array): void {
+  remove(key: GossipKey): void {
     const index = this.#indexOf(key);
     if (index === 0) {
       throw new SwimError('KEY_IS_PRIMARY', 'removing the primary key is not allowed');
@@ -84,25 +82,44 @@ export class Keyring {
     this.#keys = this.#keys.filter((_, other) => other !== index);
   }
 
-  #indexOf(key: Uint8Array): number {
-    requireBytes(key);
+  #indexOf(given: GossipKey): number {
+    // Bytes of a wrong length count as a key that is not installed, as in Serf.
+    const isBytes = typeof given !== 'string' && option.bytes(given, 'key') === undefined;
+    const key = isBytes ? given : readGossipKey(given);
     return this.#keys.findIndex((installed) => Buffer.from(installed.bytes).equals(key));
   }
 }
 
-/**
- * Throws unless the key is a Uint8Array. The error message shows only the type, because even a key
- * of the wrong type is a secret.
- */
-function requireBytes(key: unknown): void {
-  if (option.bytes(key, 'key') === undefined) return;
-  throw new SwimError('INVALID_KEY', `key must be a Uint8Array, not of type ${typeof key}`);
-}
+/** A keyring, or the keys for a new one: one key, a list with the primary key first, or a keyring file's text. */
+export type KeyringSource = Keyring | GossipKey | readonly GossipKey[];
 
 const KEYRING_METHODS = option.methods<Keyring>('list', 'add', 'use', 'remove', 'cipherKeys');
 
-/** Accepts a keyring, also one of another installed copy of this package. */
-export const keyringRule: OptionRule = option.rule(
-  'a Keyring, such as new Keyring([key])',
-  (value) => KEYRING_METHODS(value, 'keyring') === undefined,
-);
+/** Also true for a keyring of another installed copy of this package. */
+function isKeyring(value: unknown): value is Keyring {
+  return KEYRING_METHODS(value, 'keyring') === undefined;
+}
+
+/** The keyring itself, or a new one with these keys. @throws SwimError INVALID_KEY. */
+export function keyringOf(source: KeyringSource): Keyring {
+  return isKeyring(source) ? source : new Keyring(source);
+}
+
+/** The rule for an option that is a {@link KeyringSource}. Its messages never show the value. */
+export const keyringRule: OptionRule = (value, key) => {
+  if (isKeyring(value)) return undefined;
+  const wanted = `${key} must be a Keyring, a key or a list of keys`;
+  try {
+    // Without a key, the member would silently gossip in the clear.
+    return new Keyring(value as GossipKey).size > 0 ? undefined : `${wanted}; the list is empty`;
+  } catch (error) {
+    if (isSwimError(error)) return `${wanted}; ${error.detail}`;
+    throw error;
+  }
+};
+
+function listOf(keys: GossipKey | readonly GossipKey[]): Iterable<GossipKey> {
+  if (typeof keys === 'string') return keysInText(keys);
+  const isList = !ArrayBuffer.isView(keys) && Symbol.iterator in Object(keys);
+  return isList ? keys : [keys as GossipKey];
+}

@@ -67,8 +67,8 @@ export interface JoinResult {
   readonly turnedAwayCount?: number;
 }
 
-/** One member of a cluster. */
-export interface Swim extends EventSource<SwimEvents> {
+/** One member of a cluster. `await using` stops it, without a leave. */
+export interface Swim extends EventSource<SwimEvents>, AsyncDisposable {
   readonly config: SwimConfig;
   /**
    * This member's health score; 0 is healthy. A higher score means that it has trouble receiving or
@@ -96,10 +96,10 @@ export interface Swim extends EventSource<SwimEvents> {
   /**
    * Tries until another member accepts the join, since members that start together are not all running
    * at the same moment. Our own address may be among the peers and does not count. Names that do not
-   * resolve yet are looked up again.
+   * resolve yet are looked up again. {@link leave} ends the attempts, with a `contactedCount` of 0.
    *
    * @throws SwimError INVALID_ADDRESS for a text that is not an address; NOT_RUNNING, even if the member is
-   * stopped later; or the reason of `signal`.
+   * stopped later; or the reason of `signal`. A stop or an abort is no unhandled rejection.
    */
   retryJoin(peers: readonly string[], options?: RetryJoinOptions): Promise<JoinResult>;
   /**

@@ -11,3 +11,13 @@ export interface SwimTransport {
   readonly datagrams: DatagramTransport;
   readonly streams: StreamTransport;
 }
+
+/** Lets `await using` close both parts of a transport. A member closes its transport when it stops. */
+export function disposableTransport(transport: SwimTransport): SwimTransport & AsyncDisposable {
+  return {
+    ...transport,
+    async [Symbol.asyncDispose](): Promise<void> {
+      await Promise.all([transport.datagrams.close(), transport.streams.close()]);
+    },
+  };
+}

@@ -241,8 +241,8 @@ describe('members over UDP and TCP', () => {
       'there is no option wire.tls; there are label, skipInboundLabelCheck, keyring, encryptionVersion',
     ],
     [
-      { name: 'a', wire: { keyring: new Uint8Array(16) } },
-      'wire.keyring must be a Keyring, such as new Keyring([key]); it is a Uint8Array',
+      { name: 'a', wire: { keyring: new Uint8Array(15) } },
+      'wire.keyring must be a Keyring, a key or a list of keys; key must be 16, 24 or 32 bytes long, not 15',
     ],
     [
       { name: 'a', keyring: new Keyring() },

@@ -57,6 +57,14 @@ test('ends on request, and when the member stops', async () => {
   await expect(stopped).rejects.toMatchObject({ code: 'NOT_RUNNING' });
 });
 
+test('ends without an error when the member leaves', async () => {
+  const swim = await start('a');
+  const joining = swim.retryJoin([addressOf(swim)]);
+  await swim.leave();
+  await swim.stop();
+  expect(await joining).toEqual({ contactedCount: 0, failures: [] });
+});
+
 test('waits for host names that cannot be resolved yet, and refuses invalid addresses', async () => {
   const other = await start('b');
   let lookupCount = 0;

@@ -35,12 +35,12 @@ test.each<[string, (swim: Swim) => unknown, string]>([
   await swim.updateMeta(Uint8Array.of(1));
 });
 
-test('a key that is a text is refused, and the error does not contain it', () => {
+test('a text that is not base64 is refused, and the error does not contain it', () => {
   const secret = 'sixteen byte key';
   const keyring = new Keyring([new Uint8Array(16)]);
   for (const call of ['add', 'use', 'remove'] as const) {
     expect(() => keyring[call](wrong(secret))).toThrow(
-      '[INVALID_KEY] key must be a Uint8Array, not of type string',
+      '[INVALID_KEY] key must be in base64, and this text has other characters',
     );
   }
 });

@@ -21,7 +21,7 @@ import {
   type StreamTransport,
   systemClock,
 } from '@konsul/runtime';
-import type { SwimTransport } from '@konsul/swim';
+import { disposableTransport, type SwimTransport } from '@konsul/swim';
 import { type AreaTransportTuning, resolveTuning, TUNING_RULES } from '../config.js';
 import { areaKey, datacenterOfMember, encodeAnnounce } from '../core/index.js';
 import { AreaTransportError, refuseOption } from '../errors.js';
@@ -86,7 +86,9 @@ const RULES: OptionRules<AreaTransportOptions> = {
  *
  * @throws AreaTransportError `INVALID_CONFIG`, `NOT_LISTENING`.
  */
-export function createAreaTransport(options: AreaTransportOptions): SwimTransport {
+export function createAreaTransport(
+  options: AreaTransportOptions,
+): SwimTransport & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
   const { area, listener, pool } = options;
   if (area.datacenter === area.peerDatacenter)
@@ -109,7 +111,10 @@ export function createAreaTransport(options: AreaTransportOptions): SwimTranspor
     clock: options.clock ?? systemClock,
     ...hostOutputs(options),
   };
-  return { datagrams: new AreaDatagrams(context), streams: createAreaStreams(context) };
+  return disposableTransport({
+    datagrams: new AreaDatagrams(context),
+    streams: createAreaStreams(context),
+  });
 }
 
 interface AreaContext {

@@ -88,7 +88,7 @@ function refuse(problem: string): never {
 }
 
 /** The healthy instances of one service, kept current by an agent. */
-export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on' | 'off'> {
+export class DiscoveredService implements EventSource<DiscoveryEvents> {
   readonly #name: string;
   readonly #options: DiscoveryOptions;
   readonly #clock: Clock;
@@ -133,6 +133,9 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
     this.#hub.on(name, listener);
   readonly off: EventSource<DiscoveryEvents>['off'] = (name, listener) =>
     this.#hub.off(name, listener);
+  readonly once: EventSource<DiscoveryEvents>['once'] = (name, listener) =>
+    this.#hub.once(name, listener);
+  readonly removeListener: EventSource<DiscoveryEvents>['off'] = this.off;
 
   /**
    * All healthy instances, those of the nearest datacenter first. While the agent is unreachable,

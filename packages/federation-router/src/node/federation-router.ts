@@ -5,6 +5,7 @@ import {
   createSystemRng,
   Driver,
   type EventSource,
+  HubSource,
   hostOutputs,
   type Logger,
   type Metrics,
@@ -55,7 +56,7 @@ export interface FederationRouterOptions {
 export type SecondsTo = (server: RouterServer) => number;
 
 /** Routes calls to the servers of every datacenter that some area reaches. */
-export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder {
+export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder, AsyncDisposable {
   /** `secondsTo` estimates the round trip to a server through this area; the default is infinity for all. */
   addArea(areaId: string, secondsTo?: SecondsTo): void;
   removeArea(areaId: string): void;
@@ -165,9 +166,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
   };
 
   const router: FederationRouter = {
-    on: (name, listener) => events.on(name, listener),
-    once: (name, listener) => events.once(name, listener),
-    off: (name, listener) => events.off(name, listener),
+    ...new HubSource<RouterEvents>(events),
     addArea: (areaId, secondsTo) => {
       if (secondsTo !== undefined) distances.set(areaId, secondsTo);
       apply({ type: 'area-added', areaId });
@@ -205,6 +204,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     datacenters: () => core.datacenters(),
     datacentersByDistance: () => core.datacentersByDistance(),
     stop: () => driver.stop(),
+    [Symbol.asyncDispose]: async () => driver.stop(),
   };
   return router;
 }

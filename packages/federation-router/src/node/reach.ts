@@ -6,6 +6,7 @@ import {
   createEventHub,
   Driver,
   type EventSource,
+  HubSource,
   hostOutputs,
   type Logger,
   type Metrics,
@@ -67,6 +68,7 @@ export type ReachEvents = {
 /** The routes from one server to all datacenters, also to those behind hubs. */
 export interface Reach
   extends EventSource<ReachEvents>,
+    AsyncDisposable,
     Pick<ReachCore, 'routesTo' | 'wasRelayed' | 'failuresOf' | 'heardAtMsOf'> {
   /** Begins to send heartbeats. A second call has no effect. */
   start(): void;
@@ -115,7 +117,7 @@ export function createReach(options: ReachOptions): Reach {
   return new ReachDriver(options);
 }
 
-class ReachDriver implements Reach {
+class ReachDriver extends HubSource<ReachEvents> implements Reach {
   readonly #options: ReachOptions;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -128,14 +130,16 @@ class ReachDriver implements Reach {
   constructor(options: ReachOptions) {
     const { localDatacenter, router, mayRelay = () => false, clock = systemClock } = options;
     const { logger, metrics } = hostOutputs(options);
+    const events = createEventHub<ReachEvents>(logger, {
+      'route-changed': true,
+      'server-heard': true,
+    });
+    super(events);
     this.#options = options;
     this.#clock = clock;
     this.#logger = logger;
     this.#metrics = metrics;
-    this.#events = createEventHub<ReachEvents>(logger, {
-      'route-changed': true,
-      'server-heard': true,
-    });
+    this.#events = events;
     const neighbours = (): readonly Neighbour[] =>
       router
         .datacenters()
@@ -144,9 +148,6 @@ class ReachDriver implements Reach {
     this.#core = new ReachCore({ localDatacenter, neighbours, mayRelay });
   }
 
-  readonly on: Reach['on'] = (name, listener) => this.#events.on(name, listener);
-  readonly once: Reach['once'] = (name, listener) => this.#events.once(name, listener);
-  readonly off: Reach['off'] = (name, listener) => this.#events.off(name, listener);
   readonly datacenters: Reach['datacenters'] = () => this.#core.datacenters;
   readonly routesTo: Reach['routesTo'] = (name, passed) => this.#core.routesTo(name, passed);
   readonly wasRelayed: Reach['wasRelayed'] = (name) => this.#core.wasRelayed(name);
@@ -174,6 +175,10 @@ class ReachDriver implements Reach {
       execute: (effect) => this.#execute(effect),
       onFault: (error) => this.#logger.error('reach of other datacenters stopped', { error }),
     });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stop();
   }
 
   stop(): void {

@@ -1,4 +1,4 @@
-import { type Clock, systemClock } from '@konsul/runtime';
+import { type Clock, disposable, systemClock } from '@konsul/runtime';
 import type { RaftMessage, SnapshotOffer } from '../core/message.js';
 import type { SnapshotReader } from '../storage/raft-storage.js';
 import type { RaftTransport, RaftTransportHandlers } from './raft-transport.js';
@@ -6,7 +6,7 @@ import type { RaftTransport, RaftTransportHandlers } from './raft-transport.js';
 /** Connects the nodes of one process. */
 export interface MemoryRaftNetwork {
   /** The transport of one node. A restarted node needs a new one. */
-  transport(id: string): RaftTransport;
+  transport(id: string): RaftTransport & AsyncDisposable;
   /** Cuts a node off in both directions, until `connect`. */
   disconnect(id: string): void;
   connect(id: string): void;
@@ -65,7 +65,7 @@ export function createMemoryRaftNetwork(clock: Clock = systemClock): MemoryRaftN
   };
 
   return {
-    transport,
+    transport: (id) => disposable(transport(id)),
     disconnect: (id) => void cutOff.add(id),
     connect: (id) => void cutOff.delete(id),
   };

@@ -20,7 +20,7 @@ export interface ObserveOptions {
 /**
  * A stream of events for a slow reader. One reader may read it, once; it ends when the node stops.
  */
-export interface RaftObserver extends AsyncIterable<RaftEvent> {
+export interface RaftObserver extends AsyncIterable<RaftEvent>, AsyncDisposable {
   /** Events that were dropped because the reader was too slow. */
   readonly droppedCount: number;
   /** Ends the stream; waiting events can still be read. */
@@ -98,6 +98,10 @@ class Observer implements RaftObserver {
 
   get droppedCount(): number {
     return this.#droppedCount;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
   }
 
   close(): void {

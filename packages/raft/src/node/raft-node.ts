@@ -3,6 +3,7 @@ import {
   createEventHub,
   createSystemRng,
   type EventHub,
+  HubSource,
   hostOutputs,
   type OptionRules,
   option,
@@ -14,7 +15,7 @@ import { bootstrapState } from '../core/bootstrap.js';
 import type { SnapshotMetadata } from '../core/entry.js';
 import { type Configuration, emptyConfiguration, type ServerAddress } from '../core/membership.js';
 import type { MembershipChange } from '../core/membership-change.js';
-import { isRaftError, RaftError, reasonOf, refuseOption } from '../errors.js';
+import { isRaftError, RaftError, reasonOf, refuseCall, refuseOption } from '../errors.js';
 import { RAFT_EVENT_NAMES, type RaftEvents } from '../events.js';
 import type { LogState } from '../storage/raft-storage.js';
 import {
@@ -70,11 +71,8 @@ export function createRaft<Result>(options: RaftOptions<Result>): Raft<Result> {
   });
 }
 
-class RaftNode<Result> implements Raft<Result> {
+class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
   readonly id: string;
-  readonly on: EventHub<RaftEvents>['on'];
-  readonly once: EventHub<RaftEvents>['once'];
-  readonly off: EventHub<RaftEvents>['off'];
   #environment: RaftEnvironment<Result>;
   readonly #events: EventHub<RaftEvents>;
   readonly #observers: Observers;
@@ -88,13 +86,12 @@ class RaftNode<Result> implements Raft<Result> {
   readonly #waiting = new Set<Call<ServerAddress>>();
 
   constructor(environment: RaftEnvironment<Result>) {
+    const events = createEventHub<RaftEvents>(environment.logger, RAFT_EVENT_NAMES);
+    super(events);
     this.#environment = environment;
     this.id = environment.id;
-    this.#events = createEventHub<RaftEvents>(environment.logger, RAFT_EVENT_NAMES);
+    this.#events = events;
     this.#observers = new Observers(this.#events);
-    this.on = this.#events.on;
-    this.once = this.#events.once;
-    this.off = this.#events.off;
     this.on('fault', () => this.#stopWaiting());
   }
 
@@ -119,6 +116,10 @@ class RaftNode<Result> implements Raft<Result> {
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
   }
 
   async bootstrap(founding: FoundingConfiguration): Promise<void> {
@@ -388,10 +389,6 @@ class RaftNode<Result> implements Raft<Result> {
       );
     }
   }
-}
-
-function refuseCall(problem: string): never {
-  throw new RaftError('REFUSED', problem);
 }
 
 function restoring(code: 'REFUSED' | 'DROPPED'): RaftError {

@@ -104,7 +104,7 @@ export interface RaftNodeStatus {
  * One server of a Raft group. Calls that only a leader can serve reject with NOT_LEADER on other
  * servers; the error names the leader if it is known.
  */
-export interface Raft<Result> extends EventSource<RaftEvents> {
+export interface Raft<Result> extends EventSource<RaftEvents>, AsyncDisposable {
   readonly id: string;
   /**
    * Recovers from disk and joins the group. A server without a log waits until a leader adds it, or

@@ -1,4 +1,5 @@
 import {
+  disposable,
   type ByteStream,
   type Clock,
   type Endpoint,
@@ -87,7 +88,7 @@ export class StreamRaftHost {
     this.#isShared = isShared;
   }
 
-  transport(group: number): RaftTransport {
+  transport(group: number): RaftTransport & AsyncDisposable {
     const isNumber = Number.isSafeInteger(group) && group >= 0 && group <= groupMax;
     if (!isNumber || this.#groups.has(group)) {
       const problem = isNumber ? 'has a member here already' : `must be 0 to ${groupMax}`;
@@ -100,7 +101,7 @@ export class StreamRaftHost {
       unreachable: new Set(),
     };
     this.#groups.set(group, port);
-    return {
+    return disposable<RaftTransport>({
       start: async (handlers) => {
         port.handlers = handlers;
         this.#listening ??= this.#settings.streams.listen((stream) => this.#accept(stream));
@@ -118,7 +119,7 @@ export class StreamRaftHost {
         port.handlers = undefined;
         this.#groups.delete(group);
       },
-    };
+    });
   }
 
   peerProtocol(peer: string): PeerProtocol | undefined {

@@ -2,6 +2,7 @@ import {
   type Clock,
   checkOptions,
   createSystemRng,
+  disposable,
   hostOutputs,
   type Logger,
   type Metrics,
@@ -97,12 +98,14 @@ const RULES: OptionRules<StreamRaftTransportOptions> = {
  *
  * @throws RaftError INVALID_CONFIG naming the option, its value and its bound.
  */
-export function createStreamRaftTransport(options: StreamRaftTransportOptions): RaftTransport {
+export function createStreamRaftTransport(
+  options: StreamRaftTransportOptions,
+): RaftTransport & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
   const { group = 0 } = options;
   const host = new StreamRaftHost(resolve(options), false);
   const transport = host.transport(group);
-  return {
+  return disposable({
     nodeId: options.nodeId,
     start: (handlers) => transport.start(handlers),
     setPeers: (addresses) => transport.setPeers(addresses),
@@ -111,7 +114,7 @@ export function createStreamRaftTransport(options: StreamRaftTransportOptions): 
     sendSnapshot: (offer, open, limits) => transport.sendSnapshot(offer, open, limits),
     peerProtocol: (peer) => host.peerProtocol(peer),
     close: () => host.close(),
-  };
+  });
 }
 
 /** Options of {@link createStreamRaftHost}: those of a transport, for all groups together. */
@@ -125,7 +128,7 @@ export interface RaftTransportHost {
    * @param group 0 to 2^32 - 1; the same on every server of the group.
    * @throws RaftError INVALID_CONFIG when the group has a member here already.
    */
-  transport(group: number): RaftTransport;
+  transport(group: number): RaftTransport & AsyncDisposable;
   /** Closes all transports and connections. */
   close(): Promise<void>;
 }
@@ -138,9 +141,11 @@ export interface RaftTransportHost {
  *
  * @throws RaftError INVALID_CONFIG naming the option, its value and its bound.
  */
-export function createStreamRaftHost(options: StreamRaftHostOptions): RaftTransportHost {
+export function createStreamRaftHost(
+  options: StreamRaftHostOptions,
+): RaftTransportHost & AsyncDisposable {
   checkOptions(options, HOST_RULES, refuseOption);
-  return new StreamRaftHost(resolve(options), true);
+  return disposable(new StreamRaftHost(resolve(options), true));
 }
 
 function resolve(options: StreamRaftHostOptions): StreamHostSettings {

@@ -1,6 +1,7 @@
 import {
   type Clock,
   checkOptions,
+  disposable,
   type OptionRules,
   option,
   systemClock,
@@ -81,15 +82,17 @@ const RULES: OptionRules<SessionClientOptions<unknown>> = {
  */
 export function createSessionClient<Result>(
   options: SessionClientOptions<Result>,
-): SessionClient<Result> {
+): SessionClient<Result> & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
-  return new Client({
-    clock: systemClock,
-    retryDelayMs: 50,
-    timeoutMs: 30_000,
-    windowMax: defaultSessionBounds.responsesMax,
-    ...withoutUndefined(options),
-  });
+  return disposable(
+    new Client({
+      clock: systemClock,
+      retryDelayMs: 50,
+      timeoutMs: 30_000,
+      windowMax: defaultSessionBounds.responsesMax,
+      ...withoutUndefined(options),
+    }),
+  );
 }
 
 /** One session as the client sees it. */

@@ -1,3 +1,4 @@
+import { disposable } from '@konsul/runtime';
 import { invariant } from '@konsul/runtime/core';
 import type { Entry, HardState } from '../core/entry.js';
 import type { TermRun } from '../core/term-runs.js';
@@ -8,8 +9,8 @@ import type { LogBatch, LogPosition, LogRange, LogState, LogStore } from './raft
  * Creates a log that lives as long as its object: for tests, examples, and groups that may lose
  * everything. Closing and opening it again simulates a restart without loss.
  */
-export function createMemoryLogStore(): LogStore {
-  return new MemoryLogStore();
+export function createMemoryLogStore(): LogStore & AsyncDisposable {
+  return disposable(new MemoryLogStore());
 }
 
 class MemoryLogStore implements LogStore {

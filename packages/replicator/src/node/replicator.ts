@@ -4,8 +4,8 @@ import {
   checkOptions,
   createEventHub,
   createSystemRng,
-  type EventHub,
   type EventSource,
+  HubSource,
   hostOutputs,
   type Logger,
   type Metrics,
@@ -76,7 +76,7 @@ export interface ReplicatorOptions {
  * Keeps the global data of one datacenter the same as that of its federation. Run it on the leader
  * only.
  */
-export interface Replicator extends EventSource<ReplicatorEvents> {
+export interface Replicator extends EventSource<ReplicatorEvents>, AsyncDisposable {
   /**
    * Answers a call from another datacenter's replicator. Never rejects: an invalid or refused call
    * gets an empty answer.
@@ -159,10 +159,7 @@ export function createReplicator(options: ReplicatorOptions): Replicator {
  */
 const KEEP_ALIVE_INTERVAL_MS = 2 ** 30;
 
-class RunningReplicator implements Replicator {
-  readonly on: EventHub<ReplicatorEvents>['on'];
-  readonly once: EventHub<ReplicatorEvents>['once'];
-  readonly off: EventHub<ReplicatorEvents>['off'];
+class RunningReplicator extends HubSource<ReplicatorEvents> implements Replicator {
   readonly #options: ReplicatorOptions;
   readonly #config: ReplicatorConfig;
   readonly #clock: Clock;
@@ -175,9 +172,7 @@ class RunningReplicator implements Replicator {
   constructor(options: ReplicatorOptions) {
     const { logger, metrics } = hostOutputs(options);
     const events = createEventHub<ReplicatorEvents>(logger, REPLICATOR_EVENT_NAMES);
-    this.on = events.on;
-    this.once = events.once;
-    this.off = events.off;
+    super(events);
     this.#options = options;
     this.#config = resolveReplicatorConfig(options.config);
     this.#clock = options.clock ?? systemClock;
@@ -321,6 +316,10 @@ class RunningReplicator implements Replicator {
 
   status(): ReplicatorStatus {
     return this.#driver.status();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stop();
   }
 
   stop(): void {

@@ -4,6 +4,7 @@ import {
   type Clock,
   checkOptions,
   createOccasionalLog,
+  disposable,
   type Endpoint,
   hasDescriptorFor,
   hostOutputs,
@@ -77,7 +78,7 @@ interface ServedRoute extends ProtocolRoute {
 }
 
 /** The single port of a server. The first message of each connection names its protocol. */
-export interface PortListener {
+export interface PortListener extends AsyncDisposable {
   /**
    * Begins to accept connections. Rejects with the system's error, or with RpcError `CLOSED` when
    * `close` is called meanwhile.
@@ -150,10 +151,10 @@ const DEFAULT_CONNECTION_COUNT_MAX = 4096;
  */
 export function createPortListener(options: PortListenerOptions): PortListener {
   checkOptions(options, RULES, refuseOption);
-  return new Listener(options);
+  return disposable(new Listener(options));
 }
 
-class Listener implements PortListener {
+class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   onUnserved: PortListener['onUnserved'];
   readonly #options: PortListenerOptions;
   readonly #identity: PeerIdentity;

@@ -2,6 +2,7 @@ import {
   type ByteStream,
   type ConnectOptions,
   checkOptions,
+  disposable,
   type Endpoint,
   type OptionRules,
   option,
@@ -9,9 +10,9 @@ import {
 } from '@konsul/runtime';
 import type { ProtocolName } from '../core/index.js';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
-import type { ConnectionPool } from './connection-pool.js';
 import type { Peer } from './dialer.js';
 import { OwnedStream } from './owned-stream.js';
+import type { ConnectionPool } from './pool.js';
 import type { PortListener } from './port-listener.js';
 import type { ProtocolRoute } from './protocol-route.js';
 
@@ -67,9 +68,9 @@ const RULES: OptionRules<ProtocolStreamTransportOptions> = {
  */
 export function createProtocolStreamTransport(
   options: ProtocolStreamTransportOptions,
-): StreamTransport {
+): StreamTransport & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
-  return new ProtocolStreams(options);
+  return disposable(new ProtocolStreams(options));
 }
 
 class ProtocolStreams implements StreamTransport {

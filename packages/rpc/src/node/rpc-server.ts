@@ -2,6 +2,7 @@ import {
   type Clock,
   checkOptions,
   createOccasionalLog,
+  disposable,
   hostOutputs,
   type Logger,
   type Metrics,
@@ -48,7 +49,7 @@ export interface RpcServerOptions {
 }
 
 /** Answers calls; register `accept` with a port listener for protocol `rpc`. */
-export interface RpcServer {
+export interface RpcServer extends AsyncDisposable {
   /** Serves the calls of one connection until it closes. */
   accept(connection: AcceptedConnection): void;
   /** Connections that are open. */
@@ -118,7 +119,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
     cancel();
   };
 
-  return {
+  return disposable<Omit<RpcServer, keyof AsyncDisposable>>({
     accept(accepted) {
       if (closing !== undefined) {
         accepted.stream.destroy();
@@ -154,7 +155,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
       closing ??= drain(drainTimeoutMs);
       return closing;
     },
-  };
+  });
 }
 
 type ResolvedLimits = Required<

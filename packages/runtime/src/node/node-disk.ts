@@ -12,6 +12,7 @@ import {
 } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Disk, DiskFile, DiskLock, OpenOptions } from '../disk.js';
+import { disposable } from '../disposable.js';
 import { lockFile } from './lock-file.js';
 import { throughFile } from './through-file.js';
 
@@ -69,7 +70,7 @@ async function openFile(
   const flags = (create ? constants.O_CREAT : 0) | (isThrough ? constants.O_DSYNC : 0);
   const handle = await open(path, constants.O_RDWR | flags, isSecret ? 0o600 : 0o640);
   const file = nodeFile(handle);
-  return isThrough ? throughFile(file, handle, { waitsForSmallWrites }) : file;
+  return disposable(isThrough ? throughFile(file, handle, { waitsForSmallWrites }) : file);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Server } from 'node:net';
 import type { Endpoint } from '../core/endpoint.js';
+import { disposable } from '../disposable.js';
 import type { Network, StreamTransport } from '../transport.js';
 import { streamSocket } from './stream-socket.js';
 
@@ -24,8 +25,11 @@ export interface ServerPort {
 }
 
 /** The port of a server on the given network, or on the machine's TCP if there is none. */
-export function serverPort(server: Server, network: Network | undefined): ServerPort {
-  return network === undefined ? tcpPort(server) : networkPort(server, network);
+export function serverPort(
+  server: Server,
+  network: Network | undefined,
+): ServerPort & AsyncDisposable {
+  return disposable(network === undefined ? tcpPort(server) : networkPort(server, network));
 }
 
 function tcpPort(server: Server): ServerPort {

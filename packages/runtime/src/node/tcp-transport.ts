@@ -1,6 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { type Endpoint, formatEndpoint } from '../core/endpoint.js';
 import { dialReason } from '../dial-reason.js';
+import { disposable } from '../disposable.js';
 import { hostOutputs } from '../host-outputs.js';
 import type { Metrics } from '../metrics.js';
 import { plainAddress } from '../source-limits.js';
@@ -37,7 +38,9 @@ const SYSTEM_KEEP_ALIVE_MS = 15_000;
  *
  * @throws TypeError that names `host` or `port`, its value and its bound.
  */
-export function createTcpTransport(options: TcpTransportOptions): StreamTransport {
+export function createTcpTransport(
+  options: TcpTransportOptions,
+): StreamTransport & AsyncDisposable {
   requirePlace(options);
   const { metrics } = hostOutputs(options);
   const sockets = new Set<Socket>();
@@ -53,7 +56,7 @@ export function createTcpTransport(options: TcpTransportOptions): StreamTranspor
     socket.on('error', () => undefined);
   };
 
-  return {
+  return disposable({
     async listen(accept): Promise<Endpoint> {
       if (isClosed) throw closedError();
       server = createServer({ allowHalfOpen: true }, (socket) => {
@@ -90,7 +93,7 @@ export function createTcpTransport(options: TcpTransportOptions): StreamTranspor
       for (const socket of sockets) socket.destroy();
       await Promise.all(closing);
     },
-  };
+  });
 }
 
 /**

@@ -3,6 +3,7 @@ import { lookup } from 'node:dns';
 import { once } from 'node:events';
 import { isIP, isIPv6 } from 'node:net';
 import type { Endpoint } from '../core/endpoint.js';
+import { disposable } from '../disposable.js';
 import { hostOutputs } from '../host-outputs.js';
 import type { Logger } from '../logger.js';
 import type { Metrics } from '../metrics.js';
@@ -46,7 +47,9 @@ const CLOSED = 'transport is closed';
  *
  * @throws TypeError that names `host` or `port`, its value and its bound.
  */
-export function createUdpTransport(options: UdpTransportOptions): DatagramTransport {
+export function createUdpTransport(
+  options: UdpTransportOptions,
+): DatagramTransport & AsyncDisposable {
   requirePlace(options);
   const { logger, metrics } = hostOutputs(options);
   const type = isIPv6(options.host) ? 'udp6' : 'udp4';
@@ -69,7 +72,7 @@ export function createUdpTransport(options: UdpTransportOptions): DatagramTransp
     if (isOpen) reportWritable?.(isWritable);
   };
 
-  return {
+  return disposable({
     async listen(receive: DatagramHandler): Promise<Endpoint> {
       await bind(socket, options);
       if (isClosed) throw new Error(CLOSED);
@@ -115,7 +118,7 @@ export function createUdpTransport(options: UdpTransportOptions): DatagramTransp
       socket.close();
       await closed;
     },
-  };
+  });
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Metrics } from '@konsul/runtime';
+import type { SwimMeasurement } from '@konsul/swim';
 
 /** Adds a prefix to the name of each metric. Each combined name is built only once. */
 export function prefixedMetrics(metrics: Metrics, prefix: string): Metrics {
@@ -15,4 +16,12 @@ export function prefixedMetrics(metrics: Metrics, prefix: string): Metrics {
     gauge: (name, value, labels) => metrics.gauge(named(name), value, labels),
     sample: (name, value, labels) => metrics.sample(named(name), value, labels),
   };
+}
+
+/** Records a measurement of the core under Serf's prefix. */
+export function measure(metrics: Metrics, { kind, name, value }: SwimMeasurement): void {
+  const fullName = `serf.${name}`;
+  if (kind === 'counter') metrics.increment(fullName, value);
+  else if (kind === 'gauge') metrics.gauge(fullName, value);
+  else metrics.sample(fullName, value);
 }

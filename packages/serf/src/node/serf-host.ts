@@ -17,9 +17,10 @@ import {
   createMemberlistCodec,
   createNetworkTransport,
   createRejectionLog,
+  type Keyring,
+  keyringOf,
   type RejectionLog,
   SwimIo,
-  type SwimMeasurement,
 } from '@konsul/swim';
 import { asSerf } from '../config.js';
 import type { SerfCodec } from '../core/codec.js';
@@ -40,7 +41,7 @@ import { emitEvents } from './emit-events.js';
 import { guardedChecks } from './host-checks.js';
 import { adaptKeyring } from './keyring-adapter.js';
 import { ReplyCollector } from './outgoing-query.js';
-import { prefixedMetrics } from './prefixed-metrics.js';
+import { measure, prefixedMetrics } from './prefixed-metrics.js';
 import { recoverSnapshot } from './recover-snapshot.js';
 import { SnapshotFile } from './snapshot-file.js';
 
@@ -68,6 +69,7 @@ export class SerfHost {
   readonly #logger: Logger;
   readonly #metrics: Metrics;
   readonly #logRejection: RejectionLog;
+  readonly #keyring: Keyring | undefined;
   readonly #io: SwimIo;
   readonly #snapshot: SnapshotFile | undefined;
   readonly #commands = new PendingCommands<SerfSuccess>();
@@ -93,6 +95,7 @@ export class SerfHost {
       clock: this.#clock,
       unremarkable: ['serf-event-too-old', 'serf-query-too-old'],
     });
+    this.#keyring = options.keyring === undefined ? undefined : keyringOf(options.keyring);
     this.core = this.#createCore();
     this.#io = this.#createIo();
     this.#snapshot = this.#createSnapshot();
@@ -180,7 +183,8 @@ export class SerfHost {
   }
 
   #createCore(): SerfCore {
-    const { keyring, wire, rng } = this.#options;
+    const { wire, rng } = this.#options;
+    const keyring = this.#keyring;
     return new SerfCore({
       config: this.#parts.config,
       codec: this.#parts.codec,
@@ -334,7 +338,8 @@ export class SerfHost {
 
   /** Saves one keyring change at a time, so that an older keyring never overwrites a newer one. */
   #saveKeyring(changeId: number): void {
-    const { keyring, onKeyringChange } = this.#options;
+    const { onKeyringChange } = this.#options;
+    const keyring = this.#keyring;
     if (keyring === undefined || onKeyringChange === undefined) {
       this.#driver?.input({ type: 'keyring-saved', changeId });
       return;
@@ -386,11 +391,4 @@ export class SerfHost {
       await this.#savingKeyring;
     }
   }
-}
-
-function measure(metrics: Metrics, { kind, name, value }: SwimMeasurement): void {
-  const fullName = `serf.${name}`;
-  if (kind === 'counter') metrics.increment(fullName, value);
-  else if (kind === 'gauge') metrics.gauge(fullName, value);
-  else metrics.sample(fullName, value);
 }

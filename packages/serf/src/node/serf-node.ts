@@ -3,7 +3,7 @@ import {
   createEventHub,
   createSystemRng,
   type Endpoint,
-  type EventHub,
+  HubSource,
   hostOutputs,
   type Logger,
   systemClock,
@@ -12,6 +12,7 @@ import { compilePattern } from '@konsul/runtime/core';
 import {
   isSwimError,
   othersAmong,
+  quietOnAbort,
   type RetryJoinOptions,
   readAddress,
   resolvePeers,
@@ -65,26 +66,22 @@ export function createSerf(options: SerfOptions): Serf {
   return asSerf(() => new SerfNode(options));
 }
 
-class SerfNode implements Serf {
+class SerfNode extends HubSource<SerfEvents> implements Serf {
   readonly config: SerfConfig;
   readonly keys: KeyManager;
-  readonly on: EventHub<SerfEvents>['on'];
-  readonly once: EventHub<SerfEvents>['once'];
-  readonly off: EventHub<SerfEvents>['off'];
   readonly #options: SerfOptions;
   readonly #logger: Logger;
   readonly #codec: SerfCodec;
   readonly #host: SerfHost;
+  readonly #left = new AbortController();
 
   constructor(options: SerfOptions) {
     const outputs = hostOutputs(options);
     const hub = createEventHub<SerfEvents>(outputs.logger, SERF_EVENT_NAMES);
+    super(hub);
     this.#options = options;
     this.#logger = outputs.logger;
     this.config = resolveConfig(options);
-    this.on = hub.on;
-    this.once = hub.once;
-    this.off = hub.off;
     this.keys = createKeyManager((request) => this.#requestKeys(request));
     this.#codec = createSerfCodec(this.config.protocolVersion);
     this.#host = new SerfHost({ options, config: this.config, codec: this.#codec, hub, outputs });
@@ -108,6 +105,10 @@ class SerfNode implements Serf {
     return this.#host.stop();
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+  }
+
   async join(peers: readonly string[], options: JoinOptions = {}): Promise<number> {
     this.#host.requireRunning();
     checkPeers(peers);
@@ -115,9 +116,16 @@ class SerfNode implements Serf {
     return (await this.#join(peers, options)).length;
   }
 
-  async retryJoin(
+  retryJoin(
     peers: readonly string[],
     options: RetryJoinOptions & JoinOptions = {},
+  ): Promise<number> {
+    return quietOnAbort(this.#retryJoin(peers, options), [this.#host.stopped, options?.signal]);
+  }
+
+  async #retryJoin(
+    peers: readonly string[],
+    options: RetryJoinOptions & JoinOptions,
   ): Promise<number> {
     this.#host.requireRunning();
     checkPeers(peers);
@@ -135,6 +143,7 @@ class SerfNode implements Serf {
       isPassing: (error) =>
         isSerfError(error, 'JOIN_FAILED') || isSerfError(error, 'INVALID_ADDRESS'),
       signals: [this.#host.stopped, ...(signal === undefined ? [] : [signal])],
+      leaving: { signal: this.#left.signal, result: 0 },
       clock: this.#options.clock ?? systemClock,
       rng: this.#options.rng ?? createSystemRng(),
     });
@@ -163,6 +172,8 @@ class SerfNode implements Serf {
   }
 
   async leave(): Promise<void> {
+    this.#host.requireRunning();
+    this.#left.abort();
     await this.#host.run((commandId) => ({ type: 'leave', commandId }));
   }
 

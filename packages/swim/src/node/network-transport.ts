@@ -11,7 +11,7 @@ import {
   type StreamTransport,
 } from '@konsul/runtime';
 import { refuseOption } from '../errors.js';
-import type { SwimTransport } from '../transport.js';
+import { disposableTransport, type SwimTransport } from '../transport.js';
 
 export interface NetworkTransportOptions {
   /** Address to bind, for example `0.0.0.0`. */
@@ -44,7 +44,9 @@ const RULES: OptionRules<NetworkTransportOptions> = {
  *
  * @throws SwimError INVALID_CONFIG with the option, its value and its bound.
  */
-export function createNetworkTransport(options: NetworkTransportOptions): SwimTransport {
+export function createNetworkTransport(
+  options: NetworkTransportOptions,
+): SwimTransport & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
   let receive: DatagramHandler | undefined;
   let accept: Parameters<StreamTransport['listen']>[0] | undefined;
@@ -65,7 +67,7 @@ export function createNetworkTransport(options: NetworkTransportOptions): SwimTr
     return bound.endpoint;
   };
 
-  return {
+  return disposableTransport({
     datagrams: {
       listen: (handler) => {
         receive = handler;
@@ -88,7 +90,7 @@ export function createNetworkTransport(options: NetworkTransportOptions): SwimTr
       },
       close: async () => (await settled())?.streams.close(),
     },
-  };
+  });
 }
 
 interface Handlers {

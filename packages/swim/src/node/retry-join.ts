@@ -22,6 +22,8 @@ export interface RetryJoin<Result> extends Omit<RetryJoinOptions, 'signal'> {
   /** Whether another attempt may succeed after this error. */
   readonly isPassing: (error: unknown) => boolean;
   readonly signals: readonly AbortSignal[];
+  /** Ends the attempts with `result` instead of an error, because the member leaves on purpose. */
+  readonly leaving?: { readonly signal: AbortSignal; readonly result: Result };
   readonly clock: Clock;
   readonly rng: Rng;
 }
@@ -32,6 +34,34 @@ export interface RetryJoin<Result> extends Omit<RetryJoinOptions, 'signal'> {
  * long, up to `intervalMs`.
  */
 export async function retryJoin<Result>(options: RetryJoin<Result>): Promise<Result> {
+  const { leaving, signals } = options;
+  // A member that has left before gets the refusal of its first attempt.
+  if (leaving === undefined || leaving.signal.aborted) return await repeat(options);
+  try {
+    return await repeat({ ...options, signals: [...signals, leaving.signal] });
+  } catch (error) {
+    if (leaving.signal.aborted) return leaving.result;
+    throw error;
+  }
+}
+
+/**
+ * Keeps a promise that nobody awaits from ending the process when it rejects for the reason of one of
+ * the signals. A caller that awaits it still gets the rejection.
+ */
+export function quietOnAbort<Value>(
+  work: Promise<Value>,
+  signals: readonly (AbortSignal | undefined)[],
+): Promise<Value> {
+  const shown: Promise<Value> = work.catch((error: unknown) => {
+    const isAborted = signals.some((signal) => signal?.aborted === true && signal.reason === error);
+    if (isAborted) shown.catch(() => undefined);
+    throw error;
+  });
+  return shown;
+}
+
+async function repeat<Result>(options: RetryJoin<Result>): Promise<Result> {
   const { attempt, isPassing, signals, clock, rng, intervalMs = DEFAULT_INTERVAL_MS } = options;
   for (let pauseMs = FIRST_RETRY_MS; ; pauseMs *= 2) {
     const result = await unlessAborted(signals, () => settle(attempt, isPassing));

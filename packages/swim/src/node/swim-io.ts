@@ -82,6 +82,10 @@ export class SwimIo {
     await Promise.all([datagrams.close(), streams.close()]);
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
   /**
    * Resets the count of datagrams that `datagramCountPerTurnMax` limits. Call this after the inputs
    * of a turn were handled.

@@ -7,6 +7,7 @@ import {
   type Endpoint,
   type EventHub,
   type HostOutputs,
+  HubSource,
   hostOutputs,
   option,
   PendingCommands,
@@ -33,7 +34,7 @@ import { announcedPlace, readAddress, resolvePeers, systemLookup } from './addre
 import { commandResult, joinError, type SwimSuccess } from './command-result.js';
 import { emitEvents } from './emit-events.js';
 import { createNetworkTransport } from './network-transport.js';
-import { othersAmong, type RetryJoinOptions, retryJoin } from './retry-join.js';
+import { othersAmong, quietOnAbort, type RetryJoinOptions, retryJoin } from './retry-join.js';
 import { SwimIo } from './swim-io.js';
 
 const DEFAULT_BIND: Endpoint = { host: '0.0.0.0', port: 7_946 };
@@ -52,11 +53,8 @@ export function createSwim(options: SwimOptions): Swim {
   return new SwimNode(options);
 }
 
-class SwimNode implements Swim {
+class SwimNode extends HubSource<SwimEvents> implements Swim {
   readonly config: SwimConfig;
-  readonly on: EventHub<SwimEvents>['on'];
-  readonly once: EventHub<SwimEvents>['once'];
-  readonly off: EventHub<SwimEvents>['off'];
   readonly #options: SwimOptions;
   readonly #outputs: HostOutputs;
   readonly #clock: Clock;
@@ -67,15 +65,19 @@ class SwimNode implements Swim {
   readonly #rng: Rng;
   /** Ends all joins with retries when the member stops. */
   readonly #stopped = new AbortController();
+  readonly #left = new AbortController();
   #events: SwimEvent[] = [];
   #driver: Driver<SwimInput, SwimEffect> | undefined;
   #leaving: Promise<unknown> | undefined;
   #phase: 'new' | 'running' | 'stopped' = 'new';
 
   constructor(options: SwimOptions) {
+    const outputs = hostOutputs(options);
+    const { logger, metrics } = outputs;
+    const hub = createEventHub<SwimEvents>(logger, SWIM_EVENT_NAMES);
+    super(hub);
     this.#options = options;
-    this.#outputs = hostOutputs(options);
-    const { logger, metrics } = this.#outputs;
+    this.#outputs = outputs;
     checkMeta(options.meta);
     this.config = resolveConfig({
       ...options.tuning,
@@ -83,10 +85,7 @@ class SwimNode implements Swim {
       profile: options.profile ?? 'lan',
     });
     this.#clock = options.clock ?? systemClock;
-    this.#hub = createEventHub<SwimEvents>(logger, SWIM_EVENT_NAMES);
-    this.on = this.#hub.on;
-    this.once = this.#hub.once;
-    this.off = this.#hub.off;
+    this.#hub = hub;
     this.#rng = options.rng ?? createSystemRng();
     this.#core = new SwimCore({
       config: this.config,
@@ -146,13 +145,21 @@ class SwimNode implements Swim {
     if (hadStarted) await this.#io.close();
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+  }
+
   async join(peers: readonly string[]): Promise<JoinResult> {
     this.#requireRunning();
     checkPeers(peers);
     return (await this.#join(peers)).result;
   }
 
-  async retryJoin(peers: readonly string[], options: RetryJoinOptions = {}): Promise<JoinResult> {
+  retryJoin(peers: readonly string[], options: RetryJoinOptions = {}): Promise<JoinResult> {
+    return quietOnAbort(this.#retryJoin(peers, options), [this.#stopped.signal, options?.signal]);
+  }
+
+  async #retryJoin(peers: readonly string[], options: RetryJoinOptions): Promise<JoinResult> {
     this.#requireRunning();
     checkPeers(peers);
     if (peers.length === 0) throw new SwimError('INVALID_ADDRESS', 'no peer was named');
@@ -161,6 +168,7 @@ class SwimNode implements Swim {
     const { signal, ...timing } = options;
     return await retryJoin({
       ...timing,
+      leaving: { signal: this.#left.signal, result: { contactedCount: 0, failures: [] } },
       attempt: () => this.#joinOthers(peers),
       isPassing: (error) =>
         isSwimError(error, 'JOIN_FAILED') || isSwimError(error, 'INVALID_ADDRESS'),
@@ -210,6 +218,7 @@ class SwimNode implements Swim {
   async leave(timeoutMs: number = DEFAULT_COMMAND_TIMEOUT_MS): Promise<void> {
     checkArgument('timeoutMs', timeoutMs, SWIM_ARGUMENT_RULES.timeoutMs);
     this.#requireRunning();
+    this.#left.abort();
     this.#leaving ??= this.#run((commandId) => ({ type: 'leave', commandId, timeoutMs }));
     await this.#leaving;
   }

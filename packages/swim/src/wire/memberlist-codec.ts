@@ -17,7 +17,7 @@ import type {
 } from '../core/codec.js';
 import type { PacketMessage, StreamMessage } from '../core/messages.js';
 import { refuseOption, SwimError } from '../errors.js';
-import { Keyring, keyringRule } from '../keyring.js';
+import { type Keyring, type KeyringSource, keyringOf, keyringRule } from '../keyring.js';
 import { bufferView } from './buffer-view.js';
 import { type CodecLimits, resolveCodecLimits } from './codec-limits.js';
 import { compoundBytes, writeCompound } from './compound.js';
@@ -93,8 +93,8 @@ export interface MemberlistCodecOptions {
    * authenticates it. Default false.
    */
   readonly skipInboundLabelCheck?: boolean;
-  /** The keys for encryption. With an empty keyring nothing is encrypted. The keys may change at any time. */
-  readonly keyring?: Keyring;
+  /** The keys for encryption. With an empty `Keyring` nothing is encrypted; its keys may change at any time. */
+  readonly keyring?: KeyringSource;
   /**
    * The version of the encryption format. Use 0 only in clusters with memberlist protocol 1.
    * Default 1.
@@ -175,7 +175,7 @@ class MemberlistCodec implements SwimCodec {
     const { reader, compression } = this.#workspace;
     const limits = resolveCodecLimits(options.limits);
     this.#packets = new PacketDecoder({ reader, compression, limits });
-    this.#keyring = options.keyring ?? new Keyring();
+    this.#keyring = keyringOf(options.keyring ?? []);
     this.#encryptionVersion = options.encryptionVersion ?? 1;
     this.#verifyOutgoing = options.verifyOutgoing ?? true;
     this.#isCompressing = options.compression ?? true;

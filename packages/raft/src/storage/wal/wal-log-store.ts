@@ -4,6 +4,7 @@ import {
   createSystemRng,
   type Disk,
   type DiskLock,
+  disposable,
   hostOutputs,
   type Metrics,
   nodeDisk,
@@ -71,9 +72,9 @@ const RULES: OptionRules<WalLogStoreOptions> = {
  *
  * @throws RaftError INVALID_CONFIG
  */
-export function createWalLogStore(options: WalLogStoreOptions): LogStore {
+export function createWalLogStore(options: WalLogStoreOptions): LogStore & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
-  return new WalLogStore(options, options.segmentBytes ?? DEFAULT_SEGMENT_BYTES);
+  return disposable(new WalLogStore(options, options.segmentBytes ?? DEFAULT_SEGMENT_BYTES));
 }
 
 type Task = { readonly resolve: () => void; readonly reject: (error: unknown) => void } & (

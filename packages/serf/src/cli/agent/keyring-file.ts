@@ -1,7 +1,7 @@
 import { Keyring, SwimError } from '@konsul/swim';
 import { SerfError } from '../../errors.js';
 import { parseBase64 } from '../../ipc/base64-key.js';
-import { reasonOf } from '../../ipc/reason-of.js';
+import { reasonOf, unquotedReasonOf } from '../../ipc/reason-of.js';
 import type { AgentHost } from './agent-host.js';
 import type { AgentSettings } from './agent-settings.js';
 
@@ -22,7 +22,7 @@ export async function loadKeyring(
   try {
     keys = JSON.parse(await host.readFile(keyringFile));
   } catch (error) {
-    return fail(`Failed to read keyring file ${keyringFile}: ${reasonOf(error)}`);
+    return fail(`Failed to read keyring file ${keyringFile}: ${unquotedReasonOf(error)}`);
   }
   if (!isTextList(keys)) {
     return fail(`Failed to decode keyring file: ${keyringFile} holds no list of keys`);

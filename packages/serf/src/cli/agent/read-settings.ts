@@ -1,7 +1,7 @@
 import { suggestion } from '@konsul/runtime';
 import type { FlagSpec } from '@konsul/runtime/command-line';
 import { SerfError } from '../../errors.js';
-import { reasonOf } from '../../ipc/reason-of.js';
+import { reasonOf, unquotedReasonOf } from '../../ipc/reason-of.js';
 import type { AgentHost } from './agent-host.js';
 import {
   type AgentSettings,
@@ -111,7 +111,7 @@ function parseDocument(text: string, path: string): object {
   try {
     document = JSON.parse(text);
   } catch (error) {
-    throw new SerfError('INVALID_CONFIG', `Error decoding '${path}': ${reasonOf(error)}`);
+    throw new SerfError('INVALID_CONFIG', `Error decoding '${path}': ${unquotedReasonOf(error)}`);
   }
   if (document !== null && typeof document === 'object' && !Array.isArray(document))
     return document;

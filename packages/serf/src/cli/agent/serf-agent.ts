@@ -204,6 +204,7 @@ export class SerfAgent {
         intervalMs: settings.retryIntervalMs,
         ignoreOldEvents: !settings.isReplayingOnJoin,
       });
+      if (count === 0) return;
       logBook.write('INFO', `agent: Join completed. Synced with ${count} further agents`);
     } catch (error) {
       logBook.write('DEBUG', `agent: no further agent was joined: ${reasonOf(error)}`);

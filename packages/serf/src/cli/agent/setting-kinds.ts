@@ -19,6 +19,15 @@ export const textKind: SettingKind<string> = {
   fromJson: (value, where) => (typeof value === 'string' ? value : fail(where, 'a text', value)),
 };
 
+/** A text that no message may show. */
+export const secretKind: SettingKind<string> = {
+  ...textKind,
+  fromJson: (value, where) => {
+    if (typeof value === 'string') return value;
+    throw new SerfError('INVALID_CONFIG', `${where} must be a text`);
+  },
+};
+
 export const flagKind: SettingKind<boolean> = {
   flagKind: 'boolean',
   fromTexts: (texts) => texts.at(-1) === 'true',

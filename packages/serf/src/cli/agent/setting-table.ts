@@ -13,6 +13,7 @@ import {
   pairsKind,
   type SettingKind,
   scriptsKind,
+  secretKind,
   textKind,
 } from './setting-kinds.js';
 
@@ -69,7 +70,7 @@ export const settingTable: SettingTable = {
     ...flag('advertise', 'Address to announce to other members; default the bound one.'),
   },
   encryptKey: {
-    kind: textKind,
+    kind: secretKind,
     key: 'encrypt_key',
     ...flag('encrypt', 'Key of 16, 24 or 32 bytes (base64) that gossip is encrypted with.'),
   },
@@ -89,7 +90,7 @@ export const settingTable: SettingTable = {
     ...flag('rpc-addr', 'Address for commands; default 127.0.0.1:7373.'),
   },
   rpcAuthKey: {
-    kind: textKind,
+    kind: secretKind,
     key: 'rpc_auth',
     ...flag('rpc-auth', 'Key that clients must send; safer in a settings file.'),
   },
