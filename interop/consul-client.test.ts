@@ -1,18 +1,18 @@
 import Consul from 'consul';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { agentPorts } from '../test-support/free-port.js';
 import {
   clusterOfThisFile,
-  HTTP_PORT,
   leaderKnownBy,
-  SERVER_PORT,
 } from '../packages/agent/test/cluster/cluster-harness.js';
 import { eventually } from '../test-support/eventually.js';
 
 // These tests use the npm package `consul`, the client of most Node services, against an agent in
 // development mode.
 const cluster = await clusterOfThisFile();
-const agent = cluster.agent({ name: 'dev', host: '127.0.3.191', flags: ['-dev'] });
-const consul = new Consul({ host: agent.host, port: HTTP_PORT });
+const ports = await agentPorts();
+const agent = cluster.agent({ name: 'dev', host: '127.0.0.1', ports, flags: ['-dev'] });
+const consul = new Consul({ host: agent.host, port: ports.http });
 
 beforeAll(async () => {
   await agent.start();
@@ -136,7 +136,7 @@ describe('the npm package consul', () => {
   });
 
   test('status: leader and peers', async () => {
-    const address = `${agent.host}:${SERVER_PORT}`;
+    const address = `${agent.host}:${ports.server}`;
     expect(await consul.status.leader()).toBe(address);
     expect(await consul.status.peers()).toEqual([address]);
   });

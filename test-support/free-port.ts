@@ -31,6 +31,28 @@ export async function freeEndpoint(): Promise<{ readonly host: string; readonly 
   return { host: '127.0.0.1', port: await freePort() };
 }
 
+/** The ports of an agent, by their names in its configuration. */
+export type AgentPorts = Readonly<
+  Record<'http' | 'dns' | 'server' | 'serf_lan' | 'serf_wan', number>
+>;
+
+/** Ports of `freePort` for one agent, so that it can share 127.0.0.1 with others. */
+export async function agentPorts(): Promise<AgentPorts> {
+  return {
+    http: await freePort(),
+    dns: await freePort(),
+    server: await freePort(),
+    serf_lan: await freePort(),
+    serf_wan: await freePort(),
+  };
+}
+
+/** The block of an agent's configuration, in HCL, that sets these ports. */
+export function portsBlock(ports: Readonly<Record<string, number>>): string {
+  const settings = Object.entries(ports).map(([name, port]) => `${name} = ${port}`);
+  return `ports { ${settings.join(', ')} }`;
+}
+
 function isFree(port: number): Promise<boolean> {
   const server = createServer();
   return new Promise((resolve) => {

@@ -1,11 +1,82 @@
 import { expect, test } from 'vitest';
 import { listFiles, readText } from './checkout.js';
+import { FEDERATION_TESTS, PROCESS_TESTS } from './suite/suite.js';
 
 /** An address in recorded data. Several tests mention it, but none listens on it. */
 const RECORDED = '127.0.8.1';
 
-// Agents listen on their default ports and test files run in parallel, so each file needs its own
-// addresses.
+/** A loopback address besides 127.0.0.1, or the beginning of one in a template. */
+const OTHER_ADDRESS = /\b127\.(?!0\.0\.1\b|0\.0\.0\/)\d+\.(\d+\.(\d|\$\{)|\$\{)/;
+
+/** These tests have other loopback addresses only as data, and open no socket on them. */
+const ONLY_AS_DATA = [
+  'packages/agent/src/agent/load-agent-config.test.ts',
+  'packages/agent/src/cli/agent-command.test.ts',
+  'packages/agent/src/cli/commands/demo/demo-output.test.ts',
+  'packages/agent/src/cli/commands/demo/places.test.ts',
+  'packages/agent/src/cli/program.test.ts',
+  'packages/agent/src/cluster/server-rules.test.ts',
+  'packages/agent/src/machine/loopback-listeners.test.ts',
+  'packages/agent/src/outgoing/proxy-rule.test.ts',
+  'packages/agent/src/request/request-path.test.ts',
+  'packages/agent/test/http/rules.test.ts',
+  'packages/agent/test/released-data.test.ts',
+  'packages/serf/test/released-data.test.ts',
+  'tools/loopback-addresses.test.ts',
+];
+
+/** Matches the paths of a pattern with `*`, `**` and `{a,b}`. */
+function matcherOf(pattern: string): RegExp {
+  const source = pattern
+    .replaceAll('.', '\\.')
+    .replace(/\{(.*?)\}/g, (_all, names: string) => `(${names.replaceAll(',', '|')})`)
+    .replace(/\*\*\/|\*/g, (stars) => (stars === '*' ? '[^/]*' : '(.*/)?'));
+  return new RegExp(`^${source}$`);
+}
+
+/**
+ * The first lines of the tests in a file that would fail with only 127.0.0.1. An address before the
+ * first test counts for all of them.
+ */
+function unguardedTests(text: string): string[] {
+  const [head = '', ...tests] = text.split(/^ *(?=(?:test|it)[.(])/m);
+  if (head.includes('beforeEach(needsMoreAddresses)')) return [];
+  return tests
+    .filter((body) => OTHER_ADDRESS.test(head + body) && !body.includes('needsMoreAddresses('))
+    .map((body) => body.slice(0, body.indexOf('\n')));
+}
+
+test('a test of `npm test` uses only 127.0.0.1, as a Mac has, or calls needsMoreAddresses', () => {
+  const slow = [...PROCESS_TESTS, ...FEDERATION_TESTS].map(matcherOf);
+  const unguarded = listFiles()
+    .filter((path) => path.endsWith('.test.ts') && !slow.some((matcher) => matcher.test(path)))
+    .map((path) => ({ path, tests: unguardedTests(readText(path)) }))
+    .filter(({ tests }) => tests.length > 0);
+  expect(unguarded.filter(({ path }) => !ONLY_AS_DATA.includes(path))).toEqual([]);
+  expect(unguarded.map(({ path }) => path).sort()).toEqual(ONLY_AS_DATA);
+});
+
+test('the search finds an address in a test, in a template and before all tests', () => {
+  const guarded = "test('a', (context) => {\n needsMoreAddresses(context); at('127.0.0.2'); });\n";
+  const plain = "test('b', () => {\n at('127.0.0.1'); });\n";
+  const found = ["test('b', () => {"];
+  expect(unguardedTests(guarded + plain)).toEqual([]);
+  expect(unguardedTests(guarded + plain.replace('0.0.1', '0.0.10'))).toEqual(found);
+  expect(unguardedTests(guarded + plain.replace('0.0.1', `0.5.\${at}`))).toEqual(found);
+  expect(unguardedTests(`const HOST = '127.0.5.1';\n${guarded}${plain}`)).toEqual(found);
+});
+
+test('the code that tests share, and the examples, use only 127.0.0.1', () => {
+  const shared = /^(packages\/[^/]+\/test|test-support|examples)\/.*(?<!\.test)\.(ts|m?js)$/;
+  const files = listFiles().filter((path) => shared.test(path) && !path.includes('/fixtures/'));
+  expect(files.filter((path) => OTHER_ADDRESS.test(readText(path))).sort()).toEqual([
+    // It takes 127.0.0.1 on other systems than Linux.
+    'examples/raft-kv/faults/main.mjs',
+    'test-support/more-addresses.ts',
+  ]);
+});
+
+// An agent on an address of its own has the default ports, and test files run in parallel.
 test('no two test files use the same address for agents', () => {
   const files = listFiles().filter((path) =>
     /^(packages\/agent\/test|interop)\/.*\.test\.ts$/.test(path),

@@ -1,13 +1,15 @@
 import { silentLogger, systemClock } from '@konsul/runtime';
 import { afterEach, expect, test } from 'vitest';
+import { agentPorts, portsBlock } from '../../../test-support/free-port.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import { loadConfig } from '../src/config/load-config.js';
 import { AgentError } from '../src/errors.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const HOST = '127.0.5.31';
-const API = `http://${HOST}:8500/v1`;
+const HOST = '127.0.0.1';
+const PORTS = await agentPorts();
+const API = `http://${HOST}:${PORTS.http}/v1`;
 const logger = createAgentLogger({
   clock: systemClock,
   level: 'error',
@@ -29,7 +31,7 @@ function config(hcl = ''): Promise<AgentConfig> {
     ['client', [HOST]],
     ['node', ['lone']],
   ]);
-  return loadConfig({ isDev: true, flags, hcl: [hcl] });
+  return loadConfig({ isDev: true, flags, hcl: [portsBlock(PORTS), hcl] });
 }
 
 /**
@@ -76,17 +78,16 @@ test('a stopped agent can be started again at once, and a second stop does no ha
 });
 
 test('an agent that cannot start leaves no open listener', async () => {
-  agent = await startAgent(await config('ports { serf_lan = 8399 }'), { logger });
-  const second = await config('ports { http = 8599 dns = -1 serf_lan = 8398 serf_wan = -1 }');
+  const other = { ...(await agentPorts()), dns: -1, serf_wan: -1 };
+  agent = await startAgent(await config(), { logger });
+  const second = await config(portsBlock({ ...other, server: PORTS.server }));
   await expect(startAgent(second, { logger })).rejects.toMatchObject({
     code: 'LISTEN_FAILED',
-    detail: expect.stringMatching(/^server port \(127\.0\.5\.31:8300\) cannot be opened: /),
+    detail: expect.stringMatching(`^server port \\(${HOST}:${PORTS.server}\\) cannot be opened: `),
   });
-  const third = await config(
-    'ports { http = 8500 dns = -1 server = 8397 serf_lan = 8398 serf_wan = -1 }',
-  );
+  const third = await config(portsBlock({ ...other, http: PORTS.http }));
   await expect(startAgent(third, { logger })).rejects.toMatchObject({
-    detail: expect.stringMatching(/^HTTP \(127\.0\.5\.31:8500\) cannot be opened: /),
+    detail: expect.stringMatching(`^HTTP \\(${HOST}:${PORTS.http}\\) cannot be opened: `),
   });
   await agent.stop();
   agent = await startAgent(third, { logger });

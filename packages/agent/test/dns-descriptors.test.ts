@@ -5,11 +5,13 @@ import { connect, createServer, type Socket } from 'node:net';
 import { decode, encode, streamDecode, streamEncode } from 'dns-packet';
 import { expect, onTestFinished, test } from 'vitest';
 import { withoutDescriptors } from '../../../test-support/descriptor-shortage.js';
+import { agentPorts, freePort, portsBlock } from '../../../test-support/free-port.js';
 import { loadConfig } from '../src/config/load-config.js';
 import { startAgent } from '../src/index.js';
 
-const HOST = '127.0.5.47';
-const RECURSOR_PORT = 8653;
+const HOST = '127.0.0.1';
+const PORTS = await agentPorts();
+const RECURSOR_PORT = await freePort();
 const QUERY = { id: 1, flags: 256, questions: [{ type: 'A' as const, name: 'example.test' }] };
 
 /** Starts a name server that answers every query without records. */
@@ -31,7 +33,7 @@ async function startRecursor(): Promise<void> {
 async function responseCodes(tcp: Socket): Promise<number[]> {
   const udp = createSocket('udp4');
   onTestFinished(() => void udp.close());
-  udp.send(encode(QUERY), 8600, HOST);
+  udp.send(encode(QUERY), PORTS.dns, HOST);
   tcp.write(streamEncode(QUERY));
   const [[datagram], [chunk]] = await Promise.all([once(udp, 'message'), once(tcp, 'data')]);
   return [decode(datagram), streamDecode(chunk)].map(({ flags = 0 }) => flags & 0xf);
@@ -46,12 +48,12 @@ test.runIf(process.platform === 'linux')(
     const config = await loadConfig({
       isDev: true,
       flags: new Map(),
-      hcl: [hcl, 'log_level = "error"'],
+      hcl: [hcl, portsBlock(PORTS), 'log_level = "error"'],
     });
     const agent = await startAgent(config);
     onTestFinished(() => agent.stop());
     // Connect first, since a new connection would be refused, too.
-    const tcp = connect(8600, HOST);
+    const tcp = connect(PORTS.dns, HOST);
     onTestFinished(() => void tcp.destroy());
     expect(await responseCodes(tcp)).toEqual([0, 0]);
     expect(await withoutDescriptors(() => responseCodes(tcp))).toEqual([2, 2]);

@@ -5,11 +5,13 @@ import type * as api from '@konsul/client/api';
 import { systemClock } from '@konsul/runtime';
 import { eventually } from '@konsul/runtime/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { agentPorts, portsBlock } from '../../../test-support/free-port.js';
 import { loadConfig } from '../src/config/load-config.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const HOST = '127.0.57.21';
+const HOST = '127.0.0.1';
+const PORTS = await agentPorts();
 
 /** Collects the lines that arrive in datagrams. */
 class DatagramReceiver {
@@ -66,7 +68,11 @@ async function start(telemetry: string): Promise<void> {
     ['client', [HOST]],
     ['node', ['lone']],
   ]);
-  const config = await loadConfig({ isDev: true, flags, hcl: [`telemetry { ${telemetry} }`] });
+  const config = await loadConfig({
+    isDev: true,
+    flags,
+    hcl: [portsBlock(PORTS), `telemetry { ${telemetry} }`],
+  });
   const logger = createAgentLogger({
     clock: systemClock,
     level: 'warn',
@@ -77,7 +83,7 @@ async function start(telemetry: string): Promise<void> {
 }
 
 async function shownNames(): Promise<ReadonlySet<string>> {
-  const answer = await fetch(`http://${HOST}:8500/v1/agent/metrics`, {
+  const answer = await fetch(`http://${HOST}:${PORTS.http}/v1/agent/metrics`, {
     headers: { connection: 'close' },
   });
   const { Gauges, Counters, Samples } = (await answer.json()) as api.MetricsInfo;

@@ -3,22 +3,28 @@ import { connectService, serveAs } from '@konsul/mesh';
 import { type Logger, silentLogger, systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { type AgentPorts, agentPorts, portsBlock } from '../../../test-support/free-port.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const [SERVER, CLIENT] = ['127.0.27.11', '127.0.27.12'];
-const agent = `${CLIENT}:8500`;
-const CLIENT_SETTINGS = `server = false bootstrap = false retry_join = ["${SERVER}"]
+const HOST = '127.0.0.1';
+const [SERVER, CLIENT] = [await agentPorts(), await agentPorts()];
+const agent = `${HOST}:${CLIENT.http}`;
+const CLIENT_SETTINGS = `server = false bootstrap = false retry_join = ["${HOST}:${SERVER.serf_lan}"]
   max_query_time = "300ms" performance { rpc_hold_timeout = "100ms" }`;
 const ROOT = 'b1c9f1de-27aa-4c57-9d1e-5b0d5f6a7c02';
 
-async function start(host: string, settings = '') {
-  const node = host.replaceAll('.', '-');
-  const flags = new Map(Object.entries({ bind: [host], client: [host], node: [node] }));
+async function start(ports: AgentPorts, settings = '') {
+  const node = `node-${ports.server}`;
+  const flags = new Map(Object.entries({ bind: [HOST], client: [HOST], node: [node] }));
   const acl = `acl { enabled = true default_policy = "deny"
     tokens { initial_management = "${ROOT}" agent = "${ROOT}" } }`;
-  const config = await loadAgentConfig({ isDev: true, flags, hcl: [acl, settings] });
+  const config = await loadAgentConfig({
+    isDev: true,
+    flags,
+    hcl: [acl, portsBlock(ports), settings],
+  });
   const write = (): void => undefined;
   const logger = createAgentLogger({ clock: systemClock, level: 'error', isJson: false, write });
   const running = await startAgent(config, { logger });
@@ -49,7 +55,7 @@ async function echoAs(service: string) {
     if (fields?.['path'] === 'connect/intentions/match') failures.push(String(fields['error']));
   };
   const served = await serveAs(service, {
-    ...{ agent, token: SecretID, host: CLIENT },
+    ...{ agent, token: SecretID, host: HOST },
     logger: { ...silentLogger, warn: note, debug: note },
     onConnection: (socket) => void socket.pipe(socket),
   });

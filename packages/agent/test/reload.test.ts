@@ -11,14 +11,17 @@ import {
   createAuthority,
   type IssuedCertificate,
 } from '../../../test-support/certificate-authority.js';
+import { agentPorts, freePort, portsBlock } from '../../../test-support/free-port.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import type { AgentPhase } from '../src/control/service-manager.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const HOST = '127.0.5.34';
-const API = `http://${HOST}:8500/v1`;
+const HOST = '127.0.0.1';
+const PORTS = await agentPorts();
+const HTTPS_PORT = await freePort();
+const API = `http://${HOST}:${PORTS.http}/v1`;
 
 const lines: string[] = [];
 const phases: AgentPhase[] = [];
@@ -37,7 +40,11 @@ function config(hcl = ''): Promise<AgentConfig> {
     ['client', [HOST]],
     ['node', ['lone']],
   ]);
-  return loadAgentConfig({ isDev: true, flags, hcl: [`log_level = "warn"\n${hcl}`] });
+  return loadAgentConfig({
+    isDev: true,
+    flags,
+    hcl: [portsBlock(PORTS), `log_level = "warn"\n${hcl}`],
+  });
 }
 
 async function start(hcl = ''): Promise<Agent> {
@@ -72,7 +79,7 @@ test('a reload applies the log level, node metadata, limits and services, and na
   ]);
   const self = (await (await ask('/agent/self')).json()) as Record<string, Record<string, unknown>>;
   expect(self['Meta']).toMatchObject({ rack: '2' });
-  expect(self['DebugConfig']).toMatchObject({ LogLevel: 'info', HTTPPort: 8500 });
+  expect(self['DebugConfig']).toMatchObject({ LogLevel: 'info', HTTPPort: PORTS.http });
   await expect.poll(() => ask('/kv/a', { method: 'PUT', body: 'abc' })).toHaveProperty('ok', true);
   expect((await ask('/kv/a', { method: 'PUT', body: 'abcd' })).status).toBe(413);
   const nodes = async (): Promise<unknown> => await (await ask('/catalog/nodes')).json();
@@ -131,7 +138,7 @@ test('systemd is told when the agent is ready, reloads and stops', async () => {
 });
 
 test('an agent with retry_join is ready once it has joined a member', async () => {
-  const hcl = 'retry_join = ["127.0.5.35:8301"] retry_interval = "1s"';
+  const hcl = `retry_join = ["${HOST}:${await freePort()}"] retry_interval = "1s"`;
   const running = await start(hcl);
   expect((await ask('/agent/self')).status).toBe(200);
   await running.reload(await config(hcl));
@@ -139,7 +146,7 @@ test('an agent with retry_join is ready once it has joined a member', async () =
 });
 
 test("the agent's own address counts as joined, like any other", async () => {
-  await start(`retry_join = ["${HOST}"]`);
+  await start(`retry_join = ["${HOST}:${PORTS.serf_lan}"]`);
   await expect.poll(() => phases).toEqual(['ready']);
 });
 
@@ -182,24 +189,24 @@ describe('certificates', () => {
   }
 
   test('of HTTPS are read again by a reload, although their files keep their names', async () => {
-    const hcl = `ports { https = 8501 } ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
+    const hcl = `ports { https = ${HTTPS_PORT} } ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
       key_file = "${directory}/key.pem"`;
     const first = await issue();
     const running = await start(hcl);
-    const before = await shown(8501);
+    const before = await shown(HTTPS_PORT);
     expect(new X509Certificate(first.certificatePem).serialNumber).toBe(before);
     const second = await issue();
-    expect(await shown(8501)).toBe(before);
+    expect(await shown(HTTPS_PORT)).toBe(before);
     await running.reload(await config(hcl));
-    const after = await shown(8501);
+    const after = await shown(HTTPS_PORT);
     expect(new X509Certificate(second.certificatePem).serialNumber).toBe(after);
     expect(after).not.toBe(before);
   });
 
   describe('and all other settings stay as they are if a reload fails because', () => {
-    const files = (): string => `ports { https = 8501 } ca_path = "${directory}/ca"
+    const files = (): string => `ports { https = ${HTTPS_PORT} } ca_path = "${directory}/ca"
       cert_file = "${directory}/cert.pem" key_file = "${directory}/key.pem"`;
-    const httpsOnly = (): string => `ports { https = 8501 } ca_path = "${directory}/ca"
+    const httpsOnly = (): string => `ports { https = ${HTTPS_PORT} } ca_path = "${directory}/ca"
       tls { https { cert_file = "${directory}/cert.pem" key_file = "${directory}/key.pem" } }`;
     const web = 'service { name = "web" }';
     const withInvalidService = async (): Promise<AgentConfig> => {
@@ -228,7 +235,7 @@ describe('certificates', () => {
       await issue();
       const refusal = await running.reload(await load()).catch((error: unknown) => error);
       const { serialNumber } = new X509Certificate(first.certificatePem);
-      expect(await shown(8501)).toBe(serialNumber);
+      expect(await shown(HTTPS_PORT)).toBe(serialNumber);
       expect(await (await ask('/agent/services')).json()).toEqual({});
       expect(refusal).toMatchObject({ code: 'INVALID_CONFIG' });
     });
@@ -236,15 +243,15 @@ describe('certificates', () => {
 
   test('of clients are checked with the authorities of a directory', async () => {
     const own = await issue();
-    await start(`ports { https = 8501 } ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
+    await start(`ports { https = ${HTTPS_PORT} } ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
       key_file = "${directory}/key.pem" verify_incoming_https = true`);
-    const port = 8501;
+    const port = HTTPS_PORT;
     expect(await shown(port, own)).toBe(new X509Certificate(own.certificatePem).serialNumber);
   });
 
   test('that are missing leave HTTPS open, but every handshake fails', async () => {
-    await start('ports { https = 8501 }');
-    await expect(shown(8501)).rejects.toThrow(/handshake failure/);
+    await start(`ports { https = ${HTTPS_PORT} }`);
+    await expect(shown(HTTPS_PORT)).rejects.toThrow(/handshake failure/);
     expect(lines.join('\n')).not.toContain('cannot');
   });
 });

@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { agentPorts, portsBlock } from '../../../test-support/free-port.js';
 import { loadConfig } from '../src/config/load-config.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const HOST = '127.0.5.231';
+const HOST = '127.0.0.1';
+const PORTS = await agentPorts();
 const logger = createAgentLogger({
   clock: systemClock,
   level: 'error',
@@ -22,12 +24,18 @@ let agent: Agent | undefined;
 
 async function start(): Promise<void> {
   const addresses = `bind_addr = "${HOST}" client_addr = "${HOST}"`;
-  const hcl = [`server = true bootstrap = true data_dir = "${directory}" ${addresses}`];
+  const hcl = [
+    `server = true bootstrap = true data_dir = "${directory}" ${addresses}`,
+    portsBlock(PORTS),
+  ];
   agent = await startAgent(await loadConfig({ hcl }), { logger });
 }
 
 function ask(path: string, init: RequestInit = {}): Promise<Response> {
-  return fetch(`http://${HOST}:8500/v1/${path}`, { ...init, headers: { connection: 'close' } });
+  return fetch(`http://${HOST}:${PORTS.http}/v1/${path}`, {
+    ...init,
+    headers: { connection: 'close' },
+  });
 }
 
 beforeEach(async () => {

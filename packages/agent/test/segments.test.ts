@@ -1,25 +1,26 @@
 import { expect, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { agentPorts, freePort } from '../../../test-support/free-port.js';
 import { start, stopAgentsAfterEach, temporaryDirectory } from './federation/agents.js';
 
 stopAgentsAfterEach();
 
-const LEADER = '127.0.179.1';
-const FOLLOWER = '127.0.179.2';
 const QUICK = 'gossip_lan { probe_interval = "200ms", probe_timeout = "100ms" }';
-const SERVER = `${QUICK}
-  segments = [{ name = "alpha", port = 8303 }]
+const serverWith = (segmentPort: number): string => `${QUICK}
+  segments = [{ name = "alpha", port = ${segmentPort} }]
   autopilot { cleanup_dead_servers = false }`;
 
 test('the leader sees a client that joined a follower on a segment, and forgets both when they are pruned', async () => {
+  const ports = await agentPorts();
+  const followerPort = await freePort();
   const [leader, ...others] = await Promise.all([
-    start({ host: LEADER, name: 'leader', hcl: SERVER }),
+    start({ ports, name: 'leader', hcl: serverWith(await freePort()) }),
     ...Object.entries({
-      server: `${SERVER}\nserver = true\nread_replica = true\nretry_join = ["${LEADER}"]`,
-      client: `${QUICK}\nsegment = "alpha"\nretry_join = ["${FOLLOWER}:8303"]`,
-    }).map(([name, settings], at) => {
+      server: `${serverWith(followerPort)}\nserver = true\nread_replica = true\nretry_join = ["127.0.0.1:${ports.serf_lan}"]`,
+      client: `${QUICK}\nsegment = "alpha"\nretry_join = ["127.0.0.1:${followerPort}"]`,
+    }).map(([name, settings]) => {
       const hcl = `${settings}\nretry_interval = "1s"`;
-      return start({ host: `127.0.179.${at + 2}`, name, isClient: true, hcl });
+      return start({ name, isClient: true, hcl });
     }),
   ]);
   type Named = readonly { readonly Node: string }[];
@@ -49,23 +50,24 @@ test('the leader sees a client that joined a follower on a segment, and forgets 
 });
 
 test('a client that moves into a segment is alive there, and is pruned from both pools', async () => {
-  const host = '127.0.179.4';
-  const server = await start({ host, hcl: SERVER });
+  const segmentPort = await freePort();
+  const server = await start({ hcl: serverWith(segmentPort) });
+  const ports = await agentPorts();
   const directory = await temporaryDirectory();
   const startClient = (settings: string) => {
     const hcl = `${QUICK}\n${settings}\nretry_interval = "1s"`;
-    return start({ host: '127.0.179.5', name: 'mover', isClient: true, directory, hcl });
+    return start({ ports, name: 'mover', isClient: true, directory, hcl });
   };
   const becomes = (Status: string) =>
     eventually(async () => {
       expect(await server.get('/v1/health/node/mover')).toMatchObject([{ Status }]);
     });
-  const before = await startClient(`retry_join = ["${host}"]`);
+  const before = await startClient(`retry_join = ["${server.at('serf_lan')}"]`);
   await becomes('passing');
   await before.stop();
   await becomes('critical');
 
-  const after = await startClient(`segment = "alpha"\nretry_join = ["${host}:8303"]`);
+  const after = await startClient(`segment = "alpha"\nretry_join = ["127.0.0.1:${segmentPort}"]`);
   await becomes('passing');
   await eventually(async () => {
     const members = await server.get<readonly { Name: string }[]>('/v1/agent/members?segment=_all');

@@ -7,13 +7,15 @@ import { connectService, meshWorld, ownDatacenterOf, SidecarProxy, serveAs } fro
 import { silentLogger, systemClock } from '@konsul/runtime';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { agentPorts, freePort, portsBlock } from '../../../test-support/free-port.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
 import { unknownRights } from '../src/request/access-rule.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const HOST = '127.0.27.1';
-const agent = `${HOST}:8500`;
+const HOST = '127.0.0.1';
+const PORTS = await agentPorts();
+const agent = `${HOST}:${PORTS.http}`;
 const ROOT = 'b1c9f1de-27aa-4c57-9d1e-5b0d5f6a7c01';
 /** The token of each service: it has the identity of its service, and no other right. */
 const tokens: Record<string, string> = {};
@@ -32,7 +34,7 @@ const intend = (source: string, destination: string, rule: object) =>
 beforeAll(async () => {
   const flags = new Map(Object.entries({ bind: [HOST], client: [HOST], node: ['traffic'] }));
   const acl = `acl { enabled = true default_policy = "deny" tokens { initial_management = "${ROOT}" agent = "${ROOT}" } }`;
-  const config = await loadAgentConfig({ isDev: true, flags, hcl: [acl] });
+  const config = await loadAgentConfig({ isDev: true, flags, hcl: [acl, portsBlock(PORTS)] });
   const write = (): void => undefined;
   const logger = createAgentLogger({ clock: systemClock, level: 'error', isJson: false, write });
   const running = await startAgent(config, { logger });
@@ -81,12 +83,13 @@ test('proxies find a service by a prepared query, and apply the HTTP permissions
     onTestFinished(() => proxy.stop());
   };
   const local = { host: HOST, port: (api.address() as AddressInfo).port };
-  await start('api', { inbound: { listen: { host: HOST, port: 21_000 }, local } });
+  const sidecarPort = await freePort();
+  await start('api', { inbound: { listen: { host: HOST, port: sidecarPort }, local } });
   const proxy = { Kind: 'connect-proxy', Proxy: { DestinationServiceName: 'api' } };
-  await put('agent/service/register', { Name: 'api-sidecar-proxy', Port: 21_000, ...proxy });
+  await put('agent/service/register', { Name: 'api-sidecar-proxy', Port: sidecarPort, ...proxy });
   await put('query', { Name: 'nearest-api', Service: { Service: 'api' } }, 'POST');
   const wanted = { service: 'nearest-api', isQuery: true, subset: '', datacenters: [] };
-  const listen = { host: HOST, port: 9191 };
+  const listen = { host: HOST, port: await freePort() };
   await start('web', { upstreams: [{ ...wanted, gatewayMode: '', listen }] });
   await intend('web', 'api', { Permissions: [{ Action: 'allow', HTTP: { PathPrefix: '/v1/' } }] });
   const statusOf = async (path: string): Promise<string> => {

@@ -6,12 +6,14 @@ import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
+import { agentPorts, freePort, portsBlock } from '../../../test-support/free-port.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const HOST = '127.0.5.51';
-const PORTS = { http: 8500, https: 8501, dns: 8600, server: 8300, lan: 8301, wan: 8302 };
+const HOST = '127.0.0.1';
+const PORTS = { ...(await agentPorts()), https: await freePort() };
+const MUTE_PORT = await freePort();
 
 /** The first bytes of a request to each port, cut off in the middle. */
 const BEGINNINGS: readonly (readonly [keyof typeof PORTS, Uint8Array])[] = [
@@ -22,8 +24,8 @@ const BEGINNINGS: readonly (readonly [keyof typeof PORTS, Uint8Array])[] = [
   ['dns', Buffer.from([0, 40, 1])],
   ['server', Buffer.from([0x16, 3, 1, 0])],
   ['server', Buffer.from([0])],
-  ['lan', Buffer.from([6, 0])],
-  ['wan', Buffer.from([6, 0])],
+  ['serf_lan', Buffer.from([6, 0])],
+  ['serf_wan', Buffer.from([6, 0])],
 ];
 
 let directory: string;
@@ -39,7 +41,7 @@ beforeAll(async () => {
   await writeFile(join(directory, 'cert.pem'), issued.certificatePem);
   await writeFile(join(directory, 'key.pem'), issued.privateKeyPem);
   mute = createServer((socket) => mutePeers.push(socket.on('error', () => undefined)));
-  mute.listen(8999, HOST);
+  mute.listen(MUTE_PORT, HOST);
   await once(mute, 'listening');
 });
 
@@ -69,18 +71,18 @@ test('an agent stops normally while silent connections are open on every port', 
       ['client', [HOST]],
     ]),
     hcl: [
-      `ports { https = ${PORTS.https} }
+      `${portsBlock(PORTS)}
        addresses { http = "${HOST} unix://${directory}/agent.sock" }
-       recursors = ["${HOST}:8999"]
+       recursors = ["${HOST}:${MUTE_PORT}"]
        tls { defaults {
          ca_file = "${directory}/ca.pem" cert_file = "${directory}/cert.pem" key_file = "${directory}/key.pem"
        } }
        limits { https_handshake_timeout = "1h" rpc_handshake_timeout = "1h" }
-       telemetry { statsite_address = "${HOST}:8999" }
+       telemetry { statsite_address = "${HOST}:${MUTE_PORT}" }
        enable_script_checks = true
-       service { name = "mute" port = 8999 checks = [
-         { http = "http://${HOST}:8999/" interval = "1s" timeout = "1h" },
-         { tcp = "${HOST}:8999" interval = "1s" timeout = "1h" tcp_use_tls = true },
+       service { name = "mute" port = ${MUTE_PORT} checks = [
+         { http = "http://${HOST}:${MUTE_PORT}/" interval = "1s" timeout = "1h" },
+         { tcp = "${HOST}:${MUTE_PORT}" interval = "1s" timeout = "1h" tcp_use_tls = true },
          { args = ["sh", "-c", "trap '' TERM; while :; do sleep 1; done"] interval = "1s" timeout = "1h" }
        ] }`,
     ],
@@ -92,10 +94,14 @@ test('an agent stops normally while silent connections are open on every port', 
     write: (line) => lines.push(line),
   });
   const agent = await startAgent(config, { logger });
-  const area = { PeerDatacenter: 'dc2', RetryJoin: [`${HOST}:8999`], UseTLS: true };
+  const area = { PeerDatacenter: 'dc2', RetryJoin: [`${HOST}:${MUTE_PORT}`], UseTLS: true };
   const body = JSON.stringify(area);
   const headers = { connection: 'close' };
-  const created = fetch(`http://${HOST}:8500/v1/operator/area`, { method: 'POST', body, headers });
+  const created = fetch(`http://${HOST}:${PORTS.http}/v1/operator/area`, {
+    method: 'POST',
+    body,
+    headers,
+  });
   expect((await created).status).toBe(200);
   const silent = await Promise.all([
     held(connect(join(directory, 'agent.sock'))),

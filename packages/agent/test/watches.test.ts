@@ -7,11 +7,13 @@ import { text } from 'node:stream/consumers';
 import { systemClock } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { agentPorts, portsBlock } from '../../../test-support/free-port.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
-const HOST = '127.0.26.1';
+const HOST = '127.0.0.1';
+const PORTS = await agentPorts();
 
 let agent: Agent;
 let folder: string;
@@ -29,7 +31,7 @@ function configOf(hcl: string): ReturnType<typeof loadAgentConfig> {
     ['client', [HOST]],
     ['node', ['watcher']],
   ]);
-  return loadAgentConfig({ isDev: true, flags, hcl: [hcl] });
+  return loadAgentConfig({ isDev: true, flags, hcl: [portsBlock(PORTS), hcl] });
 }
 
 beforeAll(async () => {
@@ -72,7 +74,7 @@ function until<T>(look: () => T | undefined | Promise<T | undefined>): Promise<T
 }
 
 async function put(path: string, body: string): Promise<void> {
-  const answer = await fetch(`http://${HOST}:8500/v1/${path}`, { method: 'PUT', body });
+  const answer = await fetch(`http://${HOST}:${PORTS.http}/v1/${path}`, { method: 'PUT', body });
   expect(answer.status).toBe(200);
 }
 

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freePort } from '../../../test-support/free-port.js';
+import { needsMoreAddresses } from '../../../test-support/more-addresses.js';
 import type { PortListener, RpcHandler } from '../src/index.js';
 import { Cluster, failure, read, text } from './cluster.js';
 
@@ -37,7 +38,8 @@ describe('dialling', () => {
     expect(pool.connectionCount).toBe(1);
   });
 
-  test('uses the configured local address, and any address if the peer has another family', async () => {
+  test('uses the configured local address, and any address if the peer has another family', async (context) => {
+    needsMoreAddresses(context);
     const whence: RpcHandler = async ({ remote }) => text(remote.host);
     const { peer } = await cluster.server({ whence });
     const { pool } = cluster.pool({ localHost: '127.0.0.2' });

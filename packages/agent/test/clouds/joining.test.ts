@@ -3,12 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { type AgentPorts, agentPorts, portsBlock } from '../../../../test-support/free-port.js';
 import { loadAgentConfig } from '../../src/agent/load-agent-config.js';
 import { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { startAgent } from '../../src/index.js';
 import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
 import { instancesXml, isSignedBy, mockCloud } from './mock-cloud.js';
 
+const HOST = '127.0.0.1';
 const SECRET = 'very/secret+key';
 const TAG = 'provider=aws region=eu-west-1 tag_key=role tag_value=konsul';
 const KEYS = `access_key_id=AKIAGIVEN secret_access_key=${SECRET}`;
@@ -18,9 +20,16 @@ interface Started {
   readonly api: (path: string, method?: string, body?: object) => Promise<string>;
 }
 
-async function start(host: string, settings: Record<string, readonly string[]>): Promise<Started> {
-  const given = { bind: [host], client: [host], node: [`node-${host.split('.')[3]}`], ...settings };
-  const config = await loadAgentConfig({ isDev: true, flags: new Map(Object.entries(given)) });
+async function start(
+  ports: AgentPorts,
+  settings: Record<string, readonly string[]>,
+): Promise<Started> {
+  const given = { bind: [HOST], client: [HOST], node: [`node-${ports.server}`], ...settings };
+  const config = await loadAgentConfig({
+    isDev: true,
+    flags: new Map(Object.entries(given)),
+    hcl: [portsBlock(ports)],
+  });
   const lines: string[] = [];
   const write = (line: string): void => void lines.push(line);
   const logger = createAgentLogger({ clock: systemClock, level: 'trace', isJson: false, write });
@@ -30,20 +39,20 @@ async function start(host: string, settings: Record<string, readonly string[]>):
     log: () => lines.join(''),
     async api(path, method = 'GET', body = undefined) {
       const options = { method, ...(body && { body: JSON.stringify(body) }) };
-      return await (await fetch(`http://${host}:8500/v1/${path}`, options)).text();
+      return await (await fetch(`http://${HOST}:${ports.http}/v1/${path}`, options)).text();
     },
   };
 }
 
 test('a server asks the cloud until it finds another datacenter, and shows its keys nowhere', async () => {
-  const [own, other] = ['127.0.28.1', '127.0.28.2'];
+  const [own, other] = [await agentPorts(), await agentPorts()];
   let isAllowed = false;
   const url = await mockCloud((asked) =>
     isAllowed && isSignedBy(SECRET, asked)
-      ? instancesXml([other])
+      ? instancesXml([HOST])
       : new Error(`${SECRET} is refused`),
   );
-  const query = `${TAG} ${KEYS} endpoint=${url}`;
+  const query = `${TAG} ${KEYS} endpoint=${url} port=${other.serf_wan}`;
   const [first] = await Promise.all([
     start(own, { 'retry-join-wan': [query], 'retry-interval-wan': ['1s'] }),
     start(other, { datacenter: ['dc2'] }),
@@ -61,8 +70,8 @@ test('a server asks the cloud until it finds another datacenter, and shows its k
 });
 
 test('an area joins by a query without keys, with those of the environment', async () => {
-  const [own, other] = ['127.0.28.3', '127.0.28.4'];
-  const url = await mockCloud((asked) => isSignedBy(SECRET, asked) && instancesXml([other]));
+  const [own, other] = [await agentPorts(), await agentPorts()];
+  const url = await mockCloud((asked) => isSignedBy(SECRET, asked) && instancesXml([HOST]));
   vi.stubEnv('AWS_ENDPOINT_URL_EC2', url);
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIAGIVEN').stubEnv('AWS_SECRET_ACCESS_KEY', SECRET);
   // Remove the variables only after the agents have stopped, so that no agent ever queries the
@@ -78,7 +87,7 @@ test('an area joins by a query without keys, with those of the environment', asy
   await expect
     .poll(() => create(first, 'dc2', `${TAG} ${KEYS}`))
     .toContain('cannot store access_key_id');
-  await create(first, 'dc2', TAG);
+  await create(first, 'dc2', `${TAG} port=${other.server}`);
   await expect.poll(() => first.api('catalog/datacenters')).toContain('dc2');
 });
 

@@ -7,6 +7,8 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import type { AgentPorts } from '../../../../test-support/free-port.js';
+import { LACK_OF_ADDRESSES } from '../../../../test-support/more-addresses.js';
 
 const preloadUrl = new URL('./end-with-parent.mjs', import.meta.url).href;
 const konsulPath = fileURLToPath(new URL('../../bin/konsul.mjs', import.meta.url));
@@ -64,6 +66,8 @@ export interface AgentSpec {
   readonly name: string;
   /** A loopback address that no other agent uses. */
   readonly host: string;
+  /** Ports in place of the default ones, for an agent on 127.0.0.1. */
+  readonly ports?: AgentPorts;
   /** Flags in addition to those for name, addresses and data directory. */
   readonly flags?: readonly string[];
   /** Keys for the configuration file. The Raft timeouts default to {@link QUICK_ELECTIONS}. */
@@ -80,6 +84,7 @@ export class AgentProcess {
   readonly host: string;
   readonly dataDirectory: string;
   readonly #spec: AgentSpec;
+  readonly #httpAddress: string;
   readonly #directory: string;
   readonly #commands: ChildProcess[] = [];
   #child: ChildProcess | undefined;
@@ -89,6 +94,7 @@ export class AgentProcess {
     this.host = spec.host;
     this.dataDirectory = join(directory, 'data', spec.name);
     this.#spec = spec;
+    this.#httpAddress = `${spec.host}:${spec.ports?.http ?? HTTP_PORT}`;
     this.#directory = directory;
   }
 
@@ -111,9 +117,11 @@ export class AgentProcess {
    */
   async launch(): Promise<void> {
     if (this.isRunning) throw new Error(`${this.name} runs already`);
+    if (this.host !== '127.0.0.1' && LACK_OF_ADDRESSES !== undefined)
+      throw new Error(`this slow test ${LACK_OF_ADDRESSES}`);
     const configPath = join(this.#directory, `${this.name}.json`);
     const mark = { node_meta: { cluster: basename(this.#directory) } };
-    const config = { ...QUICK_ELECTIONS, ...this.#spec.config, ...mark };
+    const config = { ...QUICK_ELECTIONS, ports: this.#spec.ports, ...this.#spec.config, ...mark };
     await writeFile(configPath, JSON.stringify(config));
     const output = openSync(this.logPath, 'a');
     try {
@@ -161,7 +169,7 @@ export class AgentProcess {
   /** Calls the HTTP API of this agent. Rejects if the agent does not answer. */
   async http(path: string, init: RequestInit = {}): Promise<HttpAnswer> {
     const { token } = this.#spec;
-    const response = await fetch(`http://${this.host}:${HTTP_PORT}${path}`, {
+    const response = await fetch(`http://${this.#httpAddress}${path}`, {
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
       ...(token === undefined ? {} : { headers: { 'X-Consul-Token': token } }),
       ...init,
@@ -193,12 +201,12 @@ export class AgentProcess {
 
   /** Runs a command in a directory, to which file names in its arguments are relative. */
   commandIn(directory: string | undefined, ...args: readonly string[]): Promise<CommandResult> {
-    return runKonsul(args, { CONSUL_HTTP_ADDR: `${this.host}:${HTTP_PORT}` }, directory);
+    return runKonsul(args, { CONSUL_HTTP_ADDR: this.#httpAddress }, directory);
   }
 
   /** Starts a command that runs until the test ends it, or the cluster stops. */
   startCommand(...args: readonly string[]): ChildProcess {
-    const env = { ...process.env, CONSUL_HTTP_ADDR: `${this.host}:${HTTP_PORT}` };
+    const env = { ...process.env, CONSUL_HTTP_ADDR: this.#httpAddress };
     const program = ['--import', preloadUrl, konsulPath, ...args];
     // Write to the agent's log, so that a failing test shows why a command ended.
     const output = openSync(this.logPath, 'a');

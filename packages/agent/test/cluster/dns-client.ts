@@ -17,6 +17,8 @@ const QUERY_ID = 4711;
 /** A question, and the agent that it is sent to. */
 export interface DnsQuestion {
   readonly host: string;
+  /** Default: the usual port. */
+  readonly port?: number;
   readonly name: string;
   readonly type: RecordType;
 }
@@ -25,7 +27,7 @@ export interface DnsQuestion {
 export async function askByDatagram(question: DnsQuestion): Promise<DecodedPacket> {
   const socket = createSocket('udp4');
   try {
-    socket.send(encode(packetOf(question)), DNS_PORT, question.host);
+    socket.send(encode(packetOf(question)), question.port ?? DNS_PORT, question.host);
     const [reply] = (await once(socket, 'message', {
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     })) as [Buffer];
@@ -37,7 +39,7 @@ export async function askByDatagram(question: DnsQuestion): Promise<DecodedPacke
 
 /** Asks over TCP. */
 export async function askByStream(question: DnsQuestion): Promise<DecodedPacket> {
-  const socket = connect({ port: DNS_PORT, host: question.host });
+  const socket = connect({ port: question.port ?? DNS_PORT, host: question.host });
   socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy(new Error('no answer')));
   try {
     socket.end(streamEncode(packetOf(question)));

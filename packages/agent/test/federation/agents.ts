@@ -4,14 +4,20 @@ import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
 import { afterEach } from 'vitest';
 import type { IssuedCertificate } from '../../../../test-support/certificate-authority.js';
+import { type AgentPorts, agentPorts, portsBlock } from '../../../../test-support/free-port.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { type Agent, startAgent } from '../../src/index.js';
 import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
 
 /** The name, address and settings of a test agent. */
 export interface AgentSpec {
-  /** A loopback address that no other agent uses. */
-  readonly host: string;
+  /**
+   * An address of its own, on which the agent has the default ports. The test must call
+   * `needsMoreAddresses`. Default: 127.0.0.1 with free ports.
+   */
+  readonly host?: string;
+  /** The ports of an agent that starts again, or that others name before it starts. */
+  readonly ports?: AgentPorts;
   readonly name?: string;
   readonly datacenter?: string;
   /**
@@ -36,6 +42,9 @@ export interface TestAnswer {
 /** An agent that runs in the test's process. Tests use its HTTP API. */
 export interface TestAgent {
   readonly host: string;
+  readonly ports: AgentPorts;
+  /** The host with one of the ports, such as `127.0.0.1:22001`. */
+  at(port: keyof AgentPorts): string;
   readonly agent: Agent;
   /** Everything that the agent has logged, one entry per line. */
   log(): string;
@@ -48,6 +57,8 @@ export interface TestAgent {
 
 /** With this setting a leader steps down if a disk write takes four seconds, instead of two. */
 const PATIENT_LEADER = 'performance { raft_multiplier = 2 }';
+
+const DEFAULT_PORTS = { http: 8500, dns: 8600, server: 8300, serf_lan: 8301, serf_wan: 8302 };
 
 const running = new Set<TestAgent>();
 const directories: string[] = [];
@@ -70,8 +81,10 @@ export async function temporaryDirectory(): Promise<string> {
   return path;
 }
 
-export async function start(spec: AgentSpec): Promise<TestAgent> {
-  const { host, name = `node-${host.split('.')[3]}`, datacenter = 'dc1' } = spec;
+export async function start(spec: AgentSpec = {}): Promise<TestAgent> {
+  const { host = '127.0.0.1', datacenter = 'dc1' } = spec;
+  const ports = spec.ports ?? (spec.host === undefined ? await agentPorts() : DEFAULT_PORTS);
+  const name = spec.name ?? `node-${spec.host?.split('.')[3] ?? ports.server}`;
   const lines: string[] = [];
   const flags = new Map([
     ['bind', [host]],
@@ -80,22 +93,25 @@ export async function start(spec: AgentSpec): Promise<TestAgent> {
     ['datacenter', [datacenter]],
     ...(spec.isClient ? [] : [['server', ['true']]]),
     ...(spec.isClient || spec.joins ? [] : [['bootstrap', ['true']]]),
-    ...(spec.joins ? [['retry-join', [spec.joins.host]]] : []),
+    ...(spec.joins ? [['retry-join', [spec.joins.at('serf_lan')]]] : []),
     ['data-dir', [spec.directory ?? (await temporaryDirectory())]],
   ] as [string, string[]][]);
-  const config = await loadConfig({ flags, hcl: [PATIENT_LEADER, spec.hcl ?? ''] });
+  const hcl = [PATIENT_LEADER, portsBlock(ports), spec.hcl ?? ''];
+  const config = await loadConfig({ flags, hcl });
   const write = (line: string): void => void lines.push(line);
   const logger = createAgentLogger({ clock: systemClock, level: 'debug', isJson: false, write });
   const agent = await startAgent(config, { logger });
   const started: TestAgent = {
     host,
+    ports,
+    at: (port) => `${host}:${ports[port]}`,
     agent,
     log: () => lines.join(''),
     async ask(path, init = {}) {
       // Close the connection: a kept-alive connection could lead to an agent that has stopped.
       const headers = new Headers(init.headers);
       headers.set('connection', 'close');
-      const response = await fetch(`http://${host}:8500${path}`, { ...init, headers });
+      const response = await fetch(`http://${started.at('http')}${path}`, { ...init, headers });
       const isPending = response.headers.get('X-Konsul-Global-Write') === 'pending';
       return {
         status: response.status,

@@ -3,6 +3,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
 import { eventually } from '../../../../test-support/eventually.js';
+import { agentPorts, freePort } from '../../../../test-support/free-port.js';
 import {
   type AgentSpec,
   start,
@@ -37,12 +38,12 @@ async function createArea(agent: TestAgent, body: object): Promise<string> {
 async function joinResults(
   agent: TestAgent,
   id: string,
-  host: string,
+  address: string,
 ): Promise<readonly JoinResult[]> {
   // Retry the join until it is accepted, because the gossip pool of a new area starts a moment
   // after the area was created.
   return await eventually(async () => {
-    const answer = await agent.put(`/v1/operator/area/${id}/join`, [host]);
+    const answer = await agent.put(`/v1/operator/area/${id}/join`, [address]);
     expect(answer).toMatchObject({ status: 200 });
     return JSON.parse(answer.text) as JoinResult[];
   });
@@ -63,9 +64,9 @@ async function startBoth(specs: readonly AgentSpec[]): Promise<[TestAgent, TestA
 describe('a network area', () => {
   test('that was joined by hand is connected again after both sides were down', async () => {
     const specs = [
-      { host: '127.0.77.21', name: 'alpha', directory: await temporaryDirectory() },
+      { ports: await agentPorts(), name: 'alpha', directory: await temporaryDirectory() },
       {
-        host: '127.0.77.22',
+        ports: await agentPorts(),
         name: 'beta',
         datacenter: 'dc2',
         directory: await temporaryDirectory(),
@@ -73,11 +74,11 @@ describe('a network area', () => {
     ];
     const [alpha, beta] = await startBoth(specs);
     const id = await createArea(alpha, { PeerDatacenter: 'dc2' });
-    const [early] = await joinResults(alpha, id, beta.host);
+    const [early] = await joinResults(alpha, id, beta.at('server'));
     expect(early?.Error).toMatch(/^dc2 has no area with dc1 yet: create it there too/);
     await createArea(beta, { PeerDatacenter: 'dc1' });
     await eventually(async () => {
-      expect(await joinResults(alpha, id, beta.host)).toMatchObject([{ Joined: true }]);
+      expect(await joinResults(alpha, id, beta.at('server'))).toMatchObject([{ Joined: true }]);
     });
     await eventually(async () => expect(await alive(alpha, id)).toEqual(BOTH));
     await Promise.all([alpha.stop(), beta.stop()]);
@@ -86,22 +87,20 @@ describe('a network area', () => {
   });
 
   test('that is being joined holds the requests for its peer, and no others', async () => {
-    const [alpha, beta] = await startBoth([
-      { host: '127.0.77.27', name: 'alpha' },
-      { host: '127.0.77.28', name: 'beta', datacenter: 'dc2' },
-    ]);
+    const [alpha, beta] = await startBoth([{ name: 'alpha' }, { name: 'beta', datacenter: 'dc2' }]);
     await alive(beta, await createArea(beta, { PeerDatacenter: 'dc1' }));
     // The join goes through this proxy, which holds it back until the write to dc2 below has been
     // sent.
-    const proxy = createServer().listen(9300, beta.host);
+    const port = await freePort();
+    const proxy = createServer().listen(port, beta.host);
     onTestFinished(() => void proxy.close());
     const dialled = once(proxy, 'connection');
-    await createArea(alpha, { PeerDatacenter: 'dc2', RetryJoin: [`${beta.host}:9300`] });
+    await createArea(alpha, { PeerDatacenter: 'dc2', RetryJoin: [`${beta.host}:${port}`] });
     const [near] = (await dialled) as [Socket];
 
     const held = alpha.put('/v1/kv/a?dc=dc2', 1);
     expect((await alpha.put('/v1/kv/a?dc=dc9', 1)).text).toContain('No path to datacenter');
-    const far = connect(8300, beta.host);
+    const far = connect(beta.ports.server, beta.host);
     for (const socket of [near, far]) socket.on('error', () => undefined);
     near.pipe(far).pipe(near);
     expect(await held).toEqual({ status: 200, text: 'true' });
@@ -117,14 +116,14 @@ describe('a network area', () => {
       ),
     );
     const [alpha, beta] = await startBoth([
-      { host: '127.0.77.23', name: 'alpha', hcl: dc1 ?? '' },
-      { host: '127.0.77.24', name: 'beta', datacenter: 'dc2', hcl: dc2 ?? '' },
+      { name: 'alpha', hcl: dc1 ?? '' },
+      { name: 'beta', datacenter: 'dc2', hcl: dc2 ?? '' },
     ]);
     const id = await createArea(alpha, { PeerDatacenter: 'dc2' });
     const otherId = await createArea(beta, { PeerDatacenter: 'dc1' });
     expect(await alpha.get(`/v1/operator/area/${id}`)).toMatchObject([{ UseTLS: true }]);
     await eventually(async () => {
-      expect(await joinResults(alpha, id, beta.host)).toMatchObject([{ Joined: true }]);
+      expect(await joinResults(alpha, id, beta.at('server'))).toMatchObject([{ Joined: true }]);
     });
     await eventually(async () => expect(await alive(beta, otherId)).toEqual(BOTH));
     await alpha.put(`/v1/operator/area/${id}`, { UseTLS: false });
@@ -139,8 +138,8 @@ describe('a network area', () => {
   test('is refused if the TLS that it asks for is not configured, and the error names the side without TLS', async () => {
     const certificate = await authority.issue({ dnsName: 'server.dc1.consul' });
     const [alpha, beta] = await startBoth([
-      { host: '127.0.77.25', name: 'alpha', hcl: await tlsFiles(certificate) },
-      { host: '127.0.77.26', name: 'beta', datacenter: 'dc2' },
+      { name: 'alpha', hcl: await tlsFiles(certificate) },
+      { name: 'beta', datacenter: 'dc2' },
     ]);
     const refused = await beta.ask('/v1/operator/area', {
       method: 'POST',
@@ -150,10 +149,10 @@ describe('a network area', () => {
     expect(refused.text).toContain('needs certificates');
     const otherId = await createArea(beta, { PeerDatacenter: 'dc1' });
     const id = await createArea(alpha, { PeerDatacenter: 'dc2' });
-    const [tls] = await joinResults(alpha, id, beta.host);
-    expect(tls?.Error).toContain(`"${beta.host}:8300"`);
+    const [tls] = await joinResults(alpha, id, beta.at('server'));
+    expect(tls?.Error).toContain(`"${beta.at('server')}"`);
     expect(tls?.Error).toContain('seems not to use TLS');
-    const [plain] = await joinResults(beta, otherId, alpha.host);
+    const [plain] = await joinResults(beta, otherId, alpha.at('server'));
     expect(plain?.Error).toContain('TLS_REQUIRED');
   });
 });

@@ -9,6 +9,7 @@ import {
 import { beforeAll, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
 import { eventually } from '../../../../test-support/eventually.js';
+import { agentPorts } from '../../../../test-support/free-port.js';
 import {
   createRoot,
   issueIntermediate,
@@ -23,8 +24,8 @@ import { start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agen
 
 stopAgentsAfterEach();
 
-const SERVER = '127.0.77.31';
-const CLIENT = '127.0.77.32';
+const SERVER = await agentPorts();
+const CLIENT = await agentPorts();
 const CHECKS = 'verify_incoming = true verify_outgoing = true verify_server_hostname = true';
 const TOKEN = '11111111-0000-4000-8000-000000000001';
 const ACL = 'enabled = true default_policy = "deny"';
@@ -37,15 +38,20 @@ beforeAll(async () => {
 
 async function startServer(hcl = '') {
   const certificate = await authority.issue({ dnsName: 'server.dc1.consul' });
-  return await start({ host: SERVER, hcl: await tlsFiles(certificate, `${CHECKS}\n${hcl}`) });
+  return await start({ ports: SERVER, hcl: await tlsFiles(certificate, `${CHECKS}\n${hcl}`) });
 }
 
 async function startClient(hcl = '', directory?: string) {
   const caFile = join(await temporaryDirectory(), 'ca.pem');
   await writeFile(caFile, authority.pem);
   const fetching = 'auto_encrypt { tls = true dns_san = ["a.example"] }';
-  const all = [CHECKS, `ca_file = "${caFile}" retry_join = ["${SERVER}"]`, fetching, hcl];
-  const spec = { host: CLIENT, isClient: true, hcl: all.join('\n') };
+  const all = [
+    CHECKS,
+    `ca_file = "${caFile}" retry_join = ["127.0.0.1:${SERVER.serf_lan}"]`,
+    fetching,
+    hcl,
+  ];
+  const spec = { ports: CLIENT, isClient: true, hcl: all.join('\n') };
   return await start(directory === undefined ? spec : { ...spec, directory });
 }
 
@@ -87,7 +93,7 @@ test('a client gets its certificate from the servers of a closed cluster, and ke
 test('a server that gives no certificates is named in the log, with the missing setting', async () => {
   await startServer();
   const client = await startClient('performance { rpc_hold_timeout = "100ms" }');
-  const cause = `${SERVER}:8300 gives none, which it would with auto_encrypt { allow_tls = true }`;
+  const cause = `127.0.0.1:${SERVER.server} gives none, which it would with auto_encrypt { allow_tls = true }`;
   await eventually(() => expect(client.log()).toContain(cause));
   // Ask again: the agent does not report the cause while a new certificate request is in flight.
   await expect
@@ -97,7 +103,7 @@ test('a server that gives no certificates is named in the log, with the missing 
 
 test('a caller without a certificate may ask for one, and can reach nothing else', async () => {
   await startServer('auto_encrypt { allow_tls = true }');
-  const peer = { host: SERVER, port: 8300, datacenter: 'dc1' };
+  const peer = { host: '127.0.0.1', port: SERVER.server, datacenter: 'dc1' };
   const identity = { datacenter: 'dc1', nodeName: 'stranger' };
   const tls = createTlsCredentials({ authorityPem: authority.pem });
   const pools: ConnectionPool[] = [];

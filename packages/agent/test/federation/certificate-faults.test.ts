@@ -16,14 +16,14 @@ async function below(days: number): Promise<KeyedCertificate[]> {
 
 async function serverWith(number: number, chain: readonly KeyedCertificate[]): Promise<TestAgent> {
   const hcl = await writeChain(await temporaryDirectory(), chain);
-  return await start({ host: `127.0.97.${number}`, datacenter: `dc${number}`, hcl });
+  return await start({ name: `node-${number}`, datacenter: `dc${number}`, hcl });
 }
 
 test('metric, check and condition follow the issuer in cert_file, until a reload brings a new one', async () => {
   const folder = await temporaryDirectory();
   const hcl = `${await writeChain(folder, await below(2))}
     telemetry { prometheus_retention_time = "1h" }`;
-  const server = await start({ host: '127.0.97.1', hcl });
+  const server = await start({ name: 'node-1', hcl });
   const check = async () =>
     (await server.get<Record<string, object>>('/v1/agent/checks'))['konsul-certificates'];
   const daysLeft = async (): Promise<number> => {
@@ -66,7 +66,7 @@ test.each([
 ])('explain names %s as %s', async (_fault, cause, here, there) => {
   const [near, far] = await Promise.all([serverWith(1, here), serverWith(2, there)]);
   await expect
-    .poll(async () => (await near.put(`/v1/agent/join/${far.host}?wan=1`)).status)
+    .poll(async () => (await near.put(`/v1/agent/join/${far.at('serf_wan')}?wan=1`)).status)
     .toBe(200);
   await expect
     .poll(async () => (await near.ask('/v1/internal/explain/dc2')).text)
@@ -76,7 +76,7 @@ test.each([
 test('a certificate without clientAuth is a condition, until a reload brings a new one', async () => {
   const folder = await temporaryDirectory();
   const hcl = await writeChain(folder, await only('serverAuth'));
-  const { agent, log } = await start({ host: '127.0.97.1', hcl });
+  const { agent, log } = await start({ name: 'node-1', hcl });
   await expect.poll(log).toMatch(/cert-file-usage.*tls.internal_rpc.cert_file/);
   await writeChain(folder, sound);
   await agent.reload(agent.config);

@@ -1,10 +1,12 @@
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { nodeHttpTransport } from '../../src/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { start, stopAgentsAfterEach } from './agents.js';
 import { Caller, ROOT } from './global-pair.js';
 
+beforeEach(needsMoreAddresses);
 stopAgentsAfterEach();
 
 const JOIN_TOKEN = '0e6f3c1a-7d55-4b8e-8a31-6c2f9d4b7e02';

@@ -1,9 +1,11 @@
 import { discover } from '@konsul/discovery';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { askByStream } from '../cluster/dns-client.js';
 import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
 
+beforeEach(needsMoreAddresses);
 stopAgentsAfterEach();
 
 const CHANGES = '/v1/internal/ui/changes';

@@ -30,10 +30,12 @@ async function serverWith(certified: string, spec: AgentSpec): Promise<TestAgent
 describe('a server with the certificate of another datacenter', () => {
   test('is neither called nor answered', async () => {
     const [honest, foreign] = await Promise.all([
-      serverWith('dc1', { host: '127.0.37.1' }),
-      serverWith('dc3', { host: '127.0.37.2', datacenter: 'dc2' }),
+      serverWith('dc1', { name: 'node-1' }),
+      serverWith('dc3', { name: 'node-2', datacenter: 'dc2' }),
     ]);
-    expect(await honest.put(`/v1/agent/join/${foreign.host}?wan=1`)).toMatchObject({ status: 200 });
+    expect(await honest.put(`/v1/agent/join/${foreign.at('serf_wan')}?wan=1`)).toMatchObject({
+      status: 200,
+    });
     await eventually(async () => {
       expect((await honest.ask('/v1/kv/a?dc=dc2')).text).toMatch(CAUSE);
       expect((await foreign.ask('/v1/kv/a?dc=dc1')).text).toMatch(CAUSE);
@@ -41,9 +43,9 @@ describe('a server with the certificate of another datacenter', () => {
   });
 
   test('is not answered as a client agent of another datacenter either', async () => {
-    const honest = await serverWith('dc1', { host: '127.0.43.35' });
-    const hcl = `retry_join = ["${honest.host}"]\n${IMPATIENT}`;
-    const foreign = await serverWith('dc2', { host: '127.0.43.36', isClient: true, hcl });
+    const honest = await serverWith('dc1', { name: 'node-35' });
+    const hcl = `retry_join = ["${honest.at('serf_lan')}"]\n${IMPATIENT}`;
+    const foreign = await serverWith('dc2', { name: 'node-36', isClient: true, hcl });
     await eventually(async () => {
       expect((await foreign.ask('/v1/kv/a')).status).toBe(500);
       expect(honest.log()).toMatch(
@@ -54,8 +56,8 @@ describe('a server with the certificate of another datacenter', () => {
 
   test('cannot join a network area', async () => {
     const [honest, foreign] = await Promise.all([
-      serverWith('dc1', { host: '127.0.37.3' }),
-      serverWith('dc3', { host: '127.0.37.4', datacenter: 'dc2' }),
+      serverWith('dc1', { name: 'node-3' }),
+      serverWith('dc3', { name: 'node-4', datacenter: 'dc2' }),
     ]);
     const sides = [
       { from: honest, to: foreign, peer: 'dc2' },
@@ -70,7 +72,7 @@ describe('a server with the certificate of another datacenter', () => {
     for (const { from, to } of sides) {
       const [area] = await from.get<{ ID: string }[]>('/v1/operator/area');
       await eventually(async () => {
-        const { text } = await from.put(`/v1/operator/area/${area?.ID}/join`, [to.host]);
+        const { text } = await from.put(`/v1/operator/area/${area?.ID}/join`, [to.at('server')]);
         expect(JSON.parse(text)).toMatchObject([
           { Joined: false, Error: expect.stringMatching(CAUSE) },
         ]);
@@ -80,10 +82,10 @@ describe('a server with the certificate of another datacenter', () => {
 
   test('can join only the LAN pool of the datacenter that it names', async () => {
     const [honest, foreign] = await Promise.all([
-      serverWith('dc1', { host: '127.0.43.32' }),
-      serverWith('dc2', { host: '127.0.43.33', datacenter: 'dc2' }),
+      serverWith('dc1', { name: 'node-32' }),
+      serverWith('dc2', { name: 'node-33', datacenter: 'dc2' }),
     ]);
-    const refusal = await foreign.put(`/v1/agent/join/${honest.host}`);
+    const refusal = await foreign.put(`/v1/agent/join/${honest.at('serf_lan')}`);
     expect(refusal).toMatchObject({
       status: 500,
       text: expect.stringContaining("part of wrong datacenter 'dc"),
@@ -93,13 +95,15 @@ describe('a server with the certificate of another datacenter', () => {
 
   test('gets no vote if it claims to belong to this datacenter, and gossip only lists its name', async () => {
     const [honest, other] = await Promise.all([
-      serverWith('dc1', { host: '127.0.37.5' }),
-      serverWith('dc2', { host: '127.0.43.34', datacenter: 'dc2' }),
+      serverWith('dc1', { name: 'node-5' }),
+      serverWith('dc2', { name: 'node-34', datacenter: 'dc2' }),
     ]);
-    expect(await other.put(`/v1/agent/join/${honest.host}?wan=1`)).toMatchObject({ status: 200 });
+    expect(await other.put(`/v1/agent/join/${honest.at('serf_wan')}?wan=1`)).toMatchObject({
+      status: 200,
+    });
     // Start the server without `-bootstrap`, so that it does not create a cluster of its own.
-    const hcl = `server = true\nretry_join = ["${honest.host}"]\n${IMPATIENT}`;
-    const foreign = await serverWith('dc2', { host: '127.0.37.6', isClient: true, hcl });
+    const hcl = `server = true\nretry_join = ["${honest.at('serf_lan')}"]\n${IMPATIENT}`;
+    const foreign = await serverWith('dc2', { name: 'node-6', isClient: true, hcl });
     await eventually(() =>
       expect(honest.log()).toMatch(/WARN.*does not prove it: name=node-6.*DNS:server\.dc2\.consul/),
     );

@@ -2,6 +2,7 @@ import { Gateway, meshWorld } from '@konsul/mesh';
 import { expect, onTestFinished, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
 import { eventually } from '../../../../test-support/eventually.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { callOnce, startEcho } from '../support/echo-calls.js';
 import { start, stopAgentsAfterEach, type TestAgent, tlsFiles } from './agents.js';
 import { type HiddenServer, PrivateAddresses } from './private-addresses.js';
@@ -67,7 +68,8 @@ async function causesOf(agent: TestAgent, name: string): Promise<readonly string
   return Causes.map(({ Cause, Subject }) => `${Cause}: ${Subject}`);
 }
 
-test('rule 11: with only port 8443 open, two datacenters join, federate, call each other and stay level', async () => {
+test('rule 11: with only port 8443 open, two datacenters join, federate, call each other and stay level', async (context) => {
+  needsMoreAddresses(context);
   const walls = new PrivateAddresses();
   onTestFinished(() => walls.close());
   await Promise.all([walls.add(WEST.servers), walls.add(EAST.servers)]);

@@ -6,7 +6,7 @@ import { Caller, startPair } from './global-pair.js';
 stopAgentsAfterEach();
 
 test('the primary applies its quota and its rate limit to the writes of another datacenter', async () => {
-  const [dc1, dc2] = await startPair(['127.0.73.11', '127.0.73.12']);
+  const [dc1, dc2] = await startPair();
   const limit = (limits: object): Promise<void> => {
     const { config } = dc1.agent.agent;
     const globalData = { ...config.globalData, ...limits };

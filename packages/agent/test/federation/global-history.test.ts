@@ -115,7 +115,7 @@ async function undoGoesInWaves(dc2: Caller): Promise<void> {
 }
 
 test('every kind of entry can be undone from a secondary, also after the primary is lost', async () => {
-  const [dc1, dc2] = await startPair(['127.0.73.1', '127.0.73.2']);
+  const [dc1, dc2] = await startPair();
   await keysGoBack(dc1, dc2);
   await otherEntriesGoBack(dc2);
   await undoGoesInWaves(dc2);

@@ -6,28 +6,30 @@ import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
 
 stopAgentsAfterEach();
 
-const HOSTS = ['127.0.79.1', '127.0.79.2', '127.0.79.3'] as const;
+/** The addresses of the instances, one in each datacenter. */
+const HOSTS = ['192.0.2.1', '192.0.2.2', '192.0.2.3'] as const;
 const NAME = 'web.service.global.consul';
 
-async function answersOf({ host }: TestAgent, type: RecordType): Promise<readonly unknown[]> {
-  const { answers = [] } = await askByStream({ host, name: NAME, type });
+async function answersOf(
+  { host, ports }: TestAgent,
+  type: RecordType,
+): Promise<readonly unknown[]> {
+  const { answers = [] } = await askByStream({ host, port: ports.dns, name: NAME, type });
   return answers.map((answer) => ('data' in answer ? answer.data : undefined));
 }
 
 test('a global name leads to all datacenters, own instances first, and drops lost ones', async () => {
   const datacenters = ['dc1', 'dc2', 'dc3'];
-  const servers = await Promise.all(
-    HOSTS.map((host, at) => start({ host, datacenter: datacenters[at] ?? '' })),
-  );
+  const servers = await Promise.all(datacenters.map((datacenter) => start({ datacenter })));
   const [here, second, third] = servers as [TestAgent, TestAgent, TestAgent];
   const client = await start({
-    host: '127.0.79.4',
     isClient: true,
-    hcl: `retry_join = ["${here.host}"]`,
+    hcl: `retry_join = ["${here.at('serf_lan')}"]`,
   });
-  for (const other of [second, third]) await here.put(`/v1/agent/join/${other.host}?wan=1`);
-  for (const server of servers) {
-    const service = { Name: 'web', Port: 80 };
+  for (const other of [second, third])
+    await here.put(`/v1/agent/join/${other.at('serf_wan')}?wan=1`);
+  for (const [at, server] of servers.entries()) {
+    const service = { Name: 'web', Address: HOSTS[at], Port: 80 };
     expect(await server.put('/v1/agent/service/register', service)).toMatchObject({ status: 200 });
   }
   await eventually(async () => {

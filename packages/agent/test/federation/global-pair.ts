@@ -46,7 +46,7 @@ export class Caller {
   /** Runs a command line. */
   async konsul(line: string): Promise<CliResult> {
     const host = Object.assign(new FakeHost(), { http: nodeHttpTransport });
-    host.env = { CONSUL_HTTP_ADDR: `${this.agent.host}:8500`, CONSUL_HTTP_TOKEN: this.#token };
+    host.env = { CONSUL_HTTP_ADDR: this.agent.at('http'), CONSUL_HTTP_TOKEN: this.#token };
     const result = await host.run(...line.split(' '));
     await this.#catchUp();
     return result;
@@ -72,15 +72,13 @@ export class Caller {
 }
 
 /** Starts a federation of two datacenters with access control. dc1 is the primary. */
-export async function startPair(
-  hosts: readonly [string, string],
-): Promise<readonly [dc1: Caller, dc2: Caller]> {
+export async function startPair(): Promise<readonly [dc1: Caller, dc2: Caller]> {
   const shared = `primary_datacenter = "dc1"
     acl { enabled = true, default_policy = "deny" }
     acl { tokens { initial_management = "${ROOT}", replication = "${ROOT}" } }`;
-  const first = new Caller(await start({ host: hosts[0], hcl: shared }));
-  const joining = `${shared} \n retry_join_wan = ["${hosts[0]}"]`;
-  const second = new Caller(await start({ host: hosts[1], datacenter: 'dc2', hcl: joining }));
+  const first = new Caller(await start({ hcl: shared }));
+  const joining = `${shared} \n retry_join_wan = ["${first.agent.at('serf_wan')}"]`;
+  const second = new Caller(await start({ datacenter: 'dc2', hcl: joining }));
   // Create and join the federation explicitly: the servers would wait ten seconds before doing so
   // automatically.
   await eventually(async () => {

@@ -1,15 +1,17 @@
 import { type ConnectionPool, createConnectionPool, createTlsCredentials } from '@konsul/rpc';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import {
   createAuthority,
   type IssuedCertificate,
 } from '../../../../test-support/certificate-authority.js';
 import { eventually } from '../../../../test-support/eventually.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../src/request/forwarder.js';
 import { isMalformed } from '../../src/store/codec.js';
 import { start, stopAgentsAfterEach, type TestAgent, tlsFiles } from './agents.js';
 
+beforeEach(needsMoreAddresses);
 stopAgentsAfterEach();
 
 const pools: ConnectionPool[] = [];

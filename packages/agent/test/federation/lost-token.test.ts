@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { agentPorts } from '../../../../test-support/free-port.js';
 import { start, stopAgentsAfterEach, type TestAgent, temporaryDirectory } from './agents.js';
 
 stopAgentsAfterEach();
@@ -20,9 +21,11 @@ async function mayDoAll(agent: TestAgent, token: string): Promise<void> {
   });
 }
 
+const ports = await agentPorts();
+
 function startWith(directory: string, tokens: string): Promise<TestAgent> {
   const hcl = `acl { enabled = true default_policy = "deny" ${tokens} }`;
-  return start({ host: '127.0.43.31', directory, hcl });
+  return start({ ports, directory, hcl });
 }
 
 test('somebody who can restart the servers can create another first token and delete the lost one', async () => {

@@ -4,7 +4,7 @@ import { start, stopAgentsAfterEach } from './agents.js';
 stopAgentsAfterEach();
 
 test('a restart stays needed through the reload that follows the renewal of a certificate', async () => {
-  const { agent, log } = await start({ host: '127.0.97.9' });
+  const { agent, log } = await start();
   const former = { ...agent.config };
   const ended = /condition has ended.*restart-needed/;
   await agent.reload({ ...former, settings: { ...former.settings, datacenter: 'other' } });

@@ -80,15 +80,15 @@ test('a write has a span for each hop on its way to a far datacenter', async () 
   const collector = await startCollector();
   const hcl = collector.hcl(0);
   const [client, near, hub, far] = await Promise.all([
-    start({ host: '127.0.71.1', name: 'client', isClient: true, hcl }),
-    start({ host: '127.0.71.2', name: 'near', hcl }),
-    start({ host: '127.0.71.3', name: 'hub', datacenter: 'hub', hcl }),
-    start({ host: '127.0.71.4', name: 'far', datacenter: 'dc2', hcl }),
+    start({ name: 'client', isClient: true, hcl }),
+    start({ name: 'near', hcl }),
+    start({ name: 'hub', datacenter: 'hub', hcl }),
+    start({ name: 'far', datacenter: 'dc2', hcl }),
   ]);
-  await client.put(`/v1/agent/join/${near.host}`);
+  await client.put(`/v1/agent/join/${near.at('serf_lan')}`);
   for (const spoke of [near, far]) {
     await link(hub, { PeerDatacenter: spoke.agent.config.datacenter, RelayTo: ['*'] });
-    await link(spoke, { PeerDatacenter: 'hub', RetryJoin: [hub.host] });
+    await link(spoke, { PeerDatacenter: 'hub', RetryJoin: [hub.at('server')] });
   }
   await eventually(() => client.get('/v1/status/leader?dc=dc2'));
 
@@ -127,10 +127,10 @@ test('a follower has a span to its leader, and each request of a caller without 
   // The follower has no vote, so that a pause of this process causes no election.
   const replica = `${hcl}server = true\nread_replica = true`;
   const [leader, follower] = await Promise.all([
-    start({ host: '127.0.71.11', name: 'leader', hcl }),
-    start({ host: '127.0.71.12', name: 'follower', isClient: true, hcl: replica }),
+    start({ name: 'leader', hcl }),
+    start({ name: 'follower', isClient: true, hcl: replica }),
   ]);
-  await follower.put(`/v1/agent/join/${leader.host}`);
+  await follower.put(`/v1/agent/join/${leader.at('serf_lan')}`);
   await eventually(() => follower.get('/v1/catalog/nodes'));
   const traceId = '4'.repeat(32);
   await follower.ask('/v1/kv/key', traced(traceId));
@@ -146,12 +146,12 @@ test('a follower has a span to its leader, and each request of a caller without 
 test('an agent without traces passes the context on, and a refusing collector is logged', async () => {
   const collector = await startCollector();
   const [client, silent, far] = await Promise.all([
-    start({ host: '127.0.71.21', name: 'client', isClient: true, hcl: collector.hcl(0, 'wrong') }),
-    start({ host: '127.0.71.22' }),
-    start({ host: '127.0.71.23', name: 'far', datacenter: 'dc2', hcl: collector.hcl(0) }),
+    start({ name: 'client', isClient: true, hcl: collector.hcl(0, 'wrong') }),
+    start(),
+    start({ name: 'far', datacenter: 'dc2', hcl: collector.hcl(0) }),
   ]);
-  await client.put(`/v1/agent/join/${silent.host}`);
-  await far.put(`/v1/agent/join/${silent.host}?wan=1`);
+  await client.put(`/v1/agent/join/${silent.at('serf_lan')}`);
+  await far.put(`/v1/agent/join/${silent.at('serf_wan')}?wan=1`);
   await eventually(() => client.get('/v1/status/leader?dc=dc2'));
   const traceId = '5'.repeat(32);
   expect(await client.ask('/v1/kv/key?dc=dc2', traced(traceId))).toMatchObject({ text: 'true' });

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
 
 stopAgentsAfterEach();
@@ -19,28 +20,30 @@ describe('a WAN join', () => {
 
   beforeEach(async () => {
     [here, there] = await Promise.all([
-      start({ host: '127.0.77.11', name: 'alpha' }),
-      start({ host: '127.0.77.12', name: 'beta', datacenter: 'dc2' }),
+      start({ name: 'alpha' }),
+      start({ name: 'beta', datacenter: 'dc2' }),
     ]);
   });
 
   test('to the WAN port connects two datacenters', async () => {
-    expect(await here.put(`/v1/agent/join/${there.host}?wan=1`)).toMatchObject({ status: 200 });
+    expect(await here.put(`/v1/agent/join/${there.at('serf_wan')}?wan=1`)).toMatchObject({
+      status: 200,
+    });
     await eventually(async () => expect(await names(there, '?wan=1')).toHaveLength(2));
   });
 
   test('to a LAN port is refused with the reason, and changes neither pool', async () => {
-    const { status, text } = await here.put(`/v1/agent/join/${there.host}:8301?wan=1`);
+    const { status, text } = await here.put(`/v1/agent/join/${there.at('serf_lan')}?wan=1`);
     expect(status).toBe(500);
     expect(text).toContain('LAN pool');
-    expect(text).toContain('WAN port, which is 8302');
+    expect(text).toContain(`WAN port, which is ${there.ports.serf_wan}`);
     expect(await names(here, '?wan=1')).toEqual(['alpha.dc1']);
     expect(await names(there)).toEqual(['beta']);
     expect(await names(there, '?wan=1')).toEqual(['beta.dc2']);
   });
 
   test('is refused in the same way if a LAN join names a WAN port', async () => {
-    const { status, text } = await here.put(`/v1/agent/join/${there.host}:8302`);
+    const { status, text } = await here.put(`/v1/agent/join/${there.at('serf_wan')}`);
     expect(status).toBe(500);
     expect(text).toContain('pool between datacenters');
     expect(await names(here)).toEqual(['alpha']);
@@ -50,10 +53,10 @@ describe('a WAN join', () => {
 
 test('a WAN join of a server that only dials out warns that the WAN pool needs both directions', async () => {
   const [hidden, other] = await Promise.all([
-    start({ host: '127.0.77.11', hcl: 'dial_only = true' }),
-    start({ host: '127.0.77.12', datacenter: 'dc2' }),
+    start({ hcl: 'dial_only = true' }),
+    start({ datacenter: 'dc2' }),
   ]);
-  expect(await hidden.put(`/v1/agent/join/${other.host}?wan=1`)).toMatchObject({
+  expect(await hidden.put(`/v1/agent/join/${other.at('serf_wan')}?wan=1`)).toMatchObject({
     status: 200,
     text: expect.stringContaining('create a network area instead'),
   });
@@ -61,24 +64,27 @@ test('a WAN join of a server that only dials out warns that the WAN pool needs b
 
 test('two clusters with the same datacenter name are not federated, and the error names both', async () => {
   const [one, other, third] = await Promise.all([
-    start({ host: '127.0.77.13', name: 'one' }),
-    start({ host: '127.0.77.14', name: 'other' }),
-    start({ host: '127.0.77.15', name: 'third', datacenter: 'dc3' }),
+    start({ name: 'one' }),
+    start({ name: 'other' }),
+    start({ name: 'third', datacenter: 'dc3' }),
   ]);
-  const { status, text } = await one.put(`/v1/agent/join/${other.host}?wan=1`);
+  const { status, text } = await one.put(`/v1/agent/join/${other.at('serf_wan')}?wan=1`);
   expect(status).toBe(500);
   expect(text).toMatch(
     /another cluster that is called 'dc1' too \([0-9a-f]{16}, expected [0-9a-f]{16}\)/,
   );
   // The two clusters named dc1 must not be connected through a third datacenter, either.
-  expect(await one.put(`/v1/agent/join/${third.host}?wan=1`)).toMatchObject({ status: 200 });
-  const second = await other.put(`/v1/agent/join/${third.host}?wan=1`);
+  expect(await one.put(`/v1/agent/join/${third.at('serf_wan')}?wan=1`)).toMatchObject({
+    status: 200,
+  });
+  const second = await other.put(`/v1/agent/join/${third.at('serf_wan')}?wan=1`);
   expect(second.status).toBe(500);
   expect(second.text).toContain("called 'dc1' too");
   expect(await names(third, '?wan=1')).toEqual(['one.dc1', 'third.dc3']);
 });
 
-test('a member outside of serf_lan_allowed_cidrs is refused, and told the reason', async () => {
+test('a member outside of serf_lan_allowed_cidrs is refused, and told the reason', async (context) => {
+  needsMoreAddresses(context);
   const [here, there] = await Promise.all([
     start({
       host: '127.0.77.16',

@@ -14,9 +14,8 @@ stopAgentsAfterEach();
 
 test('a backup that a token asks for has all keys, also through a client agent', async () => {
   const hcl = `acl { enabled = true, default_policy = "deny", tokens { initial_management = "root" } }`;
-  const server = await start({ host: '127.0.35.1', hcl });
+  const server = await start({ hcl });
   const client = await start({
-    host: '127.0.35.2',
     isClient: true,
     joins: server,
     hcl: 'acl { enabled = true }',
@@ -28,8 +27,8 @@ test('a backup that a token asks for has all keys, also through a client agent',
       expect((await client.ask(`/v1/kv/${at}`, write)).text).toMatch(/^true/),
     );
   }
-  for (const { host } of [server, client]) {
-    const response = await fetch(`http://${host}:8500/v1/snapshot`, { headers });
+  for (const agent of [server, client]) {
+    const response = await fetch(`http://${agent.at('http')}/v1/snapshot`, { headers });
     expect(response.status).toBe(200);
     const state = readState(await openImage(new Uint8Array(await response.arrayBuffer())));
     expect([...treeOf(state as State, kvTable).entries()]).toHaveLength(12);

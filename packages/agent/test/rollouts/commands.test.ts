@@ -1,7 +1,8 @@
 // Tests the commands and the HTTP API of rollouts, against a real server that forms a federation by
 // itself.
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { nodeHttpTransport } from '../../src/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { start, stopAgentsAfterEach } from '../federation/agents.js';
@@ -14,6 +15,7 @@ const files = {
   'rules.hcl': 'key_prefix "web/" { policy = "read" }',
 };
 
+beforeEach(needsMoreAddresses);
 stopAgentsAfterEach();
 
 async function konsul(line: string): Promise<CliResult> {

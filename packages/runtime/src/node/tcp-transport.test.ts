@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
 import { connectAtOnce } from '../../../../test-support/connect-at-once.js';
 import { freePort } from '../../../../test-support/free-port.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { silentMetrics } from '../metrics.js';
 import type { ByteStream, StreamTransport } from '../transport.js';
 import { createTcpTransport, type TcpTransportOptions } from './tcp-transport.js';
@@ -219,7 +220,8 @@ describe('a TCP transport', () => {
     await second.close();
   });
 
-  it('uses its bound address for outgoing streams', async () => {
+  it('uses its bound address for outgoing streams', async (context) => {
+    needsMoreAddresses(context);
     const endpoint = await create().listen((stream) => {
       stream.write(new TextEncoder().encode(stream.remote.host));
       stream.end();

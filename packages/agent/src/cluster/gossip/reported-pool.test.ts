@@ -4,7 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import { lanRefusal } from './merge-rule.js';
 import { createReportedPool } from './reported-pool.js';
 
-const HOST = '127.0.6.1';
+const HOST = '127.0.0.1';
 const pools: Serf[] = [];
 
 afterEach(async () => {

@@ -7,13 +7,13 @@ import { expect, test } from 'vitest';
 import { freePort } from '../../../../../test-support/free-port.js';
 import { type OpenLink, openTcpLink, openUdpLink } from './receiver-link.js';
 
-const HOST = '127.0.57.1';
+const HOST = '127.0.0.1';
 
 /**
  * Another spelling of the address `HOST`. It is not a plain IP address, so it goes through name
  * resolution.
  */
-const HOST_BY_NAME = '127.0.14593';
+const HOST_BY_NAME = '127.0.1';
 
 /** A name that is too long for any name server. */
 const NO_NAME = 'a'.repeat(64);
