@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
 import { afterAll, describe, expect, test } from 'vitest';
+import { needsMoreAddresses } from '../test-support/more-addresses.js';
 import { RELEASES } from '../test-support/release-recordings.js';
 
 const folder = fileURLToPath(new URL('.', import.meta.url));
@@ -64,7 +65,8 @@ describe('the examples of earlier releases', () => {
     expect(status).toBe(0);
   });
 
-  test('run unchanged', async () => {
+  test('run unchanged', async (context) => {
+    needsMoreAddresses(context);
     for (const { path, name } of programs) {
       const present = join(folder, name);
       // An example whose code has not changed since the release was already run by the tests above.

@@ -6,6 +6,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
 import { eventually } from '../test-support/eventually.js';
+import { LACK_OF_ADDRESSES } from '../test-support/more-addresses.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** The packages that the guides use. `npm run e2e -- publish` sets a project that has installed them. */
@@ -51,7 +52,7 @@ async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   await ended;
 }
 
-/** Every guide has its own address, since all of them use the usual ports. */
+/** Every guide has its own address if the machine has several, since all of them use the usual ports. */
 test.each([
   ['embed-gossip', '127.0.91.1'],
   ['build-a-control-plane', '127.0.91.2'],
@@ -61,9 +62,10 @@ test.each([
   ['write-a-service', '127.0.91.6'],
 ])('%s does what it says', async (guide, usualHost) => {
   // The publish test may run beside the suite.
-  const host = process.env['GUIDES_PROJECT']
+  const ownHost = process.env['GUIDES_PROJECT']
     ? usualHost.replace('127.0.91.', '127.0.191.')
     : usualHost;
+  const host = LACK_OF_ADDRESSES === undefined ? ownHost : '127.0.0.1';
   const folder = mkdtempSync(join(tmpdir(), `konsul-${guide}-`));
   folders.push(folder);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');

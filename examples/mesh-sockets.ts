@@ -1,16 +1,11 @@
 import { once } from 'node:events';
-import { createAgentLogger, loadConfig, startAgent } from '@konsul/agent';
+import { startTestAgent } from '@konsul/agent/testing';
 import { connectService, serveAs } from '@konsul/mesh';
-import { systemClock } from '@konsul/runtime';
 
 // An agent on this machine; it issues the certificates.
-const host = '127.0.4.3';
-const flags = { bind: [host], client: [host], node: ['example'] };
-const config = await loadConfig({ isDev: true, flags: new Map(Object.entries(flags)) });
-const write = (line: string) => void process.stderr.write(line);
-const logger = createAgentLogger({ clock: systemClock, level: 'warn', isJson: false, write });
-const running = await startAgent(config, { logger });
-const agent = `${host}:8500`;
+const host = '127.0.0.1';
+const running = await startTestAgent();
+const agent = running.address;
 
 // The service "db" answers callers with their identity.
 const db = await serveAs('db', {
@@ -26,7 +21,7 @@ if (answer !== 'hello web') throw new Error('the caller must be known');
 
 // An intention denies calls from web to db. The next connection ends without an answer.
 const rule = 'source=web&destination=db';
-await fetch(`http://${agent}/v1/connect/intentions/exact?${rule}`, {
+await fetch(`${agent}/v1/connect/intentions/exact?${rule}`, {
   method: 'PUT',
   body: JSON.stringify({ Action: 'deny' }),
 });

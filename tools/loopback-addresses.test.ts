@@ -22,7 +22,6 @@ const ONLY_AS_DATA = [
   'packages/agent/test/http/rules.test.ts',
   'packages/agent/test/released-data.test.ts',
   'packages/serf/test/released-data.test.ts',
-  'tools/loopback-addresses.test.ts',
 ];
 
 /** Matches the paths of a pattern with `*`, `**` and `{a,b}`. */
@@ -39,7 +38,7 @@ function matcherOf(pattern: string): RegExp {
  * first test counts for all of them.
  */
 function unguardedTests(text: string): string[] {
-  const [head = '', ...tests] = text.split(/^ *(?=(?:test|it)[.(])/m);
+  const [head = '', ...tests] = `\n${text}`.split(/^ *(?=(?:test|it)[.(])/m);
   if (head.includes('beforeEach(needsMoreAddresses)')) return [];
   return tests
     .filter((body) => OTHER_ADDRESS.test(head + body) && !body.includes('needsMoreAddresses('))
