@@ -100,7 +100,7 @@ describe('the log names', () => {
   it('the cluster of a peer that was refused', async () => {
     const said: object[] = [];
     const ends = await Promise.all([freeEndpoint(), freeEndpoint()]);
-    const [one, two] = ['red', 'blue'].map((clusterId, at) => {
+    const [one, two] = ['red', 'blue'].map((clusterId, at): RaftTransport => {
       const logger: Logger = {
         ...silentLogger,
         warn: (_, fields) => void said.push(fields ?? {}),
