@@ -5,7 +5,9 @@ export * from './core/index.js';
 export type { SerfErrorCode, SerfErrorOptions } from './errors.js';
 export { isSerfError, SerfError } from './errors.js';
 export type { SerfEvents } from './events.js';
+export type { HashRing, HashRingEvents, HashRingOptions, OwnersChange } from './hash-ring.js';
 export type { IncomingQuery } from './incoming-query.js';
+export { createHashRing, type RingPool } from './node/follow-members.js';
 export { createSerf } from './node/serf-node.js';
 export type {
   ForceLeaveOptions,

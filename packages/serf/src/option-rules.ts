@@ -10,6 +10,7 @@ import {
 } from '@konsul/swim';
 import { defaultSerfConfig } from './core/config.js';
 import { QUERY_TIMEOUT_MS_MAX } from './core/query-timeout.js';
+import type { HashRingOptions } from './hash-ring.js';
 import type {
   ForceLeaveOptions,
   JoinOptions,
@@ -23,6 +24,9 @@ import type {
 const NAME_BYTES_MAX = 255;
 /** The relay factor is a single byte on the wire. */
 const RELAY_FACTOR_MAX = 255;
+
+/** A lookup keeps its owners sorted, so its time grows with the square of their number. */
+const OWNER_COUNT_MAX = 1_024;
 
 const anyText: OptionRule = option.rule('a text', (value) => typeof value === 'string');
 
@@ -51,7 +55,10 @@ const wire: OptionRule = Object.assign(
 
 /** The rules for arguments of a member's methods. */
 export const SERF_ARGUMENT_RULES: Readonly<
-  Record<'name' | 'member' | 'payload' | 'tags' | 'peers', OptionRule>
+  Record<
+    'name' | 'member' | 'payload' | 'tags' | 'peers' | 'ringKey' | 'ringKeys' | 'ownerCount',
+    OptionRule
+  >
 > = {
   name: anyText,
   member: option.rule(
@@ -61,6 +68,12 @@ export const SERF_ARGUMENT_RULES: Readonly<
   payload: option.bytes,
   tags,
   peers: option.texts,
+  ringKey: option.rule('a text or a Uint8Array', (value) => option.bytes(value, '') === undefined),
+  ringKeys: option.rule(
+    'a list of keys, or another iterable such as map.keys()',
+    (value) => typeof value === 'object' && value !== null && Symbol.iterator in value,
+  ),
+  ownerCount: option.integer(1, OWNER_COUNT_MAX),
 };
 
 export const QUERY_OPTION_RULES: OptionRules<QueryOptions> = {
@@ -72,6 +85,16 @@ export const QUERY_OPTION_RULES: OptionRules<QueryOptions> = {
     wantsAck: option.flag,
     relayFactor: option.integer(0, RELAY_FACTOR_MAX),
     timeoutMs: option.number(1, QUERY_TIMEOUT_MS_MAX),
+  },
+};
+
+export const HASH_RING_OPTION_RULES: OptionRules<HashRingOptions> = {
+  required: {},
+  optional: {
+    tags,
+    weightTag: option.text,
+    replicas: SERF_ARGUMENT_RULES.ownerCount,
+    logger: option.logger,
   },
 };
 

@@ -46,11 +46,12 @@ interface Latest {
  * counts. It is dropped if it has the same type as the last one that was delivered for this member,
  * unless it is an update.
  *
- * Source: Serf's member coalescer.
+ * Source: Serf's member coalescer, which also drops a member's return with other tags or another
+ * address. Here that is an update.
  */
 export class MemberCoalescer {
   readonly #latest = new Map<string, Latest>();
-  readonly #delivered = new Map<string, MemberEventType>();
+  readonly #delivered = new Map<string, Latest>();
 
   add(event: MemberEvent): void {
     for (const member of event.members) this.#latest.set(member.name, { type: event.type, member });
@@ -59,11 +60,13 @@ export class MemberCoalescer {
   /** Ends the burst. @returns the combined events. */
   flush(): readonly MemberEvent[] {
     const byType = new Map<MemberEventType, SerfMember[]>();
-    for (const [name, { type, member }] of this.#latest) {
-      if (this.#delivered.get(name) === type && type !== 'member-update') continue;
+    for (const [name, latest] of this.#latest) {
+      const { member } = latest;
+      const type = typeToDeliver(latest, this.#delivered.get(name));
+      if (type === undefined) continue;
       // The member is forgotten, so forget its last event too.
       if (type === 'member-reap') this.#delivered.delete(name);
-      else this.#delivered.set(name, type);
+      else this.#delivered.set(name, latest);
       const members = byType.get(type) ?? [];
       members.push(member);
       byType.set(type, members);
@@ -71,6 +74,13 @@ export class MemberCoalescer {
     this.#latest.clear();
     return [...byType].map(([type, members]) => ({ type, members }));
   }
+}
+
+function typeToDeliver(latest: Latest, delivered: Latest | undefined): MemberEventType | undefined {
+  if (latest.type !== delivered?.type || latest.type === 'member-update') return latest.type;
+  const textOf = ({ member }: Latest): string => JSON.stringify([member.endpoint, member.tags]);
+  const isChanged = latest.type === 'member-join' && textOf(latest) !== textOf(delivered);
+  return isChanged ? 'member-update' : undefined;
 }
 
 /**

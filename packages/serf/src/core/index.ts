@@ -32,9 +32,11 @@ export type {
   SerfInput,
   SnapshotFailedInput,
 } from './input.js';
+export type { RingKey } from './key-hash.js';
 export type { KeyringAccess, KeyringFailure } from './keyring-access.js';
 export type { SerfMember, SerfMemberStatus } from './member.js';
 export type * from './messages.js';
+export { type Named, Placement, type Weighted } from './placement.js';
 export { SerfCore } from './serf-core.js';
 export type { RecoveredState } from './snapshot-replay.js';
 export { replaySnapshot } from './snapshot-replay.js';
