@@ -52,10 +52,11 @@ export interface FederationPlan extends Required<FederationOptions> {
 /** The secret of the token that manages everything, in every simulated federation. */
 export const MANAGEMENT_TOKEN = '5b1d4b5c-6a06-4d1e-9c0a-0b2b6e3b8f11';
 
-const TOPOLOGIES: readonly unknown[] = ['wan', 'areas', 'hub'] satisfies Topology[];
+export const DEFAULT_DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
+export const TOPOLOGIES: readonly Topology[] = ['wan', 'areas', 'hub'];
 const DATACENTER_COUNT_MAX = 100;
 
-const RULES: OptionRules<FederationOptions> = {
+export const FEDERATION_RULES: OptionRules<FederationOptions> = {
   required: { seed: option.integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER) },
   optional: {
     datacenters: option.rule(
@@ -69,7 +70,7 @@ const RULES: OptionRules<FederationOptions> = {
     ),
     serverCount: option.integer(1, 9),
     clientCount: option.integer(0, 100),
-    topology: option.rule('wan, areas or hub', (value) => TOPOLOGIES.includes(value)),
+    topology: option.rule('wan, areas or hub', (value) => TOPOLOGIES.includes(value as Topology)),
     acl: option.flag,
     latency: option.group,
     config: option.callback,
@@ -81,10 +82,10 @@ const RULES: OptionRules<FederationOptions> = {
 
 /** @throws AgentError `INVALID_CONFIG` with the key, the value and its bounds. */
 export function planFederation(options: FederationOptions): FederationPlan {
-  checkOptions(options, RULES, (problem) => {
+  checkOptions(options, FEDERATION_RULES, (problem) => {
     throw new AgentError('INVALID_CONFIG', problem);
   });
-  const { datacenters = ['dc1', 'dc2', 'dc3'], serverCount = 1, clientCount = 0 } = options;
+  const { datacenters = DEFAULT_DATACENTERS, serverCount = 1, clientCount = 0 } = options;
   const places = datacenters.flatMap((datacenter, index) => {
     const group = (length: number, isServer: boolean): AgentPlace[] =>
       Array.from({ length }, (_, at) => ({

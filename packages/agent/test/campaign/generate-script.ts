@@ -1,6 +1,15 @@
-import { pick, type Rng, randomBelow, seededRng, shuffle } from '@konsul/runtime';
+import { type Rng, seededRng } from '@konsul/runtime';
 import type { Fault } from '@konsul/simulation';
-import { DATACENTERS, type Script, type Shape, type Step, TOPOLOGIES } from './script.js';
+import { FaultDraft } from '../../src/testing/fault-draft.js';
+import { DELAYS_MS } from '../../src/testing/fault-script.js';
+import { TOPOLOGIES } from '../../src/testing/federation-options.js';
+import {
+  INCIDENTS,
+  type IncidentKind,
+  isolation,
+  powerFailures,
+} from '../../src/testing/incidents.js';
+import { DATACENTERS, type Script, type Shape, type Step } from './script.js';
 import type { Workload } from './workload.js';
 
 export const SIZES = {
@@ -12,17 +21,13 @@ export type Size = keyof typeof SIZES;
 
 const WORK_MS = 10_000;
 const FURTHER_WORKLOAD_COUNTS = [0, 1, 1, 2];
-const DELAYS_MS = [2, 10, 30, 80];
 
 /** The choices that one script is made from. */
-export class Draft {
+export class Draft extends FaultDraft {
   readonly shape: Omit<Shape, 'isFallback'>;
-  /** The datacenter that is the primary if all actions so far succeed. */
-  primary = 'dc1';
-  readonly #rng: Rng;
 
   constructor(rng: Rng, size: Size) {
-    this.#rng = rng;
+    super(rng, { datacenters: DATACENTERS, ...SIZES[size] });
     this.shape = {
       topology: this.oneOf(TOPOLOGIES),
       ...SIZES[size],
@@ -30,37 +35,9 @@ export class Draft {
     };
   }
 
-  between(min: number, max: number): number {
-    return min + randomBelow(this.#rng, max - min + 1);
-  }
-
-  oneOf<Item>(items: readonly Item[]): Item {
-    return pick(this.#rng, items) as Item;
-  }
-
-  someOf<Item>(items: readonly Item[], count: number): Item[] {
-    return shuffle(this.#rng, items).slice(0, count);
-  }
-
-  serversOf(datacenter: string): string[] {
-    return Array.from(
-      { length: this.shape.serverCount },
-      (_, at) => `${datacenter}-server${at + 1}`,
-    );
-  }
-
-  server(): string {
-    return this.oneOf(DATACENTERS.flatMap((name) => this.serversOf(name)));
-  }
-
-  agent(): string {
-    const isClient = this.shape.clientCount > 0 && this.between(0, 3) === 0;
-    return isClient ? `${this.oneOf(DATACENTERS)}-client1` : this.server();
-  }
-
   /** A secondary, which counts as the primary from then on. */
   nextPrimary(): string {
-    this.primary = this.oneOf(othersThan(this.primary));
+    this.primary = this.oneOf(this.othersThan(this.primary));
     return this.primary;
   }
 }
@@ -68,70 +45,33 @@ export class Draft {
 /** Makes the steps of one incident that begins at `atMs`. */
 type Incident = (draft: Draft, atMs: number) => readonly Step[];
 
-function faultOf(make: (draft: Draft) => Fault): Incident {
-  return (draft, atMs) => [faultStep(atMs, draft.between(200, 6000), make(draft))];
-}
-
 export function faultStep(atMs: number, durationMs: number, fault: Fault): Step {
   return { atMs, durationMs, action: { type: 'fault', fault } };
 }
 
-function othersThan(datacenter: string): string[] {
-  return DATACENTERS.filter((name) => name !== datacenter);
-}
+/** A seed chooses by position, so a change of this list changes the scripts of all seeds. */
+const KINDS: readonly IncidentKind[] = [
+  'crash',
+  'powerFailure',
+  'pause',
+  'slowDisk',
+  'fullDisk',
+  'isolation',
+  'longIsolation',
+  'cutLink',
+  'oneWayCut',
+  'lostAnswers',
+  'mutedServer',
+  'blackout',
+];
 
-function isolation(datacenter: string): Fault {
-  return { type: 'partition', groups: [[datacenter], othersThan(datacenter)] };
-}
-
-function powerFailures(draft: Draft, datacenter: string): Fault[] {
-  return draft.serversOf(datacenter).map((node) => ({ type: 'crash', node, how: 'power' }));
+function stepsOf(kind: IncidentKind): Incident {
+  return (draft, atMs) =>
+    INCIDENTS[kind](draft, atMs).map((one) => faultStep(one.atMs, one.durationMs, one.fault));
 }
 
 const incidents: Readonly<Record<string, Incident>> = {
-  crash: faultOf((draft) => ({ type: 'crash', node: draft.agent(), how: 'process' })),
-  powerFailure: faultOf((draft) => ({ type: 'crash', node: draft.agent(), how: 'power' })),
-  pause: faultOf((draft) => ({ type: 'pause', node: draft.agent() })),
-  slowDisk: faultOf((draft) => ({ type: 'slow-disk', node: draft.server() })),
-  fullDisk: faultOf((draft) => ({
-    type: 'disk-error',
-    node: draft.server(),
-    operation: 'grow',
-    code: 'ENOSPC',
-  })),
-  isolation: faultOf((draft) => isolation(draft.oneOf(DATACENTERS))),
-  /** Outlasts the ten seconds after which a rollout gives up on a datacenter. */
-  longIsolation: (draft, atMs) => [
-    faultStep(atMs, draft.between(13_000, 15_000), isolation(draft.oneOf(DATACENTERS))),
-  ],
-  cutLink: faultOf((draft) => ({
-    type: 'partition',
-    groups: draft.someOf(DATACENTERS, 2).map((name) => [name]),
-  })),
-  oneWayCut: faultOf((draft) => {
-    const [from = '', to = ''] = draft.someOf(DATACENTERS, 2);
-    return { type: 'block', from: [from], to: [to] };
-  }),
-  /** The primary writes requests to its log, and crashes before it has answered them. */
-  lostAnswers(draft, atMs) {
-    const downMs = draft.between(200, 1500);
-    return draft
-      .serversOf(draft.primary)
-      .flatMap((node) => [
-        faultStep(atMs, 500, { type: 'slow-disk', node }),
-        faultStep(atMs + 400, downMs, { type: 'crash', node, how: 'process' }),
-      ]);
-  },
-  mutedServer: faultOf((draft) => {
-    const server = [draft.server()];
-    const [from = [], to = []] = draft.someOf([server, DATACENTERS], 2);
-    return { type: 'block', from, to };
-  }),
-  blackout(draft, atMs) {
-    const durationMs = draft.between(200, 4000);
-    const faults = powerFailures(draft, draft.oneOf(DATACENTERS));
-    return faults.map((fault) => faultStep(atMs, durationMs, fault));
-  },
+  ...Object.fromEntries(KINDS.map((kind) => [kind, stepsOf(kind)])),
   switch: (draft, atMs) => [
     { atMs, durationMs: 0, action: { type: 'switch', datacenter: draft.nextPrimary() } },
   ],
@@ -149,7 +89,7 @@ const incidents: Readonly<Record<string, Incident>> = {
     const deaths = how === 'cut' ? [] : powerFailures(draft, old);
     const action = { type: 'promote', datacenter: draft.nextPrimary() } as const;
     return [
-      ...(how === 'dead' ? [] : [faultStep(atMs, untilMs - atMs, isolation(old))]),
+      ...(how === 'dead' ? [] : [faultStep(atMs, untilMs - atMs, isolation(draft, old))]),
       ...deaths.map((fault) => faultStep(diesAtMs, untilMs - diesAtMs, fault)),
       { atMs: promoteAtMs, durationMs: 0, action },
     ];

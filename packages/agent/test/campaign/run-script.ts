@@ -1,5 +1,6 @@
 import { pick, randomBetween } from '@konsul/runtime';
 import { SimulationError } from '@konsul/simulation';
+import { latencyOf } from '../../src/testing/fault-script.js';
 import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
 import { simulateFederation } from '../../src/testing/index.js';
 import { Client } from './client.js';
@@ -46,7 +47,7 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
     },
     // The times of the calls and of the agents' log lines tell runs apart, and cost much less.
     world: { tracesNetwork: false },
-    latency: { type: 'uniform', minMs: delayMs * 0.8, maxMs: delayMs * 1.2 },
+    latency: latencyOf({ delayMs }),
     onLog({ name }, line) {
       onLine?.(`${name}: ${line}`);
       if (!/INVARIANT_BROKEN|replicator stopped/.test(line)) return;

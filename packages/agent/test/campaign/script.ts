@@ -1,8 +1,8 @@
 import { type Fault, formatFaultPlan, parseFaultPlan } from '@konsul/simulation';
+import { type FederationShape, formatHead, parseHead } from '../../src/testing/fault-script.js';
 import { EVENTS, type Event, isTargetOf } from './discovery/layout.js';
 
 export const DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
-export const TOPOLOGIES = ['wan', 'areas', 'hub'] as const;
 const PARTS = ['voter', 'witness', 'member'] as const;
 const OPERATIONS = ['switch', 'promote', 'restore', 'force', 'remove', 'empty', 'disable'] as const;
 const TRIGGERS = ['durable', 'write', 'revocation', 'operation'] as const;
@@ -22,13 +22,7 @@ export interface Script {
   readonly steps: readonly Step[];
 }
 
-export interface Shape {
-  readonly topology: (typeof TOPOLOGIES)[number];
-  /** In each datacenter. */
-  readonly serverCount: number;
-  readonly clientCount: number;
-  /** The time that a packet needs from one datacenter to another. */
-  readonly delayMs: number;
+export interface Shape extends FederationShape {
   /** Whether global writes take the fallback path, as in a federation that was upgraded. */
   readonly isFallback: boolean;
   /** One for each datacenter. Absent: there are three datacenters, and no elections. */
@@ -58,9 +52,11 @@ export type Action =
    */
   | { readonly type: Operation; readonly datacenter: string };
 
-const SEED_LINE = /^seed (\d+)$/;
-const SHAPE_LINE =
-  /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms( fallback)?(?: elections=(\S+)|( discovery))?$/;
+const PART = `(?:${PARTS.join('|')})`;
+const FURTHER_SHAPE = {
+  pattern: new RegExp(`^( fallback)?(?: elections=(${PART}(?:,${PART})*)|( discovery))?$`),
+  form: `[fallback] [elections=${PARTS.join(',')} | discovery]`,
+};
 const TRIGGER_LINE = /^(at \S+ for \S+) on (\S+)( .*)$/;
 const ACTION_LINE = /^at (\d+)ms for (\d+)ms ([\w-]+) (\S+)$/;
 
@@ -73,11 +69,10 @@ export function datacentersOf({
 }
 
 export function formatScript({ seed, shape, steps }: Script): string {
-  const { topology, serverCount, clientCount, delayMs, isFallback, parts } = shape;
+  const { isFallback, parts } = shape;
   const elections = parts === undefined ? '' : ` elections=${parts.join(',')}`;
   return [
-    `seed ${seed}`,
-    `shape ${topology} servers=${serverCount} clients=${clientCount} delay=${delayMs}ms${isFallback ? ' fallback' : ''}${elections}${shape.isDiscovery ? ' discovery' : ''}`,
+    `${formatHead(seed, shape)}${isFallback ? ' fallback' : ''}${elections}${shape.isDiscovery ? ' discovery' : ''}`,
     ...steps.map(formatStep),
     '',
   ].join('\n');
@@ -97,35 +92,15 @@ export function formatStep({ trigger, ...step }: Step): string {
 
 /** Reads the text of `formatScript`. Empty lines and lines that begin with `#` are ignored. */
 export function parseScript(text: string): Script {
-  const [seedLine = '', shapeLine = '', ...stepLines] = text
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'));
-  const seed = SEED_LINE.exec(seedLine)?.[1];
-  if (seed === undefined) throw new Error(`expected "seed NUMBER", not "${seedLine}"`);
-  const shape = parseShape(shapeLine);
-  return { seed: Number(seed), shape, steps: stepLines.flatMap((line) => parseStep(line, shape)) };
-}
-
-function parseShape(line: string): Shape {
-  const [, name, servers, clients, delay, fallback, elections, discovery] =
-    SHAPE_LINE.exec(line) ?? [];
-  const topology = TOPOLOGIES.find((one) => one === name);
-  const parts = elections?.split(',') as Part[] | undefined;
-  if (topology === undefined || parts?.some((part) => !PARTS.includes(part))) {
-    const form = `shape ${TOPOLOGIES.join('|')} servers=1 clients=0 delay=20ms [fallback] [elections=${PARTS.join(',')} | discovery]`;
-    throw new Error(`expected "${form}", not "${line}"`);
-  }
-  const [serverCount, clientCount] = [Number(servers), Number(clients)];
-  return {
-    topology,
-    serverCount,
-    clientCount,
-    delayMs: Number(delay),
+  const { seed, further, lines, ...head } = parseHead(text, FURTHER_SHAPE);
+  const [, fallback, elections, discovery] = further;
+  const shape: Shape = {
+    ...head.shape,
     isFallback: fallback !== undefined,
-    ...(parts && { parts }),
+    ...(elections && { parts: elections.split(',') as Part[] }),
     ...(discovery && { isDiscovery: true }),
   };
+  return { seed, shape, steps: lines.flatMap((line) => parseStep(line, shape)) };
 }
 
 function parseStep(line: string, shape: Shape): readonly Step[] {
