@@ -1,0 +1,153 @@
+import { checkOptions, type OptionRules, option, seededRng } from '@konsul/runtime';
+import type { FaultPlan } from '@konsul/simulation';
+// biome-ignore lint/suspicious/noTsIgnore: the declarations must compile with and without the package.
+/** @ts-ignore fast-check is an optional peer. */
+import type * as FastCheck from 'fast-check';
+import { AgentError } from '../errors.js';
+import { FaultDraft, type FaultTargets } from './fault-draft.js';
+import { DELAYS_MS, type FaultScript, formatFaultScript } from './fault-script.js';
+import {
+  DEFAULT_DATACENTERS,
+  FEDERATION_RULES,
+  type FederationOptions,
+  requireArgument,
+} from './federation-options.js';
+import { BETWEEN_AGENTS, BETWEEN_DATACENTERS, INCIDENTS, type IncidentKind } from './incidents.js';
+
+/** The federation, and the faults that may hit it. */
+export interface FaultScriptOptions
+  extends Pick<FederationOptions, 'datacenters' | 'serverCount' | 'clientCount' | 'topology'> {
+  /** The time that a packet needs between two datacenters. Default: 2, 10, 30 or 80 ms. */
+  readonly delayMs?: number;
+  /** Default: all kinds for which the federation is large enough. */
+  readonly kinds?: readonly IncidentKind[];
+  /** A script has at least one incident, and at most so many. Default 5. */
+  readonly incidentCountMax?: number;
+  /** Incidents begin within this time from the start of the work. Default 5000. */
+  readonly spanMs?: number;
+}
+
+const KINDS = Object.keys(INCIDENTS) as IncidentKind[];
+/**
+ * Each script draws from a few kinds only, because faults that are always on hide each other's
+ * effects. Source: Groce and others, "Swarm Testing", ISSTA 2012.
+ */
+const KIND_COUNT = 3;
+const SEED_MAX = 2 ** 31 - 1;
+/** Each step of shrinking costs a run, and shorter faults are no easier to understand. */
+const SHRUNK_MS_MIN = 200;
+
+const { datacenters, serverCount, clientCount, topology } = FEDERATION_RULES.optional;
+const RULES: OptionRules<FaultScriptOptions> = {
+  required: {},
+  optional: {
+    ...{ datacenters, serverCount, clientCount, topology },
+    delayMs: option.integer(0, 1000),
+    kinds: option.rule(
+      `a list of one or more of ${KINDS.join(', ')}`,
+      (kinds) =>
+        Array.isArray(kinds) && kinds.length > 0 && kinds.every((kind) => KINDS.includes(kind)),
+    ),
+    incidentCountMax: option.integer(1, 1000),
+    spanMs: option.integer(0, 86_400_000),
+  },
+};
+const FAST_CHECK = option.rule(
+  'the module fast-check, version 3 or later',
+  (fc) => typeof (fc as Partial<typeof FastCheck> | undefined)?.Value === 'function',
+);
+
+/**
+ * An arbitrary of scripts for `runWithFaults`. A failing script shrinks to fewer and shorter faults,
+ * and fast-check prints it as a text that `runWithFaults` repeats.
+ *
+ * @example
+ * ```js
+ * await fc.assert(fc.asyncProperty(faultScripts(fc), (script) => runWithFaults(script, work)));
+ * ```
+ *
+ * @param fc - the module `fast-check`, which the agent does not load itself.
+ * @throws AgentError `INVALID_CONFIG` for a wrong option, or a kind that needs a larger federation.
+ */
+export function faultScripts(
+  fc: Pick<typeof FastCheck, 'Arbitrary' | 'Stream' | 'Value' | 'toStringMethod'>,
+  options: FaultScriptOptions = {},
+): FastCheck.Arbitrary<FaultScript> {
+  requireArgument('the first argument of faultScripts', fc, FAST_CHECK);
+  checkOptions(options, RULES, (problem) => {
+    throw new AgentError('INVALID_CONFIG', problem);
+  });
+  const generate = generatorOf(options);
+
+  /** The context holds the texts that were offered for one failure; a second run would tell nothing new. */
+  const wrap = (script: FaultScript, offered: Set<string>): FastCheck.Value<FaultScript> => {
+    const text = formatFaultScript(script);
+    const printable = Object.defineProperties(script, {
+      toString: { value: () => text },
+      [fc.toStringMethod]: { value: () => `\`\n${text}\`` },
+    });
+    return new fc.Value(printable, offered);
+  };
+  function* shrunk(script: FaultScript, offered: Set<string>) {
+    for (const faults of smallerPlans(script.faults)) {
+      const value = wrap({ ...script, faults }, offered);
+      if (offered.has(String(value.value))) continue;
+      offered.add(String(value.value));
+      yield value;
+    }
+  }
+  return new (class extends fc.Arbitrary<FaultScript> {
+    generate(random: FastCheck.Random): FastCheck.Value<FaultScript> {
+      return wrap(generate(random.nextInt(0, SEED_MAX)), new Set());
+    }
+    canShrinkWithoutContext(value: unknown): value is FaultScript {
+      return Array.isArray((value as Partial<FaultScript> | undefined)?.faults);
+    }
+    shrink(script: FaultScript, offered: unknown): FastCheck.Stream<FastCheck.Value<FaultScript>> {
+      return new fc.Stream(shrunk(script, offered instanceof Set ? offered : new Set()));
+    }
+  })();
+}
+
+function generatorOf(options: FaultScriptOptions): (seed: number) => FaultScript {
+  const { datacenters = DEFAULT_DATACENTERS, serverCount = 1, clientCount = 0 } = options;
+  const { topology = 'wan', incidentCountMax = 5, spanMs = 5000 } = options;
+  const targets = { datacenters, serverCount, clientCount };
+  const kinds = options.kinds ?? KINDS.filter((kind) => lackOf(kind, targets) === undefined);
+  for (const kind of kinds) {
+    const lack = lackOf(kind, targets);
+    if (lack !== undefined) throw new AgentError('INVALID_CONFIG', `kinds: ${kind} needs ${lack}`);
+  }
+  return (seed) => {
+    const draft = new FaultDraft(seededRng(seed), targets);
+    const delayMs = options.delayMs ?? draft.oneOf(DELAYS_MS);
+    const chosen = draft.someOf(kinds, KIND_COUNT);
+    const faults = Array.from({ length: draft.between(1, incidentCountMax) }, () =>
+      INCIDENTS[draft.oneOf(chosen)](draft, draft.between(0, spanMs)),
+    )
+      .flat()
+      .sort((left, right) => left.atMs - right.atMs);
+    return { seed, shape: { topology, serverCount, clientCount, delayMs }, datacenters, faults };
+  };
+}
+
+function lackOf(kind: IncidentKind, targets: FaultTargets): string | undefined {
+  if (targets.datacenters.length > 1) return undefined;
+  if (BETWEEN_DATACENTERS.includes(kind)) return 'two datacenters';
+  const isAlone = targets.serverCount + targets.clientCount === 1;
+  return isAlone && BETWEEN_AGENTS.includes(kind) ? 'two agents' : undefined;
+}
+
+/** The plan without all, half, a quarter and finally one of its faults; then with one fault halved. */
+function* smallerPlans(plan: FaultPlan): Generator<FaultPlan> {
+  for (let size = plan.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let start = 0; start < plan.length; start += size) {
+      yield [...plan.slice(0, start), ...plan.slice(start + size)];
+    }
+  }
+  for (const planned of plan) {
+    const durationMs = Math.floor(planned.durationMs / 2);
+    if (durationMs < SHRUNK_MS_MIN) continue;
+    yield plan.map((one) => (one === planned ? { ...one, durationMs } : one));
+  }
+}
