@@ -19,7 +19,7 @@ await fetch(`${agent.address}/v1/agent/service/register`, {
 
 // From here on, fetch resolves the host names of services.
 const stop = useServiceNames({ agent: agent.address });
-const answer = await (await fetch('http://web.service.global/hello')).text();
+const answer = await (await fetch('http://web.service.global.consul/hello')).text();
 console.log(answer);
 if (answer !== 'web got /hello') throw new Error('the instance must answer');
 

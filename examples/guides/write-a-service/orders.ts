@@ -14,7 +14,7 @@ await konsul.lead('orders/leader', async ({ signal, fencingToken }) => {
   console.log(`leading with token ${fencingToken}`);
   signal.onabort = () => console.log(`not leading with token ${fencingToken}`);
   const bill = { method: 'POST', body: `${fencingToken}`, signal };
-  for await (const url of setInterval(1000, 'http://billing.service.global/', { signal })) {
+  for await (const url of setInterval(1000, 'http://billing.service.global.consul/', { signal })) {
     await fetch(url, bill).catch((error) => console.log(`no bill: ${error.cause ?? error}`));
   }
 });

@@ -9,8 +9,9 @@ export interface ServiceHost {
 const GLOBAL_DOMAINS = new Set(['global', 'global.consul']);
 
 /**
- * Reads the service out of a host name: `web.service.global`, `v2.web.service.consul` or
- * `web.service.dc2.consul`. A name may end with a dot, as in DNS.
+ * Reads the service out of a host name: `web.service.global.consul`, `v2.web.service.consul` or
+ * `web.service.dc2.consul`. The short form `web.service.global` is read, too. A name
+ * may end with a dot, as in DNS.
  *
  * @returns undefined for every other host name.
  */
