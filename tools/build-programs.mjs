@@ -24,6 +24,7 @@ await Promise.all(
       platform: 'node',
       target: 'node20',
       packages: 'external',
+      loader: { '.cjs': 'copy' },
       tsconfigRaw: settings,
       logLevel: 'error',
     });

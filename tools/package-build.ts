@@ -14,6 +14,8 @@ export function packageBuild(): ReturnType<typeof defineConfig> {
     platform: 'node',
     // Entry points share modules, so that an error class of one is the same class in the other.
     splitting: true,
+    // A CommonJS source stays a file of its own, so that bundlers of users see its `require`.
+    loader: { '.cjs': 'copy' },
     tsconfig: '../../tsconfig.build.json',
   };
   return defineConfig([

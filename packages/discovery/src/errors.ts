@@ -3,8 +3,15 @@
  * - `AGENT_UNREACHABLE`: the agent has never answered about this service, so no instance is known. The message
  *   names the agent and the reason. Try again later.
  * - `NO_INSTANCE`: the service has no healthy instance where it was asked for. Nothing was sent.
+ * - `UNSUPPORTED`: this way of calling cannot work in this runtime. The message names another.
+ * - `CLOSED`: a call came after `close`. Nothing was sent.
  */
-export type DiscoveryErrorCode = 'INVALID_CONFIG' | 'AGENT_UNREACHABLE' | 'NO_INSTANCE';
+export type DiscoveryErrorCode =
+  | 'INVALID_CONFIG'
+  | 'AGENT_UNREACHABLE'
+  | 'NO_INSTANCE'
+  | 'UNSUPPORTED'
+  | 'CLOSED';
 
 /** Every error that this package raises. Recognise it with {@link isDiscoveryError}. */
 export class DiscoveryError extends Error {

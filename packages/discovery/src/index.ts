@@ -11,6 +11,7 @@ export type { DiscoveryErrorCode } from './errors.js';
 export { DiscoveryError, isDiscoveryError } from './errors.js';
 export type { AgentAnswer, AgentApi, AgentCall, AgentOptions } from './node/agent-client.js';
 export { createAgentApi } from './node/agent-client.js';
+export type { ServiceCallOptions } from './node/called-services.js';
 export type {
   ChosenInstance,
   DiscoveredService,

@@ -3,7 +3,9 @@ import { VirtualClock } from '@konsul/simulation';
 import { expect, onTestFinished, test } from 'vitest';
 import { createServiceDispatcher } from '../src/fetch/index.js';
 import { FakeAgent, startHangingInstance, startInstance } from './fake-agent.js';
+import { forbidLookups } from './forbid-lookups.js';
 
+forbidLookups();
 const agent = new FakeAgent();
 const address = await agent.start();
 const [good, hanging] = [await startInstance('good'), await startHangingInstance()];

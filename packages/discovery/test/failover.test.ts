@@ -3,7 +3,9 @@ import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { discover } from '../src/index.js';
 import { FakeAgent } from './fake-agent.js';
+import { forbidLookups } from './forbid-lookups.js';
 
+forbidLookups();
 const agent = new FakeAgent();
 const address = await agent.start();
 

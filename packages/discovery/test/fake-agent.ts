@@ -9,8 +9,8 @@ export interface Listed {
   readonly port: number;
 }
 
-async function listen(server: Server): Promise<number> {
-  server.listen(0, '127.0.0.1');
+async function listen(server: Server, port = 0): Promise<number> {
+  server.listen(port, '127.0.0.1');
   await once(server, 'listening');
   afterAll(() => {
     server.closeAllConnections();
@@ -46,7 +46,7 @@ export class FakeAgent {
   #list: readonly Listed[] = [];
   readonly #waiting = new Set<ServerResponse>();
 
-  async start(): Promise<string> {
+  async start(port = 0): Promise<string> {
     const server = createServer((request, response) => {
       const url = new URL(request.url ?? '', 'http://agent');
       this.asked.push(`${url.pathname} ${url.searchParams.get('dc')}`);
@@ -55,7 +55,7 @@ export class FakeAgent {
       if (index === this.#index) this.#waiting.add(response);
       else this.#answer(response);
     });
-    return `127.0.0.1:${await listen(server)}`;
+    return `127.0.0.1:${await listen(server, port)}`;
   }
 
   setInstances(...list: readonly Listed[]): void {

@@ -4,7 +4,9 @@ import { freePort } from '../../../test-support/free-port.js';
 import { createServiceDispatcher, useServiceNames } from '../src/fetch/index.js';
 import { discover, isDiscoveryError } from '../src/index.js';
 import { FakeAgent, startInstance } from './fake-agent.js';
+import { forbidLookups } from './forbid-lookups.js';
 
+const lookedUp = forbidLookups();
 const agent = new FakeAgent();
 const address = await agent.start();
 const dispatcher = createServiceDispatcher({ agent: address });
@@ -18,10 +20,10 @@ async function ask(url: string, init: RequestInit = {}): Promise<string> {
 test('fetch reaches an instance by the name of its service, and other hosts as usual', async () => {
   const web = await startInstance('web');
   agent.setInstances({ datacenter: 'dc1', port: web.port });
-  expect(await ask('http://web.service.global/path?query=1')).toBe('web');
+  expect(await ask('http://web.service.global.consul/path?query=1')).toBe('web');
   expect(await ask(`http://127.0.0.1:${web.port}/direct`)).toBe('web');
   expect(web.seen).toEqual([
-    'GET /path?query=1 web.service.global',
+    'GET /path?query=1 web.service.global.consul',
     `GET /direct 127.0.0.1:${web.port}`,
   ]);
   expect(agent.asked[0]).toBe('/v1/health/service/web *');
@@ -30,6 +32,7 @@ test('fetch reaches an instance by the name of its service, and other hosts as u
   expect(await (await fetch('http://web.service.dc2.consul/')).text()).toBe('web');
   await stop();
   await expect(fetch('http://web.service.consul/')).rejects.toThrow('fetch failed');
+  expect(lookedUp.splice(0)).toEqual(['web.service.consul']);
   expect(agent.asked).toContain('/v1/health/service/web null');
   expect(agent.asked).toContain('/v1/health/service/web dc2');
 });
@@ -42,7 +45,7 @@ test('a request goes on to another instance when the first takes no connection, 
   expect(service.instances.map(({ datacenter }) => datacenter)).toEqual(['dc1', 'dc2']);
   service.stop();
   const posted = { method: 'POST', body: 'sent once' };
-  await expect.poll(() => ask('http://web.service.global/orders', posted)).toBe('far');
+  await expect.poll(() => ask('http://web.service.global.consul/orders', posted)).toBe('far');
   expect(far.seen).toHaveLength(1);
 });
 
@@ -60,7 +63,7 @@ test('a write whose connection breaks is not sent again, a read is', async () =>
   );
   const other = createServiceDispatcher({ agent: address });
   const send = (method: string) =>
-    fetch('http://web.service.global/', { method, dispatcher: other });
+    fetch('http://web.service.global.consul/', { method, dispatcher: other });
   await expect(send('POST')).rejects.toThrow('fetch failed');
   expect(good.seen).toEqual([]);
   expect(await (await send('GET')).text()).toBe('good');
@@ -75,11 +78,11 @@ test('a service without a healthy instance is named, and so is an agent that doe
       () => undefined,
       (error: Error) => error.cause,
     );
-  const none = await causeOf('http://nobody.service.global/');
+  const none = await causeOf('http://nobody.service.global.consul/');
   expect(isDiscoveryError(none, 'NO_INSTANCE')).toBe(true);
   expect(String(none)).toContain('"nobody" has no healthy instance in any datacenter');
   const alone = createServiceDispatcher({ agent: `127.0.0.1:${await freePort()}` });
-  const silent = await causeOf('http://web.service.global/', alone);
+  const silent = await causeOf('http://web.service.global.consul/', alone);
   expect(isDiscoveryError(silent, 'AGENT_UNREACHABLE')).toBe(true);
   expect(String(silent)).toMatch(/the agent at 127.0.0.1:\d+ does not answer: .*ECONNREFUSED/);
 });

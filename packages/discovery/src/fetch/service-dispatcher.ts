@@ -1,94 +1,73 @@
-import { Agent, type Dispatcher, getGlobalDispatcher, setGlobalDispatcher } from 'undici';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type * as Undici from 'undici';
+import type { Dispatcher } from 'undici';
 import { parseServiceHost, type ServiceHost } from '../core/service-host.js';
-import { type DiscoveredService, type DiscoveryOptions, discover } from '../node/discover.js';
+import { DiscoveryError } from '../errors.js';
+import { CalledServices, type ServiceCallOptions } from '../node/called-services.js';
+import { loadUndici } from './load-undici.cjs';
 import { ServiceRequest } from './service-request.js';
 
-export interface ServiceDispatcherOptions extends Omit<DiscoveryOptions, 'tag' | 'datacenter'> {
-  /**
-   * Time limit for connecting to an instance before another one is tried, in milliseconds. Default
-   * 2 s.
-   */
-  readonly connectTimeoutMs?: number;
-}
+/** The options of {@link createServiceDispatcher} and {@link useServiceNames}. */
+export interface ServiceDispatcherOptions extends ServiceCallOptions {}
 
 /**
  * A dispatcher for undici and for Node's `fetch`. The types of Node come with their own copy of
  * undici's types, which differs between releases, so this type is both.
  */
 export type ServiceDispatcher = Dispatcher &
+  AsyncDisposable &
   (RequestInit extends { dispatcher?: infer OfNode } ? NonNullable<OfNode> : unknown);
 
 /** Where undici keeps the global dispatcher: for its releases up to 7, and from 8 on (Node 26). */
 const GLOBAL_KEYS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
 
-/** The maximum number of cached services. Beyond it, the least recently called one is dropped. */
-const SERVICE_COUNT_MAX = 1000;
+const REQUEST_CHANNEL = 'undici:request:create';
 
-/** The services that were called, each with its list of instances. */
-class CalledServices {
-  readonly #options: DiscoveryOptions;
-  readonly #services = new Map<string, Promise<DiscoveredService>>();
-
-  constructor(options: DiscoveryOptions) {
-    this.#options = options;
-  }
-
-  get({ service, tag, datacenter }: ServiceHost): Promise<DiscoveredService> {
-    const key = JSON.stringify([service, tag, datacenter]);
-    const known = this.#services.get(key);
-    this.#services.delete(key);
-    const found = known ?? discover(service, { ...this.#options, tag, datacenter });
-    this.#services.set(key, found);
-    // Do not cache a failure: the next call asks the agent again.
-    found.catch(() => {
-      if (this.#services.get(key) === found) this.#services.delete(key);
-    });
-    const [oldest] = this.#services.keys();
-    if (this.#services.size > SERVICE_COUNT_MAX && oldest !== undefined) this.#forget(oldest);
-    return found;
-  }
-
-  stop(): void {
-    for (const key of [...this.#services.keys()]) this.#forget(key);
-  }
-
-  #forget(key: string): void {
-    this.#services.get(key)?.then(
-      (service) => service.stop(),
-      () => undefined,
-    );
-    this.#services.delete(key);
+/** Undefined on Bun and Deno, whose `fetch` ignores dispatchers, and in a bundle that lacks `require`. */
+export function findUndici(): typeof Undici | undefined {
+  try {
+    return process.versions['bun'] || process.versions['deno'] ? undefined : loadUndici();
+  } catch {
+    return undefined;
   }
 }
 
 /**
- * Creates a dispatcher for `fetch` and undici. A request to `http://web.service.global/` goes to a
+ * Creates a dispatcher for `fetch` and undici. A request to `http://web.service.global.consul/` goes to a
  * healthy instance of `web` in the nearest datacenter that works. A request to
  * `http://web.service.consul/` stays in the agent's own datacenter. Requests to other hosts go,
  * unchanged, to the global dispatcher of this moment.
  *
  * @throws DiscoveryError INVALID_CONFIG for a wrong option, at the first request to a service.
+ * UNSUPPORTED on Bun and Deno, whose `fetch` ignores dispatchers, and where undici cannot be loaded.
  */
 export function createServiceDispatcher(options: ServiceDispatcherOptions = {}): ServiceDispatcher {
-  const services = serviceAgent(options);
-  const [older, newer] = globalDispatchers();
+  const undici = findUndici();
+  if (undici === undefined) {
+    const text = 'dispatchers do not work on Bun, on Deno or in a bundle without require';
+    throw new DiscoveryError('UNSUPPORTED', `${text}; use createServiceFetch`);
+  }
+  const services = serviceAgent(undici, options);
+  const [older, newer] = globalDispatchers(undici);
   const toOthers: Dispatcher.Dispatch = (request, handler) =>
     (handler.onRequestStart ? newer : older).dispatch(request, handler);
   return routing(services, services, toOthers) as ServiceDispatcher;
 }
 
 /**
- * Lets the global `fetch` of this process find services by name, as {@link createServiceDispatcher}
- * describes.
+ * Routes the requests of the global dispatcher.
  *
  * @returns a function that turns this off again.
  */
-export function useServiceNames(options: ServiceDispatcherOptions = {}): () => Promise<void> {
-  const services = serviceAgent(options);
-  const formers = globalDispatchers();
+export function hookDispatcher(
+  undici: typeof Undici,
+  options: ServiceDispatcherOptions,
+): () => Promise<void> {
+  const services = serviceAgent(undici, options);
+  const formers = globalDispatchers(undici);
   const globals = globalThis as Record<symbol, unknown>;
   // Let undici define the global properties, which may not both exist yet.
-  setGlobalDispatcher(formers[0]);
+  undici.setGlobalDispatcher(formers[0]);
   const restorers = GLOBAL_KEYS.map((key, at) => {
     const former = formers[at] ?? formers[0];
     const own = routing(former, services, former.dispatch.bind(former));
@@ -97,16 +76,40 @@ export function useServiceNames(options: ServiceDispatcherOptions = {}): () => P
       if (globals[key] === own) globals[key] = former;
     };
   });
+  const stopWarning = warnOfUnroutedName();
   return async () => {
+    stopWarning();
     for (const restore of restorers) restore();
     await services.close();
   };
 }
 
+/**
+ * Warns once if a service's name reaches a connection of undici. Nothing else tells that another
+ * dispatcher has taken the place of ours.
+ */
+function warnOfUnroutedName(): () => void {
+  const onRequest = (message: unknown): void => {
+    const { request } = message as { request: Dispatcher.DispatchOptions };
+    if (!String(request.origin).includes('.service.') || hostOf(request) === undefined) return;
+    stop();
+    process.emitWarning(
+      `A request to ${request.origin} has bypassed useServiceNames. It has a dispatcher of its own, ` +
+        'or setGlobalDispatcher was called later: call that first.',
+      { code: 'KONSUL_UNROUTED_NAME' },
+    );
+  };
+  const stop = (): void => void unsubscribe(REQUEST_CHANNEL, onRequest);
+  subscribe(REQUEST_CHANNEL, onRequest);
+  return stop;
+}
+
 /** The global dispatchers, in the order of {@link GLOBAL_KEYS}. */
-function globalDispatchers(): readonly [Dispatcher, Dispatcher] {
+function globalDispatchers(undici: typeof Undici): readonly [Dispatcher, Dispatcher] {
   const globals = globalThis as Record<symbol, Dispatcher | undefined>;
-  const [older = getGlobalDispatcher(), newer = older] = GLOBAL_KEYS.map((key) => globals[key]);
+  const [older = undici.getGlobalDispatcher(), newer = older] = GLOBAL_KEYS.map(
+    (key) => globals[key],
+  );
   return [older, newer];
 }
 
@@ -130,18 +133,16 @@ function hostOf({ origin = '' }: Dispatcher.DispatchOptions): ServiceHost | unde
 }
 
 /** The dispatcher for the host names of services. It has its own connections and time limit. */
-function serviceAgent({
-  connectTimeoutMs = 2000,
-  ...options
-}: ServiceDispatcherOptions): Dispatcher {
+function serviceAgent({ Agent }: typeof Undici, options: ServiceDispatcherOptions): Dispatcher {
   const services = new CalledServices(options);
-  const agent = new Agent({ connect: { timeout: connectTimeoutMs } });
+  const agent = new Agent({ connect: { timeout: services.connectTimeoutMs } });
+  Object.assign(agent, { [Symbol.asyncDispose]: () => agent.close() });
   // `close` calls `destroy`, too.
   const destroy = agent.destroy.bind(agent) as (...given: readonly unknown[]) => Promise<void>;
   agent.destroy = ((...given: readonly unknown[]) => {
     services.stop();
     return destroy(...given);
-  }) as Agent['destroy'];
+  }) as Dispatcher['destroy'];
   return agent.compose((dispatch) => (request, handler) => {
     const host = hostOf(request);
     if (host === undefined) return dispatch(request, handler);

@@ -1,0 +1,1 @@
+export function loadUndici(): typeof import('undici');
