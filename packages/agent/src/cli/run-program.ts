@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { startReason } from '@konsul/runtime';
 import type { ProcessSignal } from '@konsul/runtime/command-line';
 import { hasProcessGroups, signalGroup } from '../outgoing/process-group.js';
+import { quotingOf } from '../outgoing/shell.js';
 
 /** A program to start. Its output appears with that of the command. */
 export interface ProgramCall {
@@ -40,6 +41,7 @@ export function runProgram({ command, env, input, isGroup = false }: ProgramCall
     detached: isGroup && hasProcessGroups(),
     env: { ...process.env, ...env },
     stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'],
+    ...quotingOf(command),
   });
   // Ignore this error: a program need not read its input.
   child.stdin?.on('error', () => undefined);

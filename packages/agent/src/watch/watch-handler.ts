@@ -5,6 +5,7 @@ import type { ConfiguredWatch, WatchHttpHandler } from '../config/watch-subject.
 import { OutputTail } from '../machine/checks/check-output.js';
 import { createHttpProbe } from '../machine/checks/http-probe.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
+import { inShell, quotingOf } from '../outgoing/shell.js';
 import type { WatchChange } from './run-watch.js';
 
 /** Maximum number of bytes of a handler's output that are kept. Source: Consul. */
@@ -21,7 +22,7 @@ export type WatchHandler = (change: WatchChange) => Promise<string>;
 export function createWatchHandler(watch: ConfiguredWatch, trust: MachineTrust): WatchHandler {
   const { handlerType, http = {}, handler = '', args = [] } = watch;
   if (handlerType === 'http') return createHttpHandler(http, trust);
-  return createScriptHandler(handler === '' ? args : ['/bin/sh', '-c', handler]);
+  return createScriptHandler(handler === '' ? args : inShell(handler));
 }
 
 /** The handler's name in the log. */
@@ -31,11 +32,15 @@ export function handlerName({ handlerType, http, handler, args }: ConfiguredWatc
 }
 
 /** Runs a program with the change on its standard input and the index in `CONSUL_INDEX`. */
-function createScriptHandler([program = '', ...parameters]: readonly string[]): WatchHandler {
+function createScriptHandler(command: readonly string[]): WatchHandler {
+  const [program = '', ...parameters] = command;
   return (change) =>
     new Promise((resolve, reject) => {
       const index = change.index === undefined ? {} : { CONSUL_INDEX: change.index };
-      const child = spawn(program, parameters, { env: { ...process.env, ...index } });
+      const child = spawn(program, parameters, {
+        env: { ...process.env, ...index },
+        ...quotingOf(command),
+      });
       const tail = collectOutput(child);
       child.on('error', (error) =>
         reject(new Error(startReason(program, error), { cause: error })),

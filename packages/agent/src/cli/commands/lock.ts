@@ -6,6 +6,7 @@ import {
   valueFlags,
 } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
+import { inShell } from '../../outgoing/shell.js';
 import { attempt } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
@@ -103,7 +104,7 @@ function readLockOptions({ flags, positionals }: CommandContext): LockOptions {
     retryCountMax: readCount(flags, 'monitor-retry', 0, '-monitor-retry must not be negative'),
     timeoutMs: readTimeout(flags),
     child: {
-      command: hasShell ? ['/bin/sh', '-c', text] : words,
+      command: hasShell ? inShell(text) : words,
       env: { CONSUL_LOCK_HELD: 'true' },
       ...(flags.isOn('pass-stdin') ? {} : { input: '', isGroup: true }),
     },

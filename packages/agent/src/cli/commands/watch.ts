@@ -1,6 +1,7 @@
 import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { type WatchSubject, watchProblem } from '../../config/watch-subject.js';
 import { AgentError } from '../../errors.js';
+import { inShell } from '../../outgoing/shell.js';
 import { runWatch, type WatchChange } from '../../watch/run-watch.js';
 import { type CheckedSubject, readWatch } from '../../watch/watch-read.js';
 import { WatchResult } from '../../watch/watch-result.js';
@@ -90,7 +91,7 @@ function indented(text: string): string {
 async function runOnChanges(context: CommandContext, subject: CheckedSubject): Promise<number> {
   const { client, host, flags, positionals, complain } = context;
   const isShellUsed = flags.text('shell') !== 'false';
-  const command = isShellUsed ? ['/bin/sh', '-c', positionals.join(' ')] : positionals;
+  const command = isShellUsed ? inShell(positionals.join(' ')) : positionals;
   host.progress?.end();
   const failed = new AbortController();
   await runWatch(
