@@ -2,7 +2,7 @@ import { readlinkSync } from 'node:fs';
 import { type FileHandle, mkdir, mkdtemp, open, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { writeFileAtomically } from '../disk.js';
 import { createNodeDisk, nodeDisk } from './node-disk.js';
 
@@ -61,6 +61,27 @@ describe('the disk of this machine', () => {
       spy.mockRestore();
     },
   );
+
+  it('keeps files on Windows, which cannot flush a directory', async () => {
+    const handle = await open(directory, 'r');
+    const refusal = Object.assign(new Error('operation not permitted, fsync'), { code: 'EPERM' });
+    const sync = vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockRejectedValue(refusal);
+    await handle.close();
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+    onTestFinished(() => {
+      sync.mockRestore();
+      platform.mockRestore();
+    });
+    const data = join(directory, 'data');
+    await nodeDisk.makeDirectory(data);
+    await writeFileAtomically(nodeDisk, data, 'f', Uint8Array.of(1));
+    expect([...(await nodeDisk.readFile(join(data, 'f')))]).toEqual([1]);
+    await expect(nodeDisk.syncDirectory(join(data, 'none'))).rejects.toMatchObject({
+      code: 'ENOENT',
+    });
+    platform.mockReturnValue('linux');
+    await expect(nodeDisk.syncDirectory(data)).rejects.toBe(refusal);
+  });
 
   it.runIf(process.platform === 'linux')(
     'names the path where no directory can be created',

@@ -109,7 +109,8 @@ async function takeDirectory(path: string, error: unknown): Promise<void> {
 async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, 'r');
   try {
-    await handle.sync();
+    // Windows refuses to flush a directory, with EPERM. NTFS keeps the names in its own journal.
+    if (process.platform !== 'win32') await handle.sync();
   } finally {
     await handle.close();
   }
