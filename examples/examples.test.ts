@@ -46,7 +46,7 @@ describe('the examples of earlier releases', () => {
       programs.push({ path, name });
     }
   }
-  symlinkSync(join(root, 'node_modules'), join(place, 'node_modules'));
+  symlinkSync(join(root, 'node_modules'), join(place, 'node_modules'), 'junction');
   writeFileSync(join(place, 'package.json'), '{ "type": "module" }');
   afterAll(() => rmSync(place, { recursive: true, force: true }));
 

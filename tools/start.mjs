@@ -1,11 +1,12 @@
 // `npm start` runs this program. It prepares the checkout and then runs the demo in the same
 // process, so that a signal ends everything. The npm script starts it with `exec`, so that no shell
-// remains between npm and this process.
+// remains between npm and this process. The shell of Windows has no `exec`, says so, and goes on to
+// the script's second command, which other shells never reach.
 import { fileURLToPath } from 'node:url';
 import { prepare } from './prepare.mjs';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
-const program = fileURLToPath(new URL('../packages/agent/bin/konsul.mjs', import.meta.url));
+const program = new URL('../packages/agent/bin/konsul.mjs', import.meta.url);
 
 // End when the parent process ends, because npm and shells do not pass on every signal, and pass on
 // none when they are killed.
@@ -18,5 +19,5 @@ const parentCheck = setInterval(() => {
 parentCheck.unref();
 
 await prepare({ withTools: false });
-process.argv = [process.execPath, program, 'demo', ...process.argv.slice(2)];
-await import(program);
+process.argv = [process.execPath, fileURLToPath(program), 'demo', ...process.argv.slice(2)];
+await import(program.href);

@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 
@@ -11,11 +11,14 @@ const PREFIX = 'konsul-run-';
  */
 export function useTemporaryFolder() {
   if (basename(tmpdir()).startsWith(PREFIX)) return;
-  const folder = mkdtempSync(join(tmpdir(), PREFIX));
+  // The folder of macOS is so deep that a Unix socket in it exceeds the 103 bytes of its path. It is
+  // also behind a link, and that of Windows may have a short name; tests compare paths.
+  const above = realpathSync.native(process.platform === 'darwin' ? '/tmp' : tmpdir());
+  const folder = mkdtempSync(join(above, PREFIX));
   // Let other users pass through the folder, as through any temporary folder: some tests act as
   // another user.
   chmodSync(folder, 0o711);
-  process.env['TMPDIR'] = folder;
+  process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = folder;
   process.on('exit', () => {
     try {
       rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
