@@ -1,10 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import {
   type Clock,
-  checkOptions,
   createSystemRng,
   type Logger,
-  nestedOptions,
   type OptionRules,
   option,
   silentLogger,
@@ -18,9 +16,10 @@ import type { CallOptions, OptionsArgument, UntypedOptions } from './calls/call-
 import { linkedController } from './calls/timers.js';
 import type { Transport } from './calls/transport.js';
 import { ApiError } from './errors.js';
-import type { ConnectionOptions, TlsOptions } from './node/connection-settings.js';
-import { createHttpTransport } from './node/http-transport.js';
-import { type Context, refuse } from './recipes/context.js';
+import { type Connection, openConnection, readConnectionOptions } from './node/connection.js';
+import type { ConnectionOptions } from './node/connection-settings.js';
+import { keepProcessAlive } from './node/keep-alive.js';
+import { type Context, type DurationOption, refuse, waitRule } from './recipes/context.js';
 import { KeyValue } from './recipes/key-value.js';
 import { type LeaderWork, lead } from './recipes/lead.js';
 import { acquireLock, type Lock, type LockOptions } from './recipes/lock.js';
@@ -30,7 +29,17 @@ import { type WatchableRouteName, type WatchOptions, watchRoute } from './recipe
 export interface ClientOptions extends ConnectionOptions {
   /** Gets the failures that the client overcomes by itself; `console` fits. Default: none. */
   readonly logger?: Logger | undefined;
-  /** Replaces the connection to the agent, and so `address`, `token`, `tls` and `env`. */
+  /**
+   * A call fails if no data arrives for this long; 0 for no limit. Blocking queries, streams,
+   * snapshots and an operator's changes are spared. Default 30 s.
+   */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * How long watches, live values, registrations and locks wait at their start for an agent that is
+   * not up yet; true for ever. Default false: they fail at once, so that a wrong address shows.
+   */
+  readonly waitForAgent?: boolean | DurationOption | undefined;
+  /** Replaces the connection to the agent, and so `agent`, `tls` and the variables. */
   readonly transport?: Transport | undefined;
   /** Default: the machine's clock. */
   readonly clock?: Clock | undefined;
@@ -38,36 +47,35 @@ export interface ClientOptions extends ConnectionOptions {
   readonly rng?: Rng | undefined;
 }
 
-const pem = option.rule(
-  'PEM, as a text or a Uint8Array',
-  (value) => typeof value === 'string' || value instanceof Uint8Array,
-);
-const RULES: OptionRules<ClientOptions> = {
+const RULES: OptionRules<Omit<ClientOptions, keyof ConnectionOptions>> = {
   required: {},
   optional: {
-    address: option.rule('a text', (value) => typeof value === 'string'),
-    token: option.rule('a text or a function', (value) => /^(string|function)$/.test(typeof value)),
-    tls: nestedOptions<TlsOptions>({
-      required: {},
-      optional: { ca: pem, cert: pem, key: pem, serverName: option.text, isVerified: option.flag },
-    }),
-    env: option.group,
     logger: option.logger,
+    timeoutMs: option.rule(
+      'a number of at least 0',
+      (value) => typeof value === 'number' && value >= 0,
+    ),
+    waitForAgent: waitRule,
     transport: option.callback,
     clock: option.clock,
     rng: option.rng,
   },
 };
 
-/** The longest delay of a timer in Node. */
-const FOREVER_MS = 0x7fffffff;
+/** Longer than an agent waits for a leader, or for a global write to become durable. */
+const TIMEOUT_MS = 30_000;
+/** The routes that may be silent for minutes although they work. */
+const SLOW_ROUTE =
+  /^\w+ \/v1\/snapshot|^(PUT|POST|DELETE) \/v1\/(operator\/|agent\/(join|leave|reload))/;
 
 /** A client of one agent: typed calls, watches, registrations, locks and leader election. */
 export class Client extends ApiClient implements AsyncDisposable {
   /** The key-value store. */
   readonly kv: KeyValue;
+  /** The client's way to the agent, which discovery and the mesh share if they get the client. */
+  readonly connection: Connection;
   readonly #context: Context;
-  readonly #disconnect: () => void;
+  readonly #timeoutMs: number;
   /** Aborted first: it ends watches and campaigns. */
   readonly #closing = new AbortController();
   /** Aborted last, after the cleanups: it ends all calls. */
@@ -77,27 +85,17 @@ export class Client extends ApiClient implements AsyncDisposable {
   #hasAnswered = false;
 
   /** Call {@link createClient} instead. */
-  constructor(options: ClientOptions) {
-    checkOptions(options, RULES, refuse);
-    const {
-      transport,
-      clock = systemClock,
-      rng = createSystemRng(),
-      logger = silentLogger,
-    } = options;
-    const unused =
-      transport &&
-      (['address', 'token', 'tls', 'env'] as const).find((name) => options[name] !== undefined);
-    if (unused) refuse(`${unused} has no effect with transport`);
-    const { send, close } = transport
-      ? { send: transport, close: () => undefined }
-      : createHttpTransport(options);
+  constructor(given: ClientOptions) {
+    const options = readConnectionOptions(given, { call: 'createClient', rules: RULES }, refuse);
+    const { clock = systemClock, rng = createSystemRng(), logger = silentLogger } = options;
+    const connection = openConnection(options);
     super(async (request) => {
-      const response = await send(request);
+      const response = await connection.send(request);
       this.#hasAnswered = true;
       return response;
     });
-    this.#disconnect = close;
+    this.connection = connection;
+    this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
     // Each watch and each call in flight listens.
     setMaxListeners(0, this.#closing.signal, this.#closed.signal);
     this.#context = {
@@ -106,6 +104,8 @@ export class Client extends ApiClient implements AsyncDisposable {
       rng,
       logger,
       closing: this.#closing.signal,
+      token: connection.token,
+      waitForAgent: options.waitForAgent ?? false,
       hasAnswered: () => this.#hasAnswered,
       onClose: (cleanup) => {
         this.#cleanups.add(cleanup);
@@ -121,7 +121,7 @@ export class Client extends ApiClient implements AsyncDisposable {
    * Yields the answer to a read, and again whenever it has changed; undefined while the agent
    * answers 404. The watch outlasts restarts and restores. It ends with `signal` or `close`.
    *
-   * @throws ApiError if the first read fails, or the token is refused.
+   * @throws ApiError if the first read fails, or the token stays refused.
    */
   watch<Name extends WatchableRouteName>(
     name: Name,
@@ -178,7 +178,8 @@ export class Client extends ApiClient implements AsyncDisposable {
   ): Promise<Answer<Body>> {
     const call = linkedController(options.signal, this.#closed.signal);
     try {
-      return await super.send<Body>(name, { ...options, signal: call.signal });
+      const { timeoutMs = isPatient(name, options) ? 0 : this.#timeoutMs } = options;
+      return await super.send<Body>(name, { ...options, timeoutMs, signal: call.signal });
     } finally {
       call.abort(null);
     }
@@ -189,13 +190,13 @@ export class Client extends ApiClient implements AsyncDisposable {
     this.#closing.abort(reason);
     await Promise.all([...this.#cleanups].map((cleanup) => cleanup()));
     this.#closed.abort(reason);
-    this.#disconnect();
+    this.connection.close();
   }
 }
 
-function keepProcessAlive<Result>(work: Promise<Result>): Promise<Result> {
-  const timer = setInterval(() => undefined, FOREVER_MS);
-  return work.finally(() => clearInterval(timer));
+function isPatient(name: string, { query = {}, onData }: UntypedOptions): boolean {
+  const { index, hash }: { index?: unknown; hash?: unknown } = query;
+  return Boolean(index || hash || onData) || SLOW_ROUTE.test(name);
 }
 
 /**

@@ -1,5 +1,4 @@
-import { type Client, createClient } from '@konsul/client';
-import type { Logger } from '@konsul/runtime';
+import { type Client, type ClientOptions, createClient } from '@konsul/client';
 import type { SimulatedHost, World } from '@konsul/simulation';
 import type { Agent } from '../agent/agent-options.js';
 import { startAgent } from '../agent/start-agent.js';
@@ -42,7 +41,9 @@ export interface SimulatedAgent extends AgentPlace {
    * Creates a client of this agent that runs on virtual time. Its default token is that of
    * `request`. It outlasts crashes of the agent, like the application that it stands for.
    */
-  createClient(options?: { readonly token?: string; readonly logger?: Logger }): Client;
+  createClient(
+    options?: Pick<ClientOptions, 'token' | 'logger' | 'timeoutMs' | 'waitForAgent'>,
+  ): Client;
   /** Asks the agent's DNS server. The default type is `A`. */
   resolve(name: string, type?: string): Promise<DnsAnswer>;
   /** The agent itself, for `reload` and `leave`. Undefined while it is down or starting. */
@@ -141,12 +142,12 @@ export function addAgent(
     request,
     // The world traps the machine's timers only in code that an event has resumed, not a socket.
     fetch: fetchOver((...call) => request(...call).finally(() => time.sleep(0))),
-    createClient: ({ token, logger } = {}) =>
+    createClient: (options) =>
       createClient({
-        transport: transportOver(request, token),
+        ...options,
+        transport: transportOver(request, undefined),
         clock: caller.clock,
         rng: caller.rng,
-        logger,
       }),
     resolve(question, type = 'A') {
       time.expectRun(`${type} ${question}`);

@@ -64,6 +64,38 @@ describe('keys', () => {
       ]);
     }));
 
+  test('are changed in the datacenter and under the lock that the options name', () =>
+    inDatacenter(
+      async ({ konsul: { kv }, other }) => {
+        await Promise.all([kv.put('app/a', '1'), kv.put('app/a', '2', { dc: 'dc2' })]);
+        await kv.deleteTree('app/', { datacenter: 'dc2' });
+        expect([await kv.keys('app/'), await kv.keys('app/', { dc: 'dc2' })]).toEqual([
+          ['app/a'],
+          [],
+        ]);
+
+        const { ID } = await other.call('PUT /v1/session/create', { body: {} });
+        const lock = await other.lock('l', { value: 'held' });
+        expect(await kv.put('l', 'taken', { acquire: ID })).toBe(false);
+        expect((await kv.get('l'))?.text).toBe('held');
+        await lock.release();
+        expect(await kv.put('l', 'taken', { acquire: ID })).toBe(true);
+        expect(await kv.put('l', 'free', { release: ID })).toBe(true);
+      },
+      ['dc1', 'dc2'],
+    ));
+
+  test('a call to a paused agent ends, but a blocking query may take longer', () =>
+    inDatacenter(async ({ konsul, federation }) => {
+      await konsul.kv.put('a', '1');
+      const query = { index: (await konsul.kv.get('a'))?.modifyIndex, wait: '2m' };
+      const waiting = konsul.call('GET /v1/kv/*key', { params: { key: 'a' }, query });
+      expect(await waiting).toHaveLength(1);
+      federation.world.pause(AGENT);
+      const reading = Promise.race([konsul.kv.get('a'), federation.sleep(31_000)]);
+      await expect(reading).rejects.toMatchObject({ code: 'UNREACHABLE' });
+    }));
+
   test('a watch outlasts restarts and a restore, and yields only changes', () =>
     inDatacenter(async ({ konsul, other, restart, until, federation }) => {
       const { seen, ended } = gather(konsul.kv.watch('a'));
@@ -148,6 +180,7 @@ describe('a registration', () => {
 
   test.each([
     ['gives false', () => false],
+    ['gives null', () => null as never],
     ['throws', () => Promise.reject(new Error('no database'))],
     ['hangs', () => new Promise<boolean>(() => undefined)],
   ])('is critical while its health function %s', (_, sick) =>
@@ -190,6 +223,40 @@ describe('a registration', () => {
         await expect(konsul.register({ name: 'orders', health, signal })).rejects.toBe('late');
         expect(await konsul.call('GET /v1/agent/services')).toEqual({});
       }
+    }));
+
+  test('passes with a health function that returns nothing', () =>
+    inDatacenter(async ({ konsul, other, until }) => {
+      await konsul.register({ name: 'orders', health: (async () => undefined) as never });
+      await until(async () => (await passing(other)) === 'orders');
+    }));
+
+  test('stays when the copy that it has replaced on its port is closed', () =>
+    inDatacenter(async ({ konsul, federation }) => {
+      const old = federation.agent(AGENT).createClient();
+      await old.register({ name: 'orders', port: 80 });
+      const registration = await konsul.register({ name: 'orders', port: 80 });
+      await old.close();
+      expect(Object.keys(await konsul.call('GET /v1/agent/services'))).toEqual(['orders-80']);
+      await registration.deregister();
+      expect(await konsul.call('GET /v1/agent/services')).toEqual({});
+    }));
+
+  test('waits for an agent that is not up yet, if it is told to', () =>
+    inDatacenter(async ({ konsul, federation }) => {
+      federation.world.crash(AGENT);
+      const name = 'orders';
+      await expect(konsul.register({ name })).rejects.toMatchObject({ code: 'UNREACHABLE' });
+      await expect(konsul.register({ name, waitForAgent: '5s' })).rejects.toThrow('UNREACHABLE');
+      const patient = federation.agent(AGENT).createClient({ waitForAgent: true });
+      const starting = Promise.all([
+        konsul.register({ name, waitForAgent: true }),
+        patient.kv.live('a', z.string().default('none')),
+      ]);
+      await federation.sleep(60_000);
+      federation.world.restart(AGENT);
+      expect(await starting).toMatchObject([{ id: 'orders' }, { value: 'none' }]);
+      await patient.close();
     }));
 
   test('is refused with the reason', () =>
@@ -286,6 +353,22 @@ describe('a leader', () => {
       expect(events).toEqual(['first', 'first ends', 'second']);
       expect(await leading).toBeUndefined();
     }));
+
+  test.each([
+    ['axios', { name: 'CanceledError', code: 'ERR_CANCELED', message: 'canceled' }],
+    ['grpc-js', { code: 1, details: 'Cancelled on client' }],
+    ['a wrapper', { cause: new AggregateError([new DOMException('', 'AbortError')]) }],
+  ])('stands again if its work ends with the error of %s for an aborted signal', (_, fields) =>
+    inDatacenter(async ({ konsul, other }) => {
+      let termCount = 0;
+      const result = await konsul.lead('l', async (term) => {
+        if (++termCount === 2) return 'again';
+        await Promise.allSettled([untilAborted(term), other.kv.delete('l')]);
+        throw Object.assign(new Error(), fields);
+      });
+      expect(result).toBe('again');
+    }),
+  );
 
   test('may close its own client', () =>
     inDatacenter(async ({ konsul }) => {

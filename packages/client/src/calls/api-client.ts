@@ -8,6 +8,7 @@ import type {
   OptionsArgument,
   UntypedOptions,
 } from './call-options.js';
+import { readCallOptions } from './option-names.js';
 import type { Transport } from './transport.js';
 
 /** The calls that are answered with JSON or with no body. */
@@ -33,7 +34,7 @@ export class ApiClient {
     name: Name,
     ...[options]: OptionsArgument<CallOptions<Name>>
   ): Promise<ResponseOf<Name>> {
-    return (await this.send<ResponseOf<Name>>(name, options ?? {})).json();
+    return (await this.send<ResponseOf<Name>>(name, readCallOptions(name, options))).json();
   }
 
   /** Like {@link call}, but resolves with undefined if the agent answers 404. */
@@ -41,7 +42,8 @@ export class ApiClient {
     name: Name,
     ...[options]: OptionsArgument<CallOptions<Name>>
   ): Promise<ResponseOf<Name> | undefined> {
-    const answer = await this.send<ResponseOf<Name>>(name, { ...options, accepts: [404] });
+    const call = { ...readCallOptions(name, options), accepts: [404] };
+    const answer = await this.send<ResponseOf<Name>>(name, call);
     return answer.status === 404 ? undefined : answer.json();
   }
 
@@ -50,11 +52,11 @@ export class ApiClient {
    *
    * @throws ApiError if there is no answer, or its status is neither 200 nor in `accepts`.
    */
-  request<Name extends RouteName>(
+  async request<Name extends RouteName>(
     name: Name,
     ...[options]: OptionsArgument<CallOptions<Name> & AnswerOptions>
   ): Promise<Answer<ResponseOf<Name>>> {
-    return this.send(name, options ?? {});
+    return await this.send(name, readCallOptions(name, options));
   }
 
   /** Every call goes through this method, so a subclass can watch all of them here. */

@@ -34,6 +34,7 @@ export function buildRequest(name: string, options: UntypedOptions): HttpRequest
     signal,
     timeoutMs: timeLimitOf(timeoutMs),
     isBackground: options.isBackground === true,
+    ...(options.isWatch === true && { isWatch: true }),
     onData,
   };
 }

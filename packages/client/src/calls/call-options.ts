@@ -7,7 +7,12 @@ export interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** The token for this call; empty for none. Default: that of the client. */
   readonly token?: string | undefined;
-  /** The call fails with `UNREACHABLE` if no data arrives for this long. Default 0: no limit. */
+  /** The datacenter that must answer; the same as `dc` in the query. Default: that of the agent. */
+  readonly datacenter?: string | undefined;
+  /**
+   * The call fails with `UNREACHABLE` if no data arrives for this long; 0 for no limit. Default: that
+   * of the client, but none for blocking queries, streams and snapshots.
+   */
   readonly timeoutMs?: number | undefined;
   /** The call does not keep the process running, and waits for no free connection. */
   readonly isBackground?: boolean | undefined;
@@ -89,4 +94,6 @@ export interface UntypedOptions extends RequestOptions, AnswerOptions {
   readonly params?: Readonly<Record<string, string>>;
   readonly query?: object | undefined;
   readonly body?: unknown;
+  /** See `isWatch` of `HttpRequest`. */
+  readonly isWatch?: boolean | undefined;
 }

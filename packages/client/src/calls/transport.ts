@@ -15,6 +15,8 @@ export interface HttpRequest {
   readonly timeoutMs: number | undefined;
   /** The request must not keep the process running, nor wait for a free connection. */
   readonly isBackground: boolean;
+  /** The request is a read of a watch, which is repeated. A transport may queue it, or cut its wait. */
+  readonly isWatch?: boolean | undefined;
   /** Receives the body of an answer with status 200 in pieces. The body in the result is then empty. */
   readonly onData: ((bytes: Uint8Array) => void) | undefined;
 }

@@ -1,20 +1,28 @@
+import { readNames } from '../calls/option-names.js';
 import type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
 import { ApiError } from '../errors.js';
 
 export interface FetchTransportOptions {
   /** The URL to which `/v1/...` is appended, such as `https://konsul.example`. */
   readonly address: string;
-  /** Gives the token for each call; empty for none. */
-  readonly token?: () => string;
+  /** The token, or a function that gives it for each call; empty for none. */
+  readonly token?: string | (() => string | Promise<string>);
   /** Default: the global `fetch`. */
   readonly fetch?: typeof fetch;
 }
+
+const NAMES = {
+  call: 'fetchTransport',
+  known: ['address', 'token', 'fetch'],
+  aliases: { agent: 'address' },
+};
 
 /** Finds `.` and `..` between slashes. `fetch` removes them, and would so name another key. */
 const DOTS = /^[^?]*\/\.{1,2}(?:[/?]|$)/;
 
 /** Sends requests with `fetch`. `timeoutMs` limits the whole call here, not only a silence. */
-export function fetchTransport(options: FetchTransportOptions): Transport {
+export function fetchTransport(given: FetchTransportOptions): Transport {
+  const options = readNames(given, NAMES);
   const base = options.address.replace(/\/+$/, '');
   return async (request) => {
     const { method, target, body, signal, timeoutMs } = request;
@@ -24,7 +32,10 @@ export function fetchTransport(options: FetchTransportOptions): Transport {
         'fetch cannot send a path with . or .. between slashes',
       );
     }
-    const token = request.token ?? options.token?.() ?? '';
+    const token =
+      request.token ??
+      (typeof options.token === 'function' ? await options.token() : options.token) ??
+      '';
     const limit = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
     const init = {
       method,

@@ -1,9 +1,11 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { decodeText } from '@konsul/runtime';
 import { ApiError } from '../errors.js';
+import { followFile, followFolder, type NamedPath } from './followed-file.js';
 
-/** TLS settings for an address with `https://`. Certificates and keys are PEM. */
+/**
+ * TLS settings for an address with `https://`. Certificates and keys are PEM. Files are
+ * read again for each new connection, so they may be renewed.
+ */
 export interface TlsOptions {
   /**
    * The authorities that may have signed the agent's certificate. Default: the file `CONSUL_CACERT`
@@ -14,6 +16,12 @@ export interface TlsOptions {
   readonly cert?: string | Uint8Array | undefined;
   /** The key of that certificate. Default: the file `CONSUL_CLIENT_KEY`. */
   readonly key?: string | Uint8Array | undefined;
+  /** The path of a file, in place of `ca`. */
+  readonly caFile?: string | undefined;
+  /** The path of a file, in place of `cert`. */
+  readonly certFile?: string | undefined;
+  /** The path of a file, in place of `key`. */
+  readonly keyFile?: string | undefined;
   /** The name that the agent's certificate must have. Default: `CONSUL_TLS_SERVER_NAME`, else the host. */
   readonly serverName?: string | undefined;
   /** False accepts any certificate. Default: `CONSUL_HTTP_SSL_VERIFY`, else true. */
@@ -26,19 +34,35 @@ export interface ConnectionOptions {
    * Such as `10.0.0.1:8500`, `https://konsul.example:8501` or `unix:///run/konsul.sock`. Default:
    * `CONSUL_HTTP_ADDR`, else `127.0.0.1:8500`.
    */
+  readonly agent?: string | undefined;
+  /** The same as `agent`. */
   readonly address?: string | undefined;
   /**
    * The caller's token, or a function that gives it for each call. Default: the file
    * `CONSUL_HTTP_TOKEN_FILE`, else `CONSUL_HTTP_TOKEN`.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
+  /** The path of a file with the token, in place of `token`. It is read for each call. */
+  readonly tokenFile?: string | undefined;
   /** Also makes `https://` the default for an address without a scheme. */
   readonly tls?: TlsOptions | undefined;
   /** The variables to read. Default: those of the process. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /**
+   * The most blocking queries of watches that this process holds open at the agent. Further watches
+   * poll. Default 100, half of the connections that an agent accepts from one address.
+   */
+  readonly watchConnectionCountMax?: number | undefined;
 }
 
-/** The options with their defaults, and with all files read. */
+/** Certificates and a key, as PEM. `ca` is empty for the authorities that Node trusts. */
+export interface TlsMaterial {
+  readonly ca: string;
+  readonly cert: string | undefined;
+  readonly key: string | undefined;
+}
+
+/** The options with their defaults. */
 export interface ConnectionSettings {
   /** As it was given but without a password, for messages. */
   readonly address: string;
@@ -47,35 +71,57 @@ export interface ConnectionSettings {
     | { readonly host: string; readonly port: string | undefined };
   /** The path before `/v1/`, for an agent behind a proxy; no slash at its end. */
   readonly pathPrefix: string;
-  readonly token: NonNullable<ConnectionOptions['token']>;
   /** `user:password`, for a proxy before the agent. */
   readonly auth: string | undefined;
   /** Undefined for plain HTTP. */
-  readonly tls: (Omit<TlsOptions, 'ca'> & { readonly ca: string }) | undefined;
+  readonly tls:
+    | (Pick<TlsOptions, 'serverName' | 'isVerified'> & { readonly material: () => TlsMaterial })
+    | undefined;
 }
 
-type Variable = (name: string) => { readonly name: string; readonly value: string } | undefined;
+type Variable = (name: string) => NamedPath | undefined;
 
-/** @throws ApiError `INVALID_ARGUMENT` for an address or a file that cannot be read. */
-export function connectionSettings(options: ConnectionOptions): ConnectionSettings {
-  const { env = process.env } = options;
-  const variable: Variable = (suffix) =>
+function variablesOf({ env = process.env }: ConnectionOptions): Variable {
+  return (suffix) =>
     [`KONSUL_${suffix}`, `CONSUL_${suffix}`]
       .map((name) => ({ name, value: env[name]?.trim() ?? '' }))
       .find(({ value }) => value !== '');
-  const address = options.address?.trim() || (variable('HTTP_ADDR')?.value ?? '127.0.0.1:8500');
-  const token =
-    options.token ?? fileOf(variable('HTTP_TOKEN_FILE')) ?? variable('HTTP_TOKEN')?.value ?? '';
+}
+
+/**
+ * The token of the options or the variables. That of a file is a function, since it may change.
+ *
+ * @throws ApiError `INVALID_ARGUMENT` for a file that cannot be read.
+ */
+export function tokenOf(options: ConnectionOptions): ConnectionOptions['token'] {
+  const { token, tokenFile } = options;
+  refuseBoth('token', token, 'tokenFile', tokenFile);
+  if (token !== undefined) return token;
+  const variable = variablesOf(options);
+  const path =
+    tokenFile === undefined ? variable('HTTP_TOKEN_FILE') : { name: 'tokenFile', value: tokenFile };
+  if (path === undefined) return variable('HTTP_TOKEN')?.value;
+  return followFile(path, (text) => /^[ -~]+$/.test(text.trim()));
+}
+
+/** @throws ApiError `INVALID_ARGUMENT` for an address or a file that cannot be read. */
+export function connectionSettings(options: ConnectionOptions): ConnectionSettings {
+  const variable = variablesOf(options);
+  if (options.agent !== options.address)
+    refuseBoth('agent', options.agent, 'address', options.address);
+  const address =
+    (options.agent ?? options.address)?.trim() ||
+    (variable('HTTP_ADDR')?.value ?? '127.0.0.1:8500');
   const auth = variable('HTTP_AUTH')?.value;
   const socketPath = /^unix:(?:\/\/)?(.+)$/i.exec(address)?.[1];
   if (socketPath !== undefined) {
     if (options.tls !== undefined)
       throw new ApiError('INVALID_ARGUMENT', 'tls has no effect with a Unix socket');
-    return { address, place: { socketPath }, pathPrefix: '', token, auth, tls: undefined };
+    return { address, place: { socketPath }, pathPrefix: '', auth, tls: undefined };
   }
   const usesTls =
     options.tls !== undefined || /^(1|t|true)$/i.test(variable('HTTP_SSL')?.value ?? '');
-  const { url, login } = parseAddress(address, usesTls);
+  const { url, login } = parseAddress(address, usesTls, options.agent ? 'agent' : 'address');
   if (options.tls !== undefined && url.protocol === 'http:') {
     throw new ApiError('INVALID_ARGUMENT', `tls has no effect with ${url.origin}; use https://`);
   }
@@ -83,14 +129,17 @@ export function connectionSettings(options: ConnectionOptions): ConnectionSettin
     address: login === undefined ? address : url.origin,
     place: { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port || undefined },
     pathPrefix: url.pathname.replace(/(\/v1)?\/*$/, ''),
-    token,
     auth: login ?? auth,
     tls: url.protocol === 'https:' ? tlsSettings(options.tls ?? {}, variable) : undefined,
   };
 }
 
 /** @returns also the `user:password` in the address, if it has one. */
-function parseAddress(address: string, usesTls: boolean): { url: URL; login: string | undefined } {
+function parseAddress(
+  address: string,
+  usesTls: boolean,
+  name: string,
+): { url: URL; login: string | undefined } {
   const text = address.includes('://') ? address : `${usesTls ? 'https' : 'http'}://${address}`;
   try {
     const url = new URL(text);
@@ -103,50 +152,49 @@ function parseAddress(address: string, usesTls: boolean): { url: URL; login: str
   const hint = shown === address ? '' : ', with a percent-encoded password';
   throw new ApiError(
     'INVALID_ARGUMENT',
-    `address must be like http://127.0.0.1:8500 or unix:///run/konsul.sock${hint}; it is "${shown}"`,
+    `${name} must be like http://127.0.0.1:8500 or unix:///run/konsul.sock${hint}; it is "${shown}"`,
   );
 }
 
 function tlsSettings(tls: TlsOptions, variable: Variable): ConnectionSettings['tls'] {
-  const ca =
-    tls.ca ?? `${fileOf(variable('CACERT')) ?? ''}\n${folderOf(variable('CAPATH'))}`.trim();
-  const authorities = typeof ca === 'string' ? ca : decodeText(ca);
-  const isGiven = tls.ca !== undefined || (variable('CACERT') ?? variable('CAPATH')) !== undefined;
-  if (isGiven && !authorities.includes('CERTIFICATE-----')) {
-    const origin =
-      tls.ca === undefined ? (variable('CACERT') ?? variable('CAPATH'))?.name : 'tls.ca';
-    throw new ApiError('INVALID_ARGUMENT', `${origin} holds no certificate in PEM form`);
+  const source = (name: 'ca' | 'cert' | 'key', suffix: string): PemSource | undefined => {
+    const [pem, file] = [tls[name], tls[`${name}File`]];
+    refuseBoth(`tls.${name}`, pem, `tls.${name}File`, file);
+    if (pem !== undefined) {
+      return { name: `tls.${name}`, read: () => (typeof pem === 'string' ? pem : decodeText(pem)) };
+    }
+    const path = file === undefined ? variable(suffix) : { name: `tls.${name}File`, value: file };
+    return path && { name: path.name, read: followFile(path, isWholePem) };
+  };
+  const folder = (tls.ca ?? tls.caFile) === undefined ? variable('CAPATH') : undefined;
+  const authorities = [
+    source('ca', 'CACERT'),
+    folder && { name: folder.name, read: followFolder(folder) },
+  ].filter((one) => one !== undefined);
+  const readCa = (): string => authorities.map(({ read }) => read()).join('\n');
+  if (authorities[0] !== undefined && !readCa().includes('CERTIFICATE-----')) {
+    const problem = `${authorities[0].name} holds no certificate in PEM form`;
+    throw new ApiError('INVALID_ARGUMENT', problem);
   }
+  const [cert, key] = [source('cert', 'CLIENT_CERT'), source('key', 'CLIENT_KEY')];
   return {
-    ca: authorities,
-    cert: tls.cert ?? fileOf(variable('CLIENT_CERT')),
-    key: tls.key ?? fileOf(variable('CLIENT_KEY')),
+    material: () => ({ ca: readCa(), cert: cert?.read(), key: key?.read() }),
     serverName: tls.serverName ?? variable('TLS_SERVER_NAME')?.value,
     isVerified: tls.isVerified ?? !/^(0|f|false)$/i.test(variable('HTTP_SSL_VERIFY')?.value ?? ''),
   };
 }
 
-function fileOf(variable: ReturnType<Variable>): string | undefined {
-  return variable && reading(variable.name, () => decodeText(readFileSync(variable.value)));
+interface PemSource {
+  /** The option or the variable, for messages. */
+  readonly name: string;
+  readonly read: () => string;
 }
 
-/** The texts of the files in a folder. Subfolders and dead links are skipped. */
-function folderOf(variable: ReturnType<Variable>): string {
-  if (variable === undefined) return '';
-  const textOf = (name: string): string => {
-    try {
-      return decodeText(readFileSync(join(variable.value, name)));
-    } catch {
-      return '';
-    }
-  };
-  return reading(variable.name, () => readdirSync(variable.value).map(textOf).join('\n'));
+function isWholePem(text: string): boolean {
+  return text.lastIndexOf('-----END') > text.lastIndexOf('-----BEGIN');
 }
 
-function reading(name: string, read: () => string): string {
-  try {
-    return read();
-  } catch (cause) {
-    throw new ApiError('INVALID_ARGUMENT', `${name}: ${(cause as Error).message}`, { cause });
-  }
+function refuseBoth(name: string, value: unknown, otherName: string, other: unknown): void {
+  if (value === undefined || other === undefined) return;
+  throw new ApiError('INVALID_ARGUMENT', `give ${name} or ${otherName}, not both`);
 }

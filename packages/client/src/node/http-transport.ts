@@ -1,16 +1,17 @@
 import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
-import { checkServerIdentity, createSecureContext } from 'node:tls';
-import { systemClock, trustAnchors } from '@konsul/runtime';
-import { linkedController, sleepUntil } from '../calls/timers.js';
+import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls';
+import { trustAnchors } from '@konsul/runtime';
 import type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
 import { ApiError } from '../errors.js';
 import {
   type ConnectionOptions,
   type ConnectionSettings,
   connectionSettings,
+  type TlsMaterial,
 } from './connection-settings.js';
+import { watchSlotsOf } from './watch-slots.js';
 
 /** Sends requests to one agent over TCP, TLS or a Unix socket. */
 export interface HttpTransport {
@@ -33,32 +34,32 @@ const CONNECTION_COUNT_MAX = 32;
 /** Shorter than the idle time of agents and proxies, so that no request meets their close. */
 const IDLE_MS_MAX = 4000;
 const ANSWER_BYTES_MAX: number = 256 * 1024 * 1024;
+const WATCH_CONNECTION_COUNT_MAX = 100;
 const BLOCKING = /[?&](index|hash)=/;
+const WAIT = /(?<=[?&]wait=)[^&]*/;
 
 /**
- * Creates a transport that reuses its connections. Idle ones do not keep the process running.
+ * Creates the pools of connections to an agent. Only a request's own token is sent.
  *
  * @throws ApiError `INVALID_ARGUMENT` for an address, a file or a key that cannot be used.
  */
-export function createHttpTransport(options: HttpTransportOptions = {}): HttpTransport {
+export function openPools(options: HttpTransportOptions): HttpTransport {
   const settings = connectionSettings(options);
   const { answerBytesMax = ANSWER_BYTES_MAX, connectionCountMax = CONNECTION_COUNT_MAX } = options;
-  const common = { keepAlive: true, timeout: IDLE_MS_MAX, ...tlsOptions(settings) };
-  const { Agent, request: start } = settings.tls === undefined ? http : https;
-  const limited = new Agent({ ...common, maxSockets: connectionCountMax });
+  const { watchConnectionCountMax = WATCH_CONNECTION_COUNT_MAX } = options;
+  const createPool = poolMaker(settings);
+  const limited = createPool({ maxSockets: connectionCountMax });
+  // Hundreds of watches may begin together, or poll.
+  const shortReads = createPool({ maxSockets: CONNECTION_COUNT_MAX });
   // Blocking queries would fill a limited pool, and heartbeats must not queue behind a bulk write.
-  const unlimited = new Agent({ ...common, maxFreeSockets: CONNECTION_COUNT_MAX });
+  const unlimited = createPool({ maxFreeSockets: CONNECTION_COUNT_MAX });
 
-  const send: Transport = async (request) => {
-    const { method, target, body } = request;
-    const given: unknown = request.token ?? (await askForToken(settings, request));
-    if (typeof given !== 'string')
-      throw new ApiError('INVALID_ARGUMENT', `the token must be a text; it is ${typeof given}`);
-    const token = given.trim();
+  const sendBy = (agent: http.Agent, request: HttpRequest): Promise<HttpResponse> => {
+    const { method, target, body, token = '' } = request;
     const begin = (): http.ClientRequest =>
-      start({
+      (settings.tls === undefined ? http : https).request({
         ...settings.place,
-        agent: request.isBackground || BLOCKING.test(target) ? unlimited : limited,
+        agent,
         method,
         path: settings.pathPrefix + target,
         auth: settings.auth,
@@ -69,36 +70,24 @@ export function createHttpTransport(options: HttpTransportOptions = {}): HttpTra
           ...(body === undefined ? {} : { 'Content-Length': Buffer.byteLength(body) }),
         },
       });
-    return await exchange(begin, request, { settings, answerBytesMax });
+    return exchange(begin, request, { settings, answerBytesMax });
+  };
+
+  const send: Transport = async (request) => {
+    const { target, isBackground } = request;
+    const isBlocking = BLOCKING.test(target);
+    if (request.isWatch !== true)
+      return await sendBy(isBackground || isBlocking ? unlimited : limited, request);
+    if (!isBlocking) return await sendBy(shortReads, request);
+    const slots = watchSlotsOf(JSON.stringify(settings.place));
+    const release = await slots.take(watchConnectionCountMax, request.signal);
+    if (release !== undefined) return await sendBy(unlimited, request).finally(release);
+    return await sendBy(shortReads, { ...request, target: target.replace(WAIT, '1ms') });
   };
   const close = (): void => {
-    limited.destroy();
-    unlimited.destroy();
+    for (const pool of [limited, shortReads, unlimited]) pool.destroy();
   };
   return { address: settings.address, send, close };
-}
-
-/** The caller's function may ask a remote store, so it may fail or hang like the agent. */
-async function askForToken(
-  { token }: ConnectionSettings,
-  { signal, timeoutMs }: HttpRequest,
-): Promise<string> {
-  if (typeof token === 'string') return token;
-  const asking = linkedController(signal);
-  const ask = async (): Promise<string> => await token();
-  const limit = async (): Promise<never> => {
-    await sleepUntil(systemClock, systemClock.nowMs() + (timeoutMs ?? Infinity), asking.signal);
-    throw new Error(`no token within ${timeoutMs} ms`);
-  };
-  try {
-    return await Promise.race([ask(), limit()]);
-  } catch (cause) {
-    signal?.throwIfAborted();
-    const words = cause instanceof Error ? cause.message : String(cause);
-    throw new ApiError('UNREACHABLE', `the token function has failed: ${words}`, { cause });
-  } finally {
-    asking.abort(null);
-  }
 }
 
 function exchange(
@@ -149,23 +138,51 @@ function exchange(
   });
 }
 
-function tlsOptions({ tls }: ConnectionSettings): https.AgentOptions {
-  if (tls === undefined) return {};
-  const { ca, cert, key, isVerified = true } = tls;
+function poolMaker({ tls }: ConnectionSettings): (limits: http.AgentOptions) => http.Agent {
+  const common = { keepAlive: true, timeout: IDLE_MS_MAX };
+  if (tls === undefined) return (limits) => new http.Agent({ ...common, ...limits });
+  let material = tls.material();
+  let secureContext = secureContextOf(material);
+  const newestContext = (): SecureContext => {
+    try {
+      const newest = tls.material();
+      if (JSON.stringify(newest) !== JSON.stringify(material)) {
+        secureContext = secureContextOf(newest);
+        material = newest;
+      }
+    } catch {
+      // A certificate and its key are renewed one after the other, and do not match in between.
+    }
+    return secureContext;
+  };
+  class RenewingAgent extends https.Agent {
+    override createConnection(
+      ...[options, ...rest]: Parameters<https.Agent['createConnection']>
+    ): ReturnType<https.Agent['createConnection']> {
+      const renewed = { ...options, secureContext: newestContext() };
+      return super.createConnection(renewed, ...rest);
+    }
+  }
+  // A resumed session would go on with the former certificates.
+  const secure = { ...verification(tls), secureContext, maxCachedSessions: 0 };
+  return (limits) => new RenewingAgent({ ...common, ...secure, ...limits });
+}
+
+function secureContextOf({ ca, cert, key }: TlsMaterial): SecureContext {
   if ((cert === undefined) !== (key === undefined)) {
     const missing = cert === undefined ? 'certificate' : 'key';
     throw new ApiError('INVALID_ARGUMENT', `the client's ${missing} is missing; give both or none`);
   }
   const files = {
     ...(ca === '' ? {} : { ca: trustAnchors(ca) }),
-    ...(cert && key ? { cert: Buffer.from(cert), key: Buffer.from(key) } : {}),
+    ...(cert && key ? { cert, key } : {}),
   };
-  const secureContext = checked(
-    () => createSecureContext(files),
-    'a certificate or key cannot be used',
-  );
+  return checked(() => createSecureContext(files), 'a certificate or key cannot be used');
+}
+
+function verification(tls: NonNullable<ConnectionSettings['tls']>): https.AgentOptions {
   const name = tls.serverName?.replace(/^\[|\]$/g, '');
-  const options = { secureContext, rejectUnauthorized: isVerified };
+  const options = { rejectUnauthorized: tls.isVerified ?? true };
   if (name === undefined) return options;
   // RFC 6066 section 3 forbids an address as the name in the hello, so it is only verified.
   return {

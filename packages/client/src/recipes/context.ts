@@ -1,13 +1,18 @@
 import {
   type Clock,
+  checkOptions,
   type Logger,
   type OptionRule,
+  type OptionRules,
   option,
   parseGoDurationMs,
+  silentLogger,
 } from '@konsul/runtime';
-import type { Rng } from '@konsul/runtime/core';
+import type { OptionNames, Rng } from '@konsul/runtime/core';
 import type { ApiClient } from '../calls/api-client.js';
-import { ApiError } from '../errors.js';
+import { readNames } from '../calls/option-names.js';
+import { ApiError, isApiError, isRefusal } from '../errors.js';
+import type { TokenState } from '../node/followed-token.js';
 
 /** The parts of a client on which watches, registrations and locks run. */
 export interface Context {
@@ -17,6 +22,9 @@ export interface Context {
   readonly logger: Logger;
   /** Aborted when the client begins to close. Calls still work until all cleanups have ended. */
   readonly closing: AbortSignal;
+  readonly token: TokenState;
+  /** The option of the client. */
+  readonly waitForAgent: boolean | DurationOption;
   /** Whether the agent has ever answered this client. */
   hasAnswered(): boolean;
   /** Adds a cleanup that `close` awaits; it must not reject. @returns a function that removes it. */
@@ -45,6 +53,9 @@ export const durationRule: OptionRule = option.rule(
   },
 );
 
+export const waitRule: OptionRule = (value, key) =>
+  typeof value === 'boolean' ? undefined : durationRule(value, key);
+
 export const signalRule: OptionRule = option.methods<AbortSignal>('throwIfAborted');
 
 export function refuse(problem: string): never {
@@ -55,4 +66,27 @@ export function refuse(problem: string): never {
 export function checkArgument(name: string, value: unknown, rule: OptionRule): void {
   const problem = rule(value, name);
   if (problem !== undefined) refuse(problem);
+}
+
+/** Gives options their known names, and checks them. @throws ApiError `INVALID_ARGUMENT`. */
+export function checkedOptions<Options extends object>(
+  given: Options,
+  rules: OptionRules<Options>,
+  names: Omit<OptionNames, 'known'>,
+): Options {
+  const known = Object.keys({ ...rules.required, ...rules.optional });
+  const options = readNames(given, { ...names, known, unknown: 'keep' });
+  checkOptions(options, rules, refuse);
+  return options;
+}
+
+/** A refused token does not pass by itself, so a program without a logger gets a process warning. */
+export function warnOfRefusal(
+  { logger }: Context,
+  effect: string,
+  { error, before }: { readonly error: unknown; readonly before: unknown },
+): void {
+  const isRefused = (one: unknown): boolean => isApiError(one) && isRefusal(one);
+  if (logger !== silentLogger || !isRefused(error) || isRefused(before)) return;
+  process.emitWarning(`${effect}: ${(error as Error).message}`, { type: 'KonsulWarning' });
 }

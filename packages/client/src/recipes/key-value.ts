@@ -3,6 +3,7 @@ import type { KvPair } from '../api/kv.js';
 import type { CommonQuery, ConsistencyQuery, Uint64 } from '../api/shared.js';
 import type { RequestOptions } from '../calls/call-options.js';
 import { type Context, checkArgument, refuse } from './context.js';
+import { kvCall } from './kv-options.js';
 import { LiveValue } from './live-value.js';
 import type { StandardSchema } from './standard-schema.js';
 import { type WatchOptions, watchRoute } from './watch.js';
@@ -23,7 +24,11 @@ export interface KvEntry {
 
 export interface KvReadOptions extends RequestOptions, CommonQuery, ConsistencyQuery {}
 
-export interface KvWatchOptions extends WatchOptions, CommonQuery, ConsistencyQuery {}
+export interface KvWatchOptions
+  extends WatchOptions,
+    Pick<RequestOptions, 'datacenter' | 'token' | 'timeoutMs' | 'headers'>,
+    CommonQuery,
+    ConsistencyQuery {}
 
 export interface KvDeleteOptions extends RequestOptions, CommonQuery {
   /** Change the key only if its `modifyIndex` is this; 0: only if it does not exist. */
@@ -33,6 +38,10 @@ export interface KvDeleteOptions extends RequestOptions, CommonQuery {
 export interface KvWriteOptions extends KvDeleteOptions {
   /** A number that is stored with the key. */
   readonly flags?: Uint64 | undefined;
+  /** Write only if this session holds the key's lock, or gets it by this call. */
+  readonly acquire?: string | undefined;
+  /** Write only if this session holds the key's lock, and release the lock. */
+  readonly release?: string | undefined;
 }
 
 /** The key-value store. A slash at the beginning of a key or a prefix is ignored. */
@@ -45,13 +54,16 @@ export class KeyValue {
 
   /** Reads a key; undefined if it does not exist. */
   async get(key: string, options: KvReadOptions = {}): Promise<KvEntry | undefined> {
-    const pairs = await this.#context.api.find('GET /v1/kv/*key', read(keyOf(key), options));
+    const pairs = await this.#context.api.find(
+      'GET /v1/kv/*key',
+      kvCall('get', keyOf(key), options),
+    );
     return pairs?.map(entryOf)[0];
   }
 
   /** Reads all keys that begin with a prefix, in order. */
   async list(prefix: string, options: KvReadOptions = {}): Promise<KvEntry[]> {
-    const call = read(prefixOf(prefix), options, { recurse: true });
+    const call = kvCall('list', prefixOf(prefix), options);
     return (await this.#context.api.find('GET /v1/kv/*key', call))?.map(entryOf) ?? [];
   }
 
@@ -60,39 +72,31 @@ export class KeyValue {
     prefix: string,
     options: KvReadOptions & { readonly separator?: string | undefined } = {},
   ): Promise<readonly string[]> {
-    const call = read(prefixOf(prefix), options, { separator: options.separator });
+    const call = kvCall('keys', prefixOf(prefix), options);
     return (await this.#context.api.find('GET /v1/kv/*key?keys', call)) ?? [];
   }
 
-  /** Writes a key. @returns false if the condition `cas` does not hold. */
+  /** Writes a key. @returns false if the condition `cas`, `acquire` or `release` does not hold. */
   async put(
     key: string,
     value: string | Uint8Array,
     options: KvWriteOptions = {},
   ): Promise<boolean> {
     if (typeof value !== 'string') checkArgument('value', value, valueRule);
-    const { dc, cas, flags } = options;
-    const call = {
-      ...options,
-      params: { key: keyOf(key) },
-      query: { dc, cas, flags },
-      body: value,
-    };
+    const call = { ...kvCall('put', keyOf(key), options), body: value };
     return await this.#context.api.call('PUT /v1/kv/*key', call);
   }
 
   /** Deletes a key. @returns false if the condition `cas` does not hold. */
   async delete(key: string, options: KvDeleteOptions = {}): Promise<boolean> {
-    const { dc, cas } = options;
-    const call = { ...options, params: { key: keyOf(key) }, query: { dc, cas } };
+    const call = kvCall('delete', keyOf(key), options);
     return await this.#context.api.call('DELETE /v1/kv/*key', call);
   }
 
   /** Deletes all keys that begin with a prefix. An empty prefix, which would delete every key, is refused. */
   async deleteTree(prefix: string, options: RequestOptions & CommonQuery = {}): Promise<void> {
-    const params = { key: keyOf(prefix, 'prefix') };
-    const query = { dc: options.dc, recurse: true };
-    await this.#context.api.call('DELETE /v1/kv/*key', { ...options, params, query });
+    const call = kvCall('deleteTree', keyOf(prefix, 'prefix'), options);
+    await this.#context.api.call('DELETE /v1/kv/*key', call);
   }
 
   /** Yields a key, and again whenever it has changed; undefined while it does not exist. */
@@ -103,7 +107,7 @@ export class KeyValue {
     for await (const pairs of watchRoute(
       this.#context,
       'GET /v1/kv/*key',
-      read(keyOf(key), options),
+      kvCall('watch', keyOf(key), options),
     )) {
       yield pairs?.map(entryOf)[0];
     }
@@ -111,7 +115,7 @@ export class KeyValue {
 
   /** Yields all keys that begin with a prefix, and again whenever one has changed. */
   async *watchTree(prefix: string, options: KvWatchOptions = {}): AsyncGenerator<KvEntry[], void> {
-    const call = read(prefixOf(prefix), options, { recurse: true });
+    const call = kvCall('watchTree', prefixOf(prefix), options);
     for await (const pairs of watchRoute(this.#context, 'GET /v1/kv/*key', call)) {
       yield pairs?.map(entryOf) ?? [];
     }
@@ -128,7 +132,7 @@ export class KeyValue {
     schema: StandardSchema<Value>,
     options: KvWatchOptions = {},
   ): Promise<LiveValue<Value>> {
-    const call = read(keyOf(key), options);
+    const call = kvCall('live', keyOf(key), options);
     return await this.#context.keepAlive(LiveValue.start(this.#context, schema, call));
   }
 }
@@ -145,15 +149,6 @@ export function keyOf(key: string, name: string = 'key'): string {
 function prefixOf(prefix: string): string {
   checkArgument('prefix', prefix, prefixRule);
   return prefix.replace(/^\/+/, '');
-}
-
-function read<Options extends CommonQuery & ConsistencyQuery, Query extends object>(
-  key: string,
-  options: Options,
-  query?: Query,
-): Options & { params: { key: string }; query: object } {
-  const { dc, stale, consistent } = options;
-  return { ...options, params: { key }, query: { dc, stale, consistent, ...query } };
 }
 
 function entryOf(pair: KvPair): KvEntry {

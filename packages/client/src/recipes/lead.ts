@@ -15,7 +15,7 @@ export async function lead<Result>(
 ): Promise<Result | undefined> {
   checkArgument('work', work, option.callback);
   const contender = new Contender(context, key, options);
-  const campaign = linkedController(options.signal, context.closing);
+  const campaign = linkedController(contender.signal, context.closing);
   let lock: HeldLock | undefined;
 
   const run = async (): Promise<Result | undefined> => {
@@ -76,8 +76,24 @@ async function serveTerm<Result>(
   }
 }
 
-/** `fetch` rejects with the signal's reason, and Node's own functions with an `AbortError`. */
-function isAbort(error: unknown, signal: AbortSignal): boolean {
+/** The status `CANCELLED` of gRPC, which Connect uses too. */
+const GRPC_CANCELLED = 1;
+
+/**
+ * Whether an error, or one that it wraps, reports an aborted signal. `fetch` rejects with the signal's
+ * reason, but other libraries have errors of their own: Node an `AbortError`, axios a `CanceledError`
+ * with `ERR_CANCELED`, and grpc-js a status.
+ */
+function isAbort(error: unknown, signal: AbortSignal, seen: Set<unknown> = new Set()): boolean {
   if (error === signal.reason) return true;
-  return error instanceof Error && (error.name === 'AbortError' || error.cause === signal.reason);
+  if (typeof error !== 'object' || error === null || seen.has(error)) return false;
+  seen.add(error);
+  const { name, code, message, cause, errors } = error as Record<string, unknown>;
+  const isNamed = [name, code].some(
+    (word) => typeof word === 'string' && /abort|cancel/i.test(word),
+  );
+  const isStatus =
+    code === GRPC_CANCELLED && ('details' in error || /cancel/i.test(String(message)));
+  const wrapped = [cause, ...(Array.isArray(errors) ? errors : [])];
+  return isNamed || isStatus || wrapped.some((inner) => isAbort(inner, signal, seen));
 }

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { type OptionRules, option } from '@konsul/runtime';
 import type { KvPair } from '../api/kv.js';
 import type { Answer } from '../calls/answer.js';
 import { linkedController, sleepUntil } from '../calls/timers.js';
@@ -7,6 +7,7 @@ import { isApiError } from '../errors.js';
 import {
   CALL_MS_MAX,
   type Context,
+  checkedOptions,
   type DurationOption,
   durationRule,
   millisecondsOf,
@@ -74,6 +75,20 @@ const RULES: OptionRules<LockOptions> = {
   },
 };
 
+const OWN_DATACENTER =
+  'a lock is taken in the datacenter of the agent, or in all for a key below global/';
+const NAMES = {
+  call: 'a lock',
+  aliases: { ttlMs: 'ttl', sessionTTL: 'ttl' },
+  refused: {
+    dc: OWN_DATACENTER,
+    datacenter: OWN_DATACENTER,
+    timeout: 'use signal: AbortSignal.timeout(ms)',
+    timeoutMs: 'use signal: AbortSignal.timeout(ms)',
+    lockWaitTime: 'use signal: AbortSignal.timeout(ms)',
+  },
+};
+
 /** A key, and whether it is locked in the whole federation or by a session of one datacenter. */
 interface LockedKey {
   readonly key: string;
@@ -93,11 +108,15 @@ export class Contender {
 
   /** @throws ApiError `INVALID_ARGUMENT`. */
   constructor(context: Context, key: string, options: LockOptions) {
-    checkOptions(options, RULES, refuse);
+    this.#options = checkedOptions(options, RULES, NAMES);
     this.#context = context;
     this.#key = keyOf(key);
-    this.#options = options;
     this.#policy = new RetryPolicy(context);
+  }
+
+  /** The option `signal`. */
+  get signal(): AbortSignal | undefined {
+    return this.#options.signal;
   }
 
   /**
@@ -151,6 +170,7 @@ export class Contender {
           if (fencingToken !== undefined) return fencingToken;
         } else if (await this.#askWithSession(lease, signal)) continue;
         refusalCount = 0;
+        this.#policy.onSuccess();
       } catch (error) {
         if (signal.aborted || isApiError(error, 'TOO_LARGE')) throw error;
         this.#policy.onFailure(error);
@@ -216,6 +236,7 @@ export class Contender {
         refuse(`the key "${this.#key}" exists and is no lock; delete it, or take another key`);
       }
       if (!pair?.Session || own.includes(pair.Session)) return pair;
+      this.#policy.onSuccess();
     }
     throw signal.reason;
   }
@@ -328,7 +349,7 @@ export async function acquireLock(
   options: LockOptions,
 ): Promise<Lock> {
   const contender = new Contender(context, key, options);
-  const waiting = linkedController(options.signal, context.closing);
+  const waiting = linkedController(contender.signal, context.closing);
   const acquiring = contender.acquire(waiting.signal).finally(() => waiting.abort());
   const forget = context.onClose(() =>
     acquiring.then(

@@ -1,17 +1,21 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { type OptionRules, option } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime/core';
 import type { AgentServiceRegistration } from '../api/index.js';
 import { linkedController, sleepUntil } from '../calls/timers.js';
 import { isApiError } from '../errors.js';
 import {
   CALL_MS_MAX,
   type Context,
+  checkedOptions,
   type DurationOption,
   durationRule,
   millisecondsOf,
   refuse,
   signalRule,
+  waitRule,
+  warnOfRefusal,
 } from './context.js';
 import { RetryPolicy } from './retry.js';
 
@@ -32,10 +36,15 @@ export interface RegisterOptions {
   readonly ttl?: DurationOption | undefined;
   /** The agent removes an instance that is critical for this long. Default `1m`, its lower limit. */
   readonly deregisterAfter?: DurationOption | undefined;
-  /** Asked before each heartbeat. The instance is critical while this gives false, throws or hangs. */
+  /**
+   * Asked before each heartbeat. The instance is critical while this throws, hangs, or gives false,
+   * null, 0 or an empty text. A function that returns nothing passes unless it throws.
+   */
   readonly health?: (() => boolean | Promise<boolean>) | undefined;
   /** Further fields of the registration, such as `Weights`, `Connect` or more `Checks`. */
   readonly definition?: Partial<AgentServiceRegistration> | undefined;
+  /** How long to wait for an agent that is not up yet; true for ever. Default: as the client says. */
+  readonly waitForAgent?: boolean | DurationOption | undefined;
   /** Aborts the first registration. It has no effect afterwards. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -46,7 +55,7 @@ export interface Registration extends AsyncDisposable {
   /** Why the last heartbeat has failed; undefined if it has arrived. */
   readonly error: Error | undefined;
   /**
-   * Ends the heartbeats, and removes the instance.
+   * Ends the heartbeats, and removes the instance, unless another process has registered its id since.
    *
    * @returns false if the agent could not be told. The instance then turns critical after its `ttl`.
    */
@@ -66,9 +75,30 @@ const RULES: OptionRules<RegisterOptions> = {
     deregisterAfter: durationRule,
     health: option.callback,
     definition: option.dictionary,
+    waitForAgent: waitRule,
     signal: signalRule,
   },
 };
+
+const OWN_DATACENTER = 'a service is registered in the datacenter of its agent';
+const NAMES = {
+  call: 'register',
+  aliases: { ttlMs: 'ttl', deregisterCriticalServiceAfter: 'deregisterAfter' },
+  refused: {
+    service: 'use name',
+    host: 'use address',
+    check: 'use health and ttl, or definition.Checks',
+    checks: 'use definition.Checks',
+    weights: 'use definition.Weights',
+    connect: 'use definition.Connect',
+    token: 'give it to createClient',
+    dc: OWN_DATACENTER,
+    datacenter: OWN_DATACENTER,
+  },
+};
+
+/** Begins the notes of the heartbeat's check, which tell two processes with the same id apart. */
+const OWNER_PREFIX = 'Registration ';
 
 /** Two heartbeats may be lost before the instance turns critical. */
 const BEATS_PER_TTL = 3;
@@ -80,8 +110,8 @@ const PAUSE_MS_MIN = 100;
 type Health = { readonly Status: 'passing' | 'critical'; readonly Output: string };
 
 /** Registers an instance with the agent, and keeps it registered. */
-export async function register(context: Context, options: RegisterOptions): Promise<Registration> {
-  checkOptions(options, RULES, refuse);
+export async function register(context: Context, given: RegisterOptions): Promise<Registration> {
+  const options = checkedOptions(given, RULES, NAMES);
   const starting = linkedController(options.signal, context.closing);
   try {
     const bound = options.server && (await boundAddress(context, options.server, starting.signal));
@@ -126,6 +156,9 @@ class Heartbeat implements Registration {
   readonly #context: Context;
   readonly #options: RegisterOptions;
   readonly #ttlMs: number;
+  readonly #owner: string;
+  /** That of the token which the agent keeps for the instance, to write the catalogue with it. */
+  #tokenVersion = 0;
   readonly #ending = new AbortController();
   /** Ends after the last request that could register the instance. Never rejects. */
   #beating: Promise<unknown> = Promise.resolve();
@@ -139,10 +172,11 @@ class Heartbeat implements Registration {
     this.#context = context;
     this.#options = options;
     this.#ttlMs = millisecondsOf(ttl);
+    this.#owner = OWNER_PREFIX + randomUuid(context.rng);
   }
 
   async start(signal: AbortSignal): Promise<void> {
-    const policy = new RetryPolicy(this.#context);
+    const policy = new RetryPolicy(this.#context, this.#options.waitForAgent);
     const first = policy.repeat(signal, async () => {
       const health = await this.#health(signal);
       signal.throwIfAborted();
@@ -178,6 +212,7 @@ class Heartbeat implements Registration {
     this.#ending.abort();
     await this.#beating;
     try {
+      if (await this.#isTakenOver()) return true;
       await api.find('PUT /v1/agent/service/deregister/*id', {
         params: { id: this.id },
         ...this.#limits,
@@ -189,6 +224,17 @@ class Heartbeat implements Registration {
     } finally {
       this.#forget();
     }
+  }
+
+  /** A process that replaces this one on the same port has the same id. */
+  async #isTakenOver(): Promise<boolean> {
+    const answer = await this.#context.api.request('GET /v1/agent/checks', {
+      query: { filter: `CheckID == ${JSON.stringify(this.#checkId)}` },
+      accepts: [400, 403, 404, 429, 500],
+      ...this.#limits,
+    });
+    const notes = answer.status === 200 ? answer.json()?.[this.#checkId]?.Notes : undefined;
+    return notes?.startsWith(OWNER_PREFIX) === true && notes !== this.#owner;
   }
 
   async #beat(): Promise<void> {
@@ -208,6 +254,8 @@ class Heartbeat implements Registration {
           id: this.id,
           error,
         });
+        const effect = `the heartbeats of "${this.id}" fail`;
+        warnOfRefusal(this.#context, effect, { error, before: this.error });
         this.error = error as Error;
       }
     }
@@ -223,19 +271,25 @@ class Heartbeat implements Registration {
       await this.#register(health);
       this.#context.logger.info('a service was registered again', { id: this.id });
     }
+    if (this.#tokenVersion === this.#context.token.version) return;
+    // Checks that others have added since, such as that of a maintenance, must stay.
+    await this.#register(health, { replacesChecks: false });
   }
 
-  async #register({ Status }: Health): Promise<void> {
+  async #register({ Status }: Health, { replacesChecks = true } = {}): Promise<void> {
+    // Read first: if the token changes during the call, the next heartbeat registers again.
+    const { version } = this.#context.token;
     const { name, port, address, tags, meta, definition, deregisterAfter = '1m' } = this.#options;
     const heartbeat = {
       CheckID: this.#checkId,
       Name: 'Heartbeat',
+      Notes: this.#owner,
       TTL: `${this.#ttlMs}ms`,
       DeregisterCriticalServiceAfter: `${millisecondsOf(deregisterAfter)}ms`,
       Status,
     };
     await this.#context.api.call('PUT /v1/agent/service/register', {
-      query: { 'replace-existing-checks': true },
+      query: { 'replace-existing-checks': replacesChecks },
       body: {
         ...definition,
         ID: this.id,
@@ -248,15 +302,18 @@ class Heartbeat implements Registration {
       },
       ...this.#limits,
     });
+    this.#tokenVersion = version;
   }
 
   async #health(signal: AbortSignal): Promise<Health> {
     const { clock } = this.#context;
     const { health = () => true } = this.#options;
-    const ask = async (): Promise<Health> =>
-      (await health()) === false
-        ? { Status: 'critical', Output: 'The service reports that it is not healthy.' }
-        : { Status: 'passing', Output: '' };
+    const ask = async (): Promise<Health> => {
+      const result: unknown = await health();
+      return result || result === undefined
+        ? { Status: 'passing', Output: '' }
+        : { Status: 'critical', Output: 'The service reports that it is not healthy.' };
+    };
     const asking = linkedController(signal);
     const limit = sleepUntil(clock, clock.nowMs() + this.#beatMs, asking.signal);
     try {

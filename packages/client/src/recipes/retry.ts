@@ -2,11 +2,13 @@ import type { Answer } from '../calls/answer.js';
 import { sleepUntil } from '../calls/timers.js';
 import { retryDelayMs } from '../core/query-pace.js';
 import { type ApiErrorCode, isApiError, isRefusal } from '../errors.js';
-import type { Context } from './context.js';
+import { type Context, millisecondsOf } from './context.js';
 
 /** Longer than an election, or than the start of an agent. */
 const START_MS_MAX = 15_000;
 const RETRY_MS_MAX = 2000;
+/** A token that can change gets this long to be replaced, or to reach the datacenter. */
+const UNKNOWN_TOKEN_MS_MAX = 60_000;
 const NEVER_REPEATED: readonly ApiErrorCode[] = ['INVALID_ARGUMENT', 'INVALID_VALUE', 'CLOSED'];
 const WRONG_REQUEST: readonly ApiErrorCode[] = ['INVALID', 'TOO_LARGE', 'UNEXPECTED_RESPONSE'];
 
@@ -18,24 +20,42 @@ export class RetryPolicy {
   readonly #context: Context;
   /** Undefined after the first success. */
   #startEndsAtMs: number | undefined;
+  /** The time of the first refusal since the last success. */
+  #refusedAtMs: number | undefined;
+  readonly #waitsForAgent: boolean;
 
-  constructor(context: Context) {
+  constructor(context: Context, waitForAgent: Context['waitForAgent'] = context.waitForAgent) {
     this.#context = context;
-    this.#startEndsAtMs = context.clock.nowMs() + START_MS_MAX;
+    this.#waitsForAgent = waitForAgent !== false;
+    const startMs =
+      typeof waitForAgent === 'boolean'
+        ? waitForAgent
+          ? Number.POSITIVE_INFINITY
+          : START_MS_MAX
+        : millisecondsOf(waitForAgent);
+    this.#startEndsAtMs = context.clock.nowMs() + startMs;
   }
 
   onSuccess(): void {
     this.#startEndsAtMs = undefined;
+    this.#refusedAtMs = undefined;
   }
 
   /** @throws the error, unless the call should be repeated. */
   onFailure(error: unknown): void {
     if (!isApiError(error) || NEVER_REPEATED.includes(error.code)) throw error;
-    if (isRefusal(error)) throw error;
+    const nowMs = this.#context.clock.nowMs();
+    if (isRefusal(error)) {
+      const mayPass = this.#context.token.canChange && error.code === 'UNKNOWN_TOKEN';
+      if (!mayPass || this.#startEndsAtMs !== undefined) throw error;
+      this.#refusedAtMs ??= nowMs;
+      if (nowMs - this.#refusedAtMs >= UNKNOWN_TOKEN_MS_MAX) throw error;
+    }
     if (this.#startEndsAtMs === undefined) return;
     if (WRONG_REQUEST.includes(error.code)) throw error;
-    if (error.code === 'UNREACHABLE' && !this.#context.hasAnswered()) throw error;
-    if (this.#context.clock.nowMs() >= this.#startEndsAtMs) throw error;
+    const isAwaited = this.#waitsForAgent || this.#context.hasAnswered();
+    if (error.code === 'UNREACHABLE' && !isAwaited) throw error;
+    if (nowMs >= this.#startEndsAtMs) throw error;
   }
 
   /** Repeats a call until it succeeds. @throws a final error, or the reason of the signal. */

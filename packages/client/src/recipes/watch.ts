@@ -3,6 +3,7 @@ import type { Answer } from '../calls/answer.js';
 import type { JsonRouteName } from '../calls/api-client.js';
 import { type Attempt, blockingQuery } from '../calls/blocking-query.js';
 import type { UntypedOptions } from '../calls/call-options.js';
+import { readWatchOptions } from '../calls/option-names.js';
 import { linkedController } from '../calls/timers.js';
 import type { Context } from './context.js';
 import { RetryPolicy } from './retry.js';
@@ -32,16 +33,24 @@ type UntypedRequest<Body> = (name: string, options: UntypedOptions) => Promise<A
 export function readAttempts<Name extends RouteName>(
   { api, clock, rng }: Context,
   name: Name,
-  { intervalMs = 0, ...options }: UntypedOptions & WatchOptions & { readonly signal: AbortSignal },
+  {
+    intervalMs = 0,
+    onError: _,
+    timeoutMs,
+    ...options
+  }: UntypedOptions & WatchOptions & { readonly signal: AbortSignal },
 ): AsyncGenerator<Attempt<Answer<ResponseOf<Name>>>, void> {
   // The public functions have checked the options against the route's type.
   const request = api.request.bind(api) as UntypedRequest<ResponseOf<Name>>;
+  const answerLimit = timeoutMs && Number.isFinite(timeoutMs) ? { answerMsMax: timeoutMs } : {};
   return blockingQuery(
     (blocking, signal) => {
       const query = { ...options.query, ...blocking };
-      return request(name, { ...options, query, signal, accepts: [404], isBackground: true });
+      // The loop has its own time limit, which allows for the wait.
+      const limits = { signal, timeoutMs: 0, isBackground: true, isWatch: true };
+      return request(name, { ...options, query, accepts: [404], ...limits });
     },
-    { signal: options.signal, clock, rng, intervalMs },
+    { signal: options.signal, clock, rng, intervalMs, ...answerLimit },
   );
 }
 
@@ -49,8 +58,9 @@ export function readAttempts<Name extends RouteName>(
 export async function* watchRoute<Name extends WatchableRouteName>(
   context: Context,
   name: Name,
-  options: UntypedOptions & WatchOptions,
+  given: UntypedOptions & WatchOptions,
 ): AsyncGenerator<ResponseOf<Name> | undefined, void> {
+  const options = readWatchOptions(name, given);
   const ending = linkedController(options.signal, context.closing);
   const attempts = readAttempts(context, name, { ...options, signal: ending.signal });
   const policy = new RetryPolicy(context);

@@ -72,7 +72,8 @@ function nameOf(key: string, names: OptionNames, report: OptionReport): string |
 
   const spelling = spellings.find(isKey);
   if (spelling !== undefined) return knownName(spelling);
-  const missing = `${call} has no option ${key}`;
+  // With `keep`, refusals read like those of `checkOptions`.
+  const missing = `${unknown === 'keep' ? 'there is' : `${call} has`} no option ${key}`;
   const advice = Object.entries(refused).find(([name]) => isKey(name))?.[1];
   if (advice !== undefined) report.fail(`${missing}; ${advice}`);
   if (unknown === 'keep') return key;
