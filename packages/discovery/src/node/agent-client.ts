@@ -1,24 +1,24 @@
-import { Answer, createHttpTransport, type HttpTransport, isApiError } from '@konsul/client';
+import {
+  Answer,
+  type Client,
+  type Connection,
+  type ConnectionOptions,
+  isApiError,
+  openConnection,
+  readConnectionOptions,
+  type TokenState,
+} from '@konsul/client';
+import { type OptionRules, option } from '@konsul/runtime';
 import { DiscoveryError } from '../errors.js';
 
 /**
- * The address of the agent, and the caller's credentials. The other variables of `@konsul/client`
- * apply too, and a variable `KONSUL_X` wins over `CONSUL_X`.
+ * The address of the agent, and the caller's credentials: the options and variables of
+ * `@konsul/client`. Only here `CONSUL_HTTP_TOKEN` wins over `CONSUL_HTTP_TOKEN_FILE`.
  */
-export interface AgentOptions {
-  /**
-   * Address of the agent's HTTP API, such as `http://10.0.0.1:8500` or `unix:///run/konsul.sock`.
-   * Default: the variable `CONSUL_HTTP_ADDR`, else `http://127.0.0.1:8500`.
-   */
-  readonly agent?: string;
-  /**
-   * The caller's token. Default: the variable `CONSUL_HTTP_TOKEN`, else the text of the file that
-   * `CONSUL_HTTP_TOKEN_FILE` names.
-   */
-  readonly token?: string;
-  /**
-   * Authorities that signed the agent's certificate, as PEM. Default: the file that `CONSUL_CACERT` names.
-   */
+export interface AgentOptions extends ConnectionOptions {
+  /** A client whose connection and token are used, in place of all other options of the connection. */
+  readonly client?: Pick<Client, 'connection'> | undefined;
+  /** The same as `tls.ca`, but it does not make `https://` the default. */
   readonly authorityPem?: string;
 }
 
@@ -53,6 +53,8 @@ export interface AgentAnswer {
 export interface AgentApi {
   /** The agent's address, for messages. */
   readonly address: string;
+  /** Tells whether the caller's token has changed. Absent: it never does. */
+  readonly token?: TokenState;
   /**
    * Sends a request, and resolves with the answer, whatever its status. Rejects if no complete
    * answer arrives.
@@ -63,6 +65,35 @@ export interface AgentApi {
 /** The size limit of an answer; more than the list of instances of any realistic service. */
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
+const RULES = {
+  token: option.anything,
+  authorityPem: option.text,
+  client: option.rule(
+    'a client of @konsul/client',
+    (value) => typeof (value as Partial<Client> | null)?.connection?.send === 'function',
+  ),
+};
+
+const CONNECTION_NAMES = [
+  ...['agent', 'address', 'token', 'tokenFile', 'tls', 'authorityPem', 'env'],
+  'watchConnectionCountMax',
+] as readonly (keyof AgentOptions)[];
+
+/**
+ * For functions that connect to an agent: gives their options the known names, and checks them.
+ * `rules` are those of the function's own options.
+ *
+ * @param fail - throws the package's own error with the given text.
+ */
+export function readAgentOptions<Options extends AgentOptions>(
+  given: Options,
+  { call, rules }: { readonly call: string; readonly rules: OptionRules<object> },
+  fail: (problem: string) => never,
+): Options {
+  const all = { required: rules.required, optional: { ...RULES, ...rules.optional } };
+  return readConnectionOptions(given, { call, rules: all }, fail);
+}
+
 /**
  * Connects to the HTTP API of an agent.
  *
@@ -72,49 +103,82 @@ export function createAgentApi(
   options: AgentOptions = {},
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): AgentApi {
-  const transport = connect(options, environment);
+  const transport = connectionOf(options, options.env ?? environment);
   const send = async (call: AgentCall): Promise<AgentAnswer> => {
     const { method = 'GET', path: target, body, signal, isPatient: isBackground = false } = call;
-    const request = { method, target, body, signal, isBackground, headers: {} };
+    const request = {
+      method,
+      target,
+      body,
+      signal,
+      isBackground,
+      isWatch: isBackground,
+      headers: {},
+    };
     const answer = new Answer(
       await transport
         .send({ ...request, token: undefined, timeoutMs: undefined, onData: undefined })
         .catch((error: unknown) => {
           // Callers name the agent themselves, and look at the system's code.
-          throw isApiError(error, 'UNREACHABLE') ? error.cause : error;
+          const isOwn = isApiError(error) && error.detail.startsWith('the token function');
+          throw isApiError(error, 'UNREACHABLE') && !isOwn ? (error.cause ?? error) : error;
         }),
     );
     const { status, index, position } = answer;
     const code = answer.header('X-Konsul-Error');
     return { status, index, hash: position.hash ?? '', text: answer.text(), code };
   };
-  return { address: transport.address, send };
+  return { address: transport.address, token: transport.token, send };
+}
+
+type Variables = Readonly<Record<string, string | undefined>>;
+
+/** Equal options share a connection, so that a thousand services do not keep a thousand idle sockets. */
+const shared = new Set<{ readonly key: readonly unknown[]; readonly held: WeakRef<Connection> }>();
+
+function connectionOf(options: AgentOptions, env: Variables): Connection {
+  const { client, token } = options;
+  if (client !== undefined) {
+    const unused = CONNECTION_NAMES.find((name) => options[name] !== undefined);
+    if (unused === undefined) return client.connection;
+    throw new DiscoveryError('INVALID_CONFIG', `${unused} has no effect with client`);
+  }
+  const variables = Object.entries(env).filter(([name]) => /^[CK]ONSUL_/.test(name));
+  const values = CONNECTION_NAMES.map((name) => (name === 'env' ? variables : options[name]));
+  const key = [JSON.stringify(values), token];
+  for (const entry of shared) {
+    const known = entry.held.deref();
+    if (known === undefined) shared.delete(entry);
+    else if (entry.key.every((part, at) => part === key[at])) return known;
+  }
+  const connection = connect(options, env);
+  shared.add({ key, held: new WeakRef(connection) });
+  return connection;
 }
 
 /** Differs from the client: the token's variable wins over its file, and an authority does not turn TLS on. */
-function connect(
-  { agent, token: given, authorityPem }: AgentOptions,
-  env: Readonly<Record<string, string | undefined>>,
-): HttpTransport {
+function connect(options: AgentOptions, env: Variables): Connection {
+  const { agent, address, tokenFile, tls, authorityPem, watchConnectionCountMax } = options;
   const variable = (name: string): string | undefined =>
     env[`KONSUL_${name}`] || env[`CONSUL_${name}`] || undefined;
-  const address = agent ?? variable('HTTP_ADDR') ?? '';
-  const usesTls = address.includes('://')
-    ? /^https:/i.test(address)
+  const place = agent ?? address ?? variable('HTTP_ADDR') ?? '';
+  const usesTls = place.includes('://')
+    ? /^https:/i.test(place)
     : /^(1|t|true)$/i.test(variable('HTTP_SSL') ?? '');
-  const token = given ?? variable('HTTP_TOKEN');
+  const token = options.token ?? (tokenFile === undefined ? variable('HTTP_TOKEN') : undefined);
+  if (authorityPem && (tls?.ca ?? tls?.caFile) !== undefined)
+    throw new DiscoveryError('INVALID_CONFIG', 'give authorityPem or tls.ca, not both');
   try {
-    return createHttpTransport({
-      ...{ address, env, answerBytesMax: ANSWER_BYTES_MAX },
+    return openConnection({
+      ...{ agent: agent ?? (address === undefined ? place : undefined), address },
+      ...{ env, tokenFile, watchConnectionCountMax, answerBytesMax: ANSWER_BYTES_MAX },
       // Reads of a datacenter that is down would fill a pool, and delay all other calls.
       connectionCountMax: Number.POSITIVE_INFINITY,
-      token: token === undefined ? undefined : String(token),
-      tls: usesTls ? { ca: authorityPem || undefined } : undefined,
+      token: token === undefined || typeof token === 'function' ? token : String(token),
+      tls: usesTls || tls ? { ...tls, ca: tls?.ca ?? (authorityPem || undefined) } : undefined,
     });
   } catch (cause) {
     if (!isApiError(cause)) throw cause;
-    throw new DiscoveryError('INVALID_CONFIG', cause.detail.replace(/^address /, 'agent '), {
-      cause,
-    });
+    throw new DiscoveryError('INVALID_CONFIG', cause.detail, { cause });
   }
 }

@@ -1,6 +1,5 @@
 import {
   type Clock,
-  checkOptions,
   createEventHub,
   createSystemRng,
   type EventHub,
@@ -20,7 +19,7 @@ import { type Instance, instanceKeys } from '../core/instance.js';
 import { type BreakerSettings, defaultBreakerSettings } from '../core/place-breaker.js';
 import { parseServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';
-import { type AgentOptions, createAgentApi } from './agent-client.js';
+import { type AgentOptions, createAgentApi, readAgentOptions } from './agent-client.js';
 import { FailoverList } from './failover-list.js';
 import { FollowedValue } from './followed-value.js';
 import { readHealthEntries } from './health-entries.js';
@@ -68,12 +67,9 @@ const breakerRules: OptionRules<Partial<BreakerSettings>> = {
     returnMs: option.number(0, 3_600_000),
   },
 };
-const rules: OptionRules<DiscoveryOptions> = {
+const rules: OptionRules<Omit<DiscoveryOptions, keyof AgentOptions>> = {
   required: {},
   optional: {
-    agent: option.text,
-    token: option.anything,
-    authorityPem: option.text,
     tag: option.text,
     datacenter: option.text,
     breaker: nestedOptions(breakerRules),
@@ -143,6 +139,11 @@ export class DiscoveredService implements EventSource<DiscoveryEvents> {
    */
   get instances(): readonly Instance[] {
     return this.#instances;
+  }
+
+  /** Why `instances` may be outdated, such as a refused token; undefined while the agent answers. */
+  get error(): DiscoveryError | undefined {
+    return this.#list.error ?? this.#failover?.error;
   }
 
   /**
@@ -218,7 +219,11 @@ export class DiscoveredService implements EventSource<DiscoveryEvents> {
     const which = this.#instances.length === 0 ? 'healthy' : 'further';
     const hint = which === 'healthy' ? ', or the token may not read it' : '';
     const text = `"${this.#name}"${kind} has no ${which} instance in ${place}${hint}`;
-    return new DiscoveryError('NO_INSTANCE', text);
+    const { error: cause } = this;
+    if (cause === undefined) return new DiscoveryError('NO_INSTANCE', text);
+    return new DiscoveryError('NO_INSTANCE', `${text}; the list is outdated: ${cause.message}`, {
+      cause,
+    });
   }
 }
 
@@ -237,10 +242,10 @@ export async function discover(
 ): Promise<DiscoveredService> {
   const problem = option.text(service, 'service');
   if (problem !== undefined) refuse(problem);
-  checkOptions(options, rules, refuse);
+  const named = readAgentOptions(options, { call: 'discover', rules }, refuse);
   // The name may also be a host name, as used with `fetch`, such as web.service.dc2.consul.
   const { service: name, ...place } = parseServiceHost(service) ?? { service };
-  const found = new DiscoveredService(name, { ...place, ...withoutUndefined(options) });
+  const found = new DiscoveredService(name, { ...place, ...withoutUndefined(named) });
   await found.start();
   return found;
 }

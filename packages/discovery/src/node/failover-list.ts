@@ -37,6 +37,11 @@ export class FailoverList {
     return this.#instances;
   }
 
+  /** Why the list may be outdated while it is followed. */
+  get error(): FollowedValue['error'] {
+    return this.#list?.error;
+  }
+
   /** Resolves when the first read after {@link start} has ended, with or without success. */
   get started(): Promise<void> {
     return this.#started;

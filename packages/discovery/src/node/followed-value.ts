@@ -5,9 +5,10 @@ import {
   blockingQuery,
   errorCodeOf,
   isApiError,
+  isRefusal as isRefusedCall,
   type Position,
 } from '@konsul/client';
-import type { Clock, Logger } from '@konsul/runtime';
+import { type Clock, type Logger, silentLogger } from '@konsul/runtime';
 import type { Rng } from '@konsul/runtime/core';
 import { DiscoveryError } from '../errors.js';
 import type { AgentApi } from './agent-client.js';
@@ -55,11 +56,21 @@ export class FollowedValue {
   readonly #followed: FollowedPath;
   readonly #stopping = new AbortController();
   #attempts: AsyncGenerator<Attempt<Found>, void>;
+  /** The text of the last answer. Another token may see other data at the same index. */
+  #text: string | undefined;
+  #error: DiscoveryError | undefined;
+  /** Whether a refusal was reported since the last answer. */
+  #isRefused = false;
 
   constructor(world: FollowWorld, followed: FollowedPath) {
     this.#world = world;
     this.#followed = followed;
     this.#attempts = this.#newAttempts();
+  }
+
+  /** Why the value may be outdated; undefined if the last read has succeeded. */
+  get error(): DiscoveryError | undefined {
+    return this.#error;
   }
 
   /**
@@ -73,7 +84,7 @@ export class FollowedValue {
     const { value: attempt } = await this.#attempts.next();
     if (attempt === undefined)
       throw new DiscoveryError('AGENT_UNREACHABLE', 'the reads were stopped');
-    if (attempt.type === 'error') throw this.#startError(attempt.error);
+    if (attempt.type === 'error') throw this.#errorOf(attempt.error);
     void this.#follow();
   }
 
@@ -98,11 +109,22 @@ export class FollowedValue {
 
   async #follow(): Promise<void> {
     for await (const attempt of this.#attempts) {
-      if (attempt.type === 'answer') continue;
-      const fields = { path: this.#followed.path, error: attempt.error };
-      const level = attempt.failureCount === 1 ? 'warn' : 'debug';
-      this.#world.logger[level]('an answer of the agent may be outdated', fields);
+      if (attempt.type === 'error') this.#report(attempt.error, attempt.failureCount);
     }
+  }
+
+  #report(error: unknown, failureCount: number): void {
+    const { logger } = this.#world;
+    const { path } = this.#followed;
+    this.#error = this.#errorOf(error);
+    const { cause, message } = this.#error;
+    const isNewRefusal = !this.#isRefused && isApiError(cause) && isRefusedCall(cause);
+    this.#isRefused ||= isNewRefusal;
+    const level = failureCount === 1 || isNewRefusal ? 'warn' : 'debug';
+    logger[level]('an answer of the agent may be outdated', { path, error });
+    // A refusal does not pass by itself, so it must show in a program without a logger, too.
+    if (isNewRefusal && logger === silentLogger)
+      process.emitWarning(`${path} is outdated: ${message}`, { type: 'KonsulWarning' });
   }
 
   /** Calls `onValue` itself, so that an answer which the listener cannot read counts as a failure. */
@@ -121,11 +143,15 @@ export class FollowedValue {
     }
     const position = answer.hash === '' ? { index: String(answer.index) } : { hash: answer.hash };
     const isSame = position.index === blocking.index && position.hash === blocking.hash;
-    if (!isSame && !signal.aborted) onValue(status === 404 ? undefined : text);
+    this.#error = undefined;
+    this.#isRefused = false;
+    if ((!isSame || text !== this.#text) && !signal.aborted)
+      onValue(status === 404 ? undefined : text);
+    this.#text = text;
     return { position };
   }
 
-  #startError(cause: unknown): DiscoveryError {
+  #errorOf(cause: unknown): DiscoveryError {
     if (cause instanceof DiscoveryError) return cause;
     const reason = isApiError(cause)
       ? cause.detail

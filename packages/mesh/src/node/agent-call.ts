@@ -25,6 +25,7 @@ export async function callAgent<Name extends RouteName>(
   const sending = api.send({
     ...{ method: method as 'GET' | 'PUT' | 'POST', path },
     ...(typeof body === 'string' && { body }),
+    isPatient: options.isBackground === true,
     signal: AbortSignal.timeout(options.timeoutMs ?? CALL_MS_MAX),
   });
   const { status, text, code } = await sending.catch((cause: Error) => {

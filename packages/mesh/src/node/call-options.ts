@@ -1,5 +1,6 @@
 import type { TLSSocket } from 'node:tls';
-import { checkOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { type AgentOptions, readAgentOptions } from '@konsul/discovery';
+import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
 import { MeshError } from '../errors.js';
 import type { MeshOptions } from './mesh-world.js';
 import type { Caller } from './service-listener.js';
@@ -33,10 +34,9 @@ export interface ServeOptions extends MeshOptions {
   readonly address?: string;
 }
 
-const common: OptionRules<MeshOptions>['optional'] = {
-  agent: option.text,
-  token: option.anything,
-  authorityPem: option.text,
+type OwnRules<Options> = OptionRules<Omit<Options, keyof AgentOptions>>;
+
+const common: OwnRules<MeshOptions>['optional'] = {
   clock: option.clock,
   rng: option.rng,
   logger: option.logger,
@@ -57,14 +57,20 @@ const port: OptionRule = (value, key) =>
     key,
   );
 
-const connectRules: OptionRules<ConnectOptions> = {
+const connectRules: OwnRules<ConnectOptions> = {
   required: {},
   optional: { ...common, as: option.text, datacenter: datacenters, subset: option.anything },
 };
 
-const serveRules: OptionRules<ServeOptions> = {
+/** Other functions take `address` for the agent. */
+const ownAddress: OptionRule = (value, key) =>
+  typeof value === 'string' && /:\/\/|^[^:]+:\d+$/.test(value)
+    ? `${key} is the service's own, without a port; name the agent with the option agent`
+    : option.text(value, key);
+
+const serveRules: OptionRules<Omit<ServeOptions, Exclude<keyof AgentOptions, 'address'>>> = {
   required: { onConnection: option.callback },
-  optional: { ...common, port, host: option.text, register: option.flag, address: option.text },
+  optional: { ...common, port, host: option.text, register: option.flag, address: ownAddress },
 };
 
 /** @throws MeshError INVALID_CONFIG */
@@ -77,14 +83,14 @@ function checkService(service: string): void {
   if (problem !== undefined) refuse(problem);
 }
 
-/** @throws MeshError INVALID_CONFIG that names the option. */
-export function checkConnect(service: string, options: ConnectOptions): void {
+/** @returns the options under their known names. @throws MeshError INVALID_CONFIG that names one. */
+export function checkConnect(service: string, options: ConnectOptions): ConnectOptions {
   checkService(service);
-  checkOptions(options, connectRules, refuse);
+  return readAgentOptions(options, { call: 'connectService', rules: connectRules }, refuse);
 }
 
-/** @throws MeshError INVALID_CONFIG that names the option. */
-export function checkServe(service: string, options: ServeOptions): void {
+/** @returns the options under their known names. @throws MeshError INVALID_CONFIG that names one. */
+export function checkServe(service: string, options: ServeOptions): ServeOptions {
   checkService(service);
-  checkOptions(options, serveRules, refuse);
+  return readAgentOptions(options, { call: 'serveAs', rules: serveRules }, refuse);
 }

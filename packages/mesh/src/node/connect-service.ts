@@ -1,6 +1,7 @@
 import type { TLSSocket } from 'node:tls';
 import { ownDatacenterOf } from './agent-call.js';
 import { type ConnectOptions, checkConnect, refuse } from './call-options.js';
+import { callerKey, withInherited } from './caller-options.js';
 import { CallingService } from './calling-service.js';
 import { type MeshOptions, meshWorld } from './mesh-world.js';
 import { onlyServed } from './serve-as.js';
@@ -21,14 +22,13 @@ export async function connectService(
   service: string,
   options: ConnectOptions = {},
 ): Promise<TLSSocket> {
-  checkConnect(service, options);
-  const { as: given, datacenter = [], subset = '', ...named } = options;
+  const { as: given, datacenter = [], subset = '', ...named } = checkConnect(service, options);
   const { service: as, options: inherited } = given
     ? { service: given, options: {} }
     : ownService();
-  const common: MeshOptions = { ...inherited, ...named };
+  const common: MeshOptions = withInherited(named, inherited);
   const datacenters = typeof datacenter === 'string' ? [datacenter] : datacenter;
-  const ofCaller = [common.agent, common.token, common.authorityPem, as];
+  const ofCaller = [await callerKey(common), as];
   const dialer = await kept(dialers, [...ofCaller, service, subset, datacenters], async () => {
     const caller = await kept(callers, ofCaller, () => startCaller(as, common));
     const wanted = { service, subset, datacenters, gatewayMode: '' } as const;

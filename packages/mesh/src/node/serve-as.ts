@@ -1,6 +1,6 @@
 import { listenerFields } from '../core/index.js';
-import { callAgent } from './agent-call.js';
 import { checkServe, type ServeOptions } from './call-options.js';
+import { KeptRegistration } from './kept-registration.js';
 import { type MeshOptions, meshWorld } from './mesh-world.js';
 import { ServiceIdentity } from './service-identity.js';
 import { ServiceListener } from './service-listener.js';
@@ -42,8 +42,7 @@ export async function serveAs(
   service: string,
   given: ServeOptions | ServeOptions['onConnection'],
 ): Promise<ServedService> {
-  const all = typeof given === 'function' ? { onConnection: given } : given;
-  checkServe(service, all);
+  const all = checkServe(service, typeof given === 'function' ? { onConnection: given } : given);
   const { onConnection, port = 0, host = '::', register = true, address, ...options } = all;
   const world = meshWorld(options);
   const identity = new ServiceIdentity(world, service);
@@ -61,6 +60,7 @@ export async function serveAs(
   const listening = await stopIfFailed({ stop }, () => listener.start());
   const id = `${service}-${listening}`;
   served.add(own);
+  let registration: KeptRegistration | undefined;
   if (register) {
     const { Check, ...place } = listenerFields({ host, port: listening });
     const body = {
@@ -68,16 +68,9 @@ export async function serveAs(
       ...(address && { Address: address }),
       Check: { ...Check, DeregisterCriticalServiceAfter: ABANDONED_AFTER },
     };
-    await stopIfFailed({ stop }, () =>
-      callAgent(world, 'PUT /v1/agent/service/register', { body }),
-    );
+    registration = await stopIfFailed({ stop }, () => KeptRegistration.start(world, body));
   }
-  const leave = async (): Promise<void> => {
-    if (!register) return;
-    await callAgent(world, 'PUT /v1/agent/service/deregister/*id', { params: { id } }).catch(
-      () => undefined,
-    );
-  };
+  const leave = async (): Promise<void> => await registration?.end();
   return {
     port: listening,
     async drain() {
