@@ -24,7 +24,12 @@ import { KeyValue } from './recipes/key-value.js';
 import { type LeaderWork, lead } from './recipes/lead.js';
 import { acquireLock, type Lock, type LockOptions } from './recipes/lock.js';
 import { type RegisterOptions, type Registration, register } from './recipes/registration.js';
-import { type WatchableRouteName, type WatchOptions, watchRoute } from './recipes/watch.js';
+import {
+  disposable,
+  type WatchableRouteName,
+  type WatchOptions,
+  watchRoute,
+} from './recipes/watch.js';
 
 export interface ClientOptions extends ConnectionOptions {
   /** Gets the failures that the client overcomes by itself; `console` fits. Default: none. */
@@ -127,7 +132,7 @@ export class Client extends ApiClient implements AsyncDisposable {
     name: Name,
     ...[options]: OptionsArgument<CallOptions<Name> & WatchOptions>
   ): AsyncGenerator<ResponseOf<Name> | undefined, void> {
-    return watchRoute(this.#context, name, options ?? {});
+    return disposable(watchRoute(this.#context, name, options ?? {}));
   }
 
   /**

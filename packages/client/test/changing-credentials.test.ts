@@ -57,7 +57,7 @@ test('renewed files of the authority, the certificate and its key are used', asy
     serverName: 'agent',
   };
   const generation = async (name: string) => {
-    const authority = await createAuthority(name);
+    const authority = await createAuthority(`${name} authority`);
     const agent = await authority.issue({ dnsName: 'agent' });
     const served = { ca: authority.pem, cert: agent.certificatePem, key: agent.privateKeyPem };
     return { served, own: await authority.issue({ dnsName: name }) };

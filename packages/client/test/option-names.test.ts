@@ -17,6 +17,7 @@ function untyped(options: object = {}): { konsul: any; sent: HttpRequest[] } {
 }
 
 const DELETE = 'DELETE /v1/kv/*key';
+const SERVICES = 'GET /v1/catalog/services';
 const params = { key: 'a' };
 const schema = { '~standard': { validate: () => ({ value: 1 }) } };
 
@@ -34,7 +35,7 @@ test.each(['dc', 'DC', 'datacenter', 'Datacenter', 'dataCenter', 'data_center'])
     }
     await konsul.kv.watch('a', options).next();
     await konsul.kv.watchTree('a', options).next();
-    await konsul.watch('GET /v1/catalog/services', options).next();
+    await konsul.watch(SERVICES, options).next();
     (await konsul.kv.live('a', schema, options)).close();
     expect(sent).toHaveLength(16);
     expect(sent.filter(({ target }) => !/[?&]dc=dc2(&|$)/.test(target))).toEqual([]);
@@ -96,4 +97,14 @@ test.each<[object, string]>([
   [{ TLS: { CAFile: 'none.pem' } }, 'tls.caFile: ENOENT'],
 ])('createClient refuses %j', (options, text) => {
   expect(() => createClient({ env: {}, ...options })).toThrow(text);
+});
+
+test('watches end by await using', async () => {
+  const { konsul } = untyped();
+  const watches = [konsul.kv.watch('a'), konsul.kv.watchTree('a'), konsul.watch(SERVICES)];
+  for (const watch of watches) {
+    await using used = watch;
+    expect(await used.next()).toMatchObject({ done: false });
+  }
+  for (const watch of watches) expect(await watch.next()).toMatchObject({ done: true });
 });

@@ -7,9 +7,10 @@ import { freePort } from '../../../test-support/free-port.js';
 import { type Caller, connectService, serveAs } from '../src/index.js';
 import { allOf, FakeMesh, HOST, listen } from './fake-mesh.js';
 
-/** Serves the API of a fake agent by HTTP. @returns its address. */
-async function serveAgent({ agent }: FakeMesh): Promise<string> {
+/** Serves the API of a fake agent by HTTP, and notes each path with its token. @returns its address. */
+async function serveAgent({ agent }: FakeMesh, seen: string[] = []): Promise<string> {
   const server = createServer(async (request, response) => {
+    seen.push(`${request.url} ${request.headers['x-consul-token']}`);
     const ending = new AbortController();
     response.on('close', () => ending.abort());
     let body = '';
@@ -58,4 +59,34 @@ test('a service is called by name, and one that cannot be registered closes its 
   }));
   await expect.poll(async () => String(await allOf(await connectService('db')))).toBe('');
   await db.stop();
+});
+
+test('a token function is followed, and one that is written inside the call starts one caller', async () => {
+  const mesh = await FakeMesh.create();
+  await Promise.all([mesh.certify('db'), mesh.certify('web')]);
+  mesh.agent.set('agent/self', { Config: { Datacenter: 'dc1' } });
+  mesh.agent.set('connect/intentions/match?by=destination&name=db', {});
+  mesh.agent.set('agent/service/register', true);
+  const port = await freePort();
+  mesh.agent.set(`agent/service/db-${port}`, {});
+  mesh.list('health/connect/db', [port]);
+  const seen: string[] = [];
+  const agent = await serveAgent(mesh, seen);
+  const asked = (part: string): string[] => seen.filter((line) => line.includes(part));
+  let secret = 'old';
+  const call = (): Promise<string> =>
+    connectService('db', { as: 'web', agent, token: () => secret }).then(text);
+  {
+    await using db = await serveAs('db', {
+      ...{ agent, host: HOST, port, token: () => secret },
+      onConnection: (socket) => void socket.end('hello'),
+    });
+    expect([db.port, ...(await Promise.all([call(), call()]))]).toEqual([port, 'hello', 'hello']);
+    secret = 'new';
+    expect(await call()).toBe('hello');
+    await expect.poll(() => asked('/register').at(-1)).toBe('/v1/agent/service/register new');
+    await db.drain();
+  }
+  expect(asked('/agent/self')).toEqual(['/v1/agent/self old']);
+  expect(asked('/deregister')).toEqual([`/v1/agent/service/deregister/db-${port} new`]);
 });

@@ -12,6 +12,7 @@ function warn(message: string): void {
   const { process } = globalThis as {
     process?: { emitWarning?(text: string, type: string): void };
   };
+  // biome-ignore lint/suspicious/noConsole: a browser has no other place for a warning.
   if (process?.emitWarning === undefined) console.warn(message);
   else process.emitWarning(message, 'KonsulWarning');
 }

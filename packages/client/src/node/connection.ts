@@ -17,7 +17,7 @@ import { FollowedToken, type TokenState } from './followed-token.js';
 import { type HttpTransport, type HttpTransportOptions, openPools } from './http-transport.js';
 
 /** The way to one agent, which follows the caller's token and certificates as they change. */
-export interface Connection extends HttpTransport {
+export interface Connection extends HttpTransport, AsyncDisposable {
   readonly token: TokenState;
 }
 
@@ -114,7 +114,7 @@ export function openConnection(
     ? { address: 'the given transport', send: transport, close: () => undefined }
     : openPools(options);
   const token = new FollowedToken(source, send, clock);
-  return { address, send: token.send, close, token };
+  return { address, send: token.send, close, token, [Symbol.asyncDispose]: async () => close() };
 }
 
 const TRANSPORT_NAMES = {
@@ -128,6 +128,6 @@ const TRANSPORT_NAMES = {
  *
  * @throws ApiError `INVALID_ARGUMENT` for an address, a file or a key that cannot be used.
  */
-export function createHttpTransport(options: HttpTransportOptions = {}): HttpTransport {
+export function createHttpTransport(options: HttpTransportOptions = {}): Connection {
   return openConnection(readNames(options, TRANSPORT_NAMES));
 }

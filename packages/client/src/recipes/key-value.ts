@@ -3,10 +3,10 @@ import type { KvPair } from '../api/kv.js';
 import type { CommonQuery, ConsistencyQuery, Uint64 } from '../api/shared.js';
 import type { RequestOptions } from '../calls/call-options.js';
 import { type Context, checkArgument, refuse } from './context.js';
-import { kvCall } from './kv-options.js';
+import { type KvCall, kvCall } from './kv-options.js';
 import { LiveValue } from './live-value.js';
 import type { StandardSchema } from './standard-schema.js';
-import { type WatchOptions, watchRoute } from './watch.js';
+import { disposable, type WatchOptions, watchRoute } from './watch.js';
 
 /** A key with its decoded value. */
 export interface KvEntry {
@@ -100,24 +100,24 @@ export class KeyValue {
   }
 
   /** Yields a key, and again whenever it has changed; undefined while it does not exist. */
-  async *watch(
-    key: string,
-    options: KvWatchOptions = {},
-  ): AsyncGenerator<KvEntry | undefined, void> {
-    for await (const pairs of watchRoute(
-      this.#context,
-      'GET /v1/kv/*key',
-      kvCall('watch', keyOf(key), options),
-    )) {
-      yield pairs?.map(entryOf)[0];
-    }
+  watch(key: string, options: KvWatchOptions = {}): AsyncGenerator<KvEntry | undefined, void> {
+    const call = (): KvCall => kvCall('watch', keyOf(key), options);
+    return disposable(this.#watch(call, (entries) => entries[0]));
   }
 
   /** Yields all keys that begin with a prefix, and again whenever one has changed. */
-  async *watchTree(prefix: string, options: KvWatchOptions = {}): AsyncGenerator<KvEntry[], void> {
-    const call = kvCall('watchTree', prefixOf(prefix), options);
-    for await (const pairs of watchRoute(this.#context, 'GET /v1/kv/*key', call)) {
-      yield pairs?.map(entryOf) ?? [];
+  watchTree(prefix: string, options: KvWatchOptions = {}): AsyncGenerator<KvEntry[], void> {
+    const call = (): KvCall => kvCall('watchTree', prefixOf(prefix), options);
+    return disposable(this.#watch(call, (entries) => entries));
+  }
+
+  /** `call` is a function, so that a wrong argument rejects the first step like any other error. */
+  async *#watch<Value>(
+    call: () => KvCall,
+    select: (entries: KvEntry[]) => Value,
+  ): AsyncGenerator<Value, void> {
+    for await (const pairs of watchRoute(this.#context, 'GET /v1/kv/*key', call())) {
+      yield select(pairs?.map(entryOf) ?? []);
     }
   }
 

@@ -100,6 +100,11 @@ export class FollowedValue {
     this.#stopping.abort();
   }
 
+  /** Calls {@link stop}, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stop();
+  }
+
   #newAttempts(): AsyncGenerator<Attempt<Found>, void> {
     const { clock, rng } = this.#world;
     const { retryMsMax = RETRY_MS_MAX } = this.#followed;

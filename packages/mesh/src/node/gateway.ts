@@ -82,6 +82,11 @@ export class Gateway {
     this.#services.stop();
   }
 
+  /** Calls {@link stop}, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stop();
+  }
+
   async #pass(socket: Socket, greeting: Greeting): Promise<void> {
     const { metrics } = this.#options.world;
     const passage = await this.#open(greeting);

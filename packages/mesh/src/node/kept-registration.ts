@@ -18,6 +18,7 @@ export class KeptRegistration {
   #cancelLook: Cancel = () => undefined;
   /** Ends after the last request that could register the service. Never rejects. */
   #looking: Promise<void> = Promise.resolve();
+  #ending: Promise<void> | undefined;
   #hasEnded = false;
   #hasFailed = false;
 
@@ -36,6 +37,12 @@ export class KeptRegistration {
 
   /** Removes the registration. If the agent cannot be told, the service's check fails instead. */
   async end(): Promise<void> {
+    // After a drain, another process may have taken the port, and with it the id.
+    this.#ending ??= this.#deregister();
+    await this.#ending;
+  }
+
+  async #deregister(): Promise<void> {
     this.#hasEnded = true;
     this.#cancelLook();
     await this.#looking;

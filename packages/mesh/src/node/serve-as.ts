@@ -6,8 +6,8 @@ import { ServiceIdentity } from './service-identity.js';
 import { ServiceListener } from './service-listener.js';
 import { stopIfFailed } from './stop-if-failed.js';
 
-/** A service that accepts connections. */
-export interface ServedService {
+/** A service that accepts connections. `await using` stops it. */
+export interface ServedService extends AsyncDisposable {
   readonly port: number;
   /** Removes the registration, takes no new connections, and resolves when the open ones have ended. */
   readonly drain: () => Promise<void>;
@@ -70,17 +70,18 @@ export async function serveAs(
     };
     registration = await stopIfFailed({ stop }, () => KeptRegistration.start(world, body));
   }
-  const leave = async (): Promise<void> => await registration?.end();
+  const leaveAndStop = async (): Promise<void> => {
+    await registration?.end();
+    stop();
+  };
   return {
     port: listening,
     async drain() {
-      await leave();
+      await registration?.end();
       await listener.drain();
       stop();
     },
-    async stop() {
-      await leave();
-      stop();
-    },
+    stop: leaveAndStop,
+    [Symbol.asyncDispose]: leaveAndStop,
   };
 }

@@ -84,6 +84,11 @@ export class SidecarProxy {
     this.#ports.clear();
   }
 
+  /** Calls {@link stop}, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stop();
+  }
+
   async #apply(plan: ProxyPlan): Promise<void> {
     const { service, inbound, healthPort, upstreams, ignored = [] } = plan;
     if (this.#isEnding) return;
