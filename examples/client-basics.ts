@@ -2,7 +2,7 @@ import { startTestAgent } from '@konsul/agent/testing';
 import { createClient, isApiError } from '@konsul/client';
 
 const agent = await startTestAgent();
-const konsul = createClient({ address: agent.address });
+const konsul = createClient({ agent: agent.address });
 
 // The name of a route gives the types of its parameters, its body and its answer.
 await konsul.register({ name: 'orders', port: 8080 });
