@@ -49,7 +49,8 @@ run('npx', root, [
 ]);
 const packing = ['pack', '--json', '--ignore-scripts', `--pack-destination=${tarballs}`];
 const packed = run('npm', root, [...packing, ...workspaces.map((name) => `--workspace=${name}`)]);
-const files = JSON.parse(packed).map(({ filename }) => filename);
+// npm 11 prints a list, and npm 12 an object.
+const files = Object.values(JSON.parse(packed)).map(({ filename }) => filename);
 const installing = ['install', '--no-audit', '--no-fund', '--ignore-scripts'];
 run('npm', folder, [...installing, ...files.map((file) => `./${TARBALLS}/${file}`)]);
 const shown = relative(process.env['INIT_CWD'] ?? '.', folder) || '.';

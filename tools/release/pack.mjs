@@ -75,7 +75,8 @@ export function documentForRegistry(path, { url, commit }) {
  * @returns {{ name: string, version: string, tarball: string }[]} in the order of `packagesInOrder`.
  */
 export function packPackages(repository, destination) {
-  const copies = packagesInOrder().map((one) => {
+  const packages = packagesInOrder();
+  const copies = packages.map((one) => {
     const copy = join(destination, one.folder);
     for (const file of [...one.manifest.files, 'LICENSE']) {
       cpSync(join(root, one.folder, file), join(copy, file), { recursive: true });
@@ -88,10 +89,12 @@ export function packPackages(repository, destination) {
     return copy;
   });
   const options = { cwd: destination, encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 };
-  const packed = JSON.parse(execFileSync('npm', ['pack', '--json', ...copies], options));
-  return packed.map(({ name, version, filename }) => ({
+  const printed = execFileSync('npm', ['pack', '--json', ...copies], options);
+  // npm 11 prints a list, and npm 12 an object.
+  const packed = Object.values(JSON.parse(printed));
+  return packages.map(({ manifest: { name, version } }) => ({
     name,
     version,
-    tarball: join(destination, filename),
+    tarball: join(destination, packed.find((one) => one.name === name).filename),
   }));
 }
