@@ -45,7 +45,12 @@ export const CALLERS: Record<string, (options: ServiceAgentOptions) => Caller> =
       [Symbol.asyncDispose]: close,
       async ask(url, { body: data, signal, timeoutMs: timeout = 0 } = {}) {
         return (
-          await client(url, { method: methodOf(data), data, timeout, ...(signal && { signal }) })
+          await client<string, { data: string }, unknown>(url, {
+            method: methodOf(data),
+            data,
+            timeout,
+            ...(signal && { signal }),
+          })
         ).data;
       },
     };

@@ -1,1 +1,6 @@
-export function loadUndici(): typeof import('undici');
+export type Undici = Pick<
+  typeof import('undici'),
+  'Agent' | 'getGlobalDispatcher' | 'setGlobalDispatcher'
+>;
+
+export function loadUndici(): Undici;

@@ -1,10 +1,9 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type * as Undici from 'undici';
 import type { Dispatcher } from 'undici';
 import { parseServiceHost, type ServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';
 import { CalledServices, type ServiceCallOptions } from '../node/called-services.js';
-import { loadUndici } from './load-undici.cjs';
+import { loadUndici, type Undici } from './load-undici.cjs';
 import { ServiceRequest } from './service-request.js';
 
 /** The options of {@link createServiceDispatcher} and {@link useServiceNames}. */
@@ -24,7 +23,7 @@ const GLOBAL_KEYS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.
 const REQUEST_CHANNEL = 'undici:request:create';
 
 /** Undefined on Bun and Deno, whose `fetch` ignores dispatchers, and in a bundle that lacks `require`. */
-export function findUndici(): typeof Undici | undefined {
+export function findUndici(): Undici | undefined {
   try {
     return process.versions['bun'] || process.versions['deno'] ? undefined : loadUndici();
   } catch {
@@ -60,7 +59,7 @@ export function createServiceDispatcher(options: ServiceDispatcherOptions = {}):
  * @returns a function that turns this off again.
  */
 export function hookDispatcher(
-  undici: typeof Undici,
+  undici: Undici,
   options: ServiceDispatcherOptions,
 ): () => Promise<void> {
   const services = serviceAgent(undici, options);
@@ -105,7 +104,7 @@ function warnOfUnroutedName(): () => void {
 }
 
 /** The global dispatchers, in the order of {@link GLOBAL_KEYS}. */
-function globalDispatchers(undici: typeof Undici): readonly [Dispatcher, Dispatcher] {
+function globalDispatchers(undici: Undici): readonly [Dispatcher, Dispatcher] {
   const globals = globalThis as Record<symbol, Dispatcher | undefined>;
   const [older = undici.getGlobalDispatcher(), newer = older] = GLOBAL_KEYS.map(
     (key) => globals[key],
@@ -133,7 +132,7 @@ function hostOf({ origin = '' }: Dispatcher.DispatchOptions): ServiceHost | unde
 }
 
 /** The dispatcher for the host names of services. It has its own connections and time limit. */
-function serviceAgent({ Agent }: typeof Undici, options: ServiceDispatcherOptions): Dispatcher {
+function serviceAgent({ Agent }: Undici, options: ServiceDispatcherOptions): Dispatcher {
   const services = new CalledServices(options);
   const agent = new Agent({ connect: { timeout: services.connectTimeoutMs } });
   Object.assign(agent, { [Symbol.asyncDispose]: () => agent.close() });
