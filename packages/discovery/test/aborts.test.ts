@@ -1,5 +1,6 @@
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
+import { request } from 'undici';
 import { expect, onTestFinished, test } from 'vitest';
 import { createServiceDispatcher } from '../src/fetch/index.js';
 import { FakeAgent, startHangingInstance, startInstance } from './fake-agent.js';
@@ -50,4 +51,18 @@ test('another abort counts neither as a failure nor as a success', async () => {
   expect(await call(4, TIMEOUT)).toBe(4);
   expect(await call(10, undefined)).toBe(10);
   expect(await call(10, TIMEOUT)).toBe(1);
+});
+
+// A datacenter that drops packets uses up the caller's time, and the next instance gets the request.
+test('an instance is not blamed for a request that has timed out before it was sent', async () => {
+  const far = await startInstance('far');
+  agent.setInstances({ datacenter: 'dc1', port: good.port }, { datacenter: 'dc2', port: far.port });
+  await using dispatcher = createServiceDispatcher({
+    agent: address,
+    clock: new VirtualClock(),
+    breaker: { failureCountMax: 1 },
+  });
+  const url = 'http://web.service.global.consul/';
+  await expect(request(url, { dispatcher, signal: AbortSignal.abort(TIMEOUT) })).rejects.toThrow();
+  expect(await (await request(url, { dispatcher })).body.text()).toBe('good');
 });

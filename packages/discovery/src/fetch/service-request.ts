@@ -61,8 +61,9 @@ export class ServiceRequest implements Dispatcher.DispatchHandler {
   }
 
   onRequestStart(controller: Dispatcher.DispatchController, context: unknown): void {
-    this.#isSent = true;
+    // A caller who has given up meanwhile aborts within this call.
     this.#handler.onRequestStart?.(controller, context);
+    this.#isSent = !controller.aborted;
   }
 
   onRequestUpgrade(...given: Parameters<Upgrade>): void {
@@ -86,9 +87,9 @@ export class ServiceRequest implements Dispatcher.DispatchHandler {
 
   onResponseError(controller: Dispatcher.DispatchController, error: Error): void {
     const call = this.#call;
-    if (controller?.aborted === true && this.#isSent) {
-      // An answer that waits for its reader is not late.
-      const reason = controller.paused ? undefined : (controller.reason ?? error);
+    if (controller?.aborted === true) {
+      // The instance is not late if it never got the request, or if its answer waits for the reader.
+      const reason = !this.#isSent || controller.paused ? undefined : (controller.reason ?? error);
       call?.end(outcomeOfAbort(reason, this.#status));
     } else {
       call?.end('failure');
