@@ -52,6 +52,7 @@ const TESTS = [
   ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],
   ['rollout-upgrade', 1, 'rollouts while a federation is upgraded server by server'],
   ['roots', 14, 'twenty elections below a supplied root, and an upgrade with long chains'],
+  ['runtimes', 6, 'the packed libraries on Node, Bun, Deno, Jest and esbuild; npm 11 and 12'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],
   ['upgrade', 3, 'an upgrade and a downgrade of two datacenters, while clients write'],

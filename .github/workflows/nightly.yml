@@ -6,11 +6,15 @@ jobs:
   long:
     runs-on: ubuntu-latest
     timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      # The oldest version that Konsul supports, and the two newest with long-term support.
+      matrix: { node: [20, 24, 26] }
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v4
-        with: { node-version: 20, cache: npm }
+        with: { node-version: "${{ matrix.node }}", cache: npm }
       - run: node tools/prepare-tests.mjs
       - run: npx vitest run .property.test
         env: { PROPERTY_SEED: random, READY_RUNS: 2000 }
@@ -61,6 +65,7 @@ jobs:
       - run: npm run e2e -- demo
       - run: npm run e2e -- full-heap
       - run: npm run e2e -- publish
+      - run: sudo --preserve-env=PATH npm run e2e -- runtimes
       - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
       - run: sudo --preserve-env=PATH node interop/consul-dashboard.mjs

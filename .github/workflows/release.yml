@@ -11,13 +11,14 @@ jobs:
     needs: check
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    # The identity token signs the provenance.
+    # The registry trusts this file's identity token, which also signs the provenance.
     permissions: { contents: read, id-token: write }
     steps:
       - uses: actions/checkout@v4
         with: { persist-credentials: false }
       - uses: actions/setup-node@v4
-        with: { node-version: 24 }
+        # Trusted publishing needs npm 11.5.1, which the first releases of Node 24 lack.
+        with: { node-version: 24, check-latest: true }
       - name: The tag names the version
         run: |
           version=$(node -p 'require("./package.json").version')
@@ -25,4 +26,3 @@ jobs:
       - run: npm ci --ignore-scripts
       - run: npm run build
       - run: node tools/release/publish.mjs --registry "$(npm config get registry)" --provenance
-        env: { NPM_TOKEN: "${{ secrets.NPM_TOKEN }}" }

@@ -2,21 +2,20 @@
 // them from there with npm, pnpm and Yarn, and follows the guides in each of these projects.
 //   npm run e2e -- publish [--only npm,pnpm,yarn]
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs, promisify } from 'node:util';
+import { parseArgs } from 'node:util';
 import { linksOf } from '../../tools/markdown-links.mjs';
 import { packagesInOrder } from '../../tools/release/pack.mjs';
 import { useTemporaryFolder } from '../../tools/temporary-folder.mjs';
 import { findPrograms } from '../peers/programs.mjs';
-import { installPrograms, plainEnv } from '../publish/programs.mjs';
+import { installPrograms, run } from '../publish/programs.mjs';
 import { startRegistry } from '../publish/registry.mjs';
+import { publishByIdentity } from '../publish/trusted-publishing.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const STEP_MS_MAX = 900_000;
 /** The variables of a workflow's run, with a host that is reserved for examples. */
 const WORKFLOW = {
   GITHUB_SERVER_URL: 'https://git.example.org',
@@ -72,6 +71,7 @@ const programs = installPrograms();
 const { actionlint } = findPrograms('actionlint') ?? {};
 if (actionlint !== undefined) await step('actionlint passes', () => run([actionlint], root));
 await step('The packages are built', () => run(['npm', 'run', 'build'], root));
+await step('A workflow publishes without a token', () => publishByIdentity(manifests, WORKFLOW));
 const registry = await startRegistry(programs.verdaccio, folder);
 await step(`${manifests.length} packages are published to ${registry.url}`, publish);
 for (const name of managers) {
@@ -134,17 +134,6 @@ async function load(project) {
   }
   const said = await run([pathOf('konsul'), 'version'], project);
   assert.equal(said.split('\n')[0], `Konsul v${manifests[0].version}`);
-}
-
-/** @returns the standard output. */
-async function run([program, ...words], cwd, variables = {}) {
-  const env = { ...plainEnv, TURBO_TELEMETRY_DISABLED: '1', ...variables };
-  const options = { cwd, env, timeout: STEP_MS_MAX, maxBuffer: 64 * 1024 * 1024 };
-  try {
-    return (await promisify(execFile)(program, words, options)).stdout;
-  } catch (error) {
-    throw new Error(`${error.message}\n${error.stdout}`);
-  }
 }
 
 async function step(title, work) {

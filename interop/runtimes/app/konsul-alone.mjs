@@ -1,0 +1,3 @@
+import { checks, runChecks } from './checks.mjs';
+
+await runChecks(checks);
