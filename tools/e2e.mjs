@@ -45,6 +45,7 @@ const TESTS = [
   ],
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
+  ['long-life', 2, 'a service outlives ten tokens, restarts of its agent and a hanging peer'],
   ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],
   ['move-from-consul', 2, 'a real Consul with Vault on top moves by the guide, and back'],
   ['publish', 4, 'the guides, with packages from a local registry by npm, pnpm and Yarn'],

@@ -5,13 +5,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
-import { ip, isInOwnNetwork } from '../federation/separate-network.mjs';
-import { Fleet } from '../production/fleet.mjs';
+import { playInOwnNetwork } from '../production/own-fleet.mjs';
 import { endProgram, eventually, ownCheckout, startCommand } from '../releases/agent-process.mjs';
 
 /** Longer than a session's lease, and than the time until the next leader. */
@@ -198,22 +194,4 @@ async function play(fleet, roundCount) {
   );
 }
 
-if (isInOwnNetwork()) {
-  const { rounds = '1' } = parseArgs({
-    options: { rounds: { type: 'string' } },
-    strict: false,
-  }).values;
-  ip('link set lo up');
-  const fleet = new Fleet(await mkdtemp(join(tmpdir(), 'konsul-election-')), {
-    noteAnswer() {},
-    noteCommand() {},
-  });
-  try {
-    await play(fleet, Number(rounds));
-  } catch (error) {
-    console.log(`FAILED: ${error.message.slice(0, 2500)}\nThe logs are in ${fleet.directory}`);
-    process.exit(1);
-  }
-  await fleet.stop();
-  await rm(fleet.directory, { recursive: true });
-}
+await playInOwnNetwork('election', { rounds: 1 }, play);
