@@ -13,7 +13,8 @@ import { run } from '../publish/programs.mjs';
 
 const { project, nodes, modules } = JSON.parse(process.argv[2]);
 /** axios and grpc-js contain CommonJS, which needs this line in a bundle in ESM format. */
-const REQUIRE = "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
+const REQUIRE =
+  "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
 
 /** The packages `bun` and `deno` have their program in a package for each platform. */
 function programOf(scope, path) {
