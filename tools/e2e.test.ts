@@ -11,7 +11,7 @@ function runE2e(...words: string[]): { status: number | null; stdout: string; st
 const programs = readdirSync(`${rootDirectory}interop/e2e`).flatMap(
   (file) => /^(.+)\.mjs$/.exec(file)?.[1] ?? [],
 );
-const names = ['processes', 'federations', ...programs].sort();
+const names = ['processes', 'federations', 'generated-clients', ...programs].sort();
 
 test('without a name, every end-to-end test is listed with its duration', () => {
   const { status, stdout } = runE2e();

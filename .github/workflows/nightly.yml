@@ -64,6 +64,8 @@ jobs:
       - run: npm run e2e -- churn
       - run: npm run e2e -- demo
       - run: npm run e2e -- full-heap
+      - run: npm run e2e -- generated-clients
+      - run: npm run e2e -- long-life
       - run: npm run e2e -- publish
       - run: sudo --preserve-env=PATH npm run e2e -- runtimes
       - run: sudo --preserve-env=PATH npm run peers-test

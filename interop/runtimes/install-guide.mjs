@@ -64,4 +64,9 @@ export async function followInstallGuide(npmVersion, node, folder) {
     await type(blockWith('.tgz'), project);
     await hasEverything(project);
   });
+  await step(`${title} packs a release`, async () => {
+    const origin = 'GITHUB_SERVER_URL=https://git.example.org GITHUB_REPOSITORY=a/b GITHUB_SHA=abc';
+    const said = await type(`${origin} node tools/release/publish.mjs --pack-into ..`, checkout);
+    assert(said.includes(join(own, `konsul-discovery-${version}.tgz`)), said);
+  });
 }
