@@ -34,7 +34,7 @@ export interface SimulatedAgent extends AgentPlace {
   request(method: string, path: string, options?: ApiRequestOptions): Promise<ApiAnswer>;
   /**
    * Replaces the global `fetch` in an application. It ignores the host of the URL, and adds no
-   * token.
+   * token. A call that a power failure has left without an answer rejects when the agent restarts.
    */
   readonly fetch: typeof fetch;
   /**
@@ -85,6 +85,8 @@ export function addAgent(
   const exits: AgentExit[] = [];
   let current: SimulatedHost | undefined;
   let started: Agent | undefined;
+  /** Rejects each call of `fetch` that waits for its answer. */
+  const fetches = new Set<(error: Error) => void>();
 
   const exit = (node: SimulatedHost, exitCode: number, reason: string): void =>
     // The node's clock drops this call if the world has killed the process meanwhile.
@@ -101,6 +103,9 @@ export function addAgent(
   const boot = async (node: SimulatedHost): Promise<void> => {
     current = node;
     started = undefined;
+    for (const reject of fetches) {
+      reject(Object.assign(new Error(`${name} has restarted`), { code: 'ECONNRESET' }));
+    }
     const logger = createAgentLogger({
       clock: node.clock,
       level: config.logLevel,
@@ -133,6 +138,15 @@ export function addAgent(
     const token = options.token ?? (hasBearer ? '' : defaultToken);
     return await callHttp(caller, { to: http, method, path }, { ...options, token });
   };
+  // A power failure closes no connection. The real `fetch` learns of it by TCP keep-alive, which the
+  // restarted machine answers with a reset; the simulated network has no keep-alive.
+  const requestUntilRestart: SimulatedAgent['request'] = (...call) =>
+    new Promise((resolve, reject) => {
+      fetches.add(reject);
+      void request(...call)
+        .then(resolve, reject)
+        .finally(() => fetches.delete(reject));
+    });
   return {
     ...place,
     exits,
@@ -141,7 +155,7 @@ export function addAgent(
     },
     request,
     // The world traps the machine's timers only in code that an event has resumed, not a socket.
-    fetch: fetchOver((...call) => request(...call).finally(() => time.sleep(0))),
+    fetch: fetchOver((...call) => requestUntilRestart(...call).finally(() => time.sleep(0))),
     createClient: (options) =>
       createClient({
         ...options,

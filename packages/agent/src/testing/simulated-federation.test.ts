@@ -107,6 +107,18 @@ describe('a request', () => {
     expect(answer.status).toBe(400);
   });
 
+  test('by fetch is reset when its agent returns from a power failure', async () => {
+    const { run, agent, sleep, world } = await simulateFederation({ ...ONE, acl: false });
+    const fail = async () => {
+      await sleep(100);
+      world.crash('dc1-server1');
+      await sleep(1000);
+      world.restart('dc1-server1');
+    };
+    const waiting = () => Promise.all([agent('dc1').fetch('/v1/kv/a?index=99999'), fail()]);
+    await expect(run(waiting, 2000)).rejects.toMatchObject({ code: 'ECONNRESET' });
+  });
+
   test('ends when its signal is aborted', async () => {
     const { run, agent, sleep } = await simulateFederation({ ...ONE, acl: false });
     const controller = new AbortController();
