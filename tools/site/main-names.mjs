@@ -6,7 +6,7 @@
  */
 export const MAIN_NAMES = {
   '@konsul/agent': ['startAgent', 'loadConfig', 'Agent'],
-  '@konsul/agent/testing': ['startTestAgent', 'simulateFederation'],
+  '@konsul/agent/testing': ['startTestAgent', 'simulateFederation', 'faultScripts', 'runWithFaults'],
   '@konsul/area-transport': ['createAreaTransport', 'areaKey'],
   '@konsul/client': ['createClient', 'Client', 'KeyValue', 'Registration', 'Lock', 'ApiError'],
   '@konsul/discovery': ['discover', 'DiscoveredService'],
