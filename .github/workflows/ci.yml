@@ -14,3 +14,26 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: "${{ matrix.node }}", cache: npm }
       - run: .ci/run
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 24, cache: npm }
+      - run: npm start -- -once
+      - run: npm test
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 30
+    # PowerShell would take the `--` away from npm.
+    defaults: { run: { shell: cmd } }
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 24, cache: npm }
+      - run: npm start -- -once
+      # The tests of the other packages need `sh`, Unix sockets or the modes of files.
+      - run: >-
+          npm test -- packages/swim packages/rpc packages/raft packages/replicator
+          packages/federation-router packages/area-transport packages/discovery
