@@ -29,6 +29,7 @@ export const FEDERATION_TESTS = [
   'packages/agent/test/{follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
   'packages/agent/test/campaign/discovery/scripts.test.ts',
+  'packages/agent/test/client/applications.property.test.ts',
   'packages/agent/test/federation/{closed-areas,explain-hubs,global-rights,global-writes}.test.ts',
   'packages/agent/test/federation/{hubs,shared-access,write-paths,writes-in-rollouts}.test.ts',
 ];
