@@ -1,4 +1,11 @@
-import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import {
+  checkOptions,
+  normalizeOptions,
+  type OptionRule,
+  type OptionRules,
+  option,
+  warnOnce,
+} from '@konsul/runtime';
 import {
   keyringRule,
   lanConfig,
@@ -10,6 +17,7 @@ import {
 } from '@konsul/swim';
 import { defaultSerfConfig } from './core/config.js';
 import { QUERY_TIMEOUT_MS_MAX } from './core/query-timeout.js';
+import { refuseOption } from './errors.js';
 import type { HashRingOptions } from './hash-ring.js';
 import type {
   ForceLeaveOptions,
@@ -85,6 +93,7 @@ export const QUERY_OPTION_RULES: OptionRules<QueryOptions> = {
     wantsAck: option.flag,
     relayFactor: option.integer(0, RELAY_FACTOR_MAX),
     timeoutMs: option.number(1, QUERY_TIMEOUT_MS_MAX),
+    signal: RETRY_JOIN_OPTION_RULES.optional.signal,
   },
 };
 
@@ -160,3 +169,21 @@ export const SERF_OPTION_RULES: OptionRules<SerfOptions> = {
     metrics: option.metrics,
   },
 };
+
+const ALIASES = { timeout: 'timeoutMs', abortSignal: 'signal', interval: 'intervalMs' };
+
+/** Honours other spellings of a call's options, and checks them. @throws SerfError INVALID_CONFIG. */
+export function readCallOptions<Options extends object>(
+  call: string,
+  given: Options,
+  rules: OptionRules<Options>,
+): Options {
+  const known = Object.keys(rules.optional);
+  const aliases = Object.fromEntries(
+    Object.entries(ALIASES).filter(([, name]) => known.includes(name)),
+  );
+  const names = { call, known, aliases, unknown: 'keep' } as const;
+  const options = given && normalizeOptions(given, names, { fail: refuseOption, warn: warnOnce });
+  checkOptions(options, rules, refuseOption);
+  return options;
+}

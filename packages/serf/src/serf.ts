@@ -158,6 +158,8 @@ export interface QueryOptions {
   readonly relayFactor?: number;
   /** Time for answers, 1 ms to a day. Default: depends on the size of the pool. */
   readonly timeoutMs?: number;
+  /** Ends the query like `cancel`. If it is aborted before, nothing is sent and `query` rejects. */
+  readonly signal?: AbortSignal;
 }
 
 /** All replies to a query that has ended. */
@@ -168,14 +170,14 @@ export interface QueryResult {
 }
 
 /** One of our queries. Iterate over it once to get replies as they come, or wait for all of them. */
-export interface OutgoingQuery extends AsyncIterable<QueryReply> {
+export interface OutgoingQuery extends AsyncIterable<QueryReply>, AsyncDisposable {
   readonly name: string;
   /** When the query ends at the latest, on the member's clock. */
   readonly deadlineMs: number;
   readonly isFinished: boolean;
   /** Resolves when the query has ended. */
   result(): Promise<QueryResult>;
-  /** Ends the query now; later replies are dropped. */
+  /** Ends the query now, as `await using` does; later replies are dropped. */
   cancel(): void;
 }
 

@@ -65,6 +65,21 @@ test('once and on of node:events deliver events, and end by their signal', async
   await expect(never).rejects.toMatchObject({ name: 'AbortError' });
 });
 
+test('a query ends by its signal, by `await using`, and takes `timeout` for `timeoutMs`', async () => {
+  const serf = await started('a');
+  const controller = new AbortController();
+  const aborted = await serf.query('q', { timeoutMs: 3_600_000, signal: controller.signal });
+  controller.abort();
+  expect(await aborted.result()).toEqual({ acks: [], responses: [] });
+  await expect(serf.query('q', { signal: controller.signal })).rejects.toThrow('aborted');
+
+  const long = await serf.query('q', { timeout: 7_200_000 } as never);
+  expect(long.deadlineMs - aborted.deadlineMs).toBeGreaterThanOrEqual(3_600_000);
+  await long[Symbol.asyncDispose]();
+  expect(await long.result()).toEqual({ acks: [], responses: [] });
+  await expect(serf.query('q', { filterTag: {} } as never)).rejects.toThrow('filterTags?');
+});
+
 describe('keys', () => {
   const bytes = Buffer.from(Array.from({ length: 32 }, (_, at) => 251 - at * 7));
   const key = bytes.toString('base64');

@@ -1,8 +1,7 @@
-import { checkOptions } from '@konsul/runtime';
 import { type GossipKey, isSwimError, readGossipKey } from '@konsul/swim';
 import type { KeyOperation } from '../core/input.js';
-import { refuseOption, SerfError } from '../errors.js';
-import { KEY_OPTION_RULES } from '../option-rules.js';
+import { SerfError } from '../errors.js';
+import { KEY_OPTION_RULES, readCallOptions } from '../option-rules.js';
 import type { KeyManager, KeyOptions, KeyResult } from '../serf.js';
 
 const NO_KEY: Uint8Array = new Uint8Array(0);
@@ -22,16 +21,16 @@ export function createKeyManager(
     (operation: KeyOperation) =>
     async (given: GossipKey, options: KeyOptions = {}): Promise<KeyResult> => {
       const key = readKey(given);
-      checkOptions(options, KEY_OPTION_RULES, refuseOption);
-      return await send({ operation, key, relayFactor: options.relayFactor ?? 0 });
+      const { relayFactor = 0 } = readCallOptions(`keys.${operation}`, options, KEY_OPTION_RULES);
+      return await send({ operation, key, relayFactor });
     };
   return {
     install: change('install'),
     use: change('use'),
     remove: change('remove'),
     list: async (options = {}) => {
-      checkOptions(options, KEY_OPTION_RULES, refuseOption);
-      return await send({ operation: 'list', key: NO_KEY, relayFactor: options.relayFactor ?? 0 });
+      const { relayFactor = 0 } = readCallOptions('keys.list', options, KEY_OPTION_RULES);
+      return await send({ operation: 'list', key: NO_KEY, relayFactor });
     },
   };
 }

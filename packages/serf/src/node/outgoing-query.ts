@@ -62,6 +62,17 @@ export class ReplyCollector implements OutgoingQuery {
     this.#cancel();
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.cancel();
+  }
+
+  /** Cancels the query when the signal is aborted. */
+  cancelOn(signal: AbortSignal): void {
+    if (signal.aborted) this.#cancel();
+    signal.addEventListener('abort', this.#cancel, { once: true });
+    void this.#ended.then(() => signal.removeEventListener('abort', this.#cancel));
+  }
+
   async *[Symbol.asyncIterator](): AsyncIterator<QueryReply> {
     for (let index = 0; ; index += 1) {
       while (index >= this.#replies.length) {

@@ -33,6 +33,7 @@ import {
   JOIN_OPTION_RULES,
   QUERY_OPTION_RULES,
   RETRY_OPTION_RULES,
+  readCallOptions,
   SERF_ARGUMENT_RULES,
   SERF_OPTION_RULES,
   USER_EVENT_OPTION_RULES,
@@ -112,8 +113,7 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
   async join(peers: readonly string[], options: JoinOptions = {}): Promise<number> {
     this.#host.requireRunning();
     checkPeers(peers);
-    checkOptions(options, JOIN_OPTION_RULES, refuseOption);
-    return (await this.#join(peers, options)).length;
+    return (await this.#join(peers, readCallOptions('join', options, JOIN_OPTION_RULES))).length;
   }
 
   retryJoin(
@@ -130,9 +130,12 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     this.#host.requireRunning();
     checkPeers(peers);
     if (peers.length === 0) throw new SerfError('INVALID_ADDRESS', 'no peer was named');
-    checkOptions(options, RETRY_OPTION_RULES, refuseOption);
+    const { signal, intervalMs, ...joinOptions } = readCallOptions(
+      'retryJoin',
+      options,
+      RETRY_OPTION_RULES,
+    );
     checkAddresses(peers, this.#defaultPort);
-    const { signal, intervalMs, ...joinOptions } = options;
     return await retryJoin({
       ...(intervalMs === undefined ? {} : { intervalMs }),
       attempt: async () => {
@@ -179,8 +182,7 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
 
   async forceLeave(name: string, options: ForceLeaveOptions = {}): Promise<void> {
     checkArgument('name', name, SERF_ARGUMENT_RULES.member);
-    checkOptions(options, FORCE_LEAVE_OPTION_RULES, refuseOption);
-    const isPrune = options.prune ?? false;
+    const isPrune = readCallOptions('forceLeave', options, FORCE_LEAVE_OPTION_RULES).prune ?? false;
     await this.#host.run((commandId) => ({ type: 'force-leave', commandId, node: name, isPrune }));
   }
 
@@ -211,20 +213,21 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
   ): Promise<void> {
     checkArgument('name', name, SERF_ARGUMENT_RULES.name);
     checkArgument('payload', payload, SERF_ARGUMENT_RULES.payload);
-    checkOptions(options, USER_EVENT_OPTION_RULES, refuseOption);
-    const canCoalesce = options.coalesce ?? false;
+    const canCoalesce =
+      readCallOptions('userEvent', options, USER_EVENT_OPTION_RULES).coalesce ?? false;
     const event = { name, payload: new Uint8Array(payload), canCoalesce };
     await this.#host.run((commandId) => ({ type: 'user-event', commandId, ...event }));
   }
 
-  async query(name: string, options: QueryOptions = {}): Promise<OutgoingQuery> {
+  async query(name: string, given: QueryOptions = {}): Promise<OutgoingQuery> {
     checkArgument('name', name, SERF_ARGUMENT_RULES.name);
-    if (typeof options === 'string' || ArrayBuffer.isView(options)) {
+    if (typeof given === 'string' || ArrayBuffer.isView(given)) {
       refuseOption('the second argument of query is options, one of which is payload');
     }
-    checkOptions(options, QUERY_OPTION_RULES, refuseOption);
+    const options = readCallOptions('query', given, QUERY_OPTION_RULES);
     const { timeoutMs, relayFactor = 0, wantsAck = false, payload = NO_BYTES } = options;
-    return await this.#host.runQuery(name, (commandId) => ({
+    options.signal?.throwIfAborted();
+    const query = await this.#host.runQuery(name, (commandId) => ({
       type: 'query',
       commandId,
       name,
@@ -234,6 +237,8 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
       relayFactor,
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     }));
+    if (options.signal !== undefined) query.cancelOn(options.signal);
+    return query;
   }
 
   coordinate(): Coordinate | undefined {
