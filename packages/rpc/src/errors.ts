@@ -2,7 +2,7 @@
  * The cause of an error on the server port. {@link RpcError.mayHaveRun} tells whether a failed call
  * may have run:
  *
- * - `INVALID_CONFIG`: an option is out of bounds. Thrown by factories; nothing was done.
+ * - `INVALID_CONFIG`: an option is out of bounds. Nothing was done.
  * - `INVALID_TLS`: certificates or keys cannot be used. Nothing was changed.
  * - `DIAL_FAILED`: the peer was not reached, or must not be tried again yet. Not run; retry.
  * - `DIAL_TIMEOUT`: the peer did not answer in time. Not run; retry.
@@ -15,6 +15,7 @@
  * - `UNKNOWN_METHOD`: the peer has no such method. Not run.
  * - `TOO_MANY_CALLS`: a limit of open calls was reached, here or at the peer. Not run; retry later.
  * - `FRAME_TOO_LARGE`: a body does not fit into a frame. Not run if it was the request.
+ * - `INVALID_BODY`: a request cannot be encoded (not run), or an answer does not fit its method (run).
  * - `CLOSED`: the pool or listener has been closed. Not run.
  */
 export type RpcErrorCode =
@@ -30,6 +31,7 @@ export type RpcErrorCode =
   | 'UNKNOWN_METHOD'
   | 'TOO_MANY_CALLS'
   | 'FRAME_TOO_LARGE'
+  | 'INVALID_BODY'
   | 'CLOSED';
 
 /** The error of a remote handler. */

@@ -18,9 +18,11 @@ export type { RemoteFailure, RpcErrorCode, RpcErrorOptions } from './errors.js';
 export { isRpcError, RpcError } from './errors.js';
 export type { IdentityOptions } from './identity.js';
 // For the side that accepts connections and answers calls.
-export type { CallContext, RpcHandler } from './node/call-context.js';
+export type { Body } from './node/body.js';
+export type { CallContext, MethodHandler, RpcHandler } from './node/call-context.js';
 export { type MethodErrorOptions, methodError } from './node/call-failure.js';
 // For the side that opens connections and makes calls.
+export { callTimeoutMs } from './node/call-options.js';
 export type { CallOptions, StreamingCallOptions } from './node/caller-connection.js';
 export { createConnectionPool } from './node/connection-pool.js';
 export type { DialledConnection, DialOptions, Peer } from './node/dialer.js';
@@ -58,3 +60,13 @@ export type {
   TlsTrust,
 } from './node/tls-options.js';
 export { createTlsCredentials, serverNameOf } from './node/tls-options.js';
+export type {
+  BodyCodec,
+  BodyFormat,
+  DefinedMethod,
+  MethodOptions,
+  ReceivedBody,
+  SentBody,
+  TypedMethod,
+} from './node/typed-method.js';
+export { defineMethod, toRequest } from './node/typed-method.js';

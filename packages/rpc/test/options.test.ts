@@ -52,7 +52,7 @@ test.each<[string, Loose, object | undefined, string]>([
     'a server',
     createRpcServer as Loose,
     { methods: { hello: () => undefined } },
-    'methods must be a Map of handlers by method name; it is an object with hello',
+    'methods must be a Map of handlers by method name, or a list of such pairs; it is an object with hello',
   ],
   [
     'streams',

@@ -50,6 +50,8 @@ export { PendingCommands } from './pending-commands.js';
 export type { FromPromClientOptions, PromClient } from './prom-client.js';
 export { fromPromClient } from './prom-client.js';
 export { plainAddress, SourceLimits } from './source-limits.js';
+export type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.js';
+export { describeIssues } from './standard-schema.js';
 export { startReason } from './start-reason.js';
 export { createSystemRng } from './system-rng.js';
 export type {

@@ -1,22 +1,7 @@
-import { decodeText } from '@konsul/runtime';
+import { decodeText, describeIssues, type StandardSchema } from '@konsul/runtime';
 import { ApiError } from '../errors.js';
 
-interface Issue {
-  readonly message: string;
-  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-}
-
-type Result<Value> =
-  | { readonly value: Value; readonly issues?: undefined }
-  | { readonly issues: readonly Issue[] };
-
-/** A schema of zod, valibot, arktype or any other library that implements Standard Schema. */
-export interface StandardSchema<Value> {
-  readonly '~standard': {
-    readonly version: 1;
-    readonly validate: (value: unknown) => Result<Value> | Promise<Result<Value>>;
-  };
-}
+export type { StandardSchema };
 
 /**
  * Checks the value of a key, first as JSON and then as text: people store `on` as often as `"on"`.
@@ -35,7 +20,7 @@ export async function validateValue<Value>(
     for (const input of inputs) {
       const result = await schema['~standard'].validate(input);
       if (result.issues === undefined) return result.value;
-      reason ??= `${remark}${result.issues.map(describeIssue).join('; ')}`;
+      reason ??= `${remark}${describeIssues(result.issues)}`;
     }
   } catch (cause) {
     const words = cause instanceof Error ? cause.message : String(cause);
@@ -52,9 +37,4 @@ function readingsOf(bytes: Uint8Array | undefined): { inputs: unknown[]; remark:
   } catch {
     return { inputs: [text], remark: 'is not JSON, and its text does not fit the schema: ' };
   }
-}
-
-function describeIssue({ message, path = [] }: Issue): string {
-  const names = path.map((step) => String(typeof step === 'object' ? step.key : step));
-  return names.length === 0 ? message : `${names.join('.')}: ${message}`;
 }

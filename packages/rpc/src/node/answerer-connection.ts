@@ -7,14 +7,15 @@ import {
   type KeepAliveOptions,
 } from '../core/index.js';
 import { FRAME_OVERHEAD_BYTES } from '../wire/frame-codec.js';
-import { type RpcHandler, RunningCallContext } from './call-context.js';
+import { type Body, bytesOf } from './body.js';
+import { type MethodHandler, RunningCallContext } from './call-context.js';
 import { describeFailure } from './call-failure.js';
 import { FrameChannel } from './frame-channel.js';
 import type { AcceptedConnection } from './protocol-route.js';
 
 export interface AnswererConnectionOptions {
   readonly connection: AcceptedConnection;
-  readonly methods: ReadonlyMap<string, RpcHandler>;
+  readonly methods: ReadonlyMap<string, MethodHandler>;
   /** The longest accepted frame, in bytes. */
   readonly frameBytesMax: number;
   readonly callCountMax: number;
@@ -32,7 +33,7 @@ type RunEffect = Extract<AnswererEffect, { type: 'run' }>;
 /** A call whose handler is running. */
 interface RunningCall {
   readonly context: RunningCallContext;
-  answers?: AsyncIterator<Uint8Array>;
+  answers?: AsyncIterator<Body>;
 }
 
 /** Runs the calls of one connection; the driver of an {@link AnswererSession}. */
@@ -131,20 +132,24 @@ export class AnswererConnection {
     this.#calls.set(id, call);
     try {
       const result = handler(context, body);
-      const isIterable = Symbol.asyncIterator in result;
+      const isIterable = isStream(result);
       if (isStreaming) {
-        call.answers = isIterable ? result[Symbol.asyncIterator]() : single(result);
+        call.answers = isIterable
+          ? result[Symbol.asyncIterator]()
+          : single(Promise.resolve(result));
         this.#driver.input({ type: 'ready', id });
       } else if (isIterable) this.#fail(id, new Error(`"${method}" gives a stream of answers`));
-      else this.#awaitAnswer(id, result);
+      else this.#awaitAnswer(id, Promise.resolve(result));
     } catch (error) {
       this.#fail(id, error);
     }
   }
 
-  #awaitAnswer(id: number, result: Promise<Uint8Array>): void {
+  #awaitAnswer(id: number, result: Promise<Body>): void {
     result.then(
-      (body) => {
+      (answer) => {
+        const body = this.#bytesOrFail(id, answer);
+        if (body === undefined) return;
         this.#calls.delete(id);
         this.#driver.input({ type: 'answer', id, body });
       },
@@ -157,11 +162,26 @@ export class AnswererConnection {
     if (answers === undefined) return;
     settled(() => answers.next()).then(
       (result) => {
-        if (result.done !== true) this.#driver.input({ type: 'item', id, body: result.value });
-        else if (this.#calls.delete(id)) this.#driver.input({ type: 'end', id });
+        if (result.done === true) {
+          if (this.#calls.delete(id)) this.#driver.input({ type: 'end', id });
+          return;
+        }
+        const body = this.#bytesOrFail(id, result.value);
+        if (body === undefined) settled(() => answers.return?.()).catch(() => undefined);
+        else this.#driver.input({ type: 'item', id, body });
       },
       (error: unknown) => this.#fail(id, error),
     );
+  }
+
+  /** A wrong answer fails only its own call; in the encoder it would end the connection. */
+  #bytesOrFail(id: number, answer: Body): Uint8Array | undefined {
+    try {
+      return bytesOf(answer, "the handler's answer");
+    } catch (error) {
+      this.#fail(id, error);
+      return undefined;
+    }
   }
 
   #onBlocked(isBlocked: boolean): void {
@@ -202,14 +222,18 @@ function settled<T>(ask: () => T | PromiseLike<T>): Promise<T> {
   return new Promise((resolve) => resolve(ask()));
 }
 
+function isStream(result: ReturnType<MethodHandler>): result is AsyncIterable<Body> {
+  return typeof result === 'object' && result !== null && Symbol.asyncIterator in result;
+}
+
 /** Lets a handler with a single answer serve a caller that asked for a stream. */
-function single(result: Promise<Uint8Array>): AsyncIterator<Uint8Array> {
+function single(result: Promise<Body>): AsyncIterator<Body> {
   // The handler may fail before its answer is asked for: that must not be an unhandled rejection.
   result.catch(() => undefined);
   return answerOf(result);
 }
 
-async function* answerOf(result: Promise<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* answerOf(result: Promise<Body>): AsyncGenerator<Body> {
   yield await result;
 }
 

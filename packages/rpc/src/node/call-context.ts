@@ -1,5 +1,6 @@
 import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
 import type { AbortReason, Hello } from '../core/index.js';
+import type { Body } from './body.js';
 import type { AcceptedConnection } from './protocol-route.js';
 
 /**
@@ -10,6 +11,12 @@ export type RpcHandler = (
   context: CallContext,
   body: Uint8Array,
 ) => Promise<Uint8Array> | AsyncIterable<Uint8Array>;
+
+/** A handler as a server takes it: it need not be `async`, and may answer with a text or nothing. */
+export type MethodHandler = (
+  context: CallContext,
+  body: Uint8Array,
+) => Body | PromiseLike<Body> | AsyncIterable<Body>;
 
 /** Information on a call for its handler. */
 export interface CallContext {

@@ -27,6 +27,8 @@ export interface CallOptions {
    * The time limit for the answer, including dialling, in milliseconds; 0 for no limit. Default 60
    * s.
    */
+  readonly timeoutMs?: number;
+  /** Another name of `timeoutMs`. */
   readonly deadlineMs?: number;
   /** Cancels the call. */
   readonly signal?: AbortSignal;

@@ -10,11 +10,13 @@ import {
   type OccasionalLog,
   systemClock,
 } from '@konsul/runtime';
-import { DEFAULT_CALL_DEADLINE_MS, DEFAULT_WINDOW_BYTES } from '../config.js';
+import { DEFAULT_WINDOW_BYTES } from '../config.js';
 import type { PeerIdentity, ProtocolName } from '../core/index.js';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import { resolveIdentity } from '../identity.js';
+import { type Body, bytesOf } from './body.js';
 import { type CallConnection, callConnection } from './call-connection.js';
+import { callTimeoutMs, optionsOf } from './call-options.js';
 import type { CallOptions, StreamingCallOptions } from './caller-connection.js';
 import type { ConnectionSlot, PoolableConnection } from './connection-slot.js';
 import { isOthersCertificate } from './dial-error.js';
@@ -30,6 +32,7 @@ import {
 import { type PooledStream, RawConnection } from './pooled-stream.js';
 import type { ReverseConnections } from './reverse-connections.js';
 import { peerKey, SlotMap } from './slot-map.js';
+import { type TypedMethod, toRequest } from './typed-method.js';
 import { type WaitOptions, waitFor } from './wait-for.js';
 
 /** The time limit for redialling a silent peer. It covers TCP's SYN retry at 1 s, not at 3 s. */
@@ -106,13 +109,16 @@ class Pool implements ConnectionPool {
     return this.#connections.size;
   }
 
-  async call(
+  async call<Answer = Uint8Array>(
     peer: Peer,
-    method: string,
-    body: Uint8Array,
-    options: CallOptions = {},
-  ): Promise<Uint8Array> {
-    const { deadlineMs = DEFAULT_CALL_DEADLINE_MS, signal = options.cancellation } = options;
+    method: string | TypedMethod<never, Answer>,
+    value: unknown,
+    given?: CallOptions,
+  ): Promise<Answer> {
+    const options = optionsOf('call', given);
+    const { name, body } = toRequest(method, value);
+    const { signal = options.cancellation } = options;
+    const deadlineMs = callTimeoutMs(options);
     const untilMs = deadlineMs === 0 ? undefined : this.#clock.nowMs() + deadlineMs;
     for (let attempt = 0; ; attempt += 1) {
       const connection = await this.#callConnection(peer, { untilMs, signal });
@@ -120,7 +126,13 @@ class Pool implements ConnectionPool {
       connection.lastUsedAtMs = this.#clock.nowMs();
       options.onSent?.();
       try {
-        return await connection.calls.call({ method, body, deadlineMs: leftMs, signal });
+        const answer = await connection.calls.call({
+          method: name,
+          body,
+          deadlineMs: leftMs,
+          signal,
+        });
+        return typeof method === 'string' ? (answer as Answer) : await method.decodeAnswer(answer);
       } catch (error) {
         if (attempt > 0 || !isSafeToRepeat(error)) throw error;
       } finally {
@@ -132,11 +144,13 @@ class Pool implements ConnectionPool {
   async *callStreaming(
     peer: Peer,
     method: string,
-    body: Uint8Array,
-    options: StreamingCallOptions = {},
+    value: Body,
+    given?: StreamingCallOptions,
   ): AsyncGenerator<Uint8Array, undefined> {
-    const { deadlineMs = DEFAULT_CALL_DEADLINE_MS, signal = options.cancellation } = options;
-    const { windowBytes = DEFAULT_WINDOW_BYTES } = options;
+    const options = optionsOf('callStreaming', given);
+    const body = bytesOf(value, 'the body');
+    const { windowBytes = DEFAULT_WINDOW_BYTES, signal = options.cancellation } = options;
+    const deadlineMs = callTimeoutMs(options);
     const untilMs = deadlineMs === 0 ? undefined : this.#clock.nowMs() + deadlineMs;
     const connection = await this.#callConnection(peer, { untilMs, signal });
     const leftMs = this.#leftMs(untilMs);
@@ -154,8 +168,9 @@ class Pool implements ConnectionPool {
   async acquire(
     to: Peer,
     protocol: ProtocolName,
-    options: ConnectionOptions = {},
+    given?: ConnectionOptions,
   ): Promise<PooledStream> {
+    const options = optionsOf('acquire', given);
     this.#assertOpen();
     const peer = this.#paths.addressed(to);
     const slot = this.#rawSlots.slot(peer, protocol, options.area, async () => {
@@ -172,8 +187,9 @@ class Pool implements ConnectionPool {
   async open(
     to: Peer,
     protocol: ProtocolName,
-    options: ConnectionOptions = {},
+    given?: ConnectionOptions,
   ): Promise<DialledConnection> {
+    const options = optionsOf('open', given);
     this.#assertOpen();
     const peer = this.#paths.addressed(to);
     const { area = '', dialTimeoutMs: timeoutMs = this.#limits.dialTimeoutMs } = options;

@@ -1,9 +1,11 @@
 import type { PeerIdentity, ProtocolName } from '../core/index.js';
+import type { Body } from './body.js';
 import type { CallOptions, StreamingCallOptions } from './caller-connection.js';
 import type { DialledConnection, Peer } from './dialer.js';
 import type { Gateways } from './peer-paths.js';
 import type { PooledStream } from './pooled-stream.js';
 import type { ReverseConnections } from './reverse-connections.js';
+import type { TypedMethod } from './typed-method.js';
 
 /** Selects one of the connections to a peer. */
 export interface ConnectionOptions {
@@ -22,13 +24,20 @@ export interface ConnectionPool extends AsyncDisposable {
    * false.
    */
   readonly usesTls: boolean;
+  /** Calls a method of `defineMethod`, like a method that is given by its name. */
+  call<Request, Answer>(
+    peer: Peer,
+    method: TypedMethod<Request, Answer>,
+    request: NoInfer<Request>,
+    options?: CallOptions,
+  ): Promise<Answer>;
   /**
    * Calls a method and waits for its answer. The pool repeats a call only if it has certainly not
    * run because its connection was closing, and only once.
    *
    * Rejects with RpcError; check `mayHaveRun` before you repeat a write.
    */
-  call(peer: Peer, method: string, body: Uint8Array, options?: CallOptions): Promise<Uint8Array>;
+  call(peer: Peer, method: string, body: Body, options?: CallOptions): Promise<Uint8Array>;
   /**
    * Calls a method that gives a stream of answers. The call begins when the first answer is asked
    * for; leaving the loop cancels it.
@@ -36,7 +45,7 @@ export interface ConnectionPool extends AsyncDisposable {
   callStreaming(
     peer: Peer,
     method: string,
-    body: Uint8Array,
+    body: Body,
     options?: StreamingCallOptions,
   ): AsyncIterableIterator<Uint8Array>;
   /**

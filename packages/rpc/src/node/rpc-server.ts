@@ -24,12 +24,18 @@ import {
 import type { PeerIdentity } from '../core/index.js';
 import { refuseOption } from '../errors.js';
 import { AnswererConnection } from './answerer-connection.js';
-import type { RpcHandler } from './call-context.js';
+import type { MethodHandler } from './call-context.js';
+import { optionsOf } from './call-options.js';
 import type { AcceptedConnection } from './protocol-route.js';
 
 export interface RpcServerOptions {
-  /** Handlers by method name. The map is read at each call, so it may change at any time. */
-  readonly methods: ReadonlyMap<string, RpcHandler>;
+  /**
+   * Handlers by method name, or a list of such pairs, as `handle` of a typed method makes them. A map is
+   * read at each call, so it may change at any time.
+   */
+  readonly methods:
+    | ReadonlyMap<string, MethodHandler>
+    | readonly (readonly [string, MethodHandler])[];
   /** The most running calls per connection; further ones are refused as not run. Default 16384. */
   readonly callCountMax?: number;
   /** The most bytes of the requests of running calls, per connection. Default 64 MiB. */
@@ -69,7 +75,12 @@ export interface RpcServer extends AsyncDisposable {
 }
 
 const RULES: OptionRules<RpcServerOptions> = {
-  required: { methods: option.rule('a Map of handlers by method name', isMap) },
+  required: {
+    methods: option.rule(
+      'a Map of handlers by method name, or a list of such pairs',
+      (value) => isMap(value) || isEntryList(value),
+    ),
+  },
   optional: {
     callCountMax: option.anything,
     requestBytesMax: option.anything,
@@ -96,6 +107,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
   const { logger, metrics } = hostOutputs(options);
   const occasionalLog = createOccasionalLog({ logger, clock });
   const resolved = resolveLimits(options);
+  const methods = mapOf(options.methods);
   const connections = new Map<AnswererConnection, PeerIdentity>();
   let onEmpty: (() => void) | undefined;
   let closing: Promise<void> | undefined;
@@ -125,7 +137,6 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
         accepted.stream.destroy();
         return;
       }
-      const { methods } = options;
       const connection: AnswererConnection = new AnswererConnection({
         ...resolved,
         connection: accepted,
@@ -151,7 +162,8 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
       for (const [connection, caller] of connections)
         if (isChosen(caller)) connection.drain('the caller is asked to dial again');
     },
-    close({ drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = {}) {
+    close(given) {
+      const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = optionsOf('close', given);
       closing ??= drain(drainTimeoutMs);
       return closing;
     },
@@ -191,4 +203,20 @@ function resolveLimits(options: RpcServerOptions): ResolvedLimits {
 function isMap(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return typeof Reflect.get(value, 'get') === 'function';
+}
+
+function isEntryList(value: unknown): boolean {
+  const isEntry = (entry: unknown): boolean =>
+    Array.isArray(entry) && typeof entry[0] === 'string' && typeof entry[1] === 'function';
+  return Array.isArray(value) && value.every(isEntry);
+}
+
+function mapOf(methods: RpcServerOptions['methods']): ReadonlyMap<string, MethodHandler> {
+  if ('get' in methods) return methods;
+  const map = new Map<string, MethodHandler>();
+  for (const [name, handler] of methods) {
+    if (map.has(name)) refuseOption(`methods has two handlers for "${name}"`);
+    map.set(name, handler);
+  }
+  return map;
 }
