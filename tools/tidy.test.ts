@@ -22,7 +22,7 @@ const ALLOWED_ARROWS: Record<string, readonly string[]> = {
   raft: ['runtime'],
   rpc: ['runtime'],
   'area-transport': ['runtime', 'swim', 'rpc'],
-  'federation-router': ['runtime', 'serf', 'rpc'],
+  'federation-router': ['runtime', 'serf', 'rpc', 'area-transport'],
   replicator: ['runtime', 'rpc', 'raft'],
   client: ['runtime'],
   discovery: ['runtime', 'client'],

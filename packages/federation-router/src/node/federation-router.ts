@@ -25,12 +25,8 @@ import {
 import type { RouterServer } from '../core/router-server.js';
 import { RouterError, refuseOption } from '../errors.js';
 import { ROUTER_EVENT_NAMES, type RouterEvents } from '../events.js';
-import {
-  type CallPool,
-  callOverPool,
-  type DatacenterCallOptions,
-  pingOverPool,
-} from './pooled-calls.js';
+import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
+import { type CallPool, pingOverPool } from './pooled-calls.js';
 import type { Ping, RouteFinder } from './route.js';
 
 export interface FederationRouterOptions {
@@ -42,7 +38,7 @@ export interface FederationRouterOptions {
    * over `pool`, and counts any answer as yes.
    */
   readonly ping?: Ping;
-  /** The connections for {@link FederationRouter.call}, from `createConnectionPool` of `@konsul/rpc`. */
+  /** The connections for `call` and `callAll`, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool?: CallPool;
   /** Values that differ from `defaultRouterConfig`. */
   readonly config?: Partial<RouterConfig>;
@@ -56,7 +52,11 @@ export interface FederationRouterOptions {
 export type SecondsTo = (server: RouterServer) => number;
 
 /** Routes calls to the servers of every datacenter that some area reaches. */
-export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder, AsyncDisposable {
+export interface FederationRouter
+  extends EventSource<RouterEvents>,
+    RouteFinder,
+    DatacenterCalls,
+    AsyncDisposable {
   /** `secondsTo` estimates the round trip to a server through this area; the default is infinity for all. */
   addArea(areaId: string, secondsTo?: SecondsTo): void;
   removeArea(areaId: string): void;
@@ -76,20 +76,6 @@ export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder
   serverSilent(areaId: string, server: RouterServer): void;
   /** Reports that a silent server answers again. It gets calls again at once. */
   serverHeard(areaId: string, server: RouterServer): void;
-  /**
-   * Calls a method of a server in the datacenter, and waits for the answer. If the server does not
-   * receive the call, or reports that it has not started it, another server is tried, up to three
-   * in total. If a server may have started the call, another one is only tried if the call is
-   * repeatable. Needs the option `pool`.
-   *
-   * Rejects with RouterError if no server can be called, and with RpcError if the call fails.
-   */
-  call(
-    datacenter: string,
-    method: string,
-    body: Uint8Array,
-    options?: DatacenterCallOptions,
-  ): Promise<Uint8Array>;
   /**
    * Known servers of a datacenter in one area, in the order in which calls try them. Includes those
    * that get no calls at present.
@@ -165,7 +151,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     driver.settle();
   };
 
-  const router: FederationRouter = {
+  const router: Omit<FederationRouter, keyof DatacenterCalls> = {
     ...new HubSource<RouterEvents>(events),
     addArea: (areaId, secondsTo) => {
       if (secondsTo !== undefined) distances.set(areaId, secondsTo);
@@ -198,15 +184,14 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
         },
       };
     },
-    call: (datacenter, method, body, callOptions) =>
-      callOverPool({ router, pool, clock }, { ...callOptions, datacenter, method, body }),
     servers: (areaId, datacenter) => core.servers(areaId, datacenter),
     datacenters: () => core.datacenters(),
     datacentersByDistance: () => core.datacentersByDistance(),
     stop: () => driver.stop(),
     [Symbol.asyncDispose]: async () => driver.stop(),
   };
-  return router;
+  const datacenters = router.datacentersByDistance;
+  return Object.assign(router, datacenterCalls({ router, datacenters, pool, clock, logger }));
 }
 
 type PingEffect = Extract<RouterEffect, { readonly type: 'ping' }>;

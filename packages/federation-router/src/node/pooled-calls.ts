@@ -1,33 +1,41 @@
-import { type ConnectionPool, isRpcError, type Peer, type RpcErrorCode } from '@konsul/rpc';
-import type { Clock } from '@konsul/runtime';
+import { type CallOptions, isRpcError, type Peer, type RpcErrorCode } from '@konsul/rpc';
+import type { CancelSignal, Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
 import type { Ping, RouteFinder } from './route.js';
 import { type AttemptOutcome, callDatacenter } from './routed-call.js';
 
 /** The part of a connection pool that the router needs; any `ConnectionPool` of `@konsul/rpc` has it. */
-export type CallPool = Pick<ConnectionPool, 'call'>;
+export interface CallPool {
+  call(peer: Peer, method: string, body: Uint8Array, options?: CallOptions): Promise<Uint8Array>;
+}
 
 /** The options of `router.call`. */
 export interface DatacenterCallOptions {
   /**
    * Whether the call may run twice without harm, as a read may. Only such a call is sent to another
-   * server after the first one may have started it. Default false.
+   * server after the first one may have started it. Default: as the typed method says, else false.
    */
   readonly isRepeatable?: boolean;
   /** The time limit for the answer, all attempts together, in milliseconds; 0 for none. Default 60 s. */
+  readonly timeoutMs?: number;
+  /** Another name of `timeoutMs`. */
   readonly deadlineMs?: number;
   /** Cancels the call. */
   readonly signal?: AbortSignal;
+  /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
+  readonly cancellation?: CancelSignal | undefined;
 }
 
-export interface PooledCall extends DatacenterCallOptions {
+export interface PooledCall {
+  readonly isRepeatable: boolean;
+  readonly deadlineMs: number;
+  readonly signal: CancelSignal | undefined;
   readonly datacenter: string;
   readonly method: string;
   readonly body: Uint8Array;
 }
 
-const DEADLINE_MS = 60_000;
 /** The router regards a server as silent after this time. */
 const PING_DEADLINE_MS = 3000;
 const NOTHING = new Uint8Array(0);
@@ -44,7 +52,7 @@ const FINAL: ReadonlySet<RpcErrorCode> = new Set<RpcErrorCode>([
   'INVALID_CONFIG',
 ]);
 
-interface CallParts {
+export interface CallParts {
   readonly router: RouteFinder;
   readonly pool: CallPool | undefined;
   readonly clock: Clock;
@@ -52,10 +60,9 @@ interface CallParts {
 
 /** Calls a method of some server in a datacenter over the connections of a pool. */
 export async function callOverPool(
-  { router, pool, clock }: CallParts,
-  { datacenter, method, body, isRepeatable = false, deadlineMs = DEADLINE_MS, signal }: PooledCall,
+  { router, pool, clock }: CallParts & { readonly pool: CallPool },
+  { datacenter, method, body, isRepeatable, deadlineMs, signal }: PooledCall,
 ): Promise<Uint8Array> {
-  if (pool === undefined) refuseOption('pool must be given to make calls; it is undefined');
   const endMs = clock.nowMs() + deadlineMs;
   return await callDatacenter({
     router,
@@ -67,7 +74,7 @@ export async function callOverPool(
       return pool.call(peerOf(server), method, body, options);
     },
     judge: outcomeOf,
-    signal,
+    cancellation: signal,
     clock,
   });
 }
@@ -95,6 +102,8 @@ function peerOf({ endpoint, datacenter, useTls }: RouterServer): Peer {
 
 function outcomeOf(error: unknown): AttemptOutcome {
   if (!isRpcError(error) || FINAL.has(error.code)) return 'answered';
+  // The server is healthy, and the others would refuse the request, too.
+  if (error.remote?.code === 'INVALID_BODY') return 'answered';
   // Do not retry: a method that began and then failed would fail on another server, too.
   if (error.code === 'REMOTE') return error.mayHaveRun ? 'answered' : 'not-run';
   return error.mayHaveRun ? 'may-have-run' : 'not-run';

@@ -1,0 +1,172 @@
+import { type Body, callTimeoutMs, type TypedMethod, toRequest } from '@konsul/rpc';
+import {
+  Cancellation,
+  type Logger,
+  normalizeOptions,
+  type OptionNames,
+  type OptionReport,
+  type OptionRule,
+  option,
+  warnOnce,
+} from '@konsul/runtime';
+import { refuseOption } from '../errors.js';
+import { type CallParts, callOverPool, type DatacenterCallOptions } from './pooled-calls.js';
+
+/** The outcome of a call in one datacenter, in the shape of `Promise.allSettled`. */
+export type DatacenterResult<Answer> = PromiseSettledResult<Answer> & {
+  readonly datacenter: string;
+};
+
+/** The options of `router.callAll`. */
+export interface CallAllOptions<Answer> extends DatacenterCallOptions {
+  /** The time limit in each datacenter, in milliseconds; 0 for none. Default 10 s. */
+  readonly timeoutMs?: number;
+  /**
+   * The datacenters to call. Default: our own and all that the router knows, nearest first. Name them
+   * to get a result for one whose servers have all left, too.
+   */
+  readonly datacenters?: readonly string[];
+  /** Gets each result as soon as it is there, so that a hanging datacenter delays no other. */
+  readonly onResult?: (result: DatacenterResult<Answer>) => unknown;
+}
+
+/** Calls to datacenters. They need the router's option `pool`. */
+export interface DatacenterCalls {
+  /** Calls a method of `defineMethod` in a datacenter, like a method that is given by its name. */
+  call<Request, Answer>(
+    datacenter: string,
+    method: TypedMethod<Request, Answer>,
+    request: NoInfer<Request>,
+    options?: DatacenterCallOptions,
+  ): Promise<Answer>;
+  /**
+   * Calls a method of a server in the datacenter, and waits for the answer. If the server does not
+   * receive the call, or reports that it has not started it, another server is tried, up to three
+   * in total. If a server may have started the call, another one is only tried if the call is
+   * repeatable.
+   *
+   * Rejects with RouterError if no server can be called, and with RpcError if the call fails.
+   */
+  call(
+    datacenter: string,
+    method: string,
+    body: Body,
+    options?: DatacenterCallOptions,
+  ): Promise<Uint8Array>;
+  /**
+   * Calls a method in all datacenters at once. Resolves with a result for each, when the last one has
+   * answered, failed or run out of time. Rejects only for wrong arguments, before anything is sent.
+   */
+  callAll<Request, Answer>(
+    method: TypedMethod<Request, Answer>,
+    request: NoInfer<Request>,
+    options?: CallAllOptions<Answer>,
+  ): Promise<DatacenterResult<Answer>[]>;
+  callAll(
+    method: string,
+    body: Body,
+    options?: CallAllOptions<Uint8Array>,
+  ): Promise<DatacenterResult<Uint8Array>[]>;
+}
+
+type AnyMethod = string | TypedMethod<never, unknown>;
+
+const ALL_TIMEOUT_MS = 10_000;
+const REPORT: OptionReport = { fail: refuseOption, warn: warnOnce };
+const KNOWN = ['timeoutMs', 'deadlineMs', 'signal', 'cancellation', 'isRepeatable'];
+const ALIASES = {
+  timeout: 'timeoutMs',
+  abortSignal: 'signal',
+  repeatable: 'isRepeatable',
+  idempotent: 'isRepeatable',
+};
+const REFUSED = { deadline: 'give a duration as timeoutMs' };
+const CALL: OptionNames = {
+  call: 'router.call',
+  known: [...KNOWN, 'datacenter'],
+  aliases: { ...ALIASES, dc: 'datacenter' },
+  refused: { ...REFUSED, datacenters: 'use callAll' },
+};
+const AS_LIST = 'give a list as datacenters';
+const CALL_ALL: OptionNames = {
+  call: 'router.callAll',
+  known: [...KNOWN, 'datacenters', 'onResult'],
+  aliases: { ...ALIASES, dcs: 'datacenters' },
+  refused: { ...REFUSED, datacenter: AS_LIST, dc: AS_LIST },
+  // A misspelled list would send the call to every datacenter.
+  unknown: 'refuse-similar',
+};
+
+interface DatacenterCallParts extends CallParts {
+  /** The datacenters that `callAll` calls by default. */
+  readonly datacenters: () => readonly string[];
+  readonly logger: Logger;
+}
+
+export function datacenterCalls(parts: DatacenterCallParts): DatacenterCalls {
+  async function call(
+    datacenter: string,
+    method: AnyMethod,
+    value: unknown,
+    given?: DatacenterCallOptions & { readonly datacenter?: string },
+  ): Promise<unknown> {
+    const options = normalizeOptions(given, CALL, REPORT);
+    check('the datacenter', datacenter, (name, key) =>
+      typeof name === 'string' ? undefined : option.text(name, key),
+    );
+    if ((options.datacenter ?? datacenter) !== datacenter) {
+      refuseOption(`the option datacenter contradicts the first argument, "${datacenter}"`);
+    }
+    return await prepare(method, value, options)(datacenter);
+  }
+
+  async function callAll(
+    method: AnyMethod,
+    value: unknown,
+    given?: CallAllOptions<unknown>,
+  ): Promise<DatacenterResult<unknown>[]> {
+    const options = normalizeOptions(given, CALL_ALL, REPORT);
+    const { datacenters = parts.datacenters(), onResult = () => undefined } = options;
+    const { signal = options.cancellation } = options;
+    check('datacenters', datacenters, option.texts);
+    check('onResult', onResult, option.callback);
+    const { deadlineMs = options.timeoutMs ?? ALL_TIMEOUT_MS } = options;
+    const send = prepare(method, value, { ...options, deadlineMs });
+    // One listener serves all calls, since Node warns of a signal with more than ten.
+    const cancellation = new Cancellation();
+    const cancel = (): void => cancellation.abort();
+    if (signal?.aborted === true) cancel();
+    signal?.addEventListener('abort', cancel, { once: true });
+    const report = async (result: DatacenterResult<unknown>): Promise<unknown> => onResult(result);
+    const results = [...new Set(datacenters)].map(async (datacenter) => {
+      const [settled] = await Promise.allSettled([send(datacenter, cancellation)]);
+      const result = { datacenter, ...settled };
+      report(result).catch((error: unknown) => parts.logger.error('onResult threw', { error }));
+      return result;
+    });
+    return await Promise.all(results).finally(() => signal?.removeEventListener('abort', cancel));
+  }
+
+  /** Checks and encodes a call once. @returns a function that sends it to a datacenter. */
+  function prepare(method: AnyMethod, value: unknown, options: DatacenterCallOptions) {
+    const { pool } = parts;
+    if (pool === undefined) refuseOption('pool must be given to make calls; it is undefined');
+    const { name, body } = toRequest(method, value);
+    const isTyped = typeof method !== 'string';
+    const { isRepeatable = isTyped && method.isRepeatable } = options;
+    const deadlineMs = callTimeoutMs(options, refuseOption);
+    return async (datacenter: string, cancellation?: Cancellation): Promise<unknown> => {
+      const signal = cancellation ?? options.signal ?? options.cancellation;
+      const sent = { datacenter, method: name, body, isRepeatable, deadlineMs, signal };
+      const answer = await callOverPool({ router: parts.router, pool, clock: parts.clock }, sent);
+      return isTyped ? await method.decodeAnswer(answer) : answer;
+    };
+  }
+
+  return { call, callAll } as DatacenterCalls;
+}
+
+function check(name: string, value: unknown, rule: OptionRule): void {
+  const problem = rule(value, name);
+  if (problem !== undefined) refuseOption(problem);
+}

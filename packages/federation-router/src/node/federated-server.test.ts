@@ -1,0 +1,106 @@
+import { createTlsCredentials, defineMethod } from '@konsul/rpc';
+import { World } from '@konsul/simulation';
+import { expect, test } from 'vitest';
+import { createAuthority } from '../../../../test-support/certificate-authority.js';
+import { freePort } from '../../../../test-support/free-port.js';
+import {
+  type FederatedServer,
+  type FederatedServerOptions,
+  startFederatedServer,
+} from '../index.js';
+
+const whoAmI = defineMethod({ name: 'whoAmI', isRepeatable: true });
+
+/** The answer or the error's code of each datacenter. */
+async function askAll(server: FederatedServer): Promise<Record<string, unknown>> {
+  const results = await server.callAll(whoAmI, undefined, { timeoutMs: 2_000 });
+  return Object.fromEntries(
+    results.map((one) => [one.datacenter, one.status === 'rejected' ? one.reason.code : one.value]),
+  );
+}
+
+test('datacenters start in any order, and calls outlast a lost server and a cut', async () => {
+  const world = new World({ seed: 1 });
+  const peers = {
+    berlin: ['10.0.1.1:8300', '10.0.1.2:8300'],
+    oslo: ['10.0.2.1:8300'],
+    lima: ['10.0.3.1:8300'],
+  };
+  const servers = new Map<string, FederatedServer>();
+  const add = (name: string, datacenter: string, host: string): void =>
+    world.addNode(
+      name,
+      async ({ network, clock, rng }) => {
+        const methods = [whoAmI.handle(() => name)];
+        const options = { datacenter, name, peers, methods, network, clock, rng };
+        servers.set(name, await startFederatedServer({ ...options, bind: { host, port: 8300 } }));
+      },
+      { address: host },
+    );
+  const askAt = (name: string) =>
+    world.complete(askAll(servers.get(name) ?? expect.unreachable()), 60_000);
+  const wait = (ms: number) => world.runAsync(world.clock.nowMs() + ms);
+
+  add('a', 'berlin', '10.0.1.1');
+  add('b', 'berlin', '10.0.1.2');
+  await wait(10_000);
+  expect(servers.get('a')?.router.servers('oslo', 'berlin')).toHaveLength(2);
+  expect(await askAt('a')).toMatchObject({ oslo: 'NO_PATH_TO_DATACENTER' });
+
+  add('o', 'oslo', '10.0.2.1');
+  add('l', 'lima', '10.0.3.1');
+  await wait(10_000);
+  world.crash('a', { type: 'process' });
+  expect(await askAt('o')).toEqual({ berlin: 'b', lima: 'l', oslo: 'o' });
+
+  const heal = world.partition([['l'], ['b', 'o']]);
+  expect(await askAt('o')).toEqual({ berlin: 'b', lima: 'DEADLINE_EXCEEDED', oslo: 'o' });
+  await wait(120_000);
+  heal();
+  await wait(120_000);
+  expect(await askAt('o')).toEqual({ berlin: 'b', lima: 'l', oslo: 'o' });
+});
+
+const bind = { host: '127.0.0.1', port: 0 };
+
+test('two datacenters call each other with TLS and a gossip key, and one leaves', async () => {
+  const authority = await createAuthority('Test CA');
+  const start = async (datacenter: string, peers: FederatedServerOptions['peers']) =>
+    startFederatedServer({
+      datacenter,
+      name: 'a',
+      bind,
+      peers,
+      methods: [whoAmI.handle((_, call) => call.isEncrypted && datacenter)],
+      tls: createTlsCredentials(await authority.issue({ dnsName: `server.${datacenter}.consul` })),
+      gossip: { keyring: Buffer.alloc(32, 7), profile: 'local' },
+    });
+  await using berlin = await start('berlin', { oslo: [] });
+  await using oslo = await start('oslo', { berlin: [`127.0.0.1:${berlin.endpoint.port}`] });
+  await expect.poll(() => askAll(berlin)).toEqual({ berlin: 'berlin', oslo: 'oslo' });
+  await oslo.leave();
+  await expect.poll(() => askAll(berlin)).toMatchObject({ oslo: 'NO_PATH_TO_DATACENTER' });
+});
+
+test('wrong options are refused, and leave the port free', async () => {
+  const options = {
+    datacenter: 'berlin',
+    name: 'a',
+    bind: { ...bind, port: await freePort() },
+    peers: { oslo: [] },
+    methods: [],
+  };
+  for (const [wrong, reason] of [
+    [{ datacenter: 'eu.berlin' }, 'a name without a dot'],
+    [{ bind: { host: '0.0.0.0', port: 0 } }, 'advertise must be given'],
+    [{ peers: { berlin: [] } }, 'other than "berlin"'],
+    [{ peers: { oslo: '127.0.0.1:1' } }, 'peers.oslo must be'],
+    [{ peers: { oslo: ['127.0.0.1:port'] } }, 'INVALID_ADDRESS'],
+    [{ gossip: { keyRing: 'x' } }, 'gossip.keyRing'],
+    [{ gossip: { keyring: 'x' } }, 'keyring must be'],
+  ] as const) {
+    await expect(startFederatedServer({ ...options, ...wrong } as never)).rejects.toThrow(reason);
+  }
+  await using server = await startFederatedServer(options);
+  expect(server.endpoint).toEqual(options.bind);
+});
