@@ -1,3 +1,5 @@
+import * as agent from '@konsul/agent';
+import * as agentTesting from '@konsul/agent/testing';
 import * as area from '@konsul/area-transport';
 import * as router from '@konsul/federation-router';
 import * as raft from '@konsul/raft';
@@ -10,7 +12,19 @@ import * as swim from '@konsul/swim';
 import { expect, expectTypeOf, test } from 'vitest';
 
 const ENDINGS = ['close', 'stop', 'shutdown'];
-const PACKAGES = { area, router, raft, replicator, rpc, runtime, serf, simulation, swim };
+const PACKAGES = {
+  agent,
+  agentTesting,
+  area,
+  router,
+  raft,
+  replicator,
+  rpc,
+  runtime,
+  serf,
+  simulation,
+  swim,
+};
 
 type Ending = { close(): unknown } | { stop(): unknown } | { shutdown(): unknown };
 type Made<Export> = Export extends new (

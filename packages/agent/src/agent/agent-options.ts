@@ -58,8 +58,8 @@ export interface ReloadOptions {
 /** A configuration, or a function that reads one. The agent reports a failure of that function. */
 export type ConfigOrLoader = AgentConfig | (() => Promise<AgentConfig>);
 
-/** A running agent. */
-export interface Agent {
+/** A running agent. `await using` stops it, without a leave. */
+export interface Agent extends AsyncDisposable {
   readonly nodeId: string;
   /**
    * Whether gossip is encrypted, with the configured key or with one that is stored from an earlier
@@ -96,6 +96,6 @@ export interface Agent {
 }
 
 /** One run of an agent. An {@link Agent} outlives its runs, since a recovery starts a new one. */
-export type AgentRun = Omit<Agent, 'gateway' | 'reload'> & {
+export type AgentRun = Omit<Agent, 'gateway' | 'reload' | keyof AsyncDisposable> & {
   reload(config: AgentConfig): Promise<void>;
 };

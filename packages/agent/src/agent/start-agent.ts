@@ -153,6 +153,10 @@ class LastingAgent implements Agent {
     await this.#running.stop();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   async reload(config: ConfigOrLoader, options?: ReloadOptions): Promise<void> {
     const { conditions } = this.#options;
     try {

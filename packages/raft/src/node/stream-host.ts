@@ -1,7 +1,7 @@
 import {
-  disposable,
   type ByteStream,
   type Clock,
+  disposable,
   type Endpoint,
   type Logger,
   type Metrics,
