@@ -5,9 +5,11 @@ import { readOptions } from '../harness/options.mjs';
 import { median, rounded } from '../harness/statistics.mjs';
 
 const HashRing = createRequire(import.meta.url)('hashring');
-const options = readOptions({ members: '10,100,1000,10000', runs: 5, sets: 30 });
+const options = readOptions({ members: '10,100,1000', runs: 5, sets: 30 });
 /** More keys than hashring's cache holds, so that both sides compute each owner. */
 const KEYS = Array.from({ length: 100_000 }, (_, at) => `user:${at}`);
+/** So few that hashring answers from its cache. */
+const HOT_KEY_COUNT = 1000;
 const RUN_MS = 200;
 
 /** @typedef {{ owner: (key: string) => string | undefined, join: (name: string) => void }} Side */
@@ -45,20 +47,25 @@ function hashring(names) {
 
 /** @param {() => void} work */
 function timeMs(work) {
-  const startMs = performance.now();
+  const startMs = cpuMs();
   work();
-  return performance.now() - startMs;
+  return cpuMs() - startMs;
 }
 
-/** @param {Side} side */
-function lookupsPerSecond(side) {
+function cpuMs() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/** Per second of CPU time, which other processes do not distort. @type {(side: Side, keyCount: number) => number} */
+function lookupsPerSecond(side, keyCount) {
   let count = 0;
-  const startMs = performance.now();
-  while (performance.now() - startMs < RUN_MS) {
-    for (const end = count + 500; count < end; count += 1)
-      side.owner(KEYS[count % KEYS.length] ?? '');
+  const startMs = cpuMs();
+  while (cpuMs() - startMs < RUN_MS) {
+    for (const end = count + 2000; count < end; count += 1)
+      side.owner(KEYS[count % keyCount] ?? '');
   }
-  return (1000 * count) / (performance.now() - startMs);
+  return (1000 * count) / (cpuMs() - startMs);
 }
 
 /** The largest difference from an even load, in percent. @type {(side: Side, names: string[]) => number} */
@@ -82,24 +89,23 @@ const speed = options.members.split(',').flatMap((count) => {
     name: make.name,
     side: make(names),
     rates: /** @type {number[]} */ ([]),
+    hotRates: /** @type {number[]} */ ([]),
   }));
   for (let run = 0; run < options.runs; run += 1) {
-    for (const { side, rates } of sides) rates.push(lookupsPerSecond(side));
+    for (const { side, rates, hotRates } of sides) {
+      rates.push(lookupsPerSecond(side, KEYS.length));
+      hotRates.push(lookupsPerSecond(side, HOT_KEY_COUNT));
+    }
   }
-  return sides.map(({ name, side, rates }) => ({
+  return sides.map(({ name, side, rates, hotRates }) => ({
     members: names.length,
     side: name,
     lookupsPerSecond: rounded(median(rates)),
+    hotLookupsPerSecond: rounded(median(hotRates)),
     joinMs: rounded(median(namesOf('new', 3).map((other) => timeMs(() => side.join(other))))),
   }));
 });
 console.table(speed);
-
-const bursts = [1000, 10_000].map((joins) => {
-  const side = konsul([]);
-  return { joins, ms: rounded(timeMs(() => namesOf('web', joins).forEach(side.join))) };
-});
-console.table(bursts);
 
 const balance = [konsul, hashring].map((make) => {
   const percents = namesOf('set', options.sets).map((head) => {
@@ -113,4 +119,4 @@ const balance = [konsul, hashring].map((make) => {
   };
 });
 console.table(balance);
-console.log(JSON.stringify({ speed, bursts, balance }));
+console.log(JSON.stringify({ speed, balance }));
