@@ -3,8 +3,7 @@
 // other ones. Each server needs a single port.
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { createAreaTransport } from '@konsul/area-transport';
-import { attachPool, createFederationRouter, isRouterError } from '@konsul/federation-router';
+import { isRouterError, startFederatedServer } from '@konsul/federation-router';
 import {
   createMemoryLogStore,
   createMemorySnapshotStore,
@@ -12,27 +11,26 @@ import {
   createStreamRaftTransport,
   isRaftError,
 } from '@konsul/raft';
-import {
-  createConnectionPool,
-  createPortListener,
-  createProtocolStreamTransport,
-  createRpcServer,
-  isRpcError,
-  methodError,
-  type RpcHandler,
-} from '@konsul/rpc';
-import { createSerf, type Serf } from '@konsul/serf';
+import { createProtocolStreamTransport, defineMethod, isRpcError, methodError } from '@konsul/rpc';
+import { z } from 'zod';
 
 const DATACENTERS = ['berlin', 'lima', 'oslo'];
-const encode = (words: string): Uint8Array => new TextEncoder().encode(words);
+const DEPLOY = defineMethod({ name: 'deploy', request: z.string(), response: z.string() });
+// A read is always safe to repeat.
+const SHOW = defineMethod({ name: 'show', response: z.string(), isRepeatable: true });
 
 /** Opens the port of a server. It carries calls, Raft and gossip. */
 async function openServer(datacenter: string, nodeName: string) {
-  const identity = { datacenter, nodeName };
-  const listener = createPortListener({ host: '127.0.0.1', port: 0, identity });
-  const { host, port } = await listener.listen();
-  const pool = createConnectionPool({ identity });
-  const address = `${host}:${port}`;
+  const server = await startFederatedServer({
+    datacenter,
+    name: nodeName,
+    bind: { host: '127.0.0.1', port: 0 },
+    // The system chooses the ports, so the servers join each other below.
+    peers: Object.fromEntries(DATACENTERS.map((name) => [name, []])),
+    methods: [DEPLOY.handle(propose), SHOW.handle(() => raft.read(() => version))],
+  });
+  const { listener, pool, endpoint } = server;
+  const address = `${endpoint.host}:${endpoint.port}`;
 
   // The servers of a datacenter agree on its version.
   let version = 'nothing';
@@ -53,7 +51,7 @@ async function openServer(datacenter: string, nodeName: string) {
           version = new TextDecoder().decode(data);
           return `${datacenter} runs ${version}`;
         }),
-      snapshot: () => ({ data: [encode(version)] }),
+      snapshot: () => ({ data: [Buffer.from(version)] }),
       restore: async (_, data) => {
         version = await text(data);
       },
@@ -61,47 +59,19 @@ async function openServer(datacenter: string, nodeName: string) {
   });
 
   // Only the leader accepts a version. The others report `isNotRun`, so the router tries another server.
-  const deploy: RpcHandler = async (_, wanted) => {
+  async function propose(wanted: string): Promise<string> {
     try {
-      return encode(await raft.propose(wanted));
+      return await raft.propose(Buffer.from(wanted));
     } catch (error) {
       if (!isRaftError(error, 'NOT_LEADER') && !isRaftError(error, 'DROPPED')) throw error;
       throw methodError(error.code, error.message, { isNotRun: true });
     }
-  };
-  const show: RpcHandler = async () => encode(await raft.read(() => version));
-  const methods = new Map([
-    ['deploy', deploy],
-    ['show', show],
-  ]);
-  const calls = createRpcServer({ methods });
-  listener.handle({ protocol: 'rpc' }, calls.accept);
-
-  // Each area's gossip pool has the servers of two datacenters. The router uses these members.
-  const router = createFederationRouter({ localDatacenter: datacenter, pool });
-  const areas = new Map<string, Serf>();
-  for (const peerDatacenter of DATACENTERS.filter((name) => name !== datacenter)) {
-    const area = { datacenter, peerDatacenter };
-    const transport = createAreaTransport({ area, pool, listener });
-    const serf = createSerf({ name: `${nodeName}.${datacenter}`, transport });
-    await serf.start();
-    attachPool({
-      router,
-      areaId: peerDatacenter,
-      pool: serf,
-      toServer: ({ name, endpoint }) => ({ name, endpoint, datacenter: name.split('.')[1] ?? '' }),
-    });
-    areas.set(peerDatacenter, serf);
   }
   const stop = async (): Promise<void> => {
-    await calls.close();
-    router.stop();
-    await Promise.all([...areas.values()].map((serf) => serf.stop()));
+    await server.close();
     await raft.stop();
-    await pool.close();
-    await listener.close();
   };
-  return { datacenter, id: nodeName, address, raft, router, areas, stop };
+  return { ...server, datacenter, id: nodeName, address, raft, stop };
 }
 
 type Server = Awaited<ReturnType<typeof openServer>>;
@@ -129,11 +99,10 @@ for (const { datacenter, areas } of everybody) {
 }
 
 /** Sends an order from Berlin. An order that no server has begun is repeated: a leader may be missing. */
-async function deploy(datacenter: string, version: string): Promise<string> {
+async function deploy(datacenter: string, version: string): Promise<string | undefined> {
   for (;;) {
     try {
-      const answer = await berlin[0]?.router.call(datacenter, 'deploy', encode(version));
-      return new TextDecoder().decode(answer);
+      return await berlin[0]?.call(datacenter, DEPLOY, version);
     } catch (error) {
       if (!isRpcError(error) || error.mayHaveRun) throw error;
       await setTimeout(100);
@@ -155,11 +124,9 @@ const refusal = await deploy('oslo', 'v3').catch((error: unknown) => error);
 if (!isRouterError(refusal, 'DATACENTER_UNREACHABLE')) throw refusal;
 console.log(refusal.message);
 
-// The other datacenters keep working without the lost one. A read is always safe to repeat.
+// The other datacenters keep working without the lost one.
 console.log(await deploy('lima', 'v3'));
-const options = { isRepeatable: true };
-const shown = await lima[1]?.router.call('berlin', 'show', new Uint8Array(0), options);
-const version = new TextDecoder().decode(shown);
+const version = await lima[1]?.call('berlin', SHOW, undefined);
 console.log(`lima asks berlin, which runs ${version}`);
 if (version !== 'v1') throw new Error('berlin must have kept its version');
 for (const server of [...berlin, ...lima]) await server.stop();
