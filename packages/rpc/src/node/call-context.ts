@@ -16,7 +16,7 @@ export type RpcHandler = (
 export type MethodHandler = (
   context: CallContext,
   body: Uint8Array,
-) => Body | PromiseLike<Body> | AsyncIterable<Body>;
+) => Body | Promise<Body> | AsyncIterable<Body>;
 
 /** Information on a call for its handler. */
 export interface CallContext {
