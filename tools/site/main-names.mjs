@@ -6,7 +6,12 @@
  */
 export const MAIN_NAMES = {
   '@konsul/agent': ['startAgent', 'loadConfig', 'Agent'],
-  '@konsul/agent/testing': ['startTestAgent', 'simulateFederation', 'faultScripts', 'runWithFaults'],
+  '@konsul/agent/testing': [
+    'startTestAgent',
+    'simulateFederation',
+    'faultScripts',
+    'runWithFaults',
+  ],
   '@konsul/area-transport': ['createAreaTransport', 'areaKey'],
   '@konsul/client': ['createClient', 'Client', 'KeyValue', 'Registration', 'Lock', 'ApiError'],
   '@konsul/discovery': ['discover', 'DiscoveredService'],

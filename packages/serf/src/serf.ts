@@ -170,14 +170,14 @@ export interface QueryResult {
 }
 
 /** One of our queries. Iterate over it once to get replies as they come, or wait for all of them. */
-export interface OutgoingQuery extends AsyncIterable<QueryReply>, AsyncDisposable {
+export interface OutgoingQuery extends AsyncIterable<QueryReply> {
   readonly name: string;
   /** When the query ends at the latest, on the member's clock. */
   readonly deadlineMs: number;
   readonly isFinished: boolean;
   /** Resolves when the query has ended. */
   result(): Promise<QueryResult>;
-  /** Ends the query now, as `await using` does; later replies are dropped. */
+  /** Ends the query now; later replies are dropped. */
   cancel(): void;
 }
 
@@ -282,7 +282,7 @@ export interface Serf extends EventSource<SerfEvents>, AsyncDisposable {
    * @throws SerfError INVALID_ARGUMENT for a wrong name; INVALID_CONFIG for an unknown or wrong option;
    * TOO_LARGE, TOO_MANY_QUERIES, RESERVED_NAME, UNSUPPORTED, NOT_RUNNING.
    */
-  query(name: string, options?: QueryOptions): Promise<OutgoingQuery>;
+  query(name: string, options?: QueryOptions): Promise<OutgoingQuery & AsyncDisposable>;
   /** This member's position in the space of round-trip times; undefined if coordinates are turned off. */
   coordinate(): Coordinate | undefined;
   /** The coordinate that another member sent with its latest ack. */

@@ -219,7 +219,7 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     await this.#host.run((commandId) => ({ type: 'user-event', commandId, ...event }));
   }
 
-  async query(name: string, given: QueryOptions = {}): Promise<OutgoingQuery> {
+  async query(name: string, given: QueryOptions = {}): Promise<OutgoingQuery & AsyncDisposable> {
     checkArgument('name', name, SERF_ARGUMENT_RULES.name);
     if (typeof given === 'string' || ArrayBuffer.isView(given)) {
       refuseOption('the second argument of query is options, one of which is payload');
