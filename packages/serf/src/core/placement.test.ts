@@ -1,5 +1,5 @@
 // The placement is a format: members of different releases must agree. Never change these values. A
-// separate program in Python computed them from ADR 44, with the MurmurHash3 of the package mmh3.
+// separate program in Python computed them from ADR 43, with the MurmurHash3 of the package mmh3.
 import { expect, test, vi } from 'vitest';
 import { drawOf, hashKey, seedsOf } from './key-hash.js';
 import { Placement } from './placement.js';
