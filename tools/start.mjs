@@ -1,7 +1,6 @@
 // `npm start` runs this program. It prepares the checkout and then runs the demo in the same
 // process, so that a signal ends everything. The npm script starts it with `exec`, so that no shell
-// remains between npm and this process. The shell of Windows has no `exec`, says so, and goes on to
-// the script's second command, which other shells never reach.
+// remains between npm and this process. On Windows, `exec.cmd` in the root stands in for it.
 import { fileURLToPath } from 'node:url';
 import { prepare } from './prepare.mjs';
 
