@@ -28,7 +28,7 @@ export { createConnectionPool } from './node/connection-pool.js';
 export type { DialledConnection, DialOptions, Peer } from './node/dialer.js';
 export { dial } from './node/dialer.js';
 export type { GatewayFinder, Gateways } from './node/peer-paths.js';
-export type { ConnectionOptions, ConnectionPool } from './node/pool.js';
+export type { ConnectionOptions, ConnectionPool, TypedConnectionPool } from './node/pool.js';
 export type { PoolOptions } from './node/pool-options.js';
 export type { PooledStream } from './node/pooled-stream.js';
 export type { PortListener, PortListenerOptions } from './node/port-listener.js';

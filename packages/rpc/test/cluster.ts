@@ -2,7 +2,6 @@ import { connect, type Socket } from 'node:net';
 import type { Endpoint } from '@konsul/runtime';
 import { CountingMetrics, ManualClock } from '@konsul/runtime/testing';
 import {
-  type ConnectionPool,
   createConnectionPool,
   createPortListener,
   createRpcServer,
@@ -14,6 +13,7 @@ import {
   type RpcHandler,
   type RpcServer,
   type RpcServerOptions,
+  type TypedConnectionPool,
 } from '../src/index.js';
 
 export interface ServerFixture {
@@ -26,7 +26,7 @@ export interface ServerFixture {
 }
 
 export interface PoolFixture {
-  readonly pool: ConnectionPool;
+  readonly pool: TypedConnectionPool;
   readonly metrics: CountingMetrics;
   readonly clock: ManualClock;
 }

@@ -1,13 +1,13 @@
 import { createAreaTransport } from '@konsul/area-transport';
 import { datacenterOfMember } from '@konsul/area-transport/core';
 import {
-  type ConnectionPool,
   createConnectionPool,
   createPortListener,
   createRpcServer,
   type PortListener,
   type RpcServerOptions,
   type TlsCredentials,
+  type TypedConnectionPool,
 } from '@konsul/rpc';
 import {
   type Clock,
@@ -76,7 +76,7 @@ export interface FederatedServer extends DatacenterCalls, AsyncDisposable {
   readonly areas: ReadonlyMap<string, Serf>;
   /** With `pool`, it carries further protocols on the same port, such as Raft. */
   readonly listener: PortListener;
-  readonly pool: ConnectionPool;
+  readonly pool: TypedConnectionPool;
   /** Tells the other servers that this one goes for good. Close it afterwards. */
   leave(): Promise<void>;
   /** Lets running calls end for up to 5 s, and frees the port. Closing twice is harmless. */

@@ -1,4 +1,4 @@
-import { type CallOptions, isRpcError, type Peer, type RpcErrorCode } from '@konsul/rpc';
+import { type ConnectionPool, isRpcError, type Peer, type RpcErrorCode } from '@konsul/rpc';
 import type { CancelSignal, Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
@@ -6,9 +6,7 @@ import type { Ping, RouteFinder } from './route.js';
 import { type AttemptOutcome, callDatacenter } from './routed-call.js';
 
 /** The part of a connection pool that the router needs; any `ConnectionPool` of `@konsul/rpc` has it. */
-export interface CallPool {
-  call(peer: Peer, method: string, body: Uint8Array, options?: CallOptions): Promise<Uint8Array>;
-}
+export type CallPool = Pick<ConnectionPool, 'call'>;
 
 /** The options of `router.call`. */
 export interface DatacenterCallOptions {

@@ -22,7 +22,6 @@ import type { RouteChange } from '../core/route-table.js';
 import { refuseOption } from '../errors.js';
 import { decodeAdverts, encodeAdverts } from '../wire/adverts.js';
 import type { FederationRouter } from './federation-router.js';
-import type { CallPool } from './pooled-calls.js';
 
 /** The RPC method of the heartbeats. Serve it with {@link Reach.answer}. */
 export const REACH_METHOD = 'konsul.reach';
@@ -40,7 +39,7 @@ export interface ReachOptions {
   /** Knows the servers of linked datacenters, and is told which of them stop answering. */
   readonly router: Pick<FederationRouter, 'datacenters' | 'serverSilent' | 'serverHeard'>;
   /** The connections for the heartbeats, from `createConnectionPool` of `@konsul/rpc`. */
-  readonly pool: CallPool & Pick<ConnectionPool, 'renew'>;
+  readonly pool: Pick<ConnectionPool, 'call' | 'renew'>;
   /**
    * Whether this datacenter relays a neighbour's calls to another datacenter. Only such routes are
    * advertised to the neighbour. Default: never.

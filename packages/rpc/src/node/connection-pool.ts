@@ -22,7 +22,7 @@ import type { ConnectionSlot, PoolableConnection } from './connection-slot.js';
 import { isOthersCertificate } from './dial-error.js';
 import type { DialledConnection, Peer } from './dialer.js';
 import { type Gateways, PeerPaths } from './peer-paths.js';
-import type { ConnectionOptions, ConnectionPool } from './pool.js';
+import type { ConnectionOptions, TypedConnectionPool } from './pool.js';
 import {
   POOL_RULES,
   type PoolLimits,
@@ -47,12 +47,12 @@ const RENEWAL_GRACE_MS = 250;
  *
  * @throws RpcError `INVALID_CONFIG`.
  */
-export function createConnectionPool(options: PoolOptions): ConnectionPool {
+export function createConnectionPool(options: PoolOptions): TypedConnectionPool {
   checkOptions(options, POOL_RULES, refuseOption);
   return new Pool(options);
 }
 
-class Pool implements ConnectionPool {
+class Pool implements TypedConnectionPool {
   readonly identity: PeerIdentity;
   readonly #options: PoolOptions;
   readonly #limits: PoolLimits;

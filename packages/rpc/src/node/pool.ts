@@ -24,20 +24,13 @@ export interface ConnectionPool extends AsyncDisposable {
    * false.
    */
   readonly usesTls: boolean;
-  /** Calls a method of `defineMethod`, like a method that is given by its name. */
-  call<Request, Answer>(
-    peer: Peer,
-    method: TypedMethod<Request, Answer>,
-    request: NoInfer<Request>,
-    options?: CallOptions,
-  ): Promise<Answer>;
   /**
    * Calls a method and waits for its answer. The pool repeats a call only if it has certainly not
    * run because its connection was closing, and only once.
    *
    * Rejects with RpcError; check `mayHaveRun` before you repeat a write.
    */
-  call(peer: Peer, method: string, body: Body, options?: CallOptions): Promise<Uint8Array>;
+  call(peer: Peer, method: string, body: Uint8Array, options?: CallOptions): Promise<Uint8Array>;
   /**
    * Calls a method that gives a stream of answers. The call begins when the first answer is asked
    * for; leaving the loop cancels it.
@@ -45,7 +38,7 @@ export interface ConnectionPool extends AsyncDisposable {
   callStreaming(
     peer: Peer,
     method: string,
-    body: Body,
+    body: Uint8Array,
     options?: StreamingCallOptions,
   ): AsyncIterableIterator<Uint8Array>;
   /**
@@ -81,4 +74,27 @@ export interface ConnectionPool extends AsyncDisposable {
    * stay.
    */
   close(): Promise<void>;
+}
+
+/**
+ * The pool that `createConnectionPool` makes: it also takes typed methods, and texts as bodies. A program
+ * that fakes or wraps a pool implements only {@link ConnectionPool}.
+ */
+export interface TypedConnectionPool extends ConnectionPool {
+  /** Calls a method of `defineMethod`, like a method that is given by its name. */
+  call<Request, Answer>(
+    peer: Peer,
+    method: TypedMethod<Request, Answer>,
+    request: NoInfer<Request>,
+    options?: CallOptions,
+  ): Promise<Answer>;
+  /** See {@link ConnectionPool.call}. */
+  call(peer: Peer, method: string, body: Body, options?: CallOptions): Promise<Uint8Array>;
+  /** See {@link ConnectionPool.callStreaming}. */
+  callStreaming(
+    peer: Peer,
+    method: string,
+    body: Body,
+    options?: StreamingCallOptions,
+  ): AsyncIterableIterator<Uint8Array>;
 }
