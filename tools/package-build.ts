@@ -25,7 +25,14 @@ export function packageBuild(): ReturnType<typeof defineConfig> {
       entry: { ...libraries, ...programs },
       onSuccess: async () => writeDeclarations(directory, Object.values(libraries)),
     },
-    // The sources use import.meta.url, which CommonJS lacks: add a shim.
-    { ...common, format: 'cjs', entry: libraries, shims: true },
+    {
+      ...common,
+      format: 'cjs',
+      entry: libraries,
+      // The sources use import.meta.url, which CommonJS lacks: add a shim.
+      shims: true,
+      // With equal names, both builds would write a copied file at once, and garble it.
+      esbuildOptions: (options) => void Object.assign(options, { assetNames: '[name]-required' }),
+    },
   ]);
 }
