@@ -141,18 +141,8 @@ export function fetchOver(
 /** Gives a sender of requests the form of a client's transport. Bodies are not streamed. */
 export function transportOver(
   send: (method: string, path: string, options: ApiRequestOptions) => Promise<ApiAnswer>,
-  defaultToken: string | undefined,
 ): Transport {
-  return async ({
-    method,
-    target,
-    token = defaultToken,
-    body,
-    headers,
-    timeoutMs,
-    signal,
-    onData,
-  }) => {
+  return async ({ method, target, token, body, headers, timeoutMs, signal, onData }) => {
     const options = { body, token, headers, timeoutMs, signal };
     const answer = await send(method, target, options).catch((cause: Error) => {
       signal?.throwIfAborted();

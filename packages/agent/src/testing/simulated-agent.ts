@@ -159,7 +159,7 @@ export function addAgent(
     createClient: (options) =>
       createClient({
         ...options,
-        transport: transportOver(request, undefined),
+        transport: transportOver(request),
         clock: caller.clock,
         rng: caller.rng,
       }),
