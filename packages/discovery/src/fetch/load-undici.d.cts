@@ -1,6 +1,1 @@
-export type Undici = Pick<
-  typeof import('undici'),
-  'Agent' | 'getGlobalDispatcher' | 'setGlobalDispatcher'
->;
-
-export function loadUndici(): Undici;
+export function loadUndici(): typeof import('undici');

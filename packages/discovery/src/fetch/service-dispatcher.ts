@@ -3,8 +3,13 @@ import type { Dispatcher } from 'undici';
 import { parseServiceHost, type ServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';
 import { CalledServices, type ServiceCallOptions } from '../node/called-services.js';
-import { loadUndici, type Undici } from './load-undici.cjs';
+import { loadUndici } from './load-undici.cjs';
 import { ServiceRequest } from './service-request.js';
+
+type Undici = Pick<
+  typeof import('undici'),
+  'Agent' | 'getGlobalDispatcher' | 'setGlobalDispatcher'
+>;
 
 /** The options of {@link createServiceDispatcher} and {@link useServiceNames}. */
 export interface ServiceDispatcherOptions extends ServiceCallOptions {}
