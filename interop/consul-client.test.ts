@@ -1,11 +1,11 @@
 import Consul from 'consul';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { agentPorts } from '../test-support/free-port.js';
 import {
   clusterOfThisFile,
   leaderKnownBy,
 } from '../packages/agent/test/cluster/cluster-harness.js';
 import { eventually } from '../test-support/eventually.js';
+import { agentPorts } from '../test-support/free-port.js';
 
 // These tests use the npm package `consul`, the client of most Node services, against an agent in
 // development mode.
