@@ -1,9 +1,9 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { seededRng, silentLogger } from '@konsul/runtime';
+import { type Disk, nodeDisk, seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createSerf, type Serf, type SerfOptions } from '../src/index.js';
 
 const running: Serf[] = [];
@@ -122,4 +122,27 @@ test('a snapshot that cannot be written leads to an error at the start, and the 
   expect(serf.state).toBe('stopped');
   undo();
   await keeper(options).start();
+});
+
+test('a snapshot is replaced on Windows, where no open file can be, at a path with backslashes', async () => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => platform.mockRestore());
+  const opened = new Set<string>();
+  const disk: Disk = {
+    ...nodeDisk,
+    async open(name, options) {
+      const file = await nodeDisk.open(name, options);
+      opened.add(name);
+      return { ...file, close: () => file.close().finally(() => opened.delete(name)) };
+    },
+    async rename(from, to) {
+      if (opened.has(to)) throw Object.assign(new Error(`EPERM: rename ${to}`), { code: 'EPERM' });
+      await nodeDisk.rename(from, to);
+    },
+  };
+  const serf = keeper({ disk, snapshotPath: `${directory}\\deep\\local.snapshot` });
+  await serf.start();
+  await serf.stop();
+  expect(await readFile(join(directory, 'deep', 'local.snapshot'), 'utf8')).toMatch(/^alive: a /m);
+  expect([...opened]).toEqual([]);
 });

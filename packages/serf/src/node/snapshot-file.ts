@@ -52,10 +52,11 @@ export class SnapshotFile {
   #failure: unknown;
 
   constructor(options: SnapshotFileOptions) {
-    const slash = options.path.lastIndexOf('/');
+    const path = process.platform === 'win32' ? options.path.replaceAll('\\', '/') : options.path;
+    const slash = path.lastIndexOf('/');
     this.#options = options;
-    this.#directory = slash === -1 ? '.' : options.path.slice(0, slash) || '/';
-    this.#name = options.path.slice(slash + 1);
+    this.#directory = slash === -1 ? '.' : path.slice(0, slash) || '/';
+    this.#name = path.slice(slash + 1);
   }
 
   /**
@@ -133,7 +134,7 @@ export class SnapshotFile {
   /** Finishes all tasks, makes the content durable and closes the file. */
   async close(): Promise<void> {
     try {
-      if (this.#file === undefined) return;
+      if (this.#lock === undefined) return;
       this.sync();
       await this.settled();
       const file = this.#file;
@@ -219,14 +220,16 @@ export class SnapshotFile {
     const { disk } = this.#options;
     const failureCount = this.#failureCount;
     const bytes = new TextEncoder().encode(text);
-    await writeFileAtomically(disk, this.#directory, this.#name, bytes);
+    // Close the old file first: Windows cannot rename over a file that is open.
     const old = this.#file;
+    this.#file = undefined;
+    await old?.close();
+    await writeFileAtomically(disk, this.#directory, this.#name, bytes);
     this.#file = await disk.open(this.#path, { create: true });
     this.#sizeBytes = bytes.length;
     // If another write failed meanwhile, the file still counts as broken: the lines of that write
     // should follow the new content, but are missing.
     this.#isBroken = failureCount !== this.#failureCount;
-    await old?.close();
   }
 }
 
