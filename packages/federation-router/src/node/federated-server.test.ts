@@ -61,6 +61,38 @@ test('datacenters start in any order, and calls outlast a lost server and a cut'
   expect(await askAt('o')).toEqual({ berlin: 'b', lima: 'l', oslo: 'o' });
 });
 
+test('a datacenter that has left is joined again when it returns without a list', async () => {
+  const world = new World({ seed: 1 });
+  const servers = new Map<string, FederatedServer>();
+  const add = (datacenter: string, host: string, peers: FederatedServerOptions['peers']): void =>
+    world.addNode(
+      datacenter,
+      async ({ network, clock, rng }) => {
+        const methods = [whoAmI.handle(() => datacenter)];
+        const options = { datacenter, name: 'a', peers, methods, network, clock, rng };
+        const bind = { host, port: 8300 };
+        servers.set(datacenter, await startFederatedServer({ ...options, bind }));
+      },
+      { address: host },
+    );
+  const at = (datacenter: string) => servers.get(datacenter) ?? expect.unreachable();
+  const ask = () => world.complete(askAll(at('berlin')), 60_000);
+  const wait = (ms: number) => world.runAsync(world.clock.nowMs() + ms);
+  add('berlin', '10.0.1.1', { oslo: ['10.0.2.1:8300'] });
+  add('oslo', '10.0.2.1', { berlin: [] });
+
+  for (let round = 0; round < 3; round += 1) {
+    await wait(60_000);
+    expect(await ask()).toEqual({ berlin: 'berlin', oslo: 'oslo' });
+    await world.complete(at('oslo').leave(), 60_000);
+    // A server that has left accepts joins until it is closed.
+    await wait(30_000);
+    world.crash('oslo', { type: 'process' });
+    expect(await ask()).toMatchObject({ oslo: 'NO_PATH_TO_DATACENTER' });
+    world.restart('oslo');
+  }
+});
+
 const bind = { host: '127.0.0.1', port: 0 };
 
 test('two datacenters call each other with TLS and a gossip key, and one leaves', async () => {
@@ -93,6 +125,7 @@ test('wrong options are refused, and leave the port free', async () => {
   for (const [wrong, reason] of [
     [{ datacenter: 'eu.berlin' }, 'a name without a dot'],
     [{ bind: { host: '0.0.0.0', port: 0 } }, 'advertise must be given'],
+    [{ bind: { host: 'localhost', port: 0 } }, 'bind.host must be an IP address'],
     [{ peers: { berlin: [] } }, 'other than "berlin"'],
     [{ peers: { oslo: '127.0.0.1:1' } }, 'peers.oslo must be'],
     [{ peers: { oslo: ['127.0.0.1:port'] } }, 'INVALID_ADDRESS'],

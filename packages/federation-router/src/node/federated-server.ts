@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { createAreaTransport } from '@konsul/area-transport';
 import { datacenterOfMember } from '@konsul/area-transport/core';
 import {
@@ -28,7 +29,13 @@ import {
   unknownOption,
   warnOnce,
 } from '@konsul/runtime';
-import { createSerf, isSerfError, type Serf, type SerfOptions } from '@konsul/serf';
+import {
+  createSerf,
+  isSerfError,
+  type Serf,
+  type SerfMember,
+  type SerfOptions,
+} from '@konsul/serf';
 import { refuseOption } from '../errors.js';
 import { attachPool } from './attach-pool.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
@@ -46,8 +53,8 @@ export interface FederatedServerOptions {
   readonly advertise?: Endpoint;
   /**
    * The other datacenters, each with addresses (`host:port`) of some of its servers, which are tried in the
-   * background until one answers. With an empty list, that datacenter must name us. Our own datacenter may
-   * be among them, so that its servers find each other while all others are down.
+   * background whenever none of its servers is alive. With an empty list, that datacenter must name us. Our
+   * own datacenter may be among them, so that its servers find each other while all others are down.
    */
   readonly peers: Readonly<Record<string, readonly string[]>>;
   /** The methods that this server answers, as for `createRpcServer`. */
@@ -85,6 +92,7 @@ export interface FederatedServer extends DatacenterCalls, AsyncDisposable {
 
 const GOSSIP_KEYS = ['tags', 'profile', 'tuning', 'swim', 'keyring', 'lookup'];
 const WILDCARDS = ['0.0.0.0', '::'];
+const REJOIN_CHECK_INTERVAL_MS = 10_000;
 
 /** A member's datacenter is the part of its name after the last dot. */
 const datacenterRule: OptionRule = option.rule(
@@ -196,7 +204,8 @@ export async function startFederatedServer(
         },
       });
       // Two joins, since the first answer ends one.
-      for (const list of [addresses, own]) await beginToJoin(serf, list, host.logger);
+      await stayJoined(serf, { datacenter: peerDatacenter, addresses, ...host });
+      await stayJoined(serf, { datacenter, addresses: own, ...host });
     }
     const datacenters = (): string[] => [...router.datacentersByDistance(), ...areas.keys()];
     return {
@@ -233,6 +242,9 @@ function readOptions(given: FederatedServerOptions): FederatedServerOptions {
   if (advertise === undefined && WILDCARDS.includes(bind.host)) {
     refuseOption(`advertise must be given, since nobody can reach a server at ${bind.host}`);
   }
+  if (advertise === undefined && isIP(bind.host) === 0) {
+    refuseOption(`bind.host must be an IP address unless advertise is given; it is "${bind.host}"`);
+  }
   for (const [key, value] of Object.entries(gossip)) {
     if (value !== undefined && !GOSSIP_KEYS.includes(key)) {
       refuseOption(unknownOption(`gossip.${key}`, GOSSIP_KEYS));
@@ -244,18 +256,42 @@ function readOptions(given: FederatedServerOptions): FederatedServerOptions {
   return options;
 }
 
-/** Joins in the background. Rejects only for a text that is no address. */
-async function beginToJoin(
+interface JoinTarget {
+  readonly datacenter: string;
+  readonly addresses: readonly string[];
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Joins in the background, and again whenever the datacenter has no other living server. Serf alone
+ * never dials a member that has left, and forgets a failed one after a day. Rejects only for a text that
+ * is no address.
+ */
+async function stayJoined(
   serf: Serf,
-  addresses: readonly string[],
-  logger: Logger,
+  { datacenter, addresses, clock, logger }: JoinTarget,
 ): Promise<void> {
   if (addresses.length === 0) return;
   // With an aborted signal, `retryJoin` checks the addresses and sends nothing.
   await serf.retryJoin(addresses, { signal: AbortSignal.abort() }).catch((error: unknown) => {
     if (isSerfError(error)) throw error;
   });
-  serf.retryJoin(addresses).catch((error: unknown) => {
-    if (!isSerfError(error, 'NOT_RUNNING')) logger.error('the join has ended', { error });
-  });
+  const isContact = ({ name, status }: SerfMember): boolean =>
+    status === 'alive' &&
+    name !== serf.config.swim.name &&
+    datacenterOfMember(name, [datacenter]) !== undefined;
+  const checkLater = (): void => {
+    if (serf.state !== 'running') return;
+    clock.schedule(clock.nowMs() + REJOIN_CHECK_INTERVAL_MS, () => {
+      if (serf.state === 'running' && !serf.members().some(isContact)) join();
+      else checkLater();
+    });
+  };
+  const join = (): void => {
+    serf.retryJoin(addresses).then(checkLater, (error: unknown) => {
+      if (!isSerfError(error, 'NOT_RUNNING')) logger.error('the join has ended', { error });
+    });
+  };
+  join();
 }
