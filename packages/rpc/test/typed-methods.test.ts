@@ -1,6 +1,11 @@
 import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
 import { z } from 'zod';
-import { createRpcServer, defineMethod, type MethodHandler } from '../src/index.js';
+import {
+  type ConnectionPool,
+  createRpcServer,
+  defineMethod,
+  type MethodHandler,
+} from '../src/index.js';
 import { Cluster, failure, read } from './cluster.js';
 
 const cluster = new Cluster();
@@ -71,6 +76,17 @@ describe('a typed method', () => {
     const errorOf = (version: string) => failure(pool.call(peer, deploy, { version }));
     expect(await errorOf('v1')).toMatchObject({ code: 'INVALID_BODY', mayHaveRun: true });
     expect(await errorOf('big')).toMatchObject({ code: 'REMOTE', mayHaveRun: true });
+  });
+
+  test('is refused for a stream', async () => {
+    const { pool, peer } = await connect();
+    const answers = pool.callStreaming(peer, deploy as never, { version: 'v1' } as never);
+    await expect(answers.next()).rejects.toThrow('a typed method has one answer');
+  });
+
+  test('is no duty of a program that fakes a pool, nor is await using', () => {
+    expectTypeOf<ConnectionPool>().not.toExtend<AsyncDisposable>();
+    expectTypeOf(cluster.pool().pool).toExtend<AsyncDisposable>();
   });
 
   test('is refused with a wrong format, or with two handlers', () => {

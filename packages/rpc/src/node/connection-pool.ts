@@ -148,6 +148,9 @@ class Pool implements TypedConnectionPool {
     given?: StreamingCallOptions,
   ): AsyncGenerator<Uint8Array, undefined> {
     const options = optionsOf('callStreaming', given);
+    if (typeof method !== 'string') {
+      refuseOption('the method of a stream must be a name; a typed method has one answer');
+    }
     const body = bytesOf(value, 'the body');
     const { windowBytes = DEFAULT_WINDOW_BYTES, signal = options.cancellation } = options;
     const deadlineMs = callTimeoutMs(options);

@@ -16,7 +16,7 @@ export interface ConnectionOptions {
 }
 
 /** Connections to other servers, shared by all their users in a process. */
-export interface ConnectionPool extends AsyncDisposable {
+export interface ConnectionPool {
   /** The identity that this process shows to its peers. */
   readonly identity: PeerIdentity;
   /**
@@ -80,7 +80,7 @@ export interface ConnectionPool extends AsyncDisposable {
  * The pool that `createConnectionPool` makes: it also takes typed methods, and texts as bodies. A program
  * that fakes or wraps a pool implements only {@link ConnectionPool}.
  */
-export interface TypedConnectionPool extends ConnectionPool {
+export interface TypedConnectionPool extends ConnectionPool, AsyncDisposable {
   /** Calls a method of `defineMethod`, like a method that is given by its name. */
   call<Request, Answer>(
     peer: Peer,
