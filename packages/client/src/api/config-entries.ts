@@ -1,8 +1,8 @@
 import type { ServiceIntentionSource } from './intentions.js';
 import type {
   Duration,
-  Float64,
   FilterQuery,
+  Float64,
   RaftIndexes,
   ReadQuery,
   StoredSettings,
