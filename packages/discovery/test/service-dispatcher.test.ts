@@ -148,3 +148,10 @@ test('several Set-Cookie headers stay apart, from a service and from another hos
     expect((await fetch(url)).headers.getSetCookie()).toEqual(cookies);
   }
 });
+
+test('a connectTimeoutMs of Infinity means no limit', async () => {
+  const web = await startInstance('web');
+  agent.setInstances({ datacenter: 'dc1', port: web.port });
+  await using dispatcher = createServiceDispatcher({ agent: address, connectTimeoutMs: Infinity });
+  expect(await (await fetch('http://web.service.consul/', { dispatcher })).text()).toBe('web');
+});

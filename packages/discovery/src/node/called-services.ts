@@ -11,8 +11,12 @@ export interface ServiceCallOptions extends Omit<DiscoveryOptions, 'tag' | 'data
   readonly connectTimeoutMs?: number;
 }
 
+/** A timer with a longer delay fires at once. */
+const TIMER_MS_MAX = 0x7fffffff;
+
 /** The services that were called, each with its list of instances. */
 export class CalledServices {
+  /** 0 for no limit. */
   readonly connectTimeoutMs: number;
   readonly #options: DiscoveryOptions;
   readonly #countMax: number;
@@ -21,11 +25,11 @@ export class CalledServices {
 
   /** @param countMax beyond this number of services, the least recently called one is dropped. */
   constructor({ connectTimeoutMs = 2000, ...options }: ServiceCallOptions, countMax = 1000) {
-    if (!(Number.isFinite(connectTimeoutMs) && connectTimeoutMs >= 0)) {
+    if (!(typeof connectTimeoutMs === 'number' && connectTimeoutMs >= 0)) {
       const text = `connectTimeoutMs must be a number from 0 on, not ${String(connectTimeoutMs)}`;
       throw new DiscoveryError('INVALID_CONFIG', text);
     }
-    this.connectTimeoutMs = connectTimeoutMs;
+    this.connectTimeoutMs = connectTimeoutMs > TIMER_MS_MAX ? 0 : connectTimeoutMs;
     this.#options = options;
     this.#countMax = countMax;
   }
