@@ -108,3 +108,14 @@ test('watches end by await using', async () => {
   }
   for (const watch of watches) expect(await watch.next()).toMatchObject({ done: true });
 });
+
+test('a datacenter and a condition also count if the options inherit them', async () => {
+  const { konsul, sent } = untyped();
+  const options = Object.create({ dc: 'dc2', cas: 7 });
+  await konsul.kv.put('a', '', options);
+  await konsul.kv.deleteTree('a', Object.create({ dc: 'dc2' }));
+  expect(sent.map(({ target }) => target)).toEqual([
+    '/v1/kv/a?cas=7&dc=dc2',
+    '/v1/kv/a?recurse=true&dc=dc2',
+  ]);
+});

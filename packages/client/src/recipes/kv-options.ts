@@ -98,9 +98,8 @@ export type KvCall = RequestOptions &
 export function kvCall(method: MethodName, key: string, given: object): KvCall {
   const { names, parameters, isRecursive } = METHODS[method];
   const call = `kv.${method}`;
-  const entries = Object.entries(
-    readNames(withoutOwnRecurse(given, isRecursive), { call, ...names }),
-  );
+  const options = withoutOwnRecurse(withInherited(given, [...names.known, 'dc']), isRecursive);
+  const entries = Object.entries(readNames(options, { call, ...names }));
   const query: Record<string, unknown> = isRecursive ? { recurse: true } : {};
   const others: Record<string, unknown> = {};
   for (const [name, value] of entries) {
@@ -113,6 +112,14 @@ export function kvCall(method: MethodName, key: string, given: object): KvCall {
     refuse(`${name} must be the id of a session; it is ${describeValue(session)}`);
   }
   return { ...others, params: { key }, query };
+}
+
+/** A copy of an object lacks the getters of its class, and the defaults of its prototype. */
+function withInherited(given: object, names: readonly string[]): object {
+  const inherited = names.filter((name) => name in Object(given) && !Object.hasOwn(given, name));
+  if (inherited.length === 0) return given;
+  const entries = inherited.map((name) => [name, Reflect.get(given, name)]);
+  return { ...Object.fromEntries(entries), ...given };
 }
 
 /** A `recurse` that says what the method does anyway is no mistake. */
