@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
 import { type ClientOptions, createClient } from '../src/index.js';
 
@@ -101,4 +101,33 @@ test('watches beyond the limit poll, so that the agent has connections left', as
   await expect.poll(() => values.filter(({ value }) => value === 2).length).toBe(150);
   expect(heldCount).toBe(100);
   expect(connectionCount).toBeLessThanOrEqual(132);
+});
+
+test('watches of a datacenter that hangs do not delay those of others', async () => {
+  let hangingCount = 0;
+  const server = createServer(({ url = '' }, response) => {
+    if (url.includes('dc=dc2')) hangingCount += 1;
+    else response.end('[{"Value":""}]');
+  });
+  const client = await clientOf(server, {});
+  const watch = (datacenter?: string) => client.kv.watch('a', { datacenter, timeoutMs: 1e6 });
+  for (let count = 0; count < 40; count += 1) void watch('dc2').next();
+  await expect.poll(() => hangingCount).toBeGreaterThanOrEqual(32);
+  for (const datacenter of [undefined, 'dc3'])
+    expect((await watch(datacenter).next()).value).toMatchObject({ text: '' });
+});
+
+test('TCP keep-alive runs during the first call of a TLS connection', async () => {
+  const authority = await createAuthority('authority');
+  const { certificatePem: cert, privateKeyPem: key } = await authority.issue({ dnsName: 'agent' });
+  const spy = vi.spyOn(Socket.prototype, 'setKeepAlive');
+  onTestFinished(() => spy.mockRestore());
+  const server = createTlsServer({ cert, key }, ({ socket }, response) => {
+    const at = (spy.mock.contexts as Socket[]).findIndex(
+      ({ localPort }) => localPort === socket.remotePort,
+    );
+    response.end(JSON.stringify(spy.mock.calls[at] ?? []));
+  });
+  const client = await clientOf(server, { tls: { isVerified: false } });
+  expect(await client.call(LEADER)).toEqual([true, 1000]);
 });

@@ -85,8 +85,8 @@ export function addAgent(
   const exits: AgentExit[] = [];
   let current: SimulatedHost | undefined;
   let started: Agent | undefined;
-  /** Rejects each call of `fetch` that waits for its answer. */
-  const fetches = new Set<(error: Error) => void>();
+  /** Rejects each call of `fetch` or of a client that waits for its answer. */
+  const calls = new Set<(error: Error) => void>();
 
   const exit = (node: SimulatedHost, exitCode: number, reason: string): void =>
     // The node's clock drops this call if the world has killed the process meanwhile.
@@ -103,7 +103,7 @@ export function addAgent(
   const boot = async (node: SimulatedHost): Promise<void> => {
     current = node;
     started = undefined;
-    for (const reject of fetches) {
+    for (const reject of calls) {
       reject(Object.assign(new Error(`${name} has restarted`), { code: 'ECONNRESET' }));
     }
     const logger = createAgentLogger({
@@ -138,14 +138,14 @@ export function addAgent(
     const token = options.token ?? (hasBearer ? '' : defaultToken);
     return await callHttp(caller, { to: http, method, path }, { ...options, token });
   };
-  // A power failure closes no connection. The real `fetch` learns of it by TCP keep-alive, which the
+  // A power failure closes no connection. Real callers learn of it by TCP keep-alive, which the
   // restarted machine answers with a reset; the simulated network has no keep-alive.
   const requestUntilRestart: SimulatedAgent['request'] = (...call) =>
     new Promise((resolve, reject) => {
-      fetches.add(reject);
+      calls.add(reject);
       void request(...call)
         .then(resolve, reject)
-        .finally(() => fetches.delete(reject));
+        .finally(() => calls.delete(reject));
     });
   return {
     ...place,
@@ -159,7 +159,7 @@ export function addAgent(
     createClient: (options) =>
       createClient({
         ...options,
-        transport: transportOver(request),
+        transport: transportOver(requestUntilRestart),
         clock: caller.clock,
         rng: caller.rng,
       }),

@@ -56,6 +56,16 @@ const step = fc.record({
 });
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
+/** A power failure closes no connection, so the blocking queries that were open get no answer. */
+const POWER_FAILURE: Step = {
+  gapMs: 0,
+  fault: 'crash',
+  victim: 'dc1-client1',
+  faultMs: 100,
+  sick: -1,
+};
+const AFTER_IT = [2000, 0].map((gapMs): Step => ({ ...POWER_FAILURE, gapMs, fault: 'none' }));
+
 async function live(scenario: Scenario, steps: readonly Step[]): Promise<Led[]> {
   const { federation, dc1, until } = scenario;
   const token = await changingToken(scenario);
@@ -106,7 +116,7 @@ test('after any changes of the token and faults, all values and lists are curren
         async (scenario) => void (await live(scenario, steps)),
       ),
     ),
-    { seed: 1, numRuns: 5 },
+    { seed: 1, numRuns: 6, examples: [[0, [POWER_FAILURE, ...AFTER_IT]]] },
   ));
 
 test('ten changes with short gaps do not even end a term', () =>

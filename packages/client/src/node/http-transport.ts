@@ -33,9 +33,12 @@ export interface HttpTransportOptions extends ConnectionOptions {
 const CONNECTION_COUNT_MAX = 32;
 /** Shorter than the idle time of agents and proxies, so that no request meets their close. */
 const IDLE_MS_MAX = 4000;
+/** The silence before the first probe of TCP keep-alive; Node's default for pooled connections. */
+const KEEP_ALIVE_MS = 1000;
 const ANSWER_BYTES_MAX: number = 256 * 1024 * 1024;
 const WATCH_CONNECTION_COUNT_MAX = 100;
 const BLOCKING = /[?&](index|hash)=/;
+const DATACENTER = /[?&]dc=([^&]*)/;
 const WAIT = /(?<=[?&]wait=)[^&]*/;
 
 /**
@@ -49,8 +52,14 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
   const { watchConnectionCountMax = WATCH_CONNECTION_COUNT_MAX } = options;
   const createPool = poolMaker(settings);
   const limited = createPool({ maxSockets: connectionCountMax });
-  // Hundreds of watches may begin together, or poll.
-  const shortReads = createPool({ maxSockets: CONNECTION_COUNT_MAX });
+  // Hundreds of watches may begin together, or poll. A datacenter that hangs fills only its own pool.
+  const shortReads = new Map<string, http.Agent>();
+  const shortReadsOf = (target: string): http.Agent => {
+    const datacenter = DATACENTER.exec(target)?.[1] ?? '';
+    const pool = shortReads.get(datacenter) ?? createPool({ maxSockets: CONNECTION_COUNT_MAX });
+    shortReads.set(datacenter, pool);
+    return pool;
+  };
   // Blocking queries would fill a limited pool, and heartbeats must not queue behind a bulk write.
   const unlimited = createPool({ maxFreeSockets: CONNECTION_COUNT_MAX });
 
@@ -78,14 +87,14 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
     const isBlocking = BLOCKING.test(target);
     if (request.isWatch !== true)
       return await sendBy(isBackground || isBlocking ? unlimited : limited, request);
-    if (!isBlocking) return await sendBy(shortReads, request);
+    if (!isBlocking) return await sendBy(shortReadsOf(target), request);
     const slots = watchSlotsOf(JSON.stringify(settings.place));
     const release = await slots.take(watchConnectionCountMax, request.signal);
     if (release !== undefined) return await sendBy(unlimited, request).finally(release);
-    return await sendBy(shortReads, { ...request, target: target.replace(WAIT, '1ms') });
+    return await sendBy(shortReadsOf(target), { ...request, target: target.replace(WAIT, '1ms') });
   };
   const close = (): void => {
-    for (const pool of [limited, shortReads, unlimited]) pool.destroy();
+    for (const pool of [limited, unlimited, ...shortReads.values()]) pool.destroy();
   };
   return { address: settings.address, send, close };
 }
@@ -109,6 +118,9 @@ function exchange(
     outgoing.on('error', onError);
     outgoing.on('socket', (socket) => {
       if (isBackground) socket.unref();
+      // Only a probe shows that the agent's machine has lost power. With TLS, Node's pool sends none
+      // during the first request.
+      socket.setKeepAlive(true, KEEP_ALIVE_MS);
       // Unlike the request's own timeout, the socket's also limits the time to connect.
       socket.setTimeout(timeoutMs ?? 0);
     });
