@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 /** The package of each program. Versions are fixed, because the tests list known differences. */
 const PACKAGES = {
   actionlint: 'actionlint=1.7.12',
+  age: 'age=1.3.1',
+  'age-keygen': 'age=1.3.1',
   coredns: 'coredns=1.8.4',
   consul: 'consul=1.7.3',
   vault: 'vault=2.0.1',
@@ -21,6 +23,7 @@ const PACKAGES = {
   helm: 'kubernetes-helm=4.2.0',
   kubectl: 'kubernetes-client=1.34.3',
   prometheus: 'prometheus=2.34.0',
+  rclone: 'rclone=1.73.3',
   'kube-apiserver': 'kubernetes-server=1.34.3',
   'kube-controller-manager': 'kubernetes-server=1.34.3',
 };

@@ -21,6 +21,7 @@ test("a server and a client agent publish Consul's key metrics, with quantiles",
   await federation.run(async () => {
     expect(await scrape(server)).toMatchObject({
       txn_apply_count: 0,
+      session_ttl_active: 0,
       'txn_apply{quantile="0.99"}': Number.NaN,
     });
     const failedBefore = (await scrape(client))['client_rpc_failed'] ?? Number.NaN;
@@ -39,6 +40,8 @@ test("a server and a client agent publish Consul's key metrics, with quantiles",
       txn_apply_count: 1,
       'txn_apply{quantile="0.5"}': ofServer['txn_apply_sum'],
       'txn_apply{quantile="0.9"}': ofServer['txn_apply_sum'],
+      raft_commitNumLogs: 1,
+      raft_commitNumLogs_count: expect.any(Number),
       acl_apply_count: 1,
       acl_policy_upsert_count: 1,
       acl_policy_delete_count: 0,

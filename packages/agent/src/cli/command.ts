@@ -74,6 +74,7 @@ export interface CliHost extends CommandProcess, Timers {
    * @returns the typed line.
    */
   readonly ask?: (question: string) => Promise<string>;
+  readonly isOutputTerminal?: boolean;
   /** The progress line. Absent if standard error is not a terminal. */
   readonly progress?: Progress;
   /** Starts a program whose output appears with that of the command. */

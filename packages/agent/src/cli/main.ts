@@ -69,6 +69,7 @@ function machineHost(around: CommandProcess): CliHost {
     schedule: (atMs, callback) => systemClock.schedule(atMs, callback),
     pause,
     ...terminal(),
+    isOutputTerminal: isatty(1),
     runProgram,
     sizeServerHeap: async () => (await import('./heap/server-heap.js')).restartWithLargerHeap(),
     startAgent: async (...given) =>

@@ -69,6 +69,63 @@ describe('snapshot save -append-filename', () => {
   });
 });
 
+describe('the file -', () => {
+  const restoring = (stdin: string | Uint8Array): FakeHost => {
+    const host = new FakeHost({
+      'GET /v1/agent/self': { Config: { Datacenter: 'dc1' } },
+      'GET /v1/snapshot/check': {},
+      'PUT /v1/snapshot': { status: 200, text: '' },
+    });
+    // A second read of standard input finds nothing.
+    const inputs = [Buffer.from(stdin)];
+    host.readStdin = async () => inputs.pop() ?? new Uint8Array();
+    return host;
+  };
+
+  test.each([[['snapshot', 'save', '-']], [['backup', 'create', '-file=-']]])(
+    'is standard output for %j, which gets only the archive',
+    async (words) => {
+      const host = new FakeHost({ 'GET /v1/snapshot': { status: 200, text: archive } });
+      const written: Buffer[] = [];
+      host.stdout = (bytes) => void written.push(Buffer.from(bytes));
+      expect(await host.run(...words)).toMatchObject({
+        code: 0,
+        stderr: 'Verified snapshot to index 4\n',
+      });
+      expect([Buffer.concat(written).equals(archive), host.files]).toEqual([true, {}]);
+    },
+  );
+
+  test('is refused for a terminal, and with -append-filename', async () => {
+    const terminal = Object.assign(new FakeHost(), { isOutputTerminal: true });
+    expect(await terminal.run('snapshot', 'save', '-')).toMatchObject({ code: 1, requests: [] });
+    expect(terminal.err).toContain('Standard output is a terminal');
+    const named = await new FakeHost().run('snapshot', 'save', '-append-filename=dc', '-');
+    expect(named.stderr).toContain('-append-filename needs the name of a file');
+  });
+
+  test.each([[['snapshot', 'restore', '-']], [['backup', 'restore', '-yes', '-']]])(
+    'is standard input for %j',
+    async (words) => {
+      const { code, sent } = await restoring(archive).run(...words);
+      expect([code, Buffer.from(sent.at(-1)?.body ?? '').equals(archive)]).toEqual([0, true]);
+    },
+  );
+
+  test('is standard input for snapshot inspect', async () => {
+    expect((await restoring(archive).run('snapshot', 'inspect', '-')).stdout).toMatch(/Index +4/);
+  });
+
+  test.each([
+    ['', 'standard input: failed to decompress snapshot: it is empty'],
+    ['age-encryption.org/v1\n-> X25519', 'standard input: the snapshot is encrypted'],
+  ])('restores nothing from %j', async (stdin, reason) => {
+    const { code, stderr, requests } = await restoring(stdin).run('snapshot', 'restore', '-');
+    expect([code, requests]).toEqual([1, []]);
+    expect(stderr).toContain(reason);
+  });
+});
+
 describe('an archive with the right hashes', () => {
   const withState = async (change: (state: Uint8Array) => Uint8Array[]): Promise<FakeHost> => {
     const { origin, state } = await openImage(archive);

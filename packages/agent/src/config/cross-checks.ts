@@ -8,6 +8,8 @@ import type { AgentSettings } from './settings.js';
 /** Largest number of segments that one server can connect. */
 const SEGMENT_COUNT_MAX = 64;
 
+import { hasBackupCommand } from './server-settings.js';
+
 const BACKUP_INTERVAL_MIN_MS = 1000;
 
 /** Largest log entry. It must fit into one message between servers. */
@@ -212,7 +214,15 @@ function checkFailover({ globalData, isServer }: AgentSettings, findings: Findin
 
 function checkBackup(settings: AgentSettings, findings: Findings): void {
   const { backup, isServer, dataDirectory } = settings;
-  if (backup.intervalMs === 0) return;
+  if (backup.intervalMs === 0) {
+    if (!hasBackupCommand(backup)) return;
+    findings.warning('backup', 'backup.command', 'has no effect without backup.interval');
+    return;
+  }
+  if (backup.command.length === 1 && /\s/.test(backup.command.join(''))) {
+    const advice = 'is taken whole as the name of a program; write ["PROGRAM", "ARGUMENT", ...]';
+    findings.warning('backup', 'backup.command', advice);
+  }
   if (backup.intervalMs < BACKUP_INTERVAL_MIN_MS) {
     findings.problem('backup', 'backup.interval', 'must be 0 or at least 1s');
   }

@@ -84,9 +84,24 @@ export const backupFields = {
     'Directory for the backups.',
     { otherwise: '`backups` in the data directory' },
   ],
+  command: [
+    'texts',
+    'A program and its arguments, run without a shell after each backup, to encrypt and upload it. `KONSUL_BACKUP_FILE` holds the path of the backup, and `KONSUL_BACKUP_NAME` its name.',
+    { keepsEmpty: true },
+  ],
+  commandTimeoutMs: [
+    'duration',
+    'Time after which `command` is killed, and counts as failed.',
+    { default: '10m', min: '1s' },
+  ],
 } as const;
 
 export type BackupSettings = SettingsOf<typeof backupFields>;
+
+/** A template writes an empty text for a command that is not set. */
+export function hasBackupCommand({ command }: Pick<BackupSettings, 'command'>): boolean {
+  return command.some((word) => word !== '');
+}
 
 /** `global_data`: the quota, the history, the write path and the failover of global data. */
 export const globalDataFields = {

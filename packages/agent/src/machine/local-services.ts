@@ -11,12 +11,12 @@ import { isRunning } from '../features/data/catalog/local-services.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { unknownCheck, unknownService } from '../features/operations/agent/local-rights.js';
 import { createMachineTrust } from '../outgoing/machine-trust.js';
+import { headOf } from '../outgoing/program-output.js';
 import { RequestError } from '../request/request-error.js';
 import { Turns } from '../request/turns.js';
 import { AntiEntropy } from './anti-entropy.js';
 import { CheckSupervisor } from './check-supervisor.js';
 import type { AliasSource } from './checks/alias-check.js';
-import { headOf } from './checks/check-output.js';
 import { createRunner } from './checks/create-runner.js';
 import { type ConfiguredDefinitions, localNode, type ReloadedDefinitions } from './definitions.js';
 import {

@@ -130,6 +130,10 @@ export const conditionKinds = {
     text: 'cannot make backups',
     cure: 'Fix the problem that the evidence names; the directory of the backups must be writable and have space.',
   },
+  'backup-command-failing': {
+    text: 'makes backups, but its backup.command fails',
+    cure: "Read the command's output in the log of this server, and fix the command or its store. The server keeps trying.",
+  },
   'global-data-at-risk': {
     text: 'leads a datacenter whose global data is at risk',
     cure: 'Fix the problem that the evidence names; konsul datacenter list shows all datacenters.',

@@ -81,7 +81,7 @@ const machine: readonly MetricDescription[] = [
   ...metrics('counter', '', [
     [
       'backup.failures',
-      'Backups that could not be made, or that failed their test restore in memory.',
+      'Backups that could not be made or failed their test restore, and failed runs of `backup.command`.',
     ],
     [
       'local.sync.failed',

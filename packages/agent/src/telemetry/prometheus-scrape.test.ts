@@ -42,7 +42,10 @@ test.each([
 });
 
 test('a sample that is no timing has only a sum and a count', () => {
-  const lines = scrape((sink) => sink.sample('raft.commitNumLogs', 3));
+  const lines = scrape((sink) => {
+    sink.sample('raft.commitNumLogs', 3);
+    sink.gauge('raft.commitNumLogs', 3);
+  });
   expect(lines).toContain('# TYPE konsul_raft_commit_num_logs summary');
   expect(lines.filter((line) => line.includes('_bucket'))).toEqual([]);
 });

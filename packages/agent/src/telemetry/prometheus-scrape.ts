@@ -51,6 +51,8 @@ export function prometheusScrape(sink: MetricsSink, agent: ScrapedAgent): string
   });
   for (const series of [...totals, ...zeros]) {
     const { name: plainName, kind } = series;
+    // A gauge that repeats a sample is for Consul's dashboards, and would take the sample's name.
+    if (kind === 'gauge' && descriptions.has(`sample ${plainName}`)) continue;
     const metric = descriptions.get(`${kind} ${plainName}`) ?? undescribed(series);
     const name = scrapeName(metric);
     const family = families.get(name) ?? { kind: kindOf(series), help: metric.meaning, lines: [] };

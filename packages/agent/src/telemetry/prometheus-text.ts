@@ -49,7 +49,15 @@ export function prometheusText(totals: CumulativeSummary): string {
   for (const series of totals.counters) {
     add(series.name, 'counter', [line(metricName(series.name), series.labels, series.sum)]);
   }
-  for (const series of totals.samples) add(series.name, 'summary', summaryLines(series));
+  for (const series of totals.samples) {
+    const name = metricName(series.name);
+    if (families.get(name)?.kind !== 'gauge') add(series.name, 'summary', summaryLines(series));
+    else {
+      // The gauge keeps the name, so the sample's totals become counters.
+      add(`${series.name}_sum`, 'counter', [line(`${name}_sum`, series.labels, series.sum)]);
+      add(`${series.name}_count`, 'counter', [line(`${name}_count`, series.labels, series.count)]);
+    }
+  }
   return familiesText(families);
 }
 

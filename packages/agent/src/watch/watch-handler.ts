@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { startReason } from '@konsul/runtime';
 import type { ConfiguredWatch, WatchHttpHandler } from '../config/watch-subject.js';
-import { OutputTail } from '../machine/checks/check-output.js';
 import { createHttpProbe } from '../machine/checks/http-probe.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
 import { inShell, quotingOf } from '../outgoing/shell.js';
+import { OutputTail } from '../outgoing/program-output.js';
 import type { WatchChange } from './run-watch.js';
 
 /** Maximum number of bytes of a handler's output that are kept. Source: Consul. */

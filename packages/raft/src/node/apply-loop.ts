@@ -185,6 +185,8 @@ export class ApplyLoop<Result> {
     if (last === undefined) return;
     const { clock, metrics } = this.#options;
     metrics.sample('raft.commitNumLogs', entries.length);
+    // Consul has a gauge of this name.
+    metrics.gauge('raft.commitNumLogs', entries.length);
     metrics.sample('raft.fsm.apply', clock.nowMs() - startedAtMs);
     this.#applied = { index: last.index, term: last.term };
     this.#options.onApplied(this.#applied);

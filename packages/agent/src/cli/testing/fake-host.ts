@@ -31,7 +31,7 @@ export interface CliResult {
 export class FakeHost implements CliHost {
   env: Record<string, string> = {};
   files: Record<string, string | Uint8Array> = {};
-  stdin = '';
+  stdin: string | Uint8Array = '';
   readonly sent: HttpRequest[] = [];
   out = '';
   err = '';

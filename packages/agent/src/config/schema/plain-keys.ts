@@ -5,6 +5,7 @@ import { valueRules } from './name-values.js';
 import {
   durationMs,
   evenEmpty,
+  exactTexts,
   flag,
   oneOf,
   text,
@@ -50,7 +51,7 @@ function kindOf({ type }: PlainField, notes: SettingNotes): ValueKind<unknown> {
     case 'duration':
       return durationMs(durationOf(String(min)));
     case 'texts':
-      return texts();
+      return notes.keepsEmpty === true ? exactTexts() : texts();
     case 'textMap':
       return textMap();
   }

@@ -1,11 +1,11 @@
 import type { Clock, Network, Rng } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
+import { headOf } from '../../outgoing/program-output.js';
 import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { SIDECAR_LISTENING } from '../sidecar.js';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias-check.js';
-import { headOf } from './check-output.js';
 import { createProbe } from './create-probe.js';
 import { PeriodicCheck } from './periodic-check.js';
 import type { CheckRunner, ReportResult } from './probe.js';

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { systemReason } from '@konsul/runtime';
-import { OutputTail } from './check-output.js';
+import { OutputTail } from '../../outgoing/program-output.js';
 import { callDocker, type DockerCall, dockerEndpoint } from './docker-client.js';
 import { DockerOutput } from './docker-output.js';
 import { type Probe, programOutput, programStatus } from './probe.js';

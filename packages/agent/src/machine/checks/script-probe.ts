@@ -1,8 +1,5 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import type { Readable } from 'node:stream';
-import { startReason } from '@konsul/runtime';
-import { hasProcessGroups, signalGroup } from '../../outgoing/process-group.js';
-import { OutputTail } from './check-output.js';
+import { OutputTail } from '../../outgoing/program-output.js';
+import { runToEnd } from '../../outgoing/run-to-end.js';
 import { type Probe, programOutput, programStatus } from './probe.js';
 
 /**
@@ -13,42 +10,9 @@ import { type Probe, programOutput, programStatus } from './probe.js';
  * @param command - the program and its arguments; it runs without a shell.
  */
 export function createScriptProbe(command: readonly string[], outputBytesMax: number): Probe {
-  const [program = '', ...parameters] = command;
-  return (signal) =>
-    new Promise((resolve, reject) => {
-      const tail = new OutputTail(outputBytesMax);
-      // Start a process group, so that the program's child processes can be killed with it.
-      const child = spawn(program, parameters, {
-        detached: hasProcessGroups(),
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
-      const abort = (): void => {
-        signalGroup(child, 'SIGKILL');
-        // Close the pipes: a child process that survives would keep them open, and the agent running.
-        for (const output of outputsOf(child)) output.destroy();
-        reject(new Error('killed'));
-      };
-      const fail = (error: Error): void => {
-        signal.removeEventListener('abort', abort);
-        reject(error);
-      };
-      child.on('error', (error) => fail(new Error(startReason(program, error), { cause: error })));
-      signal.addEventListener('abort', abort);
-      for (const output of outputsOf(child)) {
-        output.on('data', (chunk: Uint8Array) => tail.add(chunk));
-        output.on('error', fail);
-      }
-      child.once('close', (exitCode) => {
-        signal.removeEventListener('abort', abort);
-        resolve({ status: programStatus(exitCode), output: programOutput(tail, outputBytesMax) });
-      });
-    });
-}
-
-/**
- * Returns the output streams of a program. They are missing if the system has run out of file
- * handles; the child then emits an error event.
- */
-function outputsOf({ stdout, stderr }: ChildProcess): Readable[] {
-  return [stdout, stderr].filter((output) => output !== null && output !== undefined);
+  return async (signal) => {
+    const output = new OutputTail(outputBytesMax);
+    const exitCode = await runToEnd(command, { signal, output });
+    return { status: programStatus(exitCode), output: programOutput(output, outputBytesMax) };
+  };
 }

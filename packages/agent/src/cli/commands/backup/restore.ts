@@ -5,8 +5,8 @@ import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
-import { readImage } from '../snapshot/read-image.js';
-import { forceFlag, snapshotRestore } from '../snapshot/restore.js';
+import { onlyFile, readImage } from '../snapshot/read-image.js';
+import { forceFlag, restoreImage, snapshotRestore } from '../snapshot/restore.js';
 import { filesOf } from './create.js';
 import { restoreKeys } from './restore-keys.js';
 
@@ -29,21 +29,18 @@ export const backupRestore: CliCommand = {
     }),
   ],
   async run(context) {
-    const positionals = filesOf(context);
-    const [path] = positionals;
-    if (path !== undefined && positionals.length === 1) {
-      const { image } = await readImage(context.host, path);
-      const prefix = context.flags.text('prefix');
-      if (prefix !== undefined) return await restoreKeys(context, image, prefixOf(prefix));
-      const { origin } = image;
-      await checkRestore(context.client);
-      const plan = [
-        `Everything that the servers replicate is replaced by the state of ${origin.datacenter} from ${origin.madeAt}.`,
-        'What was written since is lost. Services and checks of living agents return by themselves.',
-      ];
-      if (!(await isConfirmed(context, plan))) return 2;
-    }
-    return await snapshotRestore.run({ ...context, positionals });
+    const path = onlyFile(filesOf(context));
+    const read = await readImage(context.host, path);
+    const prefix = context.flags.text('prefix');
+    if (prefix !== undefined) return await restoreKeys(context, read.image, prefixOf(prefix));
+    const { origin } = read.image;
+    await checkRestore(context.client);
+    const plan = [
+      `Everything that the servers replicate is replaced by the state of ${origin.datacenter} from ${origin.madeAt}.`,
+      'What was written since is lost. Services and checks of living agents return by themselves.',
+    ];
+    if (!(await isConfirmed(context, plan))) return 2;
+    return await restoreImage(context, path, read);
   },
 };
 

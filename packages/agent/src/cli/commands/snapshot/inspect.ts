@@ -2,6 +2,7 @@ import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-l
 import { AgentError } from '../../../errors.js';
 import {
   type Image,
+  imageOf,
   isOurs,
   type OpenArchive,
 } from '../../../features/operations/snapshots/archive.js';
@@ -10,12 +11,12 @@ import { stateSchema } from '../../../features/state-machine.js';
 import { countRecords } from '../../../store/snapshot-contents.js';
 import type { CliCommand } from '../../command.js';
 import { keysOfConsuls, keysOfOurs, readUsageOptions, usageOfKeys } from './key-usage.js';
-import { readArchive, readImage, restorableState } from './read-image.js';
+import { onlyFile, opened, readArchive, restorableState, sourceName } from './read-image.js';
 
 /** `snapshot inspect`. Source: Consul's command of that name. */
 export const snapshotInspect: CliCommand = {
   usage: '[options] FILE',
-  help: 'Shows the origin, the time and the contents of a saved state. Fails if the state cannot be read to its end, as a restore reads it.',
+  help: 'Shows the origin, the time and the contents of a saved state. Fails if the state cannot be read to its end, as a restore reads it. The file - is standard input.',
   flags: [
     ...valueFlags({
       format: 'pretty, or json for tools.',
@@ -25,14 +26,11 @@ export const snapshotInspect: CliCommand = {
     ...booleanFlags({ kvdetails: 'Show the size of the keys in the KV store, by prefix.' }),
   ],
   async run({ host, flags, positionals, say }) {
-    const [path, ...more] = positionals;
-    if (path === undefined || more.length > 0) {
-      throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
-    }
+    const path = onlyFile(positionals);
     const options = readUsageOptions(flags);
     const archive = await readArchive(host, path);
     const { origin, contents, rows } = isOurs(archive)
-      ? describeOurs(path, (await readImage(host, path)).image)
+      ? describeOurs(path, await opened(path, Promise.resolve(archive).then(imageOf)))
       : describeConsuls(path, archive);
     const sizeBytes = archive.state.length;
     const keysOf = isOurs(archive) ? keysOfOurs : keysOfConsuls;
@@ -110,7 +108,7 @@ function contentsOf(path: string, state: Uint8Array): Description['contents'] {
     return countConsulRecords(state);
   } catch (cause) {
     if (!(cause instanceof RangeError)) throw cause;
-    const detail = `${path}: state.bin is damaged: ${cause.message}`;
+    const detail = `${sourceName(path)}: state.bin is damaged: ${cause.message}`;
     throw new AgentError('INVALID_USAGE', detail, { cause });
   }
 }

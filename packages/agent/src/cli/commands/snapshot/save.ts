@@ -4,14 +4,14 @@ import { AgentError } from '../../../errors.js';
 import { type ArchiveError, openImage } from '../../../features/operations/snapshots/archive.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
-import type { CliCommand } from '../../command.js';
+import type { CliCommand, CliHost } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import { readState } from './read-image.js';
+import { onlyFile, readState, STANDARD_STREAM } from './read-image.js';
 
 /** `snapshot save`. Source: Consul's command of that name. */
 export const snapshotSave: CliCommand = {
   usage: '[options] FILE',
-  help: 'Saves the whole replicated state of one datacenter to a file, after reading it to its end as a restore does. Only the owner can read the file, because it contains secrets such as tokens.',
+  help: 'Saves the whole replicated state of one datacenter to a file, after reading it to its end as a restore does. Only the owner can read the file, because it contains secrets such as tokens. The file - is standard output.',
   flags: [
     ...serverFlags,
     ...valueFlags({
@@ -19,12 +19,10 @@ export const snapshotSave: CliCommand = {
         'Adds facts to the name of the file, before its extension: version, dc, node or status, separated by commas.',
     }),
   ],
-  async run({ client, flags, host, positionals, say }) {
-    const [given, ...more] = positionals;
-    if (given === undefined || more.length > 0) {
-      throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
-    }
+  async run({ client, flags, host, positionals, say, complain }) {
+    const given = onlyFile(positionals);
     const additions = readAdditions(flags.text('append-filename'));
+    if (given === STANDARD_STREAM) checkOutput(host, additions);
     const { body } = await attempt('Error saving snapshot', client.request('GET /v1/snapshot'));
     const { origin, state } = await openImage(body).catch((error: ArchiveError) => {
       throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${error.message}`);
@@ -34,6 +32,16 @@ export const snapshotSave: CliCommand = {
     // The state of a later release is saved, although this program cannot read all of it.
     if (failure !== undefined && failure.code !== 'FORMAT') {
       throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${failure.message}`);
+    }
+    if (given === STANDARD_STREAM) {
+      host.stdout(body);
+      // Do not say "saved": only the reader of the output knows that.
+      complain(
+        failure === undefined
+          ? `Verified snapshot to index ${origin.index}`
+          : `Could not verify snapshot to index ${origin.index}: ${failure.message}`,
+      );
+      return 0;
     }
     // Use the datacenter of the snapshot, which may differ from the agent's.
     const path =
@@ -61,6 +69,16 @@ export const snapshotSave: CliCommand = {
  */
 const ADDITIONS = ['version', 'dc', 'node', 'status'] as const;
 type Addition = (typeof ADDITIONS)[number];
+
+function checkOutput({ isOutputTerminal }: CliHost, additions: readonly Addition[]): void {
+  if (additions.length > 0) {
+    throw new AgentError('INVALID_USAGE', '-append-filename needs the name of a file, not -');
+  }
+  if (isOutputTerminal === true) {
+    const detail = 'Standard output is a terminal: send the snapshot to a file or a program';
+    throw new AgentError('INVALID_USAGE', detail);
+  }
+}
 
 function readAdditions(text: string | undefined): readonly Addition[] {
   const wanted = text === undefined ? [] : text.split(',').map((word) => word.trim());

@@ -101,7 +101,11 @@ export interface OpenArchive {
  * @throws ArchiveError that says what is wrong.
  */
 export async function openImage(archive: Uint8Array): Promise<Image> {
-  const { meta, state } = await openArchive(archive);
+  return imageOf(await openArchive(archive));
+}
+
+/** @throws ArchiveError if the archive is of another program or of a later release. */
+export function imageOf({ meta, state }: OpenArchive): Image {
   return { origin: originOf(meta), state };
 }
 
@@ -144,7 +148,14 @@ export async function openArchive(archive: Uint8Array): Promise<OpenArchive> {
   return { meta, state };
 }
 
+/** The first bytes of the files of age, of GnuPG as text, and of OpenSSL. */
+const ENCRYPTED = /^(age-encryption\.org\/|-----BEGIN (AGE|PGP) |Salted__)/;
+
 async function unpack(archive: Uint8Array): Promise<readonly TarFile[]> {
+  if (archive.length === 0) throw new ArchiveError('failed to decompress snapshot: it is empty');
+  if (ENCRYPTED.test(Buffer.from(archive.subarray(0, 40)).toString('latin1'))) {
+    throw new ArchiveError('the snapshot is encrypted: decrypt it first');
+  }
   try {
     return readTar(await decompress(archive));
   } catch (cause) {

@@ -105,6 +105,7 @@ export class SessionReaper {
     this.#sessions = new SessionTimers();
     if (!this.#isLeading) return;
     const timers = this.#sessions;
+    this.#options.metrics.gauge('session_ttl.active', 0);
     this.#followAll(sessionTable, (key) => {
       if (timers === this.#sessions) this.#followSession(key);
     });

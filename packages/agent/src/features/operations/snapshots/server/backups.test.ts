@@ -11,6 +11,7 @@ import { type BackupContent, Backups } from './backups.js';
 const INTERVAL_MS = 3_600_000;
 const owner = { datacenter: 'dc1', nodeName: 'a' };
 const settings = { intervalMs: INTERVAL_MS, retainCount: 2, directory: '/backups' };
+const COMMAND_TIMEOUT_MS = 4 * INTERVAL_MS;
 
 let clock: VirtualClock;
 let disk: Disk;
@@ -19,11 +20,18 @@ let isRestorable: boolean;
 let reports: { status: string; output: string }[];
 let failureCount: number;
 let backups: Backups;
+let runs: { name: string | undefined; signal: AbortSignal; end(exitCode: number): void }[];
 
-function createBackups(): Backups {
+function createBackups(command: readonly string[] = []): Backups {
   return new Backups({
     turns: new Turns(),
-    settings,
+    settings: { ...settings, command, commandTimeoutMs: COMMAND_TIMEOUT_MS },
+    runToEnd: (_, { signal, env, output }) =>
+      new Promise((end, reject) => {
+        output.add(Buffer.from('secret output'));
+        signal.onabort = () => reject(new Error('killed'));
+        runs.push({ name: env?.['KONSUL_BACKUP_NAME'], signal, end });
+      }),
     owner,
     source: {
       take: (): BackupContent | undefined =>
@@ -59,6 +67,7 @@ beforeEach(() => {
   state = 'one';
   isRestorable = true;
   reports = [];
+  runs = [];
   failureCount = 0;
   backups = createBackups();
 });
@@ -119,4 +128,55 @@ test('without a leader no backup is made, and the check does not fail yet', asyn
   expect(report.output).toMatch(/no leader is known/);
   expect(failureCount).toBe(0);
   expect(await disk.list('/backups')).toHaveLength(1);
+});
+
+/** Lets one interval pass, and then the minute until the server checks the newest backup's age. */
+async function nextBackup(): Promise<void> {
+  for (const durationMs of [INTERVAL_MS, 60_000]) {
+    await new Promise((resolve) => setImmediate(resolve));
+    await nextReport(() => clock.advanceBy(durationMs));
+  }
+}
+
+async function startWithCommand(): Promise<void> {
+  backups.stop();
+  backups = createBackups(['upload']);
+  await nextReport(() => backups.start());
+}
+
+test('a command that fails is reported without its output, and is repeated for the same file', async () => {
+  await startWithCommand();
+  const name = backupName(owner, clock.wallMs());
+  const report = await nextReport(() => runs[0]?.end(3));
+  expect(report.status).toBe('warning');
+  expect(report.output).toMatch(/backup.command has failed: it ended with exit code 3$/);
+  expect([failureCount, await disk.list('/backups')]).toEqual([1, [name]]);
+  clock.advanceBy(1000);
+  expect(runs.map((run) => run.name)).toEqual([name, name]);
+  expect(await nextReport(() => runs[1]?.end(0))).toMatchObject({ status: 'passing' });
+  await nextBackup();
+  expect(runs).toHaveLength(3);
+  expect(runs[2]?.name).not.toBe(name);
+});
+
+test('a command that hangs delays no backup, keeps its file, and is killed after its time', async () => {
+  await startWithCommand();
+  const first = runs[0]?.name;
+  for (let round = 0; round < 3; round += 1) await nextBackup();
+  expect(runs).toHaveLength(1);
+  expect(await disk.list('/backups')).toHaveLength(3);
+  expect(await disk.list('/backups')).toContain(first);
+  await nextBackup();
+  await eventually(async () => {
+    expect(reports.at(-1)?.output).toContain('killed after backup.command_timeout');
+    expect(await disk.list('/backups')).not.toContain(first);
+  });
+  expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+});
+
+test('a stop kills the command, and the next start runs it for the same backup', async () => {
+  await startWithCommand();
+  await startWithCommand();
+  expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+  expect([runs[1]?.name, failureCount]).toEqual([runs[0]?.name, 0]);
 });

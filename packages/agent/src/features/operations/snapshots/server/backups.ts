@@ -1,17 +1,10 @@
-import {
-  type Clock,
-  type Disk,
-  type Logger,
-  type Metrics,
-  type Rng,
-  writeFileAtomically,
-} from '@konsul/runtime';
+import { type Disk, writeFileAtomically } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
-import type { BackupSettings } from '../../../../config/server-settings.js';
+import { hasBackupCommand } from '../../../../config/server-settings.js';
 import type { Turns } from '../../../../request/turns.js';
-import type { Conditions } from '../../../../telemetry/conditions.js';
 import type { TtlReport } from '../../../data/catalog/local-services.js';
 import { type ImageOrigin, openImage, packImage } from '../archive.js';
+import { BackupCommand, type BackupCommandOptions } from './backup-command.js';
 import {
   type BackupOwner,
   backupName,
@@ -49,19 +42,13 @@ export interface BackupSource {
   readonly rehearse: (data: AsyncIterable<Uint8Array>) => Promise<void>;
 }
 
-export interface BackupsOptions {
-  readonly settings: Omit<BackupSettings, 'directory'> & { readonly directory: string };
+export interface BackupsOptions extends BackupCommandOptions {
   readonly owner: BackupOwner;
   readonly source: BackupSource;
   /** Reports the status of the backups as a health check. */
   readonly report: (report: TtlReport) => Promise<void>;
   readonly disk: Disk;
   readonly turns: Pick<Turns, 'offload'>;
-  readonly clock: Clock;
-  readonly rng: Rng;
-  readonly logger: Logger;
-  readonly conditions?: Conditions;
-  readonly metrics: Metrics;
 }
 
 /**
@@ -72,6 +59,7 @@ export interface BackupsOptions {
 export class Backups {
   readonly #options: BackupsOptions;
   readonly #repeater: Repeater;
+  readonly #command: BackupCommand | undefined;
   #hasLooked = false;
   /**
    * When the newest good backup was made. A backup is good if it passed the test restore in memory.
@@ -89,6 +77,9 @@ export class Backups {
       task: () => this.#look(),
       onError: (error) => this.#failed(error),
     });
+    if (hasBackupCommand(settings)) {
+      this.#command = new BackupCommand(options, () => this.#notifyLater());
+    }
   }
 
   start(): void {
@@ -97,6 +88,7 @@ export class Backups {
 
   stop(): void {
     this.#repeater.stop();
+    this.#command?.stop();
   }
 
   async #look(): Promise<void> {
@@ -125,6 +117,8 @@ export class Backups {
       try {
         await this.#rehearse(name);
         this.#newestAtMs = madeAtMs;
+        // The server may have stopped before the command had ended for this backup.
+        this.#command?.add(name);
         break;
       } catch (error) {
         metrics.increment('backup.failures');
@@ -157,10 +151,11 @@ export class Backups {
     }
     this.#newestAtMs = nowMs;
     this.#failure = '';
+    this.#command?.add(name);
     this.#options.conditions?.clear('backup-failing');
     const files = backupsAmong(await disk.list(directory), owner);
     for (const old of obsoleteBackups(files, { good: name, retainCount })) {
-      await disk.remove(`${directory}/${old.name}`);
+      if (old.name !== this.#command?.fileInUse) await disk.remove(`${directory}/${old.name}`);
     }
     const { index } = origin;
     logger.info('backup made and restored in memory', { file: name, index, bytes: archive.length });
@@ -181,8 +176,12 @@ export class Backups {
       logger.error('no backup could be made', { error });
       this.#options.conditions?.raise('backup-failing', { evidence: error });
     }
+    this.#notifyLater();
+  }
+
+  #notifyLater(): void {
     this.#notify().catch((cause: unknown) => {
-      logger.warn('how the backups are cannot be told', { error: cause });
+      this.#options.logger.warn('how the backups are cannot be told', { error: cause });
     });
   }
 
@@ -199,7 +198,12 @@ export class Backups {
         : `The newest good backup is of ${new Date(newestAtMs).toISOString()}.`;
     const failure = this.#failure === '' ? '' : ` The last attempt failed: ${this.#failure}`;
     const status = backupStatus(newestAtMs, { nowMs, intervalMs: settings.intervalMs });
-    await report({ status, output: newest + failure });
+    const reason = this.#command?.failure ?? '';
+    const ofCommand = reason === '' ? '' : ` backup.command has failed: ${reason}`;
+    await report({
+      status: status === 'passing' && reason !== '' ? 'warning' : status,
+      output: newest + failure + ofCommand,
+    });
   }
 }
 

@@ -2,6 +2,7 @@ import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Server } from '../../../../cluster/server.js';
 import { BACKUP_CHECK_ID } from '../../../../config/backup-service.js';
 import type { DataDirectory } from '../../../../config/data-directory.js';
+import { runToEnd } from '../../../../outgoing/run-to-end.js';
 import type { LocalServices } from '../../../data/catalog/local-services.js';
 import { Backups } from './backups.js';
 
@@ -22,6 +23,7 @@ export function startBackups(
   const backups = new Backups({
     ...context,
     settings: { ...backup, directory },
+    runToEnd,
     owner: { datacenter, nodeName },
     source: {
       take() {

@@ -1,6 +1,6 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
-import { headOf, OutputTail } from './check-output.js';
+import { headOf, OutputTail } from './program-output.js';
 
 const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
 
