@@ -8,6 +8,7 @@ import {
 } from '../../../features/data/catalog/reserved-names.js';
 import { kindNames } from '../../../features/mesh/config-entries/kinds.js';
 import { INTENTIONS_KIND } from '../../../features/mesh/intentions/model.js';
+import { FORMER_RULES_MARK } from '../../../features/operations/snapshots/consul/scoped-rules.js';
 import { type CommandClient, unexpected } from '../../http-client.js';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -44,7 +45,11 @@ export async function readInventory(client: CommandClient): Promise<Inventory> {
     ({ Node, Services }) =>
       Object.values((Services ?? {}) as Record<string, Json>)
         .filter(({ ID }) => ID !== SERVER_SERVICE)
-        .map((one) => ({ ...one, Path: `${(Node as Json)['Node']}/${one['ID']}` })),
+        .map((one) => ({
+          ...one,
+          Port: portOf(one),
+          Path: `${(Node as Json)['Node']}/${one['ID']}`,
+        })),
   );
   const checks = (await api.list('health/state/any')).map((one) => ({
     ...one,
@@ -95,9 +100,24 @@ async function readEntries(api: Lists): Promise<Objects> {
     entries.push(...(await api.list(`config/${kind}`, NO_KIND)));
   }
   return entries.map(({ Kind, Name = '', CreateIndex: _c, ModifyIndex: _m, ...content }) => [
-    `${Kind}/${Name}`,
+    // Consul shows the only entry of this kind without a name.
+    `${Kind}/${Kind === 'mesh' ? '' : Name}`,
     fingerprintOf(content, Object.keys(content)),
   ]);
+}
+
+/** Consul shows no `Port` beside named ports, and Konsul shows the default one. */
+function portOf({ Port, Ports }: Json): unknown {
+  return Port || listOf(Ports).find(({ Default }) => Default)?.['Port'];
+}
+
+/** The text of a policy as Consul had it. The import keeps it as comments if it rewrites the rules. */
+function withFormerRules(policy: Json): Json {
+  const rules = String(policy['Rules'] ?? '');
+  const at = rules.indexOf(`\n${FORMER_RULES_MARK}\n`);
+  if (at < 0) return policy;
+  const lines = rules.slice(at + FORMER_RULES_MARK.length + 2).split('\n');
+  return { ...policy, Rules: lines.map((line) => line.slice('# '.length)).join('\n') };
 }
 
 async function readAccess(api: Lists): Promise<Inventory> {
@@ -122,7 +142,7 @@ async function readAccess(api: Lists): Promise<Inventory> {
   const methods = await api.details(await list('auth-methods'), 'acl/auth-method', 'Name');
   return {
     policy: objects(
-      await api.details(policies, 'acl/policy', 'ID'),
+      (await api.details(policies, 'acl/policy', 'ID')).map(withFormerRules),
       'ID',
       'Name Description Rules Datacenters',
     ),

@@ -88,11 +88,84 @@ test('the check names the stored services and checks that Konsul cannot use', as
   const disk = expect.stringMatching(/check "disk" would be critical.*Scripts are disabled/);
   expect(await problemsOf('c.hcl')).toEqual([web, disk]);
   expect(await problemsOf('-data-dir=/consul', 'bare.hcl')).toEqual([web, disk]);
+  expect(await problemsOf('bare.hcl')).toEqual([]);
   expect(await problemsOf('-data-dir=/consul')).toEqual([web]);
   expect(await problemsOf('-data-dir=/other')).toEqual([
     expect.stringContaining('no data directory of Consul'),
   ]);
 });
+
+test('the check reads all datacenters, and prints their order with the primary first', async () => {
+  const legacy = [17, { Description: 'old', Rules: 'acl = "read"' }] as const;
+  const agents = [17, { AccessorID: 'a'.repeat(32), SecretID: 'agents' }] as const;
+  const snapshots: Record<string, Uint8Array> = {
+    west: consulSnapshot([legacy, agents, [2, { Key: 'global/db', Value: '1' }]]),
+    east: consulSnapshot([legacy, [2, { Key: 'global/db', Value: '2' }]]),
+  };
+  const host = new FakeHost({
+    'GET /v1/agent/self': {
+      Config: { Version: '1.7.3', Datacenter: 'west' },
+      DebugConfig: { PrimaryDatacenter: 'west' },
+    },
+    'GET /v1/catalog/datacenters': ['north', 'west', 'east'],
+    'GET /v1/snapshot?dc=west': { status: 200, text: snapshots['west'] },
+    'GET /v1/snapshot?dc=east': { status: 200, text: snapshots['east'] },
+    'GET /v1/snapshot?dc=north': { status: 500, text: 'No path to datacenter' },
+    'GET /v1/acl/replication?dc=east': { Running: true, ReplicationType: 'policies' },
+  });
+  host.files['c.hcl'] =
+    'server = true, datacenter = "west", acl { enabled = true, default_policy = "deny", tokens { agent = "agents" } }';
+  const { stdout } = await host.run('migrate', 'check', '-format=json', 'c.hcl');
+  expect(JSON.parse(stdout)).toMatchObject({
+    Order: ['west', 'east', 'north'],
+    Problems: [
+      expect.stringMatching(/^west: .*legacy token/),
+      expect.stringMatching(/^east: Keys below global.*"global\/db"$/),
+      expect.stringMatching(/^east: It does not replicate tokens/),
+      expect.stringMatching(/^north: .*No path to datacenter/),
+    ],
+    Notes: expect.arrayContaining([
+      expect.stringContaining('cannot register the service konsul-global-data'),
+    ]),
+  });
+});
+
+test("the comparison accepts Consul's forms of entries, ports and rules, and a secondary's old copies", () =>
+  inFederation({}, async ({ federation, dc2 }) => {
+    const Rules = 'namespace "default" {\n  key "a" { policy = "deny" }\n}';
+    const policy = { ID: '11111111-1111-4111-8111-111111111111', Name: 'closed', Rules };
+    const files = { 'c.snap': consulSnapshot([[19, policy]]) };
+    const run = (line: string, answers: Record<string, object> = {}) => {
+      const host = Object.assign(hostAt(federation.agent('dc2')), { files });
+      return answering(host, answers).run(...line.split(' '));
+    };
+    expect((await run('snapshot import c.snap')).code).toBe(0);
+    const Service = {
+      ID: 'web',
+      Service: 'web',
+      Ports: [{ Name: 'http', Port: 80, Default: true }],
+    };
+    await dc2.ok('PUT catalog/register', { Node: 'n', Address: '10.0.0.1', Service });
+    await dc2.ok('PUT config', { Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true });
+    const Weights = { Passing: 1, Warning: 1 };
+    const token = { AccessorID: 'deleted', SecretID: 's' };
+    await run('migrate record c.json', {
+      '/v1/agent/self': { Config: { Datacenter: 'dc2', PrimaryDatacenter: 'dc1' } },
+      '/v1/catalog/node/n': {
+        Node: { Node: 'n' },
+        Services: { web: { ...Service, Port: 0, Weights } },
+      },
+      '/v1/config/mesh': [{ Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true }],
+      [`/v1/acl/policy/${policy.ID}`]: policy,
+      '/v1/acl/tokens': [token],
+      '/v1/acl/token/deleted': token,
+    });
+    const { code, stdout } = await run('migrate verify c.json');
+    expect(stdout.match(/^ .*/gm)).toEqual([
+      '  The primary lacks these, or has another version: "deleted"',
+    ]);
+    expect(code).toBe(0);
+  }));
 
 test('the comparison names each missing or changed object, and refuses to compare a program with itself', () =>
   inFederation({ datacenters: ['dc1'] }, async ({ federation, dc1, until }) => {

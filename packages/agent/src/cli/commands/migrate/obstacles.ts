@@ -1,7 +1,5 @@
 import type { NodeService } from '../../../features/data/catalog/model.js';
 import { serviceTable } from '../../../features/data/catalog/table.js';
-import { GLOBAL_PREFIX } from '../../../features/data/kv/global-keys.js';
-import { kvTable } from '../../../features/data/kv/table.js';
 import { noEffectNotice } from '../../../features/mesh/config-entries/effect.js';
 import { configTable } from '../../../features/mesh/config-entries/table.js';
 import { type State, treeOf } from '../../../store/state.js';
@@ -20,6 +18,8 @@ export interface Obstacle {
   /** Whether something stops working. Otherwise the operator only needs to know of it. */
   readonly isProblem: boolean;
   readonly text: string;
+  /** Whether it is about data that all datacenters of Consul share. */
+  readonly isCopied?: boolean | undefined;
 }
 
 /** Kinds of entries that most meshes have, and whose idle fields only tune Envoy. */
@@ -28,11 +28,16 @@ const TUNING_KINDS = ['proxy-defaults', 'service-defaults', 'mesh'];
 /** Finds the obstacles in Consul's data, by importing it into an empty state. */
 export function obstaclesIn(
   source: Source,
-  consul: AgentFacts & { readonly datacenters: readonly string[] },
-): readonly Obstacle[] {
+  consul: AgentFacts,
+): { readonly state: State; readonly obstacles: readonly Obstacle[] } {
   const terms = { ...source, datacenter: '', nowMs: 0, waitMs: 0, replacesAuthority: false };
   const { state, remarks } = rehearse(emptyTarget(), batchesOf(source.rows, terms, false));
-  const found = [...source.findings, ...findingsOf(source, remarks)].map((finding) => ({
+  const findings = [...source.findings, ...findingsOf(source, remarks)].filter(
+    // The import of a secondary skips the authority.
+    ({ kind }) => source.role !== 'secondary' || kind !== 'root certificate',
+  );
+  const found: Obstacle[] = findings.map((finding) => ({
+    isCopied: finding.isCopied,
     isProblem: finding.denies === true || ['unsupported', 'refused'].includes(finding.type),
     text: findingText(finding),
   }));
@@ -41,18 +46,9 @@ export function obstaclesIn(
     const notice = noEffectNotice(entry);
     if (notice === undefined) continue;
     const text = `${entry.kind} ${JSON.stringify(entry.name)} is ${notice}`;
-    found.push({ isProblem: !TUNING_KINDS.includes(entry.kind), text });
+    found.push({ isProblem: !TUNING_KINDS.includes(entry.kind), text, isCopied: true });
   }
-  const globalCount = treeOf(state, kvTable).count(GLOBAL_PREFIX);
-  if (globalCount > 0) {
-    const text = `Keys below ${GLOBAL_PREFIX} are the same in all datacenters of a federation; Consul has ${globalCount} here`;
-    found.push({ isProblem: consul.datacenters.length > 1, text });
-  }
-  if (consul.datacenters.length > 1) {
-    const text = `Datacenters of Consul and Konsul cannot reach each other, so move these together: ${consul.datacenters.join(', ')}`;
-    found.push({ isProblem: false, text });
-  }
-  return found;
+  return { state, obstacles: found };
 }
 
 /** One obstacle for each proxy or gateway, however many instances it has. */

@@ -6,6 +6,8 @@ import type { CommandClient } from '../../http-client.js';
 export interface AgentFacts {
   readonly version: string;
   readonly datacenter: string;
+  /** The configured primary datacenter; empty if there is none. */
+  readonly primary: string;
   /** Whether the agent has a port from which Envoy gets its configuration. */
   readonly servesEnvoy: boolean;
 }
@@ -31,7 +33,9 @@ export async function expectProgram(
   if (found !== program) {
     throw new AgentError('INVALID_USAGE', `this is ${found}: name an agent of ${program}`);
   }
-  const { GRPCPort = 0, GRPCTLSPort = 0 } = (self.DebugConfig ?? {}) as Record<string, unknown>;
+  const debug = (self.DebugConfig ?? {}) as Record<string, unknown>;
+  const servesEnvoy = Number(debug['GRPCPort']) > 0 || Number(debug['GRPCTLSPort']) > 0;
+  const primary = String(self.Config.PrimaryDatacenter || debug['PrimaryDatacenter'] || '');
   const { Version: version, Datacenter: datacenter } = self.Config;
-  return { version, datacenter, servesEnvoy: Number(GRPCPort) > 0 || Number(GRPCTLSPort) > 0 };
+  return { version, datacenter, primary, servesEnvoy };
 }

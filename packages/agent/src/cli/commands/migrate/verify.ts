@@ -1,13 +1,20 @@
 import { decodeText } from '@konsul/runtime';
 import { FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
+import { GLOBAL_PREFIX } from '../../../features/data/kv/global-keys.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { CommandClient } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { readBytes } from '../snapshot/read-image.js';
-import { CANNOT_RUN, type Inventory, type Objects, readInventory } from './inventory.js';
+import {
+  CANNOT_RUN,
+  type Fingerprint,
+  type Inventory,
+  type Objects,
+  readInventory,
+} from './inventory.js';
 import { expectProgram } from './program-of.js';
 
 const RECORD_FORMAT = 'konsul-migrate-record-1';
@@ -29,8 +36,11 @@ export const migrateRecord: CliCommand = {
     if (existing.length > 0 && recordIn(existing) === undefined) {
       throw new AgentError('INVALID_USAGE', `${path} exists and is no record; name another file`);
     }
-    const inventory = await inventoryOf(client, 'Consul');
-    await host.writeSecret(path, JSON.stringify({ Format: RECORD_FORMAT, Objects: inventory }));
+    const { inventory, isSecondary } = await sideOf(client, 'Consul');
+    await host.writeSecret(
+      path,
+      JSON.stringify({ Format: RECORD_FORMAT, IsSecondary: isSecondary, Objects: inventory }),
+    );
     const count = Object.values(inventory).reduce((sum, { length }) => sum + length, 0);
     say(`Recorded ${count} objects of Consul in ${path}`);
     return 0;
@@ -40,7 +50,7 @@ export const migrateRecord: CliCommand = {
 /** `migrate verify`. */
 export const migrateVerify: CliCommand = {
   usage: '[options] [FILE]',
-  help: 'Compares the data of Konsul with that of Consul: keys with their indexes and locks, the catalogue with its health, sessions, prepared queries, intentions, config entries, root certificates and access control. Consul\'s side is a file of "konsul migrate record", or the agent that -consul-addr names. Exits with 1 if an object of Consul is missing or differs, or if an agent cannot run one of its checks; objects that only Konsul has are counted. Needs a management token.',
+  help: 'Compares the data of Konsul with that of Consul: keys with their indexes and locks, the catalogue with its health, sessions, prepared queries, intentions, config entries, root certificates and access control. Consul\'s side is a file of "konsul migrate record", or the agent that -consul-addr names. Exits with 1 if an object of Consul is missing or differs, or if an agent cannot run one of its checks; objects that only Konsul has are counted. In a secondary, differences in the data of the primary are named, and are no failure. Needs a management token.',
   flags: [
     ...serverFlags,
     ...formatFlag,
@@ -52,31 +62,43 @@ export const migrateVerify: CliCommand = {
     const { client, flags, say } = context;
     const isJson = wantsJson(flags);
     const consul = await consulSide(context);
-    const konsul = await inventoryOf(client, 'Konsul');
-    const results = Object.entries(konsul).map(([kind, own]) =>
-      compare(kind, consul[kind] ?? [], own),
-    );
+    const konsul = await sideOf(client, 'Konsul');
+    const hasCopies = consul.isSecondary && konsul.isSecondary;
+    const results = Object.entries(konsul.inventory).map(([kind, own]) => {
+      const expected = consul.inventory[kind] ?? [];
+      const result = compare(kind, expected, own);
+      return hasCopies ? withoutCopies(result, new Map(expected)) : result;
+    });
     const count = results.reduce((sum, { Differences }) => sum + Differences.length, 0);
     if (isJson) {
       sayJson(say, results);
     } else {
       for (const line of results.flatMap(linesOf)) say(line);
       const total = results.reduce((sum, { Equal }) => sum + Equal, 0);
-      say(count === 0 ? `All ${total} objects of Consul are equal here.` : `Differences: ${count}`);
+      const hasOthers = results.some(({ OfPrimary = [] }) => OfPrimary.length > 0);
+      const objects = hasOthers ? 'other objects' : 'objects';
+      say(
+        count === 0 ? `All ${total} ${objects} of Consul are equal here.` : `Differences: ${count}`,
+      );
     }
     return count === 0 ? 0 : 1;
   },
 };
 
-async function inventoryOf(
-  client: CommandClient,
-  program: 'Consul' | 'Konsul',
-): Promise<Inventory> {
-  await expectProgram(client, program);
-  return await attempt(`Error reading ${program}'s data`, readInventory(client));
+/** The data of one program's datacenter. */
+interface Side {
+  readonly inventory: Inventory;
+  /** Whether its configuration names another datacenter as the primary. */
+  readonly isSecondary: boolean;
 }
 
-async function consulSide({ flags, host, positionals }: CommandContext): Promise<Inventory> {
+async function sideOf(client: CommandClient, program: 'Consul' | 'Konsul'): Promise<Side> {
+  const { datacenter, primary } = await expectProgram(client, program);
+  const inventory = await attempt(`Error reading ${program}'s data`, readInventory(client));
+  return { inventory, isSecondary: primary !== '' && primary !== datacenter };
+}
+
+async function consulSide({ flags, host, positionals }: CommandContext): Promise<Side> {
   const address = flags.text('consul-addr');
   const [path = ''] = positionals;
   if (positionals.length !== (address === undefined ? 1 : 0)) {
@@ -84,7 +106,7 @@ async function consulSide({ flags, host, positionals }: CommandContext): Promise
   }
   if (address !== undefined) {
     const values = new Map([...flags.all(), ['http-addr', [address]]]);
-    return await inventoryOf(new CommandClient(new FlagValues(values), host), 'Consul');
+    return await sideOf(new CommandClient(new FlagValues(values), host), 'Consul');
   }
   const record = recordIn(await readBytes(host, path));
   if (record !== undefined) return record;
@@ -92,10 +114,12 @@ async function consulSide({ flags, host, positionals }: CommandContext): Promise
 }
 
 /** The objects in a file of `migrate record`; undefined for any other file. */
-function recordIn(bytes: Uint8Array): Inventory | undefined {
+function recordIn(bytes: Uint8Array): Side | undefined {
   try {
-    const { Format, Objects } = JSON.parse(decodeText(bytes));
-    return Format === RECORD_FORMAT ? (Objects as Inventory) : undefined;
+    const { Format, Objects, IsSecondary } = JSON.parse(decodeText(bytes));
+    return Format === RECORD_FORMAT
+      ? { inventory: Objects, isSecondary: IsSecondary === true }
+      : undefined;
   } catch {
     return undefined;
   }
@@ -107,6 +131,8 @@ interface Comparison {
   readonly OnlyInKonsul: number;
   /** `Fields` is empty for an object that is missing. */
   readonly Differences: readonly { readonly Name: string; readonly Fields: readonly string[] }[];
+  /** In a secondary: the differences in the primary's data, which are no fault of this move. */
+  readonly OfPrimary?: Comparison['Differences'];
 }
 
 function compare(Kind: string, consul: Objects, konsul: Objects): Comparison {
@@ -129,8 +155,39 @@ function compare(Kind: string, consul: Objects, konsul: Objects): Comparison {
   return { Kind, Equal, OnlyInKonsul: own.size, Differences };
 }
 
-function linesOf({ Kind, Equal, OnlyInKonsul, Differences }: Comparison): readonly string[] {
-  if (Equal + OnlyInKonsul + Differences.length === 0) return [];
+/** The kinds that a secondary of Consul copies from its primary. Its local tokens are its own. */
+const COPIED_KINDS = ['policy', 'role', 'token', 'intention', 'config entry', 'root certificate'];
+
+/** Sets apart the differences that a correct import into a secondary has. */
+function withoutCopies(result: Comparison, consul: ReadonlyMap<string, Fingerprint>): Comparison {
+  const { Kind, Equal, Differences: all } = result;
+  if (Kind === 'key') {
+    // Each datacenter gives its own indexes to a global key.
+    const Differences = all.filter(
+      ({ Name, Fields }) =>
+        !Name.startsWith(GLOBAL_PREFIX) ||
+        Fields.length === 0 ||
+        Fields.some((one) => !/^(?:Create|Modify)Index$/.test(one)),
+    );
+    return { ...result, Equal: Equal + all.length - Differences.length, Differences };
+  }
+  if (!COPIED_KINDS.includes(Kind)) return result;
+  const isOwn = ({ Name }: { readonly Name: string }): boolean =>
+    'Local' in (consul.get(Name) ?? {});
+  return { ...result, Differences: all.filter(isOwn), OfPrimary: all.filter((one) => !isOwn(one)) };
+}
+
+function linesOf({
+  Kind,
+  Equal,
+  OnlyInKonsul,
+  Differences,
+  OfPrimary = [],
+}: Comparison): readonly string[] {
+  if (Equal + OnlyInKonsul + Differences.length + OfPrimary.length === 0) return [];
+  const names = OfPrimary.slice(0, SHOWN_COUNT_MAX).map(({ Name }) => JSON.stringify(Name));
+  const more =
+    OfPrimary.length > SHOWN_COUNT_MAX ? ` and ${OfPrimary.length - SHOWN_COUNT_MAX} more` : '';
   const extra = OnlyInKonsul === 0 ? '' : `, ${OnlyInKonsul} only in Konsul`;
   const hiddenCount = Differences.length - SHOWN_COUNT_MAX;
   return [
@@ -141,5 +198,8 @@ function linesOf({ Kind, Equal, OnlyInKonsul, Differences }: Comparison): readon
       return `  ${JSON.stringify(Name)} ${Fields.includes(CANNOT_RUN) ? stuck : how}`;
     }),
     ...(hiddenCount > 0 ? [`  and ${hiddenCount} more; -format=json lists all`] : []),
+    ...(names.length > 0
+      ? [`  The primary lacks these, or has another version: ${names.join(', ')}${more}`]
+      : []),
   ];
 }

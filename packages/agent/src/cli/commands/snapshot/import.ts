@@ -1,37 +1,21 @@
 import { formatGoDuration, parseGoDurationMs } from '@konsul/runtime';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
-import { AgentError, isAgentError } from '../../../errors.js';
-import { otherPrimary } from '../../../features/global/federation/table.js';
-import { isOurs, openArchive, openImage } from '../../../features/operations/snapshots/archive.js';
-import { ACCESS_TABLES } from '../../../features/operations/snapshots/consul/access.js';
+import { AgentError } from '../../../errors.js';
 import type {
   ConvertedRow,
   Finding,
 } from '../../../features/operations/snapshots/consul/conversion.js';
 import {
-  type ImportBatch,
   importBatchCodec,
-  importTable,
   type RowRemark,
 } from '../../../features/operations/snapshots/import/batch.js';
-import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import {
-  batchesOf,
-  emptyTarget,
-  findingsOf,
-  findingText,
-  rehearse,
-  type Source,
-  sortRows,
-  sourceOf,
-  type Target,
-  withPoliciesOf,
-} from './import-plan.js';
-import { readConsulImage, restorableState } from './read-image.js';
+import { type Part, planImport } from './import-target.js';
+import { findingsOf, findingText, sourceOf } from './import-plan.js';
+import { onlyFile, readConsulImage } from './read-image.js';
 
 const DEFAULT_WAIT = '15m';
 
@@ -64,20 +48,23 @@ export const snapshotImport: CliCommand = {
       yes: 'Proceed without asking, even if a denial is dropped.',
     }),
     ...valueFlags({
+      'global-data':
+        "import or skip: the snapshot's policies, roles, global tokens, intentions and config entries. Default: skip for a secondary of Consul whose primary was imported, since its copies would undo later changes.",
+      'global-keys':
+        'keep or replace: the keys below global/ that the federation has with another value. Default: the import stops before its first write.',
+      'rename-global':
+        "Import the snapshot's keys below global/ below this prefix instead, so that they stay in their datacenter.",
       'keep-nodes': `How long imported nodes stay, with their sessions and locks, unless their agents join. Default ${DEFAULT_WAIT}.`,
     }),
   ],
   async run(context) {
     const { flags, host, positionals, say } = context;
-    const [path, ...more] = positionals;
-    if (path === undefined || more.length > 0) {
-      throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
-    }
+    const path = onlyFile(positionals);
     const waitMs = waitOf(flags.text('keep-nodes') ?? DEFAULT_WAIT);
     const source = sourceOf(path, await readConsulImage(host, path), host.wallMs());
     const plan = await planImport(context, source, waitMs);
     const report = new Report(context);
-    report.add([...plan.findings, ...findingsOf(source, plan.remarks)]);
+    report.add([...plan.findings, ...findingsOf(plan.source, plan.remarks)]);
     if (plan.isComplete) {
       say(
         'This snapshot was imported before, so nothing was changed. -again imports it once more.',
@@ -91,7 +78,7 @@ export const snapshotImport: CliCommand = {
       const words = 'Error importing; run the command again to continue';
       const remarks = await attempt(words, write(context, plan.parts));
       // The state may have changed since it was copied.
-      report.add(findingsOf(source, remarks));
+      report.add(findingsOf(plan.source, remarks));
       const rows = stored(plan.rows, remarks);
       summarise(context, 'Imported', rows);
       if (rows.some(({ subject }) => subject.name.endsWith('/serfHealth'))) {
@@ -107,102 +94,6 @@ function waitOf(text: string): number {
   const waitMs = parseGoDurationMs(text);
   if (waitMs !== undefined && waitMs >= 0) return Math.round(waitMs);
   throw new AgentError('INVALID_USAGE', `-keep-nodes must be a duration such as 30m, got ${text}`);
-}
-
-interface Part {
-  readonly target: Target;
-  readonly batches: readonly ImportBatch[];
-  /** The primary datacenter, if rows of this part may link to its policies and roles. */
-  readonly linksTo?: string;
-}
-
-interface Plan {
-  /** In the order of writing. The primary comes first, since local tokens link to its policies. */
-  readonly parts: readonly Part[];
-  /** The rows that no earlier attempt has written. */
-  readonly rows: readonly ConvertedRow[];
-  readonly findings: readonly Finding[];
-  readonly remarks: readonly RowRemark[];
-  readonly isComplete: boolean;
-}
-
-/** Finds out what the import would do, and writes nothing. */
-async function planImport(context: CommandContext, source: Source, waitMs: number): Promise<Plan> {
-  const { client, flags, host, say } = context;
-  const found = await findTarget(context);
-  const target = found ?? emptyTarget();
-  const hasAccessControl =
-    found === undefined ||
-    (await client.request('GET /v1/acl/roles', { accepts: [401] })).status !== 401;
-  const { local, forPrimary, findings } = sortRows(source, target, hasAccessControl);
-  const isRestart = flags.isOn('again');
-  const terms = {
-    ...{ id: source.id, indexFloor: source.indexFloor, datacenter: '', waitMs },
-    nowMs: Math.round(host.wallMs()),
-    replacesAuthority: flags.isOn('replace-authority'),
-  };
-  const parts: Part[] = [];
-  const remarks: (readonly RowRemark[])[] = [];
-  let own: Omit<Part, 'batches'> = { target };
-  if (forPrimary.length > 0) {
-    const primary = await readTarget(context, otherPrimary(target.state, target.datacenter));
-    // The indexes of one datacenter mean nothing in another.
-    const batches = batchesOf(forPrimary, { ...terms, indexFloor: 0 }, isRestart);
-    const rehearsed = rehearse(primary, batches);
-    parts.push({ target: primary, batches });
-    remarks.push(rehearsed.remarks);
-    if (local.some(({ table }) => ACCESS_TABLES.includes(table))) {
-      own = { target: withPoliciesOf(rehearsed.state, target), linksTo: primary.datacenter };
-    }
-  }
-  const batches = batchesOf(local, terms, isRestart);
-  parts.push({ ...own, batches });
-  remarks.push(rehearse(own.target, batches).remarks);
-  const progress = isRestart ? undefined : treeOf(target.state, importTable).get(source.id);
-  const { position = 0, isComplete = false } = progress ?? {};
-  if (position > 0 && !isComplete) say('An earlier import of this snapshot is continued.');
-  const isOpened =
-    !hasAccessControl && source.rows.some(({ table }) => ACCESS_TABLES.includes(table));
-  return {
-    parts,
-    rows: [...forPrimary, ...local].filter((row) => row.position > position),
-    findings: [...source.findings, ...findings, ...(isOpened ? [OPEN_CLUSTER] : [])],
-    remarks: remarks.flat(),
-    isComplete,
-  };
-}
-
-const OPEN_CLUSTER: Finding = {
-  ...{ kind: 'setting', name: 'acl.enabled', type: 'changed', denies: true },
-  text: 'it is off here, so every caller may do everything',
-};
-
-/** Copies the state of the target. A dry run also works while there is none. */
-async function findTarget(context: CommandContext): Promise<Target | undefined> {
-  try {
-    return await readTarget(context, undefined);
-  } catch (error) {
-    const isAbsent = isAgentError(error, 'UNREACHABLE') || error instanceof ConsulAnswers;
-    if (!isAbsent || !context.flags.isOn('dry-run')) throw error;
-    context.complain('Warning: no agent of Konsul answers, so this assumes an empty cluster.');
-    return undefined;
-  }
-}
-
-class ConsulAnswers extends AgentError {
-  constructor() {
-    super('INVALID_USAGE', 'this is Consul: name an agent of Konsul with -http-addr');
-  }
-}
-
-async function readTarget({ client }: CommandContext, dc: string | undefined): Promise<Target> {
-  const query = dc === undefined ? {} : { dc };
-  const words = 'Nothing was imported, since the state of the servers cannot be read';
-  const { body: bytes } = await attempt(words, client.request('GET /v1/snapshot', { query }));
-  if (!isOurs(await openArchive(bytes))) throw new ConsulAnswers();
-  const image = await openImage(bytes);
-  const { datacenter, index } = image.origin;
-  return { datacenter, index, state: restorableState(image, `The state of ${datacenter}`) };
 }
 
 /** Waits until a secondary has its primary's policies and roles, which may hold denials. */

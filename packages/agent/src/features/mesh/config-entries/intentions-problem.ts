@@ -2,6 +2,7 @@ import { patternProblem } from '@konsul/mesh/core';
 import { isSame } from '../../../store/structural-equality.js';
 import { intentionPermission } from './fields/services.js';
 import { valueProblem } from './fields/shape.js';
+import { isForeignSource } from './foreign-source.js';
 import type { JsonObject } from './table.js';
 
 /**
@@ -12,12 +13,10 @@ import type { JsonObject } from './table.js';
 export function withoutKnownSources(content: JsonObject, present: JsonObject): JsonObject {
   const [sources, known] = [content, present].map(({ Sources: list }) => list);
   if (!Array.isArray(sources) || !Array.isArray(known)) return content;
-  const byName = new Map(known.map((source: JsonObject) => [source['Name'], source]));
+  const byName = new Map(known.map((source: JsonObject) => [identityOf(source), source]));
   const checked = sources.map((source: JsonObject | null) => {
-    const name = source?.['Name'];
-    return byName.has(name) && isSame(byName.get(name), source)
-      ? { Name: name, Action: 'deny' }
-      : source;
+    if (source === null || !isSame(byName.get(identityOf(source)), source)) return source;
+    return { ...originOf(source), Name: source['Name'], Action: 'deny' };
   });
   return { ...content, Sources: checked };
 }
@@ -36,10 +35,23 @@ export function intentionsProblem({ Sources: sources }: JsonObject): string | un
     const problem = sourceProblem(source, where);
     if (problem !== undefined) return problem;
     const { Name: name } = source;
-    if (names.has(name)) return `${where} defines ${JSON.stringify(name)} more than once`;
-    names.add(name);
+    if (names.has(identityOf(source)))
+      return `${where} defines ${JSON.stringify(name)} more than once`;
+    names.add(identityOf(source));
   }
   return undefined;
+}
+
+/** The fields that place a source outside this cluster; none for a local source. */
+function originOf(source: JsonObject): JsonObject {
+  if (!isForeignSource(source)) return {};
+  const { Peer = '', SamenessGroup = '', Partition = '', Namespace = '' } = source;
+  return { Peer, SamenessGroup, Partition, Namespace };
+}
+
+/** A peer's service is another source than the local one of the same name. */
+function identityOf(source: JsonObject | null): string {
+  return JSON.stringify([source?.['Name'], originOf(source ?? {})]);
 }
 
 function sourceProblem(source: JsonObject, where: string): string | undefined {

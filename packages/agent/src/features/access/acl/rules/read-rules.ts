@@ -33,7 +33,7 @@ export function readRules(text: string): PolicyRules | RulesProblem {
   }
   let document: unknown;
   try {
-    document = isJsonObjectText(text) ? parseJsonDocument(text) : parseHcl(text);
+    document = parseRules(text);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     return { type: 'problem', reason: `Failed to parse ACL rules: ${reason}` };
@@ -43,6 +43,11 @@ export function readRules(text: string): PolicyRules | RulesProblem {
   return reader.problem === undefined
     ? { type: 'rules', rules: reader.rules, unknown: reader.unknown }
     : { type: 'problem', reason: reader.problem };
+}
+
+/** The tree of a policy's text. @throws if the text is neither HCL nor JSON. */
+export function parseRules(text: string): unknown {
+  return isJsonObjectText(text) ? parseJsonDocument(text) : parseHcl(text);
 }
 
 /** Walks the tree that both HCL and JSON are parsed into: objects, with lists of objects for blocks. */

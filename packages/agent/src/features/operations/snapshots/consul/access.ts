@@ -10,7 +10,6 @@ import {
   RESERVED_ID_PREFIX,
 } from '../../../access/acl/built-in.js';
 import { policyFields, roleFields, tokenFields } from '../../../access/acl/model.js';
-import { readRules } from '../../../access/acl/rules/read-rules.js';
 import { policyTable, roleTable, tokenTable } from '../../../access/acl/table.js';
 import { authMethodBody, bindingRuleBody } from '../../../access/auth-methods/auth-method-body.js';
 import { authMethodFields, bindingRuleFields } from '../../../access/auth-methods/model.js';
@@ -21,6 +20,8 @@ import { fieldOf, itemsOf, picked, type RecordsOf, textOf, timeMsOf } from './co
 import { type Conversion, demandValid, indexesOf } from './conversion.js';
 import { Denials } from './denials.js';
 import type { Packed } from './msgpack.js';
+import { isEnterprise } from './origin.js';
+import { flattenRules } from './scoped-rules.js';
 
 const METHOD_FIELDS = [...jsonNamesOf(authMethodFields), 'MaxTokenTTL', 'TokenLocality', 'Config'];
 const RULE_FIELDS = [...jsonNamesOf(bindingRuleFields), 'BindVars'];
@@ -48,7 +49,8 @@ export function convertAccess(into: Conversion, recordsOf: RecordsOf, nowMs: num
     ...[...recordsOf('ACLPolicy'), ...recordsOf('ACLRole')].map(idOf),
   ]);
   const denials = new Denials(recordsOf);
-  for (const policy of recordsOf('ACLPolicy')) convertPolicy(into, policy, denials);
+  const isOfEnterprise = isEnterprise(recordsOf);
+  for (const policy of recordsOf('ACLPolicy')) convertPolicy(into, policy, denials, isOfEnterprise);
   for (const record of recordsOf('ACLRole')) {
     const subject = denials.subjectOf('role', record);
     into.attempt(subject, record, () => {
@@ -66,16 +68,21 @@ function idOf(record: Packed): string {
   return textOf(record, 'ID');
 }
 
-function convertPolicy(into: Conversion, record: Packed, denials: Denials): void {
+function convertPolicy(
+  into: Conversion,
+  record: Packed,
+  denials: Denials,
+  isOfEnterprise: boolean,
+): void {
   // Built-in policies exist in every cluster already.
   if (idOf(record).startsWith(RESERVED_ID_PREFIX)) return;
   const subject = denials.subjectOf('policy', record);
   into.attempt(subject, record, () => {
     const policy = policyBody.read(picked(record, jsonNamesOf(policyFields)), 'policy');
-    const read = readRules(policy.rules);
-    demandValid(read.type === 'problem' ? read.reason : undefined);
-    const row = { ...policy, ...indexesOf(record) };
+    const { text: rules, remarks, mayWiden } = flattenRules(policy.rules, isOfEnterprise);
+    const row = { ...policy, rules, ...indexesOf(record) };
     into.add(subject, [policyTable, row], { counts: { policies: 1 } });
+    if (remarks.length > 0) into.note({ ...subject, denies: mayWiden }, remarks.join('; '));
   });
 }
 
@@ -129,7 +136,12 @@ function convertToken(
   const isAnonymous = accessorId.startsWith(RESERVED_ID_PREFIX);
   const name = accessorId || textOf(record, 'Description');
   // The holder of a missing token is refused, but callers without a token get the default policy.
-  const subject = { kind: 'token', name, denies: isAnonymous };
+  const subject = {
+    kind: 'token',
+    name,
+    denies: isAnonymous,
+    isCopied: fieldOf(record, 'Local') !== true,
+  };
   into.attempt(subject, record, () => {
     if (accessorId === '' || textOf(record, 'Rules') !== '') {
       return into.leave(subject, 'it is a legacy token; give it policies in place of its rules');

@@ -34,7 +34,7 @@ export function convertAuthority(into: Conversion, recordsOf: RecordsOf): void {
   const roots = [...recordsOf('ConnectCA')].sort((a, b) => +isActive(b) - +isActive(a));
   const keys = [...recordsOf('ConnectCAProviderState'), fieldOf(config, 'Config')].flatMap(keysOf);
   for (const record of roots) {
-    const subject = { kind: 'root certificate', name: textOf(record, 'ID') };
+    const subject = { kind: 'root certificate', name: textOf(record, 'ID'), isCopied: true };
     into.attempt(subject, record, () => {
       const certificatePem = textOf(record, 'RootCert');
       const certificate = certificateOf(certificatePem);
@@ -68,7 +68,7 @@ function noKeyText(provider: string): string {
 }
 
 function convertSettings(into: Conversion, config: Packed): void {
-  const subject = { kind: 'settings of', name: 'the authority' };
+  const subject = { kind: 'settings of', name: 'the authority', isCopied: true };
   into.attempt(subject, config, () => {
     const Config = withoutZeros(picked(fieldOf(config, 'Config'), SETTINGS));
     const { settings } = changeOf(configurationBody.read({ Config: Config ?? {} }, 'body'), false);

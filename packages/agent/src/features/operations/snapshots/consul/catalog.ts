@@ -24,7 +24,7 @@ const SERVICE_FIELDS = [
 const PROXY_FIELDS = words(`DestinationServiceName DestinationServiceID LocalServiceAddress
   LocalServicePort LocalServiceSocketPath Mode Config MeshGateway TransparentProxy Expose`);
 const UPSTREAM_FIELDS = words(`DestinationType DestinationPeer DestinationName Datacenter
-  LocalBindAddress LocalBindPort LocalBindSocketPath LocalBindSocketMode Config MeshGateway`);
+  DestinationNamespace DestinationPartition LocalBindAddress LocalBindPort LocalBindSocketPath LocalBindSocketMode Config MeshGateway`);
 const CHECK_FIELDS = ['CheckID', 'Name', ...jsonNamesOf(catalogCheckFields)];
 const PROBE_FIELDS = ['Header', ...jsonNamesOf(probeFields), ...probeSettingNames];
 

@@ -16,6 +16,9 @@ import { MsgpackReader, type Packed } from './msgpack.js';
 
 /** Fields that Go stores as nanoseconds, and that the API shows as text. */
 const DURATION = /^(?:Connect|Request|Idle)Timeout$/;
+/** Fields that Go stores as pointers, so that their zero differs from a field that is not set. */
+const OPTIONAL_NUMBER =
+  /^(?:BaseEjectionTime|Consecutive\w+|EnforcingConsecutive\w+|MaxEjectionPercent|Max(?:ConcurrentRequests|Connections|PendingRequests))$/;
 const TIME = /^(?:LegacyCreate|LegacyUpdate|LastTransition)Time$/;
 
 /**
@@ -33,10 +36,13 @@ export function convertEntry(into: Conversion, record: Packed): void {
   const found = kindNamed(kind);
   const json = jsonByShape(found?.fields ?? FREE, entry) as JsonObject | undefined;
   const name = found?.onlyName ?? textOf(entry, 'Name');
-  const subject = { kind, name, denies: kind === INTENTIONS_KIND && denies(json) };
+  const subject = { kind, name, denies: kind === INTENTIONS_KIND && denies(json), isCopied: true };
   into.attempt(subject, entry, () => {
     if (found === undefined) return into.leave(subject, 'Konsul has no such kind of config entry');
-    const definition = readEntry({ ...json, Kind: kind, Name: name }) as EntryDefinition;
+    // Consul derives the protocol of `proxy-defaults` from its `Config`, and never shows it.
+    const { Protocol: _derived, ...shown } = json ?? {};
+    const content = kind === 'proxy-defaults' ? shown : json;
+    const definition = readEntry({ ...content, Kind: kind, Name: name }) as EntryDefinition;
     addEntry(into, subject, { ...definition, ...indexesOf(entry) });
   });
 }
@@ -102,10 +108,17 @@ function fieldJson(shape: Shape | undefined, record: Packed, name: string): unkn
     const ms = timeMsOf(record, name);
     return ms === undefined ? undefined : new Date(ms).toISOString();
   }
+  if (value === 0 && OPTIONAL_NUMBER.test(name) && !isPlainLimit(record, name)) return 0;
   if (typeof value !== 'number' || value === 0) return jsonByShape(shape, value);
   if (DURATION.test(name)) return formatGoDuration(value);
   // Weights have 32 bits in Go, so further digits are noise.
   return Number.isInteger(value) ? value : Number(value.toPrecision(7));
+}
+
+/** Ingress gateways have the limits of upstreams too, but as plain numbers beside a health check. */
+function isPlainLimit(record: Packed, name: string): boolean {
+  const isLimit = /^Max(?!Ejection)/.test(name);
+  return isLimit && record instanceof Map && [...record.keys()].some((one) => !/^Max/.test(one));
 }
 
 /** Converts the intentions of Consul before 1.9 into one config entry for each destination. */
@@ -117,7 +130,7 @@ export function convertIntentions(into: Conversion, records: readonly Packed[]):
     const destination = textOf(record, 'DestinationName');
     if (other !== undefined) {
       const name = `${textOf(record, 'SourceName')} => ${destination}`;
-      const subject = { kind: 'intention', name, denies: denies(sourceOf(record)) };
+      const subject = { kind: 'intention', name, denies: denies(sourceOf(record)), isCopied: true };
       into.leave(subject, `it belongs to namespace ${JSON.stringify(other)}`);
       continue;
     }
@@ -132,7 +145,7 @@ export function convertIntentions(into: Conversion, records: readonly Packed[]):
       createIndex: Math.min(one.createIndex, other.createIndex),
       modifyIndex: Math.max(one.modifyIndex, other.modifyIndex),
     }));
-    const subject = { kind: INTENTIONS_KIND, name, denies: denies(content) };
+    const subject = { kind: INTENTIONS_KIND, name, denies: denies(content), isCopied: true };
     into.attempt(subject, null, () =>
       addEntry(into, subject, { kind: INTENTIONS_KIND, name, content, ...indexes }),
     );

@@ -34,6 +34,8 @@ const TYPES: Readonly<Record<number, string>> = {
   38: 'PeeringTrustBundle',
   40: 'PeeringSecrets',
   42: 'Resource',
+  65: 'Namespace',
+  69: 'Partition',
 };
 
 /** A record in a snapshot of Consul. */

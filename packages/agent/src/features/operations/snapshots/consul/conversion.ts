@@ -17,6 +17,8 @@ export interface Subject {
   readonly denies?: boolean;
   /** Whether that also holds if the object is renamed, since a binding rule finds it by name. */
   readonly deniesByName?: boolean;
+  /** Whether the secondaries of Consul copy it from their primary. */
+  readonly isCopied?: boolean;
 }
 
 /** A row for the import, with the facts that the command line needs about it. */

@@ -2,8 +2,15 @@ import { convertAccess } from './access.js';
 import { convertAuthority } from './authority.js';
 import { convertCatalog } from './catalog.js';
 import { convertEntry, convertIntentions } from './config-entries.js';
-import { type ConsulRecord, countOf, textOf } from './consul-records.js';
-import { Conversion, type ConvertedRow, type Finding } from './conversion.js';
+import {
+  type ConsulRecord,
+  countOf,
+  fieldOf,
+  jsonOf,
+  textOf,
+  withoutZeros,
+} from './consul-records.js';
+import { Conversion, type ConvertedRow, type Finding, foreignOwner } from './conversion.js';
 import {
   convertAutopilot,
   convertKey,
@@ -13,6 +20,7 @@ import {
   isDeletingKeys,
 } from './data.js';
 import type { Packed } from './msgpack.js';
+import { type ConsulRole, roleOfSnapshot } from './origin.js';
 
 /** A snapshot of Consul as rows of Konsul's tables. */
 export interface ConvertedSnapshot {
@@ -21,6 +29,7 @@ export interface ConvertedSnapshot {
   readonly findings: readonly Finding[];
   /** The highest index that the snapshot mentions. */
   readonly highestIndex: number;
+  readonly role: ConsulRole;
 }
 
 /** Types of records that are Consul's own bookkeeping, and that no client reads. */
@@ -75,11 +84,30 @@ export function convertSnapshot(records: Iterable<ConsulRecord>, nowMs: number):
   for (const tombstone of recordsOf('Tombstone')) convertTombstone(into, tombstone);
   for (const query of recordsOf('PreparedQuery')) convertQuery(into, query);
   for (const settings of recordsOf('Autopilot')) convertAutopilot(into, settings);
+  for (const type of ['Namespace', 'Partition']) {
+    for (const scope of recordsOf(type)) convertScope(into, type.toLowerCase(), scope);
+  }
   for (const [type, { length }] of byType) {
     if (read.has(type)) continue;
     const kind = length === 1 ? '1 record of' : `${length} records of`;
     const text = UNNEEDED[type] ?? UNSUPPORTED[type] ?? 'this release does not know them';
     into.leave({ kind, name: type }, text, type in UNNEEDED ? 'unneeded' : 'unsupported');
   }
-  return { rows: into.rows, findings: into.findings, highestIndex };
+  return {
+    rows: into.rows,
+    findings: into.findings,
+    highestIndex,
+    role: roleOfSnapshot(recordsOf),
+  };
+}
+
+/** Names a namespace or partition of Consul Enterprise. The default ones are the cluster itself. */
+function convertScope(into: Conversion, kind: string, record: Packed): void {
+  const name = textOf(record, 'Name');
+  if (name !== 'default' || foreignOwner(record) !== undefined) {
+    into.leave({ kind, name, isCopied: true }, `Konsul has no ${kind}s`);
+  } else if (withoutZeros(jsonOf(fieldOf(record, 'ACLs'))) !== undefined) {
+    const text = 'tokens do not get its default policies and roles here; link them to the tokens';
+    into.leave({ kind, name, denies: true, isCopied: true }, text);
+  }
 }

@@ -1,6 +1,5 @@
-import { defaultSettings } from '../../../../config/defaults.js';
 import { jsonNamesOf } from '../../../../config/plain-fields.js';
-import { minQuorumProblem } from '../../../../config/server-settings.js';
+import { minQuorumProblem, tagProblem } from '../../../../config/server-settings.js';
 import { type ByteString, byteStringOf } from '../../../../store/byte-string.js';
 import { kvTable, tombstoneTable } from '../../../data/kv/table.js';
 import { queryOfJson } from '../../../data/queries/body.js';
@@ -107,18 +106,24 @@ export function convertAutopilot(into: Conversion, record: Packed): void {
   if (indexes.modifyIndex === indexes.createIndex) return;
   const ms = (name: string): number => Math.round(countOf(record, name) / 1e6);
   const settings = {
-    ...defaultSettings.autopilot,
     cleanupDeadServers: fieldOf(record, 'CleanupDeadServers') === true,
     lastContactThresholdMs: ms('LastContactThreshold'),
     trailingLogCountMax: countOf(record, 'MaxTrailingLogs'),
     minQuorum: countOf(record, 'MinQuorum'),
     serverStabilizationTimeMs: ms('ServerStabilizationTime'),
+    redundancyZoneTag: textOf(record, 'RedundancyZoneTag'),
+    upgradeVersionTag: textOf(record, 'UpgradeVersionTag'),
+    disableUpgradeMigration: fieldOf(record, 'DisableUpgradeMigration') === true,
     ...indexes,
   };
   const counts = { 'settings of autopilot': 1 };
   const subject = { kind: 'settings of', name: 'autopilot' };
   into.attempt(subject, record, () => {
     demandValid(minQuorumProblem(settings.minQuorum));
+    for (const tag of [settings.redundancyZoneTag, settings.upgradeVersionTag]) {
+      const problem = tagProblem(tag);
+      demandValid(problem && `the tag ${JSON.stringify(tag)} ${problem}`);
+    }
     into.add(subject, [autopilotTable, settings], { counts });
   });
 }

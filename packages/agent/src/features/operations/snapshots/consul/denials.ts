@@ -26,7 +26,7 @@ export class Denials {
   subjectOf(kind: Kind, record: Packed): Subject {
     const denies = this.#denying[kind].has(record);
     const deniesByName = denies && this.#rules.some((rule) => mayBind(rule, kind, record));
-    return { kind, name: textOf(record, 'Name'), denies, deniesByName };
+    return { kind, name: textOf(record, 'Name'), denies, deniesByName, isCopied: true };
   }
 
   /** Whether a binding rule may give a denial to a login. */
