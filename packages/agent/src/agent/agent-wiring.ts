@@ -28,6 +28,7 @@ import { linkFailure } from '../features/operations/explain/server/link-cause.js
 import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
+import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
 import { allEndpoints, features } from '../features/registry.js';
 import { stateRules } from '../features/state-machine.js';
@@ -248,6 +249,7 @@ export function createServer(
     services: (use) => ({
       globalRequests: use(federationServer).federation.requests,
       dataLossGuard: use(dataLossServer).dataLossGuard,
+      requireData: use(importWait).requireData,
       withinBounds: use(boundsServer).withinBounds,
       strangerObjection: use(authorityServer).strangerObjection,
     }),

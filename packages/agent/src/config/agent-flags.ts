@@ -23,6 +23,11 @@ function flags(
 export const agentFlags: readonly AgentFlag[] = [
   ...flags('boolean', [
     ['auto-reload-config', 'auto_reload_config', 'Reload when files of the configuration change.'],
+    [
+      'await-import',
+      'await_import',
+      "A new datacenter gives no answers until Consul's data is imported.",
+    ],
     ['bootstrap', 'bootstrap', 'Let this server elect itself while it is the only one.'],
     ['disable-host-node-id', 'disable_host_node_id', 'Generate a random node id.'],
     ['disable-keyring-file', 'disable_keyring_file', 'Keep the key ring in memory only.'],

@@ -25,6 +25,11 @@ export const identityFields = {
     'Run as a server, which holds the replicated state and takes part in Raft. The key may also be a block with WAN settings.',
     { key: 'server' },
   ],
+  awaitImport: [
+    'flag',
+    "A datacenter that this server founds answers calls about data with 503 and SERVFAIL, until Consul's snapshot is imported. It has no effect on a datacenter that exists.",
+    { default: null, otherwise: "true if `data_dir` is Consul's" },
+  ],
   isBootstrap: [
     'flag',
     'Create a new cluster with this server as its first and only voter.',

@@ -126,6 +126,10 @@ export const conditionKinds = {
     text: 'issues the certificates of services below a root that expires soon',
     cure: NEW_ROOT as string,
   },
+  'awaiting-import': {
+    text: "leads a datacenter that waits for Consul's data",
+    cure: 'Run konsul snapshot import with the snapshot of Consul, or konsul migrate start-empty to do without.',
+  },
   'backup-failing': {
     text: 'cannot make backups',
     cure: 'Fix the problem that the evidence names; the directory of the backups must be writable and have space.',

@@ -41,6 +41,8 @@ export type ResponseErrorCode =
   | 'NO_LEADER'
   /** The agent or its servers run, but cannot answer yet. A write did not happen. */
   | 'NOT_READY'
+  /** The datacenter is new, and waits for the import of Consul's data. A write did not happen. */
+  | 'AWAITING_IMPORT'
   /** The agent knows no server, or reaches none. A write did not happen. */
   | 'NO_SERVERS'
   /** No route to the datacenter is known or allowed. Nothing was sent to it. */

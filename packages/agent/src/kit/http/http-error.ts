@@ -48,6 +48,8 @@ const statuses: Readonly<Record<RequestErrorCode, number>> = {
   INTERNAL: 500,
 };
 
+const UNAVAILABLE: readonly string[] = ['LEADER_RATE_LIMITED', 'AWAITING_IMPORT'];
+
 /**
  * Converts an error of a route into an HTTP error. Returns undefined for an unexpected error (a
  * bug), whose details clients must not see.
@@ -55,7 +57,7 @@ const statuses: Readonly<Record<RequestErrorCode, number>> = {
 export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   if (!(error instanceof RequestError)) return undefined;
-  const status = error.reason === 'LEADER_RATE_LIMITED' ? 503 : statuses[error.code];
+  const status = UNAVAILABLE.includes(error.reason) ? 503 : statuses[error.code];
   const retry: HttpHeaders = error.reason === 'OVERLOADED' ? { 'Retry-After': '1' } : {};
   return new HttpError(status, error.detail, { ...errorHeader(error.reason), ...retry });
 }

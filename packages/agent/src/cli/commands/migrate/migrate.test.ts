@@ -97,7 +97,10 @@ test('the check names the stored services and checks that Konsul cannot use', as
 
 test('the check reads all datacenters, and prints their order with the primary first', async () => {
   const legacy = [17, { Description: 'old', Rules: 'acl = "read"' }] as const;
-  const agents = [17, { AccessorID: 'a'.repeat(32), SecretID: 'agents' }] as const;
+  const agents = [
+    17,
+    { AccessorID: 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa', SecretID: 'agents' },
+  ] as const;
   const snapshots: Record<string, Uint8Array> = {
     west: consulSnapshot([legacy, agents, [2, { Key: 'global/db', Value: '1' }]]),
     east: consulSnapshot([legacy, [2, { Key: 'global/db', Value: '2' }]]),
@@ -137,6 +140,7 @@ test("the comparison accepts Consul's forms of entries, ports and rules, and a s
     const files = { 'c.snap': consulSnapshot([[19, policy]]) };
     const run = (line: string, answers: Record<string, object> = {}) => {
       const host = Object.assign(hostAt(federation.agent('dc2')), { files });
+      host.env = { CONSUL_HTTP_TOKEN: federation.token };
       return answering(host, answers).run(...line.split(' '));
     };
     expect((await run('snapshot import c.snap')).code).toBe(0);
@@ -149,7 +153,7 @@ test("the comparison accepts Consul's forms of entries, ports and rules, and a s
     await dc2.ok('PUT config', { Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true });
     const Weights = { Passing: 1, Warning: 1 };
     const token = { AccessorID: 'deleted', SecretID: 's' };
-    await run('migrate record c.json', {
+    const recorded = await run('migrate record c.json', {
       '/v1/agent/self': { Config: { Datacenter: 'dc2', PrimaryDatacenter: 'dc1' } },
       '/v1/catalog/node/n': {
         Node: { Node: 'n' },
@@ -160,7 +164,8 @@ test("the comparison accepts Consul's forms of entries, ports and rules, and a s
       '/v1/acl/tokens': [token],
       '/v1/acl/token/deleted': token,
     });
-    const { code, stdout } = await run('migrate verify c.json');
+    const { code, stdout, stderr } = await run('migrate verify c.json');
+    expect([recorded.stderr, stderr]).toEqual(['', '']);
     expect(stdout.match(/^ .*/gm)).toEqual([
       '  The primary lacks these, or has another version: "deleted"',
     ]);

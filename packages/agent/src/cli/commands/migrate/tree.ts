@@ -11,6 +11,10 @@ export const migrateCommands: CommandTree<CommandContext> = {
     synopsis: "Saves hashes of Consul's data, for a comparison after Consul has stopped",
     load: async () => (await import('./verify.js')).migrateRecord,
   },
+  'start-empty': {
+    synopsis: "Lets a datacenter that waits for Consul's data answer without it",
+    load: async () => (await import('./start-empty.js')).migrateStartEmpty,
+  },
   verify: {
     synopsis: "Compares Konsul's data with Consul's after an import",
     load: async () => (await import('./verify.js')).migrateVerify,

@@ -8,6 +8,7 @@ import type {
   Finding,
   Subject,
 } from '../../../features/operations/snapshots/consul/conversion.js';
+import { AWAITED_ID } from '../../../features/operations/snapshots/import/awaited.js';
 import { importTable } from '../../../features/operations/snapshots/import/batch.js';
 import { globalKindOf } from '../../../features/operations/snapshots/import/row-writer.js';
 import { isMalformed } from '../../../store/codec.js';
@@ -68,7 +69,9 @@ export function hasSkippedCopies({ id }: Source, { state }: Target): boolean | u
 
 /** The ids of the imports that have written global data or data of this datacenter. */
 export function importsIn(state: State): readonly string[] {
-  return Array.from(treeOf(state, importTable).entries(), ({ value }) => value.id);
+  return Array.from(treeOf(state, importTable).entries(), ({ value }) => value.id).filter(
+    (id) => id !== AWAITED_ID,
+  );
 }
 
 /** Removes the copies from a snapshot, and names those that differ from the federation's data. */

@@ -8,9 +8,14 @@ import type {
 } from '../../../features/operations/snapshots/consul/conversion.js';
 import {
   type ImportBatch,
+  importBatchCodec,
   importTable,
   type RowRemark,
 } from '../../../features/operations/snapshots/import/batch.js';
+import {
+  awaitedBatch,
+  isAwaitingImport,
+} from '../../../features/operations/snapshots/import/awaited.js';
 import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
@@ -45,6 +50,8 @@ export interface Plan {
   readonly findings: readonly Finding[];
   readonly remarks: readonly RowRemark[];
   readonly isComplete: boolean;
+  /** The name of the target, if it answers no calls until the import has ended. */
+  readonly waiting: string | undefined;
 }
 
 /** Finds out what the import would do, and writes nothing. */
@@ -118,6 +125,7 @@ export async function planImport(
     ],
     remarks: remarks.flat(),
     isComplete,
+    waiting: isAwaitingImport(target.state) ? target.datacenter : undefined,
   };
 }
 
@@ -169,7 +177,18 @@ class ConsulAnswers extends AgentError {
   }
 }
 
-async function readTarget({ client }: CommandContext, dc: string | undefined): Promise<Target> {
+/** Ends a datacenter's wait for its import. */
+export async function endWait({ client }: CommandContext, dc: string): Promise<void> {
+  const body = importBatchCodec.encode(awaitedBatch(true));
+  const call = client.call('PUT /v1/snapshot/import', { body, query: { dc } });
+  await attempt(`${dc} still waits; run the command again`, call);
+}
+
+/** Copies the state of a datacenter. @param dc - undefined for that of the command. */
+export async function readTarget(
+  { client }: CommandContext,
+  dc: string | undefined,
+): Promise<Target> {
   const query = dc === undefined ? {} : { dc };
   const words = 'Nothing was imported, since the state of the servers cannot be read';
   const { body: bytes } = await attempt(words, client.request('GET /v1/snapshot', { query }));

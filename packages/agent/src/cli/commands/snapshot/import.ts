@@ -13,7 +13,7 @@ import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import { type Part, planImport } from './import-target.js';
+import { endWait, type Part, planImport } from './import-target.js';
 import { findingsOf, findingText, sourceOf } from './import-plan.js';
 import { onlyFile, readConsulImage } from './read-image.js';
 
@@ -85,6 +85,10 @@ export const snapshotImport: CliCommand = {
         const time = formatGoDuration(waitMs * 1e6);
         say(`Nodes whose agents do not join within ${time} are removed, with their sessions.`);
       }
+    }
+    if (plan.waiting !== undefined && !flags.isOn('dry-run')) {
+      await endWait(context, plan.waiting);
+      say(`${plan.waiting} answers calls about its data.`);
     }
     return report.hasRefusals ? 1 : 0;
   },

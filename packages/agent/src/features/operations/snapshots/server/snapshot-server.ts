@@ -3,6 +3,7 @@ import { bind, type ServerModule, type ServerParts } from '../../../../cluster/s
 import { RequestError } from '../../../../request/request-error.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { type ImagePiece, snapshotCheck, snapshotRestore, snapshotSave } from '../endpoints.js';
+import { importWait } from './import-wait.js';
 import { restoreBlocker } from './restore-blocker.js';
 import { StateImages } from './state-images.js';
 
@@ -10,6 +11,7 @@ import { StateImages } from './state-images.js';
 export function snapshotServer(server: ServerParts): ServerModule {
   const { context, group, holder, clusterId, formatBlocker } = server;
   const { federation } = server.use(federationServer);
+  server.use(importWait);
   const images = new StateImages({
     datacenter: context.config.datacenter,
     clusterId,
