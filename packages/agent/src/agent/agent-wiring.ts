@@ -28,6 +28,7 @@ import { linkFailure } from '../features/operations/explain/server/link-cause.js
 import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
+import { consulLinkServer } from '../features/operations/consul-links/server/link-server.js';
 import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
 import { allEndpoints, features } from '../features/registry.js';
@@ -176,6 +177,7 @@ export function createRequestPath(
       ? {
           role: member.role,
           relays: member.use(reachServer).reach,
+          consulLinks: member.use(consulLinkServer).links,
           advise: (datacenter, error) =>
             adviceFor(datacenter, error, member.use(reachServer).reach.failuresOf(datacenter)),
           limit: limitOf(context, member),

@@ -257,6 +257,7 @@ class RunningAgent implements AgentRun {
       const parts = { config: live, logger, local, http, watches, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
+      if (this.#parts.member instanceof Server) this.#parts.member.reloaded();
       for (const listener of this.#reloadListeners) listener();
     } finally {
       report('ready');

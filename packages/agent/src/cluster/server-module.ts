@@ -99,6 +99,8 @@ export interface ServerModule {
   membersChanged?(): void;
   /** Called instead of `membersChanged` when only these clients have changed. */
   clientsChanged?(clients: readonly PoolMember[]): void;
+  /** Called when a reload has changed the configuration. */
+  reloaded?(): void;
   /** Called when this server leaves the cluster, to tell other servers. */
   leave?(): Promise<void>;
   /** Called when the server stops, after `end`. */

@@ -285,6 +285,11 @@ export class Server {
     });
   }
 
+  /** Call it after a reload of the configuration. */
+  reloaded(): void {
+    for (const module of this.#modules.values()) module.reloaded?.();
+  }
+
   async #announceCluster(clusterId: string): Promise<void> {
     const { context } = this.#options;
     await allDone([

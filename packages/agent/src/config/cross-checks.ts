@@ -1,14 +1,13 @@
 import ipaddr from 'ipaddr.js';
+import { checkConsulLinks } from './consul-link-settings.js';
 import type { Findings } from './findings.js';
 import { readHostPattern } from './host-pattern.js';
 import { otlpTracesUrl, receiverEndpoint } from './receiver-endpoint.js';
-import { tagProblem } from './server-settings.js';
+import { hasBackupCommand, tagProblem } from './server-settings.js';
 import type { AgentSettings } from './settings.js';
 
 /** Largest number of segments that one server can connect. */
 const SEGMENT_COUNT_MAX = 64;
-
-import { hasBackupCommand } from './server-settings.js';
 
 const BACKUP_INTERVAL_MIN_MS = 1000;
 
@@ -30,6 +29,7 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkAcl(settings, findings);
   checkAudit(settings, findings);
   checkBackup(settings, findings);
+  checkConsulLinks(settings, findings);
   checkFailover(settings, findings);
   checkLimits(settings, findings);
   checkAutopilot(settings, findings);

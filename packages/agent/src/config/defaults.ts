@@ -68,6 +68,7 @@ export const defaultSettings: AgentSettings = {
   performance: defaultsOf(performanceFields),
   autopilot: defaultsOf(autopilotFields),
   backup: defaultsOf(backupFields),
+  consulLinks: [],
   globalData: defaultsOf(globalDataFields),
   limits: {
     ...defaultsOf(limitFields),

@@ -25,6 +25,7 @@ import type {
   UiSettings,
   UnixSocketSettings,
 } from './network-settings.js';
+import type { ConsulLinkSettings } from './consul-link-settings.js';
 import type {
   AutopilotSettings,
   BackupSettings,
@@ -64,6 +65,7 @@ export interface AgentSettings
   readonly performance: PerformanceSettings;
   readonly autopilot: AutopilotSettings;
   readonly backup: BackupSettings;
+  readonly consulLinks: readonly ConsulLinkSettings[];
   readonly globalData: GlobalDataSettings;
   readonly limits: LimitSettings;
   readonly dns: DnsSettings;

@@ -10,6 +10,8 @@ export interface Authorizer {
    * the datacenter's first tokens. Rejects with the error otherwise.
    */
   awaitSetup?(error: unknown): Promise<void>;
+  /** The rights that a token has in another datacenter, by this one's copy of the global data. */
+  permissionsIn?(token: string, datacenter: string): AclPermissions;
   /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
   /**

@@ -21,6 +21,7 @@ import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './en
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
+import { answerByLink, type ConsulLinks } from './linked-calls.js';
 import { ListCalls } from './lists/list-calls.js';
 import { Job, timed } from './load/job.js';
 import { Scheduler, type SchedulerOptions } from './load/scheduler.js';
@@ -54,6 +55,7 @@ export interface RequestPathOptions
   /** Only servers have a role. */
   readonly role?: ServerRole;
   readonly authorizer?: Authorizer;
+  readonly consulLinks?: ConsulLinks;
   /** The scheduler that shares the event loop among all long-running work of the agent. */
   readonly turns?: Turns;
   /** Raised while the agent refuses work, or lets it wait long. */
@@ -88,7 +90,7 @@ const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name,
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
  *    Rights are not checked here, since the state of this datacenter does not matter. Only a
- *    request for the data of a region is kept from leaving it.
+ *    request for the data of a region is kept from leaving it. See `linked-calls.ts` for Consul's.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. A default read: answered here once the state is as new as the leader's (`default-reads.ts`).
@@ -107,6 +109,7 @@ export class RequestPath implements Requester {
   readonly #defaultReads: DefaultReads | undefined;
   readonly #waiting: WaitingRoom;
   readonly #remoteReads: RemoteReads;
+  readonly #byLink: (call: Call, datacenter: string) => Promise<Answer>;
 
   constructor(options: RequestPathOptions) {
     this.#options = options;
@@ -139,6 +142,13 @@ export class RequestPath implements Requester {
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
+    const linked = {
+      links: options.consulLinks as ConsulLinks,
+      role: role as ServerRole,
+      authorizer,
+      parts,
+    };
+    this.#byLink = (call, datacenter) => answerByLink(call, datacenter, linked);
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
@@ -314,6 +324,7 @@ export class RequestPath implements Requester {
     }
     if (local === undefined || role === undefined) return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
+      if (this.#options.consulLinks?.has(datacenter)) return this.#byLink(call, datacenter);
       const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
       return this.#forwarder.toDatacenter(call.with({ token: shown, node: '' }), datacenter);
     }

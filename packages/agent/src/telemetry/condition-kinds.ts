@@ -130,6 +130,12 @@ export const conditionKinds = {
     text: "leads a datacenter that waits for Consul's data",
     cure: 'Run konsul snapshot import with the snapshot of Consul, or konsul migrate start-empty to do without.',
   },
+  'consul-link-failing': {
+    text: 'is a link to Consul that fails, so the mirror there keeps its last state',
+    cure: "Fix the problem that the evidence names: the link's addresses, its authority, or the rights of its token.",
+    afterMs: 10_000,
+    namesDatacenters: true,
+  },
   'backup-failing': {
     text: 'cannot make backups',
     cure: 'Fix the problem that the evidence names; the directory of the backups must be writable and have space.',

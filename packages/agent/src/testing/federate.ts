@@ -107,6 +107,8 @@ async function repeat(
     }
     const answer = await agent.request(method, path, { body }).catch((error: Error) => error);
     if (!(answer instanceof Error) && answer.status === 200 && isDone(answer)) return;
+    if (!(answer instanceof Error) && answer.headers['x-konsul-error'] === 'AWAITING_IMPORT')
+      return;
     outcome = answer instanceof Error ? answer.message : `${answer.status} ${answer.text}`;
     await sleep(POLL_MS);
   }

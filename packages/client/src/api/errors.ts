@@ -49,6 +49,8 @@ export type ResponseErrorCode =
   | 'NO_PATH_TO_DATACENTER'
   /** No route to the datacenter works at the moment. Nothing was sent to it. */
   | 'DATACENTER_UNREACHABLE'
+  /** The datacenter still runs Consul, and its link does not carry this request. Nothing was sent. */
+  | 'RUNS_CONSUL'
   /** A connection or the leadership was lost meanwhile. A write may or may not have happened. */
   | 'UNKNOWN_OUTCOME'
   /** A durable write has taken effect, but a majority of the datacenters was not seen to hold it. */

@@ -32,7 +32,15 @@ import {
 } from './network-keys.js';
 import { plainKeys } from './plain-keys.js';
 import { type Fragment, type KeyTable, section } from './section.js';
-import { autopilot, backup, globalData, limits, performance, telemetry } from './server-keys.js';
+import {
+  autopilot,
+  backup,
+  consulLinks,
+  globalData,
+  limits,
+  performance,
+  telemetry,
+} from './server-keys.js';
 import type { ValueKind } from './values.js';
 import { watches } from './watch-keys.js';
 
@@ -87,6 +95,12 @@ const servers: KeyTable<AgentSettings> = {
     'backup',
     backup,
     'Backups that this server makes and checks regularly. The service `konsul-backup` reports their state.',
+  ],
+  consul_link: [
+    'consulLinks',
+    consulLinks,
+    'A link to a datacenter that still runs Consul. Give all servers the same links.',
+    { isReloaded },
   ],
   limits: ['limits', limits, 'Limits on the resources that one client may use.'],
   auto_encrypt: [

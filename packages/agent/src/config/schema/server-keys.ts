@@ -1,3 +1,5 @@
+import { type ConsulLinkSettings, consulLinkFields } from '../consul-link-settings.js';
+import { defaultsOf } from '../setting-fields.js';
 import type {
   AutopilotSettings,
   BackupSettings,
@@ -17,8 +19,8 @@ import {
   telemetryFields,
 } from '../server-settings.js';
 import { plainKeys } from './plain-keys.js';
-import { type Fragment, idle, section } from './section.js';
-import { evenEmpty, textLike, type ValueKind } from './values.js';
+import { type Fragment, idle, mergeValues, section } from './section.js';
+import { blocks, evenEmpty, refined, textLike, type ValueKind } from './values.js';
 
 export const performance: ValueKind<Fragment<PerformanceSettings>> = section<PerformanceSettings>({
   ...plainKeys(performanceFields),
@@ -35,6 +37,14 @@ export const autopilot: ValueKind<Fragment<AutopilotSettings>> = section<Autopil
 export const backup: ValueKind<Fragment<BackupSettings>> = section<BackupSettings>({
   ...plainKeys(backupFields),
 });
+
+export const consulLinks: ValueKind<readonly ConsulLinkSettings[]> = blocks(
+  refined(section<ConsulLinkSettings>({ ...plainKeys(consulLinkFields) }), (schema) =>
+    schema.transform(
+      (link) => mergeValues(defaultsOf(consulLinkFields), link) as ConsulLinkSettings,
+    ),
+  ),
+);
 
 export const globalData: ValueKind<Fragment<GlobalDataSettings>> = section<GlobalDataSettings>({
   ...plainKeys(globalDataFields),

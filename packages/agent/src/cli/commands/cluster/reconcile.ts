@@ -60,10 +60,8 @@ async function lookAround(client: CommandClient): Promise<FederationView> {
   );
   const names = [...status.Members, ...known];
   const others = [...new Set(names)].filter((name) => name !== own.name);
-  return viewFederation(own, [
-    own,
-    ...(await Promise.all(others.map((name) => askMember(client, name)))),
-  ]);
+  const asked = await Promise.all(others.map((name) => askMember(client, name)));
+  return viewFederation(own, [own, ...asked.filter(({ state }) => state !== 'consul')]);
 }
 
 async function askMember(client: CommandClient, name: string): Promise<Member> {

@@ -47,8 +47,9 @@ function ask(
 }
 
 /** The state to show for a datacenter whose request failed. */
-export function silentState(error: AgentError): 'refused' | 'unready' | 'unreachable' {
+export function silentState(error: AgentError): 'consul' | 'refused' | 'unready' | 'unreachable' {
   const { status, code } = apiErrorOf(error) ?? {};
+  if (code === 'RUNS_CONSUL') return 'consul';
   if (status === 403) return 'refused';
   return code === 'NO_LEADER' || code === 'NOT_READY' ? 'unready' : 'unreachable';
 }

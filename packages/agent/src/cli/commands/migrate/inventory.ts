@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { HttpRequest } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
 import { HIDDEN, RESERVED_ID_PREFIX } from '../../../features/access/acl/built-in.js';
+import { isMirrorNode } from '../../../features/data/catalog/mirror-nodes.js';
 import {
   CANNOT_RUN_OUTPUT,
   SERVER_SERVICE,
@@ -40,7 +41,8 @@ const INDEXES = 'CreateIndex ModifyIndex';
  */
 export async function readInventory(client: CommandClient): Promise<Inventory> {
   const api = new Lists(client);
-  const nodes = await api.list('catalog/nodes');
+  const isOwn = ({ Node }: Json): boolean => !isMirrorNode(String(Node));
+  const nodes = (await api.list('catalog/nodes')).filter(isOwn);
   const services = (await api.details(nodes, 'catalog/node', 'Node')).flatMap(
     ({ Node, Services }) =>
       Object.values((Services ?? {}) as Record<string, Json>)
@@ -51,7 +53,7 @@ export async function readInventory(client: CommandClient): Promise<Inventory> {
           Path: `${(Node as Json)['Node']}/${one['ID']}`,
         })),
   );
-  const checks = (await api.list('health/state/any')).map((one) => ({
+  const checks = (await api.list('health/state/any')).filter(isOwn).map((one) => ({
     ...one,
     Path: `${one['Node']}/${one['CheckID']}`,
     // The type does not tell: a write with the node's token changes only status and output.

@@ -49,6 +49,15 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
       const token = tokensOf(options.state()).bySecret(secretId);
       return token?.isLocal === true ? '' : secretId;
     },
+    permissionsIn(secretId, datacenter) {
+      const given = findToken(options, secretId);
+      const token = given.isLocal ? findToken(options, '') : given;
+      const rules = rulesOfToken(options.state(), token, datacenter);
+      const { defaultPolicy } = options;
+      return Object.assign(permissionsFrom({ rules, defaultPolicy, bearer: bearerOf(token) }), {
+        isListingGuarded,
+      });
+    },
     watchRights(secretId, watch) {
       const state = options.state();
       const token = tokensOf(state, watch).bySecret(secretId || anonymousToken.secretId);

@@ -44,18 +44,19 @@ export function instancesOfQuery(
   const { service, nodeMeta } = query;
   const find = query.isOfMesh ? meshInstancesOf : instancesOfService;
   const { index, value } = find(state, serviceQueryOf({ service, nodeMeta }), watch);
-  const healthy = keep(
-    withChecks(state, value),
-    ({ service, checks }) =>
-      isUsable(checks, query) &&
-      hasMeta(service, query.serviceMeta) &&
-      fitsTags(service, query.tags),
-  );
+  const healthy = keep(withChecks(state, value), (health) => fitsQuery(health, query));
   const mixed = inAnyOrder(healthy, seed);
   const near = request.near || nodeOfAddress(state, request.nearAddress);
   if (near === '') return { index, value: mixed };
   const sorted = sortByDistance(state, mixed, { near, nodeOf: ({ node }) => node.node });
   return { index, value: ownFirst(sorted, request.ownNode) };
+}
+
+/** Whether an instance has the health, the metadata and the tags that a query wants. */
+export function fitsQuery({ service, checks }: ServiceHealth, query: QueryService): boolean {
+  return (
+    isUsable(checks, query) && hasMeta(service, query.serviceMeta) && fitsTags(service, query.tags)
+  );
 }
 
 function* inAnyOrder(

@@ -100,7 +100,7 @@ const abroad = { isTranslated: true } as const;
 /**
  * Keeps the WAN addresses, and leaves out all fields that are only useful inside this datacenter.
  */
-function listedOf({ node, service }: ServiceHealth, status: CheckStatus): ListedInstance {
+export function listedOf({ node, service }: ServiceHealth, status: CheckStatus): ListedInstance {
   return {
     node: {
       node: node.node,

@@ -4,6 +4,7 @@ import { type ApiResponse, done, json } from '../../../kit/http/api-response.js'
 import { HttpError } from '../../../kit/http/http-error.js';
 import { type ReadersOf, record, text } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import { hasReason } from '../../../request/request-error.js';
 import { catalogDatacenters } from '../../data/catalog/endpoints.js';
 import type { RouteContext } from '../../route-context.js';
 import {
@@ -65,6 +66,7 @@ async function operate(
       return await requester.serve(keyringOperate, question, { ...options, datacenter });
     } catch (error) {
       if (datacenter === config.datacenter) throw error;
+      if (hasReason(error, 'RUNS_CONSUL')) return [];
       // Record an unreachable datacenter as a failed pool, so that the final error can list it
       // together with the other failures.
       return [unreached(datacenter, isWan, error)];

@@ -2,6 +2,7 @@ import { withoutFormerSegments } from '../../../../cluster/gossip/former-names.j
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { allDone } from '../../../../cluster/promises.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { linkedDatacenters } from '../../../../config/consul-link-settings.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { catalogDatacenters } from '../endpoints.js';
 import { RESTORED_EVENT } from '../reserved-names.js';
@@ -32,7 +33,10 @@ export function catalogServer(server: ServerParts): ServerModule {
   return {
     answers: [
       bind(catalogDatacenters, (_, { neighbour }) =>
-        datacenters().filter((datacenter) => mayLearn(neighbour, datacenter)),
+        // A link serves only the callers of its own datacenter.
+        neighbour === undefined
+          ? [...new Set([...datacenters(), ...linkedDatacenters(server.context.config)])]
+          : datacenters().filter((datacenter) => mayLearn(neighbour, datacenter)),
       ),
     ],
     begin: () => reconciler.begin(),

@@ -1,6 +1,6 @@
 import { type Clock, type Logger, type Rng, shuffle } from '@konsul/runtime';
 import { answerWithin } from '../../../../cluster/promises.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import type { Consistency, ReadOptions, Requester } from '../../../../request/requester.js';
 import { residencyOf } from '../../../../request/residency.js';
 import type { State } from '../../../../store/state.js';
@@ -22,6 +22,8 @@ export interface QueryRunnerOptions {
   readonly state: () => State;
   /** Whether a caller from the datacenter `neighbour` may learn about `datacenter`. */
   readonly mayLearn: (neighbour: string, datacenter: string) => boolean;
+  /** The datacenters that may still run Consul. */
+  readonly linked?: () => readonly string[];
   /** Shifts traffic back to this datacenter in steps once its instances have recovered. */
   readonly returns: GradualReturn;
   readonly clock: Clock;
@@ -70,7 +72,7 @@ export class QueryRunner {
     const isHome = own.value.length > 0;
     const away =
       hasFailover(query) && !this.#isReady([wanted.service, options.token], isHome)
-        ? await this.#failOver(query, wanted, { options, neighbour })
+        ? await this.#failOver(query, wanted, { options, neighbour, isHome })
         : home;
     const found = isHome && away.instances.length === 0 ? home : away;
     const instances = request.limit > 0 ? found.instances.slice(0, request.limit) : found.instances;
@@ -109,7 +111,11 @@ export class QueryRunner {
   async #failOver(
     query: PreparedQuery,
     wanted: InstancesRequest,
-    asker: { readonly options: ReadOptions; readonly neighbour: string | undefined },
+    asker: {
+      readonly options: ReadOptions;
+      readonly neighbour: string | undefined;
+      readonly isHome: boolean;
+    },
   ): Promise<{
     readonly datacenter: string;
     readonly instances: readonly ServiceHealth[];
@@ -125,6 +131,7 @@ export class QueryRunner {
       (neighbour === undefined || mayLearn(neighbour, other)) &&
       !residency?.forbidsFailover(query.service.service, other);
     const order = failoverOrder(failover, { own, known: known.filter(isOpen) }).filter(isOpen);
+    let linkFailure: unknown;
     const anywhere = { ...wanted, near: '', nearAddress: '', ownNode: '' };
     for (const [at, datacenter] of order.entries()) {
       try {
@@ -140,8 +147,16 @@ export class QueryRunner {
           datacenter,
           error,
         });
+        if (
+          this.#options.linked?.().includes(datacenter) &&
+          !hasReason(error, 'DENIED', 'REGION')
+        ) {
+          linkFailure ??= error;
+        }
       }
     }
+    // A datacenter that is being moved has its instances, so an empty answer would be false.
+    if (linkFailure !== undefined && !asker.isHome) throw linkFailure;
     return { ...nowhere, failoverCount: order.length };
   }
 

@@ -1,4 +1,5 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { linkedDatacenters } from '../../../../config/consul-link-settings.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { GradualReturn } from '../../summary/gradual-return.js';
 import { queryExecute } from '../endpoints.js';
@@ -11,6 +12,7 @@ export function queryServer({ context, holder, use }: ServerParts): ServerModule
     datacenter: context.config.datacenter,
     state: () => holder.state,
     mayLearn: (neighbour, datacenter) => use(reachServer).mayLearn(neighbour, datacenter),
+    linked: () => linkedDatacenters(context.config),
     returns: new GradualReturn(context.config.failoverReturnMs),
   });
   return {

@@ -1,8 +1,10 @@
 import { paceOf } from '@konsul/runtime';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
+import { linkedDatacenters } from '../../../../config/consul-link-settings.js';
 import { residencyOf } from '../../../../request/residency.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
@@ -19,7 +21,13 @@ import { hasTags, instancesOfService, withChecks } from '../../catalog/services.
 import { serviceIndexOf } from '../../catalog/table.js';
 import type { GradualReturn } from '../gradual-return.js';
 import type { HeardSummary } from '../known-summaries.js';
-import { type ListedInstance, serviceSummaryCodec } from '../service-summary.js';
+import {
+  LISTED_COUNT_MAX,
+  type ListedInstance,
+  listedOf,
+  serviceSummaryCodec,
+} from '../service-summary.js';
+import { LinkedPlaces } from './linked-places.js';
 import type { SummaryFetcher } from './summary-fetcher.js';
 
 export interface InstanceFinderOptions {
@@ -41,30 +49,40 @@ interface Place {
   readonly failover?: readonly FailoverTarget[] | undefined;
 }
 
-/** Finds instances in several datacenters, without a call to any of them. */
+/** Finds instances in several datacenters, without a call to any that runs Konsul. */
 export class InstanceFinder {
   readonly #options: InstanceFinderOptions;
+  readonly #linked: LinkedPlaces;
 
   constructor(options: InstanceFinderOptions) {
     this.#options = options;
+    this.#linked = new LinkedPlaces(options.server);
   }
 
   /**
    * Finds the instances for a lookup.
-   * @param neighbour the caller's datacenter, if that is another one. The caller then sees only
-   * datacenters that its own datacenter can reach.
+   * A caller in another datacenter sees only datacenters that its own can reach.
    */
-  async find(lookup: GlobalLookup, neighbour: string | undefined): Promise<readonly GlobalPiece[]> {
+  async find(
+    lookup: GlobalLookup,
+    { neighbour, token }: Pick<RequestCaller, 'neighbour' | 'token'>,
+  ): Promise<readonly GlobalPiece[]> {
     const isName = lookup.scope === 'global-name';
     if (isName && this.#options.fetcher.others.includes('global')) {
       throw new RequestError('NOT_FOUND', 'a datacenter is called "global"');
     }
     const own = await this.#own(lookup);
-    const others = this.#others(lookup, neighbour);
+    const heard = this.#others(lookup, neighbour);
+    const asked = neighbour === undefined ? this.#linksToAsk(lookup, [own, ...heard]) : [];
+    const linked =
+      asked.length === 0 ? undefined : await this.#inLinked(asked, { ...lookup, token });
+    const others = linked === undefined ? heard : [...heard, ...linked.places];
     const places =
       isName || lookup.scope === 'everywhere'
         ? this.#inOrder([own, ...others], lookup)
         : [this.#firstUsable([own, ...others], lookup)];
+    // A datacenter that is being moved may have the service, so an empty answer could be false.
+    if (linked?.failure !== undefined && !places.some(isUsable)) throw linked.failure;
     return places.flatMap(({ covered, instances }) => [
       { covered, instances: [] },
       ...instances.map((instance) => ({ covered: undefined, instances: [instance] })),
@@ -109,6 +127,58 @@ export class InstanceFinder {
     const { datacenter } = context.config;
     const covered = { datacenter, service: name, ageMs: 0, linkType: 'own', passing, warning };
     return { covered, instances, isRegistered: passing + warning + counts.critical > 0, failover };
+  }
+
+  /** The linked datacenters that send no summary, if the lookup needs them. */
+  #linksToAsk(lookup: GlobalLookup, known: readonly [Place, ...Place[]]): readonly string[] {
+    const silent = linkedDatacenters(this.#options.server.context.config).filter(
+      (name) => !known.some(({ covered }) => covered.datacenter === name),
+    );
+    if (silent.length === 0 || lookup.scope === 'everywhere') return silent;
+    if (lookup.scope === 'global-name') return known.some(isUsable) ? [] : silent;
+    const targets = isUsable(known[0]) ? [] : targetsOf(known[0], lookup);
+    return silent.filter((name) =>
+      targets.some(({ datacenter }) => datacenter.toLowerCase() === name),
+    );
+  }
+
+  async #inLinked(
+    datacenters: readonly string[],
+    { service, tags, passingOnly, token }: Wanted & { readonly token: string },
+  ): Promise<{ readonly places: readonly Place[]; readonly failure: unknown }> {
+    let failure: unknown;
+    const ask = async (datacenter: string): Promise<readonly Place[]> => {
+      const found = await this.#linked.instancesOf({
+        datacenter,
+        token,
+        service,
+        tags,
+        passingOnly,
+      });
+      const listed = found.map((health) => listedOf(health, worstOf(health.checks)));
+      const [passing = [], warning = []] = [false, true].map((has) =>
+        listed.filter(({ hasWarning }) => hasWarning === has),
+      );
+      const covered = {
+        datacenter,
+        service,
+        ageMs: 0,
+        linkType: 'consul',
+        passing: passing.length,
+        warning: warning.length,
+      };
+      const instances = [...passing, ...warning]
+        .slice(0, LISTED_COUNT_MAX)
+        .map((one) => healthOfListed(one, datacenter));
+      return [{ covered, instances, isRegistered: found.length > 0 }];
+    };
+    const places = datacenters.map((datacenter) =>
+      ask(datacenter).catch((error: unknown) => {
+        if (!hasReason(error, 'DENIED', 'REGION')) failure ??= error;
+        return [];
+      }),
+    );
+    return { places: (await Promise.all(places)).flat(), failure };
   }
 
   /** The other datacenters that answer, nearest first. */
@@ -178,7 +248,7 @@ export class InstanceFinder {
   }
 
   #firstUsable([own, ...others]: readonly [Place, ...Place[]], lookup: GlobalLookup): Place {
-    const targets = lookup.scope === 'own-failover' ? (own.failover ?? []) : lookup.targets;
+    const targets = targetsOf(own, lookup);
     if (targets.length === 0 || this.#isReady(own, lookup)) return own;
     for (const { datacenter, instanceCount } of targets) {
       const name = datacenter.toLowerCase();
@@ -191,9 +261,8 @@ export class InstanceFinder {
     return own;
   }
 
-  #isReady({ covered, instances }: Place, lookup: GlobalLookup): boolean {
-    const isUsable = instances.some(({ checks }) => worstOf(checks) !== 'critical');
-    return this.#isDrawn(covered.datacenter, lookup, isUsable);
+  #isReady(place: Place, lookup: GlobalLookup): boolean {
+    return this.#isDrawn(place.covered.datacenter, lookup, isUsable(place));
   }
 
   /**
@@ -206,6 +275,14 @@ export class InstanceFinder {
     const place = JSON.stringify([datacenter, keyOf(lookup), lookup.tags, lookup.passingOnly]);
     return rng.uint32() / 2 ** 32 < returns.step({ place, isUsable }, clock.nowMs());
   }
+}
+
+function isUsable({ instances }: Place): boolean {
+  return instances.some(({ checks }) => worstOf(checks) !== 'critical');
+}
+
+function targetsOf(own: Place, lookup: GlobalLookup): readonly FailoverTarget[] {
+  return lookup.scope === 'own-failover' ? (own.failover ?? []) : lookup.targets;
 }
 
 const NOTHING = new Uint8Array(0);

@@ -53,7 +53,7 @@ export function summaryServer(server: ServerParts): SummaryModule {
   return {
     answers: [
       bind(statusSummary, summaryFor),
-      bind(summaryInstances, (lookup, { neighbour }) => finder.find(lookup, neighbour)),
+      bind(summaryInstances, (lookup, caller) => finder.find(lookup, caller)),
       bind(summaryPlaces, ({ service }, { neighbour }) => finder.placesOf(service, neighbour)),
       bind(summaryServices, (_, { neighbour, may }) =>
         // If the caller is another datacenter, list only local services. That caller asks the other

@@ -2,6 +2,7 @@ import { jsonNamesOf } from '../../../../config/plain-fields.js';
 import { serviceFields } from '../../../../config/service-fields.js';
 import { probeSettingNames } from '../../../data/catalog/catalog-check-body.js';
 import { registrationOf } from '../../../data/catalog/catalog-registration.js';
+import { isMirrorNode } from '../../../data/catalog/mirror-nodes.js';
 import {
   catalogCheckFields,
   nodeFields,
@@ -45,6 +46,8 @@ export function convertCatalog(
   const seen = new Set<string>();
   for (const record of records) {
     const node = textOf(record, 'Node');
+    // The datacenter that these entries come from has the originals.
+    if (isMirrorNode(node)) continue;
     const owner = foreignOwner(record);
     if (!seen.has(`${owner} ${node}`)) {
       seen.add(`${owner} ${node}`);

@@ -13,7 +13,9 @@ import { importCommand } from '../import/command.js';
 
 const CHECK_INTERVAL_MS = 5000;
 
-export interface ImportWait extends ServerModule, Pick<FeatureServices, 'requireData'> {}
+export interface ImportWait extends ServerModule, Pick<FeatureServices, 'requireData'> {
+  readonly isWaiting: () => boolean;
+}
 
 /**
  * Keeps a new datacenter from answering as an empty one while Consul's data is on its way. Templates
@@ -40,6 +42,7 @@ export function importWait({ context, holder, consensus }: ServerParts): ImportW
     onError: (error) => logger.warn('the wait for the import is not recorded yet', { error }),
   });
   return {
+    isWaiting,
     requireData(endpoint) {
       if (!isWaiting() || !needsImportedData(endpoint)) return;
       // Agents would hold a request that is `NOT_READY` for seconds, and the wait takes longer.

@@ -1,0 +1,115 @@
+import { createRepeater } from '../../../../cluster/repeater.js';
+import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
+import type { ConsulLinkSettings } from '../../../../config/consul-link-settings.js';
+import type { ConsulLinks } from '../../../../request/linked-calls.js';
+import { isSame } from '../../../../store/structural-equality.js';
+import { conditionOf } from '../../../../telemetry/conditions.js';
+import { roleOf } from '../../../global/federation/table.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { importWait } from '../../snapshots/server/import-wait.js';
+import { consulReads } from '../consul-reads.js';
+import { ConsulApi } from './consul-api.js';
+import { LinkedRead } from './linked-read.js';
+import { Mirror } from './mirror.js';
+
+const MIRROR_INTERVAL_MS = 1000;
+
+export interface ConsulLinkModule extends ServerModule {
+  readonly links: ConsulLinks;
+}
+
+interface Link {
+  readonly api: ConsulApi;
+  readonly stop: () => void;
+}
+
+/** Runs the links of the configuration, which a reload may change. */
+export function consulLinkServer(server: ServerParts): ConsulLinkModule {
+  const { context, holder } = server;
+  const { config, clock } = context;
+  const { datacenters } = server.use(reachServer);
+  const links = new Map<string, Link>();
+  /** A member of the federation stays moved while no route to it is known. */
+  const hasMoved = (name: string): boolean =>
+    datacenters().includes(name) || roleOf(holder.state).record?.members.includes(name) === true;
+  let isStopped = false;
+  const followConfig = (): void => {
+    const wanted = isStopped ? [] : config.consulLinks;
+    for (const [name, link] of links) {
+      if (wanted.some((settings) => isSame(settings, link.api.settings))) continue;
+      link.stop();
+      links.delete(name);
+    }
+    for (const settings of wanted) {
+      const name = settings.datacenter.toLowerCase();
+      if (!links.has(name))
+        links.set(
+          name,
+          startLink(server, settings, () => hasMoved(name)),
+        );
+    }
+  };
+  const apiOf = (name: string): ConsulApi | undefined => {
+    const api = links.get(name)?.api;
+    return api === undefined || hasMoved(name) ? undefined : api;
+  };
+  followConfig();
+  return {
+    links: {
+      has: (name) => apiOf(name) !== undefined,
+      takes: (endpoint) => consulReads.has(endpoint.name),
+      read: (call, name) => new LinkedRead(apiOf(name) as ConsulApi, call, clock).answer(),
+    },
+    reloaded: followConfig,
+    stop() {
+      isStopped = true;
+      followConfig();
+    },
+  };
+}
+
+function startLink(
+  server: ServerParts,
+  settings: ConsulLinkSettings,
+  hasMoved: () => boolean,
+): Link {
+  const { context, consensus } = server;
+  const api = new ConsulApi(settings);
+  const { isWaiting } = server.use(importWait);
+  let mirror: Mirror | undefined;
+  let wasMoved = false;
+  const repeater = createRepeater({
+    ...context,
+    intervalMs: MIRROR_INTERVAL_MS,
+    condition: conditionOf(context.conditions, 'consul-link-failing', api.datacenter),
+    async task() {
+      const isMoved = hasMoved();
+      if (isMoved && !wasMoved) {
+        context.logger.info('a linked datacenter runs Konsul; its consul_link can be removed', {
+          datacenter: api.datacenter,
+        });
+      }
+      wasMoved = isMoved;
+      // An empty datacenter would remove its instances from Consul. A new leader compares first.
+      const isActive = consensus.isReadyLeader && !isMoved && !isWaiting();
+      mirror = isActive ? (mirror ?? new Mirror(server, api)) : undefined;
+      await mirror?.update();
+    },
+    onError: (error) =>
+      context.logger.debug('the link to Consul fails', { datacenter: api.datacenter, error }),
+  });
+  const stopListening = consensus.onLeaderChanged(() => {
+    // A former leader must not overwrite the entries of the next one.
+    mirror?.stop();
+    mirror = undefined;
+  });
+  return {
+    api,
+    stop() {
+      stopListening();
+      repeater.stop();
+      mirror?.stop();
+      api.close();
+    },
+  };
+}

@@ -1,0 +1,66 @@
+import { outsideName } from '../config/consul-link-settings.js';
+import { type AclPermissions, denial } from './access-rule.js';
+import type { Authorizer } from './authorizer.js';
+import type { Answer, Call } from './call.js';
+import type { Endpoint } from './endpoint.js';
+import type { AnswerMetadata } from './envelope.js';
+import { RequestError } from './request-error.js';
+import { residencyOf } from './residency.js';
+import type { ServerRole } from './server-role.js';
+import { type PartOptions, showAnswer } from './show-answer.js';
+
+/** Consul's answer to a read, as the endpoint would give it. */
+export interface LinkedAnswer {
+  readonly value: unknown;
+  readonly metadata: AnswerMetadata;
+}
+
+/** A server's links to datacenters that still run Consul. */
+export interface ConsulLinks {
+  /** Whether a datacenter has a link, and has not moved yet. */
+  has(datacenter: string): boolean;
+  /** Whether Consul can answer an endpoint. */
+  takes(endpoint: Endpoint): boolean;
+  /** Asks Consul with the call's token. Rejects with a RequestError. */
+  read(call: Call, datacenter: string): Promise<LinkedAnswer>;
+}
+
+interface LinkedCallParts {
+  readonly links: ConsulLinks;
+  readonly role: ServerRole;
+  readonly authorizer: Authorizer;
+  readonly parts: PartOptions;
+}
+
+/**
+ * Answers a call for a datacenter that still runs Consul. Revocations do not reach Consul, so the
+ * caller's rights are checked here before its token is sent, and again on the answer.
+ */
+export async function answerByLink(
+  call: Call,
+  datacenter: string,
+  { links, role, authorizer, parts }: LinkedCallParts,
+): Promise<Answer> {
+  const { endpoint, options } = call;
+  if (!links.takes(endpoint) || options.route?.length) {
+    const text = `"${datacenter}" still runs Consul; its link carries only reads of services, nodes and keys. Send other calls to an agent there`;
+    throw new RequestError('INVALID', text, { reason: 'RUNS_CONSUL' });
+  }
+  // The tokens may be part of the data that this datacenter still waits for.
+  role.requireData?.(endpoint);
+  const judge = (): AclPermissions => {
+    const residency = residencyOf(role.state, role.facts?.datacenter ?? '');
+    const may =
+      authorizer.permissionsIn?.(options.token, datacenter) ??
+      authorizer.permissionsOf(options.token);
+    const refusal =
+      residency?.exitRefusal(call, outsideName(datacenter)) ??
+      endpoint.rule.authorise(call.request, role.state, may);
+    if (refusal !== undefined) throw denial(refusal, may);
+    return may;
+  };
+  judge();
+  const token = authorizer.tokenAbroad?.(options.token) ?? options.token;
+  const found = await links.read(call.with({ token }), datacenter);
+  return await showAnswer(call, found, { may: judge(), parts });
+}
