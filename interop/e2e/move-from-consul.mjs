@@ -1,12 +1,10 @@
 // Moves a real Consul with Vault on top to Konsul by the commands of the guide, and back again.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { ip, isInOwnNetwork } from '../federation/separate-network.mjs';
 import {
   addressesOf,
   callsDb,
@@ -17,18 +15,16 @@ import {
 } from '../moving-in/applications.mjs';
 import { ConsulSite } from '../moving-in/consul-site.mjs';
 import { guideBlock, untypedBlocks } from '../moving-in/machine.mjs';
+import { onAll, runMove, stopConsul, typed } from '../moving-in/steps.mjs';
 import { step } from '../peers/peer-test.mjs';
 import { findPrograms } from '../peers/programs.mjs';
 import { endProgram, eventually } from '../releases/agent-process.mjs';
 
-const STOP_FOLLOWERS = '1. Stop all servers but the leader';
 const BACK = 'Go back to Consul';
 
 const { values: options } = parseArgs({ options: { pause: { type: 'string' } }, strict: false });
 /** The time between the import and the start of the client agents. */
 const PAUSE_MS = Number(options.pause ?? 0) * 1000;
-
-const onAll = (machines, work) => Promise.all(machines.map(work));
 
 /** The hashes of Consul's files on a machine. */
 function consulFiles(machine) {
@@ -103,19 +99,7 @@ async function tryMixing(site) {
 
 async function move(site) {
   const clients = site.clients.slice(0, 2);
-  const peers = await site.servers[0].type(guideBlock(STOP_FOLLOWERS));
-  const leader = site.servers.find(({ name }) =>
-    new RegExp(`^${name} .* leader `, 'm').test(peers),
-  );
-  const followers = site.servers.filter((server) => server !== leader);
-  const typed = (heading, work) => step(heading, () => work(guideBlock(heading)));
-  await step(STOP_FOLLOWERS, () =>
-    onAll(followers, (one) => one.stopAgent(guideBlock(STOP_FOLLOWERS, 1))),
-  );
-  await typed('2. Save the data', async (commands) => (await leader.type(commands)).trim());
-  await typed('3. Stop the other agents', (commands) =>
-    onAll([leader, ...clients], (one) => one.stopAgent(commands)),
-  );
+  const leader = await stopConsul(site.servers, clients);
   const files = [...site.servers, ...clients].map(consulFiles);
   await typed("4. Start Konsul's servers", async (command) => {
     for (const server of site.servers) server.startAgent(command);
@@ -237,18 +221,8 @@ async function play(site, programs) {
 }
 
 const programs = findPrograms('consul', 'vault');
-if (programs !== undefined && isInOwnNetwork()) {
-  ip('link set lo up');
-  const directory = mkdtempSync(join(tmpdir(), 'konsul-move-'));
-  // Only exiting ends the processes that still run.
-  try {
-    await play(new ConsulSite(directory, programs.consul), programs);
-  } catch (error) {
-    console.error(error);
-    console.log(`FAILED: move from Consul. The logs are in ${directory}`);
-    process.exit(1);
-  }
-  process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
-  console.log(`OK: move from Consul, in ${Math.round(performance.now() / 1000)} s`);
-  process.exit(0);
+if (programs !== undefined) {
+  await runMove('move from Consul', (directory) =>
+    play(new ConsulSite(directory, programs.consul), programs),
+  );
 }

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { eventually, ownCheckout } from '../releases/agent-process.mjs';
 import { Machine } from './machine.mjs';
 
-const START = 'consul agent -config-dir=/etc/consul.d';
-const READ_ALL = 'node_prefix "" { policy = "read" }\nservice_prefix "" { policy = "read" }';
+export const START_CONSUL = 'consul agent -config-dir=/etc/consul.d';
+export const READ_ALL = 'node_prefix "" { policy = "read" }\nservice_prefix "" { policy = "read" }';
 
 export class ConsulSite {
   token = randomUUID();
@@ -30,20 +30,15 @@ export class ConsulSite {
     const machine = (name, last) => new Machine(this, name, `127.0.0.${last}`);
     this.servers = [11, 12, 13].map((last, at) => machine(`server-${at + 1}`, last));
     this.clients = [machine('app', 21), machine('db', 22), machine('dead', 23)];
-    this.#tls('ca', 'create');
-    for (const one of [...this.servers, ...this.clients]) this.#configure(one);
-    for (const server of this.servers) server.startAgent(START);
+    const machines = [...this.servers, ...this.clients];
+    this.createAuthority();
+    for (const one of machines) this.configure(one, this.servers);
+    await this.bootstrap(machines);
     const [first] = this.servers;
-    const { SecretID } = await eventually('Consul hands out its first token', () =>
-      first.ok('PUT acl/bootstrap', undefined, { token: '' }),
-    );
-    this.token = SecretID;
-    for (const one of [...this.servers, ...this.clients])
-      one.write('etc/consul.token', `${SecretID}\n`);
     const rules = 'node_prefix "" { policy = "write" }\nservice_prefix "" { policy = "read" }';
     await this.tokenWith('agents', rules, this.#secrets.agent);
     await this.tokenWith('dns', READ_ALL, this.#secrets.dns);
-    for (const client of this.clients) client.startAgent(START);
+    for (const client of this.clients) client.startAgent(START_CONSUL);
     await eventually('all agents are in the catalogue', async () => {
       assert.equal((await first.ok('GET health/state/passing')).length, 6);
     });
@@ -56,6 +51,20 @@ export class ConsulSite {
     const key = randomBytes(32).toString('base64');
     const change = [`-install=${key}`, `-use=${key}`, `-remove=${this.#gossipKey}`];
     for (const flag of change) await eventually(flag, () => first.type(`consul keyring ${flag}`));
+  }
+
+  createAuthority() {
+    this.#tls('ca', 'create');
+  }
+
+  /** Starts the servers, and gives the first token to these machines. */
+  async bootstrap(machines) {
+    for (const server of this.servers) server.startAgent(START_CONSUL);
+    const { SecretID } = await eventually('Consul hands out its first token', () =>
+      this.servers[0].ok('PUT acl/bootstrap', undefined, { token: '' }),
+    );
+    this.token = SecretID;
+    for (const one of machines) one.write('etc/consul.token', `${SecretID}\n`);
   }
 
   /** Creates a policy and a token with it. @returns the token's secret. */
@@ -76,10 +85,17 @@ export class ConsulSite {
     return execFileSync('consul', ['tls', ...words], options).toString();
   }
 
-  #configure(machine) {
-    const isServer = this.servers.includes(machine);
+  /** Writes the files of a machine whose datacenter has these servers. `more` replaces settings. */
+  configure(machine, servers, more = {}) {
+    const isServer = servers.includes(machine);
     const kind = isServer ? '-server' : '-client';
-    const said = this.#tls('cert', 'create', kind, `-additional-ipaddress=${machine.host}`);
+    const said = this.#tls(
+      'cert',
+      'create',
+      kind,
+      `-dc=${more.datacenter ?? 'dc1'}`,
+      `-additional-ipaddress=${machine.host}`,
+    );
     const [, stem] = /Saved (\S+)\.pem/.exec(said);
     const own = (name, source = name) => {
       copyFileSync(join(this.directory, source), machine.path(`etc/consul.d/${name}`));
@@ -89,7 +105,7 @@ export class ConsulSite {
       ...{ node_name: machine.name, datacenter: 'dc1', primary_datacenter: 'dc1' },
       ...{ data_dir: machine.path('var/lib/consul'), pid_file: machine.path('run/consul.pid') },
       ...{ bind_addr: machine.host, client_addr: machine.host, ports: { http: -1, https: 8501 } },
-      ...{ retry_join: this.servers.map(({ host }) => host), retry_interval: '1s' },
+      ...{ retry_join: servers.map(({ host }) => host), retry_interval: '1s' },
       ...(isServer ? { server: true, bootstrap_expect: 3 } : {}),
       ...{ disable_update_check: true, encrypt: this.#gossipKey, connect: { enabled: true } },
       ca_file: own('consul-agent-ca.pem'),
@@ -101,6 +117,7 @@ export class ConsulSite {
         tokens: { agent: this.#secrets.agent },
       },
       performance: { raft_multiplier: 2 },
+      ...more,
     };
     machine.write('etc/consul.d/consul.json', JSON.stringify(config, undefined, 2));
   }

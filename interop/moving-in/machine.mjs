@@ -7,20 +7,31 @@ import { join } from 'node:path';
 import { ownCheckout, startCommand } from '../releases/agent-process.mjs';
 
 const COMMAND_MS_MAX = 120_000;
-const page = readFileSync(join(ownCheckout, 'docs/guides/move-from-consul.md'), 'utf8');
+const DATACENTER_GUIDE = 'move-from-consul.md';
+export const FEDERATION_GUIDE = 'move-a-federation.md';
+const pageOf = (guide) => readFileSync(join(ownCheckout, 'docs/guides', guide), 'utf8');
 const untyped = new Set();
 
-/** The guide's shell blocks, by the heading above them. */
+/** The guides' shell blocks, by the heading above them. */
 const blocks = new Map(
-  page.split(/^#+ /m).map((section) => [
-    section.slice(0, section.indexOf('\n')),
-    Array.from(section.matchAll(/^```sh\n([\s\S]*?)\n```$/gm), ([, text]) => {
-      const block = { text };
-      untyped.add(block);
-      return block;
-    }),
-  ]),
+  [DATACENTER_GUIDE, FEDERATION_GUIDE].flatMap((guide) =>
+    pageOf(guide)
+      .split(/^#+ /m)
+      .map((section) => [
+        section.slice(0, section.indexOf('\n')),
+        Array.from(section.matchAll(/^```sh\n([\s\S]*?)\n```$/gm), ([, text]) => {
+          const block = { guide, text };
+          untyped.add(block);
+          return block;
+        }),
+      ]),
+  ),
 );
+
+/** The only block of a language in the guide for federations. */
+export function guideText(language) {
+  return pageOf(FEDERATION_GUIDE).split(`\`\`\`${language}\n`)[1].split('```')[0];
+}
 
 /** Returns a shell block of the guide. */
 export function guideBlock(heading, at = 0) {
@@ -31,8 +42,8 @@ export function guideBlock(heading, at = 0) {
 }
 
 /** The blocks of the guide that the test has not used. */
-export function untypedBlocks() {
-  return Array.from(untyped, ({ text }) => text);
+export function untypedBlocks(guide = DATACENTER_GUIDE) {
+  return [...untyped].filter((block) => block.guide === guide).map(({ text }) => text);
 }
 
 export class Machine {

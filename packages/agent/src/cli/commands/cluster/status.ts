@@ -1,6 +1,6 @@
 import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { attempt, refuseMore } from '../../attempt.js';
+import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
@@ -39,7 +39,7 @@ export const clusterStatus: CliCommand = {
         for (const warning of warnings) say(`Warning: ${row[0]}: ${warning}`);
       }
     }
-    return statuses.every(({ row }) => row[4] === 'yes') ? 0 : 1;
+    return statuses.some(({ row }) => row[4] === 'no') ? 1 : 0;
   },
 };
 
@@ -73,7 +73,10 @@ async function statusOf(
     return { row, warnings: health.Warnings ?? [] };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
-    const row = [name ?? '-', 'unknown', '-', '-', 'no', '-', error.detail];
+    const isConsul = apiErrorOf(error)?.code === 'RUNS_CONSUL';
+    const row = isConsul
+      ? [name ?? '-', '-', '-', '-', '-', '-', 'still runs Consul']
+      : [name ?? '-', 'unknown', '-', '-', 'no', '-', error.detail];
     return { row, warnings: [] };
   }
 }
