@@ -31,7 +31,7 @@ export const migrateCheck: CliCommand = {
     const all = await client.call('GET /v1/catalog/datacenters');
     // Secondaries need the primary's tokens, so it moves first.
     const rank = (name: string): number => (name === consul.primary ? 0 : 1);
-    const order = all.toSorted((one, other) => rank(one) - rank(other) || (one < other ? -1 : 1));
+    const order = [...all].sort((one, other) => rank(one) - rank(other) || (one < other ? -1 : 1));
     const only = flags.text('datacenter');
     const checked = only === undefined ? order : [only];
     const files = await checkFiles(context);
@@ -40,8 +40,9 @@ export const migrateCheck: CliCommand = {
     const seen = new Set<string>();
     for (const datacenter of checked) {
       const data = await checkDatacenter(context, datacenter, { ...consul, globalKeys });
-      const isOwn = data.state !== undefined && files.server?.datacenter === datacenter;
-      if (isOwn) found.push(...agentTokenObstacles(data.state, files.server));
+      if (data.state !== undefined && files.server?.datacenter === datacenter) {
+        found.push(...agentTokenObstacles(data.state, files.server));
+      }
       for (const { isProblem, text, isCopied } of data.obstacles) {
         if (isCopied === true && seen.has(text)) continue;
         seen.add(text);

@@ -2,7 +2,7 @@ import { type Connection, createHttpTransport } from '@konsul/client';
 import type { HttpRequest, HttpResponse } from '@konsul/client/fetch';
 import { type ConsulLinkSettings, linkUrlOf } from '../../../../config/consul-link-settings.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Parameters } from '../consul-reads.js';
+import type { Parameters } from './consul-reads.js';
 
 /** An answer is parsed in one turn of the event loop. */
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024;

@@ -6,7 +6,7 @@ import { RequestError } from '../../../../request/request-error.js';
 import { askedWaitMs, longestWaitMs } from '../../../../request/wait-time.js';
 import { packedOf } from '../../snapshots/consul/consul-records.js';
 import type { Packed } from '../../snapshots/consul/msgpack.js';
-import { type ConsulReader, consulReads, type Parameters } from '../consul-reads.js';
+import { type ConsulReader, consulReads, type Parameters } from './consul-reads.js';
 import { type ConsulApi, textOfError } from './consul-api.js';
 
 /** Answers one read from Consul's API, with the caller's token. */

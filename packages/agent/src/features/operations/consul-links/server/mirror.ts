@@ -10,7 +10,7 @@ import {
   type MirrorTerms,
   mirroredName,
   mirrorEntryOf,
-} from '../mirror-entries.js';
+} from './mirror-entries.js';
 import { type ConsulApi, type ConsulRequest, LINK_TOKEN, textOfError } from './consul-api.js';
 
 /** The time between two comparisons with Consul's catalogue, which somebody else may have changed. */

@@ -1,27 +1,27 @@
-import type { ReadEndpoint } from '../../../request/endpoint.js';
-import { fromByteString, toByteString } from '../../../store/byte-string.js';
+import type { ReadEndpoint } from '../../../../request/endpoint.js';
+import { fromByteString, toByteString } from '../../../../store/byte-string.js';
 import {
   catalogListNodes,
   catalogListServices,
   catalogNodeServices,
   catalogServiceNodes,
-} from '../../data/catalog/endpoints.js';
-import type { NodePart, NodesRequest, ServiceRequest } from '../../data/catalog/messages.js';
-import { isMirrorNode, MIRROR_META } from '../../data/catalog/mirror-nodes.js';
-import type { HealthCheck } from '../../data/catalog/model.js';
-import type { ServiceHealth } from '../../data/catalog/service-health.js';
-import type { ServiceTags } from '../../data/catalog/service-tags.js';
+} from '../../../data/catalog/endpoints.js';
+import type { NodePart, NodesRequest, ServiceRequest } from '../../../data/catalog/messages.js';
+import { isMirrorNode, MIRROR_META } from '../../../data/catalog/mirror-nodes.js';
+import type { HealthCheck } from '../../../data/catalog/model.js';
+import type { ServiceHealth } from '../../../data/catalog/service-health.js';
+import type { ServiceTags } from '../../../data/catalog/service-tags.js';
 import {
   healthChecksInState,
   healthNodeChecks,
   healthServiceChecks,
   healthServiceNodes,
-} from '../../data/health/endpoints.js';
-import { kvGet, kvKeys, kvList } from '../../data/kv/endpoints.js';
-import { queryInstances } from '../../data/queries/endpoints.js';
-import { fitsQuery } from '../../data/queries/instances.js';
-import { jsonOf, packedOf, textsOf } from '../snapshots/consul/consul-records.js';
-import type { Packed } from '../snapshots/consul/msgpack.js';
+} from '../../../data/health/endpoints.js';
+import { kvGet, kvKeys, kvList } from '../../../data/kv/endpoints.js';
+import { queryInstances } from '../../../data/queries/endpoints.js';
+import { fitsQuery } from '../../../data/queries/instances.js';
+import { jsonOf, packedOf, textsOf } from '../../snapshots/consul/consul-records.js';
+import type { Packed } from '../../snapshots/consul/msgpack.js';
 import { checkOf, healthOf, nodeOf, nodeServiceOf, pairOf } from './consul-rows.js';
 
 /** Parameters of a query. An empty value is a flag. */

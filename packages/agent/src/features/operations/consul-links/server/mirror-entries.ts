@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { MIRROR_META, mirrorNodeOf } from '../../data/catalog/mirror-nodes.js';
-import { nodeAddress, serviceAddress } from '../../data/catalog/reachable-address.js';
-import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
+import { MIRROR_META, mirrorNodeOf } from '../../../data/catalog/mirror-nodes.js';
+import { nodeAddress, serviceAddress } from '../../../data/catalog/reachable-address.js';
+import { type ServiceHealth, worstOf } from '../../../data/catalog/service-health.js';
 
 const ABROAD = { isTranslated: true } as const;
 
