@@ -48,14 +48,6 @@ export function linkedDatacenters({
   return consulLinks.map(({ datacenter }) => datacenter.toLowerCase());
 }
 
-/**
- * The name by which regions judge a linked datacenter. No region has it, since Consul enforces
- * none.
- */
-export function outsideName(datacenter: string): string {
-  return `${datacenter} (Consul)`;
-}
-
 /** The URL of an address of a link. */
 export function linkUrlOf(address: string): string {
   return address.includes('://') ? address.trim() : `https://${address.trim()}`;

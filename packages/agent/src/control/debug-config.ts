@@ -33,7 +33,6 @@ export function debugConfigOf(config: AgentConfig): Readonly<Record<string, unkn
     LogLevel: config.logLevel,
     NodeMeta: config.nodeMeta,
     NodeName: config.nodeName,
-    AwaitImport: config.awaitImport ?? config.consulDirectory !== undefined,
     PrimaryDatacenter: config.primaryDatacenter,
     ReadReplica: config.isReadReplica,
     RetryJoinLAN: config.retryJoin.map(withoutSecrets),

@@ -1,11 +1,10 @@
-import { outsideName } from '../config/consul-link-settings.js';
 import { type AclPermissions, denial } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
 import type { Answer, Call } from './call.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerMetadata } from './envelope.js';
 import { RequestError } from './request-error.js';
-import { residencyOf } from './residency.js';
+import { outsideName, residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
 

@@ -30,6 +30,21 @@ export interface Residency {
   isOutside(datacenter: string): boolean;
 }
 
+const OUTSIDE = ' (Consul)';
+
+/**
+ * The name by which regions judge a linked datacenter. No region has it, since Consul enforces
+ * none.
+ */
+export function outsideName(datacenter: string): string {
+  return datacenter + OUTSIDE;
+}
+
+/** Whether a name comes from {@link outsideName}. */
+export function isOutsideName(name: string): boolean {
+  return name.endsWith(OUTSIDE);
+}
+
 /** Finds the regions of a datacenter; see {@link residencyOf}. */
 export const residencyHook: Hook<(state: State, datacenter: string) => Residency | undefined> =
   defineHook('residency');

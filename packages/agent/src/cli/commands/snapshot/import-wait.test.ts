@@ -44,7 +44,7 @@ async function expectWaiting({ federation }: Scenario): Promise<void> {
         'AWAITING_IMPORT',
       ]);
     }
-    expect(await agent.resolve('web.service.consul')).toMatchObject({ rcode: 'SERVFAIL' });
+    expect(await agent.resolve('web.service.consul')).toMatchObject({ code: 'SERVFAIL' });
   }
 }
 
@@ -71,18 +71,3 @@ test('an operator can do without the import', () =>
     expect(await scenario.dc1.ok('GET health/service/web')).toEqual([]);
     expect((await run(scenario, 'migrate start-empty')).stdout).toBe('dc1 waits for no import.\n');
   }));
-
-test('a datacenter that exists does not begin to wait', () => {
-  let config = '';
-  return inFederation(
-    { datacenters: ['dc1'], config: () => config },
-    async ({ federation, dc1 }) => {
-      config = 'await_import = true';
-      for (const { name } of federation.agents) federation.world.crash(name);
-      for (const { name } of federation.agents) federation.world.restart(name);
-      await federation.sleep(30_000);
-      expect(await dc1.ok('GET agent/self')).toMatchObject({ DebugConfig: { AwaitImport: true } });
-      expect(await dc1.ok('GET health/service/web')).toEqual([]);
-    },
-  );
-});

@@ -240,5 +240,5 @@ test.each([
   ['addresses = ["a"], cert_file = "c.pem"', 'need each other'],
 ])('a link with %s is refused', async (keys, reason) => {
   const hcl = [`consul_link { datacenter = "dc2", ${keys} }`];
-  await expect(loadAgentConfig({ isDev: true, hcl })).rejects.toThrow(reason.replace(': ', ' '));
+  await expect(loadAgentConfig({ isDev: true, hcl })).rejects.toThrow(reason);
 });

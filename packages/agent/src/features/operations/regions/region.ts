@@ -1,4 +1,5 @@
 import { REGION_REFUSAL } from '../../../request/access-rule.js';
+import { isOutsideName } from '../../../request/residency.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import type { EntryDefinition } from '../../mesh/config-entries/table.js';
@@ -76,7 +77,7 @@ export function regionProblem(entry: EntryDefinition): string | undefined {
 
 /** Whether a datacenter belongs to a region. */
 export function isInside({ datacenters }: Region, datacenter: string): boolean {
-  return patternsOf(datacenters).matches(datacenter.toLowerCase());
+  return !isOutsideName(datacenter) && patternsOf(datacenters).matches(datacenter.toLowerCase());
 }
 
 /** The first datacenter of a route that is outside of a region. */
