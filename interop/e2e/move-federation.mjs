@@ -91,9 +91,10 @@ async function deploy(site, datacenters) {
     const service = {
       Name: SERVICES[name],
       Port: 80,
-      Check: { CheckID: 'up', TTL: '1h', Status: 'passing' },
+      Check: { CheckID: 'up', TTL: '1h' },
     };
     await app.ok('PUT agent/service/register', service);
+    await app.ok('PUT agent/check/pass/up');
     await app.ok('PUT kv/site', name);
     const query = JSON.parse(
       guideText('json').replaceAll('billing', SERVICES[MERGED]).replace('dc1', MERGED),
