@@ -13,6 +13,7 @@ const EXEMPT = {
   demo: 'It starts a cluster of its own; `npm run e2e -- demo` runs it.',
   'migrate check': NEEDS_CONSUL,
   'migrate record': NEEDS_CONSUL,
+  'migrate start-empty': 'It needs a new datacenter that waits; `import-wait.test.ts` runs it.',
   'migrate verify': NEEDS_CONSUL,
 };
 

@@ -23,12 +23,12 @@ import { authorityServer } from '../features/mesh/authority/server/authority-ser
 import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { ConditionReporter } from '../features/operations/conditions/agent/condition-reporter.js';
+import { consulLinkServer } from '../features/operations/consul-links/server/link-server.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
 import { linkFailure } from '../features/operations/explain/server/link-cause.js';
 import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
-import { consulLinkServer } from '../features/operations/consul-links/server/link-server.js';
 import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
 import { allEndpoints, features } from '../features/registry.js';
@@ -42,6 +42,7 @@ import { type AgentAuthorizer, type Authorizer, openAuthorizer } from '../reques
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { Endpoint } from '../request/endpoint.js';
 import { createLiveBucket, createRequestLimits } from '../request/request-limits.js';
+import { linkedCalls } from '../request/linked-calls.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
@@ -177,7 +178,12 @@ export function createRequestPath(
       ? {
           role: member.role,
           relays: member.use(reachServer).reach,
-          consulLinks: member.use(consulLinkServer).links,
+          byLink: linkedCalls({
+            links: member.use(consulLinkServer).links,
+            role: member.role,
+            authorizer: serverAuthorizer(context, member),
+            turns,
+          }),
           advise: (datacenter, error) =>
             adviceFor(datacenter, error, member.use(reachServer).reach.failuresOf(datacenter)),
           limit: limitOf(context, member),

@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import { checkConsulLinks } from './consul-link-settings.js';
+import { checkConsulLinks } from './consul-link-checks.js';
 import type { Findings } from './findings.js';
 import { readHostPattern } from './host-pattern.js';
 import { otlpTracesUrl, receiverEndpoint } from './receiver-endpoint.js';

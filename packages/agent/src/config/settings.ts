@@ -13,6 +13,7 @@ import type {
   poolFields,
   serverFields,
 } from './agent-settings.js';
+import type { ConsulLinkSettings } from './consul-link-settings.js';
 import type { CheckRegistration, ConfiguredService } from './definitions.js';
 import type {
   AddressSettings,
@@ -25,7 +26,6 @@ import type {
   UiSettings,
   UnixSocketSettings,
 } from './network-settings.js';
-import type { ConsulLinkSettings } from './consul-link-settings.js';
 import type {
   AutopilotSettings,
   BackupSettings,

@@ -7,6 +7,7 @@ import { RequestError } from './request-error.js';
 import { outsideName, residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
+import { PART_WEIGHT_MAX } from './weight.js';
 
 /** Consul's answer to a read, as the endpoint would give it. */
 export interface LinkedAnswer {
@@ -24,21 +25,29 @@ export interface ConsulLinks {
   read(call: Call, datacenter: string): Promise<LinkedAnswer>;
 }
 
-interface LinkedCallParts {
+export interface LinkedCallParts {
   readonly links: ConsulLinks;
   readonly role: ServerRole;
   readonly authorizer: Authorizer;
-  readonly parts: PartOptions;
+  readonly turns: PartOptions['turns'];
+}
+
+/** Creates the function that the request path tries before it forwards a call to another datacenter. */
+export function linkedCalls(
+  parts: LinkedCallParts,
+): (call: Call, datacenter: string) => Promise<Answer> | undefined {
+  return (call, datacenter) =>
+    parts.links.has(datacenter) ? answerByLink(call, datacenter, parts) : undefined;
 }
 
 /**
  * Answers a call for a datacenter that still runs Consul. Revocations do not reach Consul, so the
  * caller's rights are checked here before its token is sent, and again on the answer.
  */
-export async function answerByLink(
+async function answerByLink(
   call: Call,
   datacenter: string,
-  { links, role, authorizer, parts }: LinkedCallParts,
+  { links, role, authorizer, turns }: LinkedCallParts,
 ): Promise<Answer> {
   const { endpoint, options } = call;
   if (!links.takes(endpoint) || options.route?.length) {
@@ -61,5 +70,8 @@ export async function answerByLink(
   judge();
   const token = authorizer.tokenAbroad?.(options.token) ?? options.token;
   const found = await links.read(call.with({ token }), datacenter);
-  return await showAnswer(call, found, { may: judge(), parts });
+  return await showAnswer(call, found, {
+    may: judge(),
+    parts: { turns, partWeightMax: PART_WEIGHT_MAX },
+  });
 }

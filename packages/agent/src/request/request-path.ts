@@ -21,7 +21,6 @@ import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './en
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
-import { answerByLink, type ConsulLinks } from './linked-calls.js';
 import { ListCalls } from './lists/list-calls.js';
 import { Job, timed } from './load/job.js';
 import { Scheduler, type SchedulerOptions } from './load/scheduler.js';
@@ -55,7 +54,8 @@ export interface RequestPathOptions
   /** Only servers have a role. */
   readonly role?: ServerRole;
   readonly authorizer?: Authorizer;
-  readonly consulLinks?: ConsulLinks;
+  /** Answers for a datacenter that still runs Consul; undefined for any other. */
+  readonly byLink?: (call: Call, datacenter: string) => Promise<Answer> | undefined;
   /** The scheduler that shares the event loop among all long-running work of the agent. */
   readonly turns?: Turns;
   /** Raised while the agent refuses work, or lets it wait long. */
@@ -65,15 +65,9 @@ export interface RequestPathOptions
    * Default 64 KiB.
    */
   readonly partWeightMax?: number;
-  /**
-   * Counts one request against this server's rate limit. Throws a RequestError to refuse the
-   * request.
-   */
+  /** Counts one request against this server's rate limit. Throws a RequestError to refuse it. */
   readonly limit?: (endpoint: Endpoint) => void;
-  /**
-   * Counts one request against the rate limit of a client agent. Returns false to refuse the
-   * request.
-   */
+  /** Counts one request against the rate limit of a client agent. Returns false to refuse it. */
   readonly admit?: () => boolean;
   /** Largest number of requests that may wait for a change at the same time. Default 131072. */
   readonly waitingCountMax?: number;
@@ -90,7 +84,7 @@ const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name,
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
  *    Rights are not checked here, since the state of this datacenter does not matter. Only a
- *    request for the data of a region is kept from leaving it. See `linked-calls.ts` for Consul's.
+ *    request for the data of a region is kept from leaving it.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. A default read: answered here once the state is as new as the leader's (`default-reads.ts`).
@@ -109,7 +103,6 @@ export class RequestPath implements Requester {
   readonly #defaultReads: DefaultReads | undefined;
   readonly #waiting: WaitingRoom;
   readonly #remoteReads: RemoteReads;
-  readonly #byLink: (call: Call, datacenter: string) => Promise<Answer>;
 
   constructor(options: RequestPathOptions) {
     this.#options = options;
@@ -142,13 +135,6 @@ export class RequestPath implements Requester {
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
-    const linked = {
-      links: options.consulLinks as ConsulLinks,
-      role: role as ServerRole,
-      authorizer,
-      parts,
-    };
-    this.#byLink = (call, datacenter) => answerByLink(call, datacenter, linked);
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
@@ -313,7 +299,7 @@ export class RequestPath implements Requester {
     const { datacenter, token } = call.options;
     const isElsewhere = datacenter !== '' && datacenter !== this.#options.datacenter;
     const local = this.#local;
-    const { role } = this.#options;
+    const { role, byLink } = this.#options;
     if (
       call.onValidator !== undefined &&
       !isElsewhere &&
@@ -324,9 +310,9 @@ export class RequestPath implements Requester {
     }
     if (local === undefined || role === undefined) return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
-      if (this.#options.consulLinks?.has(datacenter)) return this.#byLink(call, datacenter);
       const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
-      return this.#forwarder.toDatacenter(call.with({ token: shown, node: '' }), datacenter);
+      const sent = call.with({ token: shown, node: '' });
+      return byLink?.(call, datacenter) ?? this.#forwarder.toDatacenter(sent, datacenter);
     }
     if (mayAnswerHere(call, role)) return this.#answerHere(local, call);
     if (standsInForLeader(call)) return this.#byLeaderOr(local, call, role.leaderEndpoint);

@@ -29,6 +29,7 @@ export function scrapeName({ name, kind, unit }: MetricDescription): string {
   // Metrics of the proxy and the gateway get no suffix for their unit or kind, because those
   // programs publish them without one.
   if (OF_MESH_PROGRAMS.test(name)) return `konsul_${snake}`;
+  if (kind === 'gauge' && descriptions.has(`sample ${name}`)) return `konsul_${snake}_last`;
   const stem = snake.replace(/_(ms|seconds|bytes|total)$/, '');
   const unitSuffix = { '': '', bytes: '_bytes', ms: '_seconds', s: '_seconds' }[unit];
   return `konsul_${stem}${unitSuffix}${kind === 'counter' ? '_total' : ''}`;
@@ -51,8 +52,6 @@ export function prometheusScrape(sink: MetricsSink, agent: ScrapedAgent): string
   });
   for (const series of [...totals, ...zeros]) {
     const { name: plainName, kind } = series;
-    // A gauge that repeats a sample is for Consul's dashboards, and would take the sample's name.
-    if (kind === 'gauge' && descriptions.has(`sample ${plainName}`)) continue;
     const metric = descriptions.get(`${kind} ${plainName}`) ?? undescribed(series);
     const name = scrapeName(metric);
     const family = families.get(name) ?? { kind: kindOf(series), help: metric.meaning, lines: [] };

@@ -46,12 +46,8 @@ const raft: readonly MetricDescription[] = [
     ['raft.fsm.lastRestoreDuration', 'Time that loading the last snapshot took.'],
     ['raft.leader.oldestLogAge', 'Age of the oldest entry of the log.'],
   ]),
-  ...metrics('sample', '', [
-    [
-      'raft.commitNumLogs',
-      "Entries applied together. Under Consul's name, a gauge has the last number.",
-    ],
-  ]),
+  ...metrics('sample', '', [['raft.commitNumLogs', 'Entries applied together.']]),
+  ...metrics('gauge', '', [['raft.commitNumLogs', 'Entries that were last applied together.']]),
   ...metrics('sample', 'ms', [
     ['raft.commitTime', 'Time from a write until it is committed.'],
     ['raft.fsm.apply', 'Time to apply entries.'],

@@ -4,8 +4,8 @@ import { startReason } from '@konsul/runtime';
 import type { ConfiguredWatch, WatchHttpHandler } from '../config/watch-subject.js';
 import { createHttpProbe } from '../machine/checks/http-probe.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
-import { inShell, quotingOf } from '../outgoing/shell.js';
 import { OutputTail } from '../outgoing/program-output.js';
+import { inShell, quotingOf } from '../outgoing/shell.js';
 import type { WatchChange } from './run-watch.js';
 
 /** Maximum number of bytes of a handler's output that are kept. Source: Consul. */

@@ -1,5 +1,4 @@
 import { type ConsulLinkSettings, consulLinkFields } from '../consul-link-settings.js';
-import { defaultsOf } from '../setting-fields.js';
 import type {
   AutopilotSettings,
   BackupSettings,
@@ -18,6 +17,7 @@ import {
   requestLimitFields,
   telemetryFields,
 } from '../server-settings.js';
+import { defaultsOf } from '../setting-fields.js';
 import { plainKeys } from './plain-keys.js';
 import { type Fragment, idle, mergeValues, section } from './section.js';
 import { blocks, evenEmpty, refined, textLike, type ValueKind } from './values.js';

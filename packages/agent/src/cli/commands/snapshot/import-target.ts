@@ -7,15 +7,15 @@ import type {
   Finding,
 } from '../../../features/operations/snapshots/consul/conversion.js';
 import {
+  awaitedBatch,
+  isAwaitingImport,
+} from '../../../features/operations/snapshots/import/awaited.js';
+import {
   type ImportBatch,
   importBatchCodec,
   importTable,
   type RowRemark,
 } from '../../../features/operations/snapshots/import/batch.js';
-import {
-  awaitedBatch,
-  isAwaitingImport,
-} from '../../../features/operations/snapshots/import/awaited.js';
 import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';

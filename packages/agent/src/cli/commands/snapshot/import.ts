@@ -13,8 +13,8 @@ import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import { endWait, type Part, planImport } from './import-target.js';
 import { findingsOf, findingText, sourceOf } from './import-plan.js';
+import { endWait, type Part, planImport } from './import-target.js';
 import { onlyFile, readConsulImage } from './read-image.js';
 
 const DEFAULT_WAIT = '15m';

@@ -1,8 +1,8 @@
 import { paceOf } from '@konsul/runtime';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { linkedDatacenters } from '../../../../config/consul-link-settings.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { residencyOf } from '../../../../request/residency.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { isMalformed } from '../../../../store/codec.js';

@@ -2,11 +2,22 @@ import { Buffer } from 'node:buffer';
 import { HttpError } from '../../../../kit/http/http-error.js';
 import { toByteString } from '../../../../store/byte-string.js';
 import { emptyCheckProbe } from '../../../data/catalog/check-probe.js';
-import type { CatalogNode, HealthCheck, NodeService, TextMap } from '../../../data/catalog/model.js';
+import type {
+  CatalogNode,
+  HealthCheck,
+  NodeService,
+  TextMap,
+} from '../../../data/catalog/model.js';
 import type { ServiceHealth } from '../../../data/catalog/service-health.js';
 import type { KvPair } from '../../../data/kv/table.js';
 import { serviceOf } from '../../snapshots/consul/catalog.js';
-import { countOf, fieldOf, itemsOf, textOf, textsOf } from '../../snapshots/consul/consul-records.js';
+import {
+  countOf,
+  fieldOf,
+  itemsOf,
+  textOf,
+  textsOf,
+} from '../../snapshots/consul/consul-records.js';
 import { indexesOf } from '../../snapshots/consul/conversion.js';
 import type { Packed } from '../../snapshots/consul/msgpack.js';
 

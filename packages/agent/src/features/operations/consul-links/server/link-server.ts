@@ -7,8 +7,8 @@ import { conditionOf } from '../../../../telemetry/conditions.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { importWait } from '../../snapshots/server/import-wait.js';
-import { consulReads } from './consul-reads.js';
 import { ConsulApi } from './consul-api.js';
+import { consulReads } from './consul-reads.js';
 import { LinkedRead } from './linked-read.js';
 import { Mirror } from './mirror.js';
 

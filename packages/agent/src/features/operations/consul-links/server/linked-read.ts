@@ -1,13 +1,13 @@
 import type { HttpResponse } from '@konsul/client/fetch';
 import { type Clock, paceOf } from '@konsul/runtime';
-import type { LinkedAnswer } from '../../../../request/linked-calls.js';
 import type { Call } from '../../../../request/call.js';
+import type { LinkedAnswer } from '../../../../request/linked-calls.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { askedWaitMs, longestWaitMs } from '../../../../request/wait-time.js';
 import { packedOf } from '../../snapshots/consul/consul-records.js';
 import type { Packed } from '../../snapshots/consul/msgpack.js';
-import { type ConsulReader, consulReads, type Parameters } from './consul-reads.js';
 import { type ConsulApi, textOfError } from './consul-api.js';
+import { type ConsulReader, consulReads, type Parameters } from './consul-reads.js';
 
 /** Answers one read from Consul's API, with the caller's token. */
 export class LinkedRead implements ConsulReader {

@@ -5,13 +5,13 @@ import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { mirrorNodeOf } from '../../../data/catalog/mirror-nodes.js';
 import { instancesOfService, withChecks } from '../../../data/catalog/services.js';
+import { type ConsulApi, type ConsulRequest, LINK_TOKEN, textOfError } from './consul-api.js';
 import {
   type MirrorEntry,
   type MirrorTerms,
-  mirroredName,
   mirrorEntryOf,
+  mirroredName,
 } from './mirror-entries.js';
-import { type ConsulApi, type ConsulRequest, LINK_TOKEN, textOfError } from './consul-api.js';
 
 /** The time between two comparisons with Consul's catalogue, which somebody else may have changed. */
 const COMPARE_INTERVAL_MS = 30_000;

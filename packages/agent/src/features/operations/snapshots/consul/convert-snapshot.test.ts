@@ -107,8 +107,8 @@ test.each(['DestinationNamespace', 'DestinationPartition'])(
   (field) => {
     const findingsOf = (name: string) => {
       const Upstreams = [{ DestinationName: 'db', LocalBindPort: 1, [field]: name }];
-      const Proxy = { DestinationServiceName: 'web', Upstreams };
-      const Service = { Kind: 'connect-proxy', ID: 'p', Service: 'p', Port: 2, Proxy };
+      const proxy = { DestinationServiceName: 'web', Upstreams };
+      const Service = { Kind: 'connect-proxy', ID: 'p', Service: 'p', Port: 2, Proxy: proxy };
       return convert([0, { Node: 'n', Address: '10.0.0.1', Service }]).findings;
     };
     expect(findingsOf('default')).toEqual([]);

@@ -1,8 +1,8 @@
 import { foldCase } from '../../../../store/byte-string.js';
+import { isSame } from '../../../../store/structural-equality.js';
 import { type PolicyRules, parseRules, readRules } from '../../../access/acl/rules/read-rules.js';
 import type { AclRule } from '../../../access/acl/rules/rule.js';
 import { scalarWords } from '../../../access/acl/rules/rule.js';
-import { isSame } from '../../../../store/structural-equality.js';
 import { demandValid } from './conversion.js';
 
 /** The line after which a rewritten policy keeps its former text, as comments. */
