@@ -2,16 +2,19 @@
 // Security level "restricted". The API server and the controllers are Kubernetes' own;
 // kubernetes/kubelet.mjs runs the pods.
 //   node interop/kubernetes-helm.mjs            checks the chart, and that deploy/kubernetes is current
-//   node interop/kubernetes-helm.mjs --full     also runs it, with IPv4 and then with IPv6
-//   node interop/kubernetes-helm.mjs --ip=6     runs it with one of them
+//   node interop/kubernetes-helm.mjs --full     also runs it, with IPv4 and with IPv6, and as a subchart
+//   node interop/kubernetes-helm.mjs --subchart runs it as a subchart, and loses its Secrets
+//   node interop/kubernetes-helm.mjs --ip=6     runs it with IPv6, or with 4
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { MANIFESTS, renderManifests } from '../tools/render-manifests.mjs';
 import { CHART, ChartRelease } from './kubernetes/chart-release.mjs';
 import { kubernetesTest } from './kubernetes/control-plane.mjs';
+import { checkParentValues, checkSubchart, writeParent } from './kubernetes/subchart.mjs';
 import { step } from './peers/peer-test.mjs';
 import { findPrograms } from './peers/programs.mjs';
 import { eventually } from './releases/agent-process.mjs';
@@ -22,6 +25,10 @@ const WRONG_VALUES = {
   'datacenter=East 1': /datacenter/,
   'global.datacenter=east': /global.datacenter has no effect/,
   'image.repository=registry:5000/konsul:1.2': /belongs in image.tag/,
+  'enabled=false': /has no effect unless a parent/,
+  'servers.podLabels.app=web': /podLabels cannot set/,
+  'externalServers.enabled=true': /externalServers\/httpsAddress/,
+  'sync.nodePorts=nodes': /sync\/nodePorts/,
   'gateways.enabled=true': /gateways\/wanAddress/,
   'sync.enabled=true,sync.namespaces={kube-system}': /and in sync.excludedNamespaces/,
 };
@@ -42,6 +49,12 @@ function checkChart(helm) {
   const odd = run('template', '--namespace=2024', '--set=servers.podAnnotations=null', sync);
   assert.equal(odd.stderr, '');
   assert.doesNotMatch(odd.stdout, /namespace: (2024|no)\b/, 'YAML reads these as no text');
+  const directory = mkdtempSync(join(tmpdir(), 'konsul-parent-'));
+  try {
+    checkParentValues(helm, writeParent(directory));
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
   const files = renderManifests(helm);
   assert.deepEqual(readdirSync(MANIFESTS).sort(), Object.keys(files).sort());
   for (const [name, text] of Object.entries(files)) {
@@ -99,9 +112,16 @@ async function checkLife(release, ipVersion) {
   console.log(`OK: the chart with IPv${ipVersion}, in ${Math.round(performance.now() / 1000)} s`);
 }
 
-const options = { ip: { type: 'string' }, full: { type: 'boolean' } };
-const { ip, full } = parseArgs({ options, strict: false }).values;
-if (ip !== undefined) {
+const options = {
+  ip: { type: 'string' },
+  full: { type: 'boolean' },
+  subchart: { type: 'boolean' },
+};
+const { ip, full, subchart } = parseArgs({ options, strict: false }).values;
+if (subchart) {
+  const programs = ['kube-controller-manager', 'helm'];
+  await kubernetesTest({ name: 'subchart', programs }, checkSubchart);
+} else if (ip !== undefined) {
   const programs = ['kube-controller-manager', 'helm', 'coredns'];
   await kubernetesTest({ name: 'helm', programs, ipVersion: Number(ip) }, async (machine) => {
     const release = new ChartRelease(machine);
@@ -112,8 +132,8 @@ if (ip !== undefined) {
   if (helm !== undefined) {
     await step('the chart is valid, and deploy/kubernetes is current', () => checkChart(helm));
   }
-  for (const version of full ? [4, 6] : []) {
-    const words = [process.argv[1], `--ip=${version}`];
+  for (const flag of full ? ['--ip=4', '--ip=6', '--subchart'] : []) {
+    const words = [process.argv[1], flag];
     process.exitCode ||= spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? 1;
   }
 }

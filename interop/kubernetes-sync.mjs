@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { konsul } from './gateways/closed-datacenter.mjs';
+import { checkBesideConsul } from './kubernetes/beside-consul.mjs';
 import { kubernetesTest } from './kubernetes/control-plane.mjs';
 import { PROGRAM } from './kubernetes/pod-process.mjs';
 import { serviceObjects } from './kubernetes/services.mjs';
@@ -144,11 +145,16 @@ async function measure(api, datacenters) {
   return texts.join('; ');
 }
 
-await kubernetesTest({ name: 'sync', programs: [] }, async (machine) => {
+await kubernetesTest({ name: 'sync', programs: ['helm'] }, async (machine) => {
   const { api, directory } = machine;
   const instanceCount = SERVICE_COUNT * ENDPOINTS.length;
   await step(`Kubernetes has ${SERVICE_COUNT} Services`, () => fill(api));
   const { dc1, dc2, syncToken } = await startFederation(machine);
+  const access = [
+    ...[`-http-addr=https://${dc2.server.host}:8501`, `-token=${syncToken}`],
+    `-ca-file=${dc2.server.dataDirectory}/certificates/ca.pem`,
+  ];
+  await checkBesideConsul(machine, dc2, access);
   let sync;
   let logPath;
   const log = () => readFileSync(logPath, 'utf8');
@@ -156,8 +162,7 @@ await kubernetesTest({ name: 'sync', programs: [] }, async (machine) => {
     logPath = join(directory, `${name}.log`);
     const words = [
       ...['sync', 'kubernetes', '-all', '-k8s-namespace=shop', `-kubeconfig=${api.kubeconfig}`],
-      ...[`-http-addr=https://${dc2.server.host}:8501`, `-token=${syncToken}`],
-      `-ca-file=${dc2.server.dataDirectory}/certificates/ca.pem`,
+      ...access,
       // Compare often, so that some of the measured changes meet a comparison.
       '-compare-interval=10s',
     ];

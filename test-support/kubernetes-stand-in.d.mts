@@ -1,5 +1,7 @@
 export class KubernetesStandIn {
-  intercept: (url: string) => readonly [status: number, body: unknown] | undefined;
+  intercept: (
+    url: string,
+  ) => readonly [status: number, body: unknown, headers?: object] | undefined;
   requests: string[];
   start(kubeconfigPath: string): Promise<void>;
   stop(): void;
@@ -7,7 +9,7 @@ export class KubernetesStandIn {
     kind: string,
     name: string,
     namespace?: string,
-  ): { readonly data: Readonly<Record<string, string>> } | undefined;
+  ): { readonly metadata: object; readonly data: Readonly<Record<string, string>> } | undefined;
   put(kind: string, object: object): void;
   remove(kind: string, name: string, namespace?: string): void;
   putService(
@@ -16,6 +18,8 @@ export class KubernetesStandIn {
     options?: {
       readonly namespace?: string;
       readonly annotations?: Readonly<Record<string, string>>;
+      readonly spec?: object;
+      readonly status?: object;
     },
   ): void;
   cutWatches(): void;

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 const PATH = /^\/(?:api|apis\/[^/]+)\/v1(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/(.+))?$/;
 
 export class KubernetesStandIn {
-  /** Answers a request in place of the server if it returns `[status, body]`. */
+  /** Answers a request in place of the server if it returns `[status, body, headers]`. */
   intercept = (_url) => undefined;
   /** The URLs of all requests. */
   requests = [];
@@ -47,15 +47,16 @@ export class KubernetesStandIn {
   }
 
   /** Adds a Service with one slice. An address that begins with `!` is not ready. */
-  putService(name, addresses, { namespace = 'default', annotations = {} } = {}) {
-    const spec = { ports: [{ name: 'http', port: 80 }] };
-    this.put('services', { metadata: { name, namespace, annotations }, spec });
+  putService(name, addresses, { namespace = 'default', annotations = {}, ...more } = {}) {
+    const spec = { ports: [{ name: 'http', port: 80 }], ...more.spec };
+    this.put('services', { metadata: { name, namespace, annotations }, spec, status: more.status });
     this.put('endpointslices', {
       metadata: { name: `${name}-1`, namespace, labels: { 'kubernetes.io/service-name': name } },
       ports: [{ name: 'http', port: 8080 }],
       endpoints: addresses.map((address) => ({
         addresses: [address.replace('!', '')],
         conditions: { ready: !address.startsWith('!') },
+        nodeName: 'machine',
       })),
     });
   }
@@ -86,7 +87,8 @@ export class KubernetesStandIn {
     const url = new URL(request.url, 'http://kubernetes');
     const [, namespace, kind, name] = PATH.exec(url.pathname);
     const query = Object.fromEntries(url.searchParams);
-    const reply = (status, body) => response.writeHead(status).end(JSON.stringify(body));
+    const reply = (status, body, headers) =>
+      response.writeHead(status, headers).end(JSON.stringify(body));
     this.requests.push(request.url);
     const intercepted = this.intercept(request.url);
     if (intercepted !== undefined) return reply(...intercepted);

@@ -23,15 +23,21 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get]
-    resourceNames: [konsul-server-security, konsul-client-security, konsul-logins]
+    resourceNames: [konsul-logins]
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, update]
     resourceNames:
+      - konsul-server-security
+      - konsul-client-security
       - konsul-ca
       - konsul-first-token
       - konsul-dns-token
       - konsul-gateway-token
+  # The job makes no new authority beside volumes that servers have used.
+  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list] }
+  - { apiGroups: [""], resources: [pods], verbs: [get] }
+  - { apiGroups: [apps], resources: [statefulsets], verbs: [get], resourceNames: [konsul-server] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

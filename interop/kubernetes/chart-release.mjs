@@ -86,11 +86,11 @@ export class ChartRelease {
       writeFileSync(path, JSON.stringify(one));
       return `--values=${path}`;
     });
-    await this.#helm(verb, 'konsul', CHART, ...files, '--wait', '--wait-for-jobs', '--timeout=4m');
+    await this.helm(verb, 'konsul', CHART, ...files, '--wait', '--wait-for-jobs', '--timeout=4m');
   }
 
-  async uninstall() {
-    await this.#helm('uninstall', 'konsul');
+  async uninstall(name = 'konsul') {
+    await this.helm('uninstall', name);
     await eventually('all pods are gone', async () => {
       assert.deepEqual(await this.#names(`${OF_NAMESPACE}/pods`), []);
     });
@@ -202,7 +202,7 @@ export class ChartRelease {
     assert.equal(count, 5);
   }
 
-  async #helm(...words) {
+  async helm(...words) {
     const { programs, directory } = this.#machine;
     const env = { HOME: directory, KUBECONFIG: this.#api.kubeconfig };
     const all = [...words, `--namespace=${NAMESPACE}`];

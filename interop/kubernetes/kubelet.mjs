@@ -17,6 +17,8 @@ export class Kubelet {
   held = new Set();
   /** The pods that have an address, by name: their `address`, `labels`, `isReady` and `entry`. */
   pods = new Map();
+  /** While this is a list, a job may fail, and the name of its pod is added. It is not restarted. */
+  failedJobs = undefined;
   #machine;
   #seen = new Set();
   #deleted = new Set();
@@ -82,6 +84,11 @@ export class Kubelet {
     for (let failureCount = 0, dueAtMs = 0; isWanted(); await delay(POLL_MS)) {
       const ended = children.find(({ exitCode, signalCode }) => (exitCode ?? signalCode) !== null);
       if (isJob && ended?.exitCode === 0) break;
+      if (isJob && ended && this.failedJobs !== undefined) {
+        this.failedJobs.push(name);
+        while (isWanted()) await delay(POLL_MS);
+        break;
+      }
       if (ended) throw new Error(`${name} ended with ${ended.exitCode ?? ended.signalCode}`);
       if (performance.now() < dueAtMs) continue;
       dueAtMs = performance.now() + periodSeconds * 1000;

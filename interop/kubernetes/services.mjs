@@ -1,8 +1,14 @@
 // Services with the EndpointSlices that Kubernetes' controller would write for their pods.
 
-/** @returns a Service in the namespace `shop`, and its slice. */
-export function serviceObjects({ name, annotations, addresses, isReady = () => true }) {
-  const metadata = { name, namespace: 'shop' };
+/** @returns a Service and its slice. */
+export function serviceObjects({
+  name,
+  annotations,
+  addresses,
+  isReady = () => true,
+  namespace = 'shop',
+}) {
+  const metadata = { name, namespace };
   return [
     {
       ...{ apiVersion: 'v1', kind: 'Service', metadata: { ...metadata, annotations } },

@@ -1,5 +1,10 @@
 # Encryption, TLS between agents and access control are always on.
 
+# For the `condition` of a parent chart.
+enabled: true
+# The start of all names, in place of the release's name. It cannot change after the first install.
+fullnameOverride: ""
+
 # The name of this datacenter. It cannot change after the first install.
 datacenter: dc1
 # The DNS domain of Konsul's names. It cannot change either, because certificates contain it.
@@ -14,7 +19,8 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The user and group of all pods. Set them to null where the platform assigns them, as OpenShift does.
+# The user and group of all pods. Set them to false where the platform assigns them, as OpenShift does.
+# null has the same effect, but Helm can drop a null in the values.yaml of a parent chart.
 runAsUser: 100
 runAsGroup: 1000
 
@@ -44,6 +50,22 @@ servers:
   tolerations: []
   priorityClassName: ""
   podAnnotations: {}
+  podLabels: {}
+  # Replaces the rule that spreads the pods over machines.
+  affinity: {}
+  # Volumes and their mounts, in the form of a pod. All parts have these values.
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# Servers that run elsewhere. The chart then installs none, and no web interface.
+externalServers:
+  enabled: false
+  # Their addresses, as for the setting retry_join.
+  join: []
+  # HOST:PORT of their HTTPS API, for the setup and the sync.
+  httpsAddress: ""
+  # For logins: the URL at which they reach the API server of Kubernetes.
+  kubernetesAddress: ""
 
 # A client agent on each machine. These agents also answer DNS.
 clients:
@@ -59,6 +81,10 @@ clients:
   tolerations: [{ operator: Exists }]
   priorityClassName: ""
   podAnnotations: {}
+  podLabels: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # The single port by which other datacenters enter this one.
 gateways:
@@ -76,6 +102,10 @@ gateways:
   tolerations: []
   priorityClassName: ""
   podAnnotations: {}
+  podLabels: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
 ui:
   enabled: true
@@ -99,12 +129,25 @@ sync:
   # Empty: all namespaces. Otherwise the sync gets rights only in these.
   namespaces: []
   excludedNamespaces: [kube-system, kube-public]
+  # The node of the catalogue that holds the instances. Each cluster needs its own. Empty: k8s-sync.
+  node: ""
+  # Replace the instances of Consul's sync, and follow their Services from then on.
+  takeOver: false
+  # The addresses of a NodePort: `pods`, or the `external` or `internal` ones of their Nodes.
+  # Empty: those of the pods, or those that were taken over.
+  nodePorts: ""
+  # The addresses of a LoadBalancer: `pods` or `balancer`. Empty: as above.
+  loadBalancers: ""
   resources:
     requests: { cpu: 50m, memory: 256Mi }
   nodeSelector: {}
   tolerations: []
   priorityClassName: ""
   podAnnotations: {}
+  podLabels: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # Creates the auth method `kubernetes`, with which pods exchange their service account for a token.
 logins:
@@ -127,3 +170,7 @@ setup:
   tolerations: []
   priorityClassName: ""
   podAnnotations: {}
+  podLabels: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []

@@ -2,20 +2,23 @@
 {{- define "konsul.agentConfig" -}}
 {{- $root := first . -}}
 {{- $release := $root.Release -}}
+{{- $name := include "konsul.name" $root -}}
 data_dir           = "/consul/data"
 security_file      = "/consul/security/konsul-{{ last . }}-security.json"
 domain             = "{{ $root.Values.domain }}"
 auto_reload_config = true
-{{- if eq $root.Values.join.provider "kubernetes" }}
-retry_join         = ["provider=k8s namespace={{ $release.Namespace }} label_selector=\"app={{ $release.Name }}-server\""]
+{{- if ($root.Values.externalServers).enabled }}
+retry_join         = {{ toRawJson ($root.Values.externalServers).join }}
+{{- else if eq $root.Values.join.provider "kubernetes" }}
+retry_join         = ["provider=k8s namespace={{ $release.Namespace }} label_selector=\"app={{ $name }}-server\""]
 {{- else }}
-retry_join         = ["{{ $release.Name }}-server"]
+retry_join         = ["{{ $name }}-server"]
 {{- end }}
 retry_interval     = "5s"
 # The names under which pods reach the HTTP API without TLS and without a token.
 http_config {
   allowed_hosts = [
-    "*.{{ $release.Name }}-server",
+    "*.{{ $name }}-server",
     "*.{{ $release.Namespace }}",
     "*.{{ $release.Namespace }}.svc",
     "*.{{ $release.Namespace }}.svc.{{ $root.Values.clusterDomain }}",
@@ -59,13 +62,13 @@ autopilot { redundancy_zone_tag = "zone" }
 {{- if ne $datacenter $values.datacenter }}
 {{- fail (printf "datacenter is %q, but the servers' data belongs to %q; %s" $values.datacenter $datacenter $advice) }}
 {{- end }}
-{{- $settings := get (last .) "server.hcl" -}}
+{{- $settings := get (last .) "server.hcl" | default (get (last .) "client.hcl") -}}
 {{- $domain := regexFind `(?m)^domain *= *"[^"]+` $settings | splitList `"` | last | default $values.domain -}}
 {{- if ne $domain $values.domain }}
 {{- fail (printf "domain is %q, but the agents' certificates name %q; %s, and set alt_domain in clients.extraConfig for a second domain" $values.domain $domain $advice) }}
 {{- end }}
 {{- $count := regexFind `(?m)^bootstrap_expect *= *\d+` $settings | regexFind `\d+` | atoi -}}
-{{- if le (mul 2 $values.servers.replicas) (int64 $count) }}
+{{- if and (not ($values.externalServers).enabled) (le (mul 2 $values.servers.replicas) (int64 $count)) }}
 {{- $steps := ternary ", or remove one server at a time, down to two" "" (gt $count 2) }}
 {{- fail (printf "servers.replicas is %d, which is no majority of the %d servers, so they would have no leader; %s%s" (int $values.servers.replicas) $count $advice $steps) }}
 {{- end }}

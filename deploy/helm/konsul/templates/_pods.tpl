@@ -1,7 +1,12 @@
+{{/* The start of all names. Takes the root context. */}}
+{{- define "konsul.name" -}}
+{{ .Values.fullnameOverride | default .Release.Name }}
+{{- end }}
+
 {{/* The name and namespace of an object. Takes the root context and the suffix of the name. */}}
 {{- define "konsul.metadata" -}}
 {{- $root := first . -}}
-name: {{ $root.Release.Name }}{{ last . }}
+name: {{ include "konsul.name" $root }}{{ last . }}
 namespace: {{ toYaml $root.Release.Namespace }}
 labels:
   {{- include "konsul.labels" $root | nindent 2 }}
@@ -20,8 +25,14 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $_ := set $annotations "checksum/config" (print . $root.Values.datacenter $root.Values.gateways.wanAddress | sha256sum | trunc 16) -}}
 {{- end -}}
 labels:
-  app: {{ $root.Release.Name }}-{{ index . 1 }}
+  app: {{ include "konsul.name" $root }}-{{ index . 1 }}
   {{- include "konsul.labels" $root | nindent 2 }}
+  {{- range $key, $value := (index . 2).podLabels }}
+  {{- if has $key (list "app" "app.kubernetes.io/name" "app.kubernetes.io/instance") }}
+  {{- fail (printf "podLabels cannot set %q, because the chart finds its pods by that label" $key) }}
+  {{- end }}
+  {{ quote $key }}: {{ quote $value }}
+  {{- end }}
 {{- with $annotations }}
 annotations:
   {{- toYaml . | nindent 2 }}
@@ -48,7 +59,7 @@ securityContext:
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- range $key, $value := pick (last .) "nodeSelector" "tolerations" "priorityClassName" }}
+{{- range $key, $value := pick (last .) "nodeSelector" "tolerations" "priorityClassName" "affinity" }}
 {{- if $value }}
 {{ dict $key $value | toYaml }}
 {{- end }}
@@ -58,7 +69,7 @@ imagePullSecrets:
 {{/* The settings of a pod that runs an agent. Takes the same as konsul.pod. */}}
 {{- define "konsul.agentPod" -}}
 {{- $root := first . -}}
-serviceAccountName: {{ $root.Release.Name }}-agent
+serviceAccountName: {{ include "konsul.name" $root }}-agent
 automountServiceAccountToken: {{ eq $root.Values.join.provider "kubernetes" }}
 # An agent takes at most 50 s to leave and to stop.
 terminationGracePeriodSeconds: 60
@@ -80,7 +91,7 @@ securityContext:
 
 {{- define "konsul.datacenterVariable" -}}
 - name: DATACENTER
-  valueFrom: { configMapKeyRef: { name: {{ .Release.Name }}, key: datacenter } }
+  valueFrom: { configMapKeyRef: { name: {{ include "konsul.name" . }}, key: datacenter } }
 {{- end }}
 
 {{- define "konsul.agentVariables" -}}
@@ -98,7 +109,7 @@ securityContext:
 {{/* The files of a role in the ConfigMap. Takes the root context, the role, and its values. */}}
 {{- define "konsul.configFiles" -}}
 {{- $role := index . 1 -}}
-name: {{ (first .).Release.Name }}
+name: {{ include "konsul.name" (first .) }}
 items:
   - { key: {{ $role }}.hcl, path: {{ $role }}.hcl }
   {{- if (last .).extraConfig }}
@@ -110,17 +121,18 @@ items:
 {{- define "konsul.securityVolume" -}}
 - name: security
   # The mode is 0440.
-  secret: { secretName: {{ (first .).Release.Name }}-{{ last . }}-security, defaultMode: 288 }
+  secret: { secretName: {{ include "konsul.name" (first .) }}-{{ last . }}-security, defaultMode: 288 }
 {{- end }}
 
-{{/* Spreads the pods of a part over zones and machines. Takes the root context, the part's name, and the rule for zones. */}}
+{{/* Spreads the pods of a part over zones and machines. Takes the root context, the part's name, its values, and the rule for zones. */}}
 {{- define "konsul.spread" -}}
-{{- $app := print (first .).Release.Name "-" (index . 1) -}}
+{{- $app := print (include "konsul.name" (first .)) "-" (index . 1) -}}
 topologySpreadConstraints:
   - topologyKey: topology.kubernetes.io/zone
     maxSkew: 1
     whenUnsatisfiable: {{ last . }}
     labelSelector: { matchLabels: { app: {{ $app }} } }
+{{- if not (index . 2).affinity }}
 # Use different machines as far as there are any, so that small clusters work, too.
 affinity:
   podAntiAffinity:
@@ -130,14 +142,24 @@ affinity:
           topologyKey: kubernetes.io/hostname
           labelSelector: { matchLabels: { app: {{ $app }} } }
 {{- end }}
+{{- end }}
+
+{{/* Further items of a list, on lines of their own. Takes the items and their indentation. */}}
+{{- define "konsul.more" -}}
+{{- with first . }}{{ toYaml . | nindent (last $) }}{{ end }}
+{{- end }}
 
 {{/* The flags with which a command calls the servers over HTTPS. It needs the variable DATACENTER. */}}
 {{- define "konsul.serverFlags" -}}
-- -http-addr=https://{{ .Release.Name }}-api:8501
+{{- if (.Values.externalServers).enabled -}}
+- -http-addr=https://{{ (.Values.externalServers).httpsAddress }}
+{{- else -}}
+- -http-addr=https://{{ include "konsul.name" . }}-api:8501
+{{- end }}
 - -tls-server-name=server.$(DATACENTER).{{ .Values.domain }}
 {{- end }}
 
-{{/* Binds a role to the service account of the same name. Takes the root context, the suffix, and the role's namespace or "". */}}
+{{/* Binds a role to a service account. Takes the root context, the role's suffix, the account's suffix if it differs, and the role's namespace or "". */}}
 {{- define "konsul.binding" -}}
 {{- $root := first . -}}
 {{- $kind := ternary "ClusterRole" "Role" (empty (last .)) -}}
@@ -147,13 +169,13 @@ metadata:
   {{- include "konsul.roleMetadata" . | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ include "konsul.roleName" . }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ $root.Release.Name }}{{ index . 1 }}, namespace: {{ toYaml $root.Release.Namespace }} }
+  - { kind: ServiceAccount, name: {{ include "konsul.name" $root }}{{ initial . | last }}, namespace: {{ toYaml $root.Release.Namespace }} }
 {{- end }}
 
 {{/* A role outside the release's namespace has that namespace in its name, so that two releases do not collide. */}}
 {{- define "konsul.roleName" -}}
 {{- $release := (first .).Release -}}
-{{ $release.Name }}{{ index . 1 }}{{ if ne (last .) $release.Namespace }}-{{ $release.Namespace }}{{ end }}
+{{ include "konsul.name" (first .) }}{{ index . 1 }}{{ if ne (last .) $release.Namespace }}-{{ $release.Namespace }}{{ end }}
 {{- end }}
 
 {{- define "konsul.roleMetadata" -}}

@@ -1,5 +1,5 @@
 {{- if .Values.clients.enabled -}}
-{{- $name := print .Release.Name "-client" -}}
+{{- $name := print (include "konsul.name" .) "-client" -}}
 {{- $clients := .Values.clients -}}
 # Pods reach the client agent of their own machine by this name.
 apiVersion: v1
@@ -64,6 +64,7 @@ spec:
             periodSeconds: 3
           volumeMounts:
             {{- include "konsul.agentMounts" . | nindent 12 }}
+            {{- include "konsul.more" (list $clients.extraVolumeMounts 12) }}
       volumes:
         - { name: data, emptyDir: {} }
         - name: config
@@ -74,6 +75,7 @@ spec:
               - configMap:
                   {{- include "konsul.configFiles" (list . "client" $clients) | nindent 18 }}
               # The file dns.hcl with the token for DNS, which finds no name without one.
-              - secret: { name: {{ .Release.Name }}-dns-token }
+              - secret: { name: {{ include "konsul.name" . }}-dns-token }
         {{- include "konsul.securityVolume" (list . "client") | nindent 8 }}
+        {{- include "konsul.more" (list $clients.extraVolumes 8) }}
 {{- end }}

@@ -1,5 +1,16 @@
-{{- if gt (len .Release.Name) 40 }}
-{{- fail "the name of the release may have 40 characters, because the names of pods and Services begin with it" }}
+{{- if gt (len (include "konsul.name" .)) 40 }}
+{{- fail "the name of the release may have 40 characters, because the names of pods and Services begin with it; fullnameOverride replaces it" }}
+{{- end }}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "enabled=false has no effect unless a parent chart names it as the condition of its dependency" }}
+{{- end }}
+{{- if (.Values.externalServers).enabled }}
+{{- if eq .Values.join.provider "kubernetes" }}
+{{- fail "join.provider=kubernetes cannot find external servers; give their addresses in externalServers.join" }}
+{{- end }}
+{{- if and .Values.logins.enabled (not (.Values.externalServers).kubernetesAddress) }}
+{{- fail "logins need externalServers.kubernetesAddress, at which the servers reach Kubernetes" }}
+{{- end }}
 {{- end }}
 {{- /* Consul's chart has its main values below `global`, which the schema must allow for parent charts. */}}
 {{- if and .Chart.IsRoot .Values.global }}
@@ -8,7 +19,7 @@
 {{- if regexMatch ":[^/]*$" .Values.image.repository }}
 {{- fail "image.repository ends with a tag or digest, which belongs in image.tag, as TAG or TAG@DIGEST" }}
 {{- end }}
-{{- with (lookup "v1" "ConfigMap" .Release.Namespace .Release.Name).data }}
+{{- with (lookup "v1" "ConfigMap" .Release.Namespace (include "konsul.name" .)).data }}
 {{- include "konsul.refuseChanges" (list $ .) }}
 {{- end -}}
 # The settings of all pods.
@@ -26,8 +37,10 @@ data:
   # Other datacenters reach the load balancer of the gateways at this address.
   wan-address: {{ quote .Values.gateways.wanAddress }}
   {{- end }}
+  {{- if not (.Values.externalServers).enabled }}
   server.hcl: |
     {{- include "konsul.serverConfig" . | nindent 4 }}
+  {{- end }}
   client.hcl: |
     {{- include "konsul.clientConfig" . | nindent 4 }}
   {{- with .Values.servers.extraConfig }}

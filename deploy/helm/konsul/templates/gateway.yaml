@@ -1,5 +1,5 @@
 {{- if .Values.gateways.enabled -}}
-{{- $name := print .Release.Name "-mesh-gateway" -}}
+{{- $name := print (include "konsul.name" .) "-mesh-gateway" -}}
 {{- $gateways := .Values.gateways -}}
 # The single port by which other datacenters enter this one. A load balancer must not terminate its TLS.
 apiVersion: v1
@@ -41,7 +41,7 @@ spec:
       {{- include "konsul.podMetadata" (list . "mesh-gateway" $gateways (print (include "konsul.clientConfig" .) .Values.clients.extraConfig)) | nindent 6 }}
     spec:
       {{- include "konsul.agentPod" (list . $gateways) | nindent 6 }}
-      {{- include "konsul.spread" (list . "mesh-gateway" "ScheduleAnyway") | nindent 6 }}
+      {{- include "konsul.spread" (list . "mesh-gateway" $gateways "ScheduleAnyway") | nindent 6 }}
       # A gateway registers at a client agent on 127.0.0.1. As a sidecar, that agent starts before
       # the gateway and stops after it.
       initContainers:
@@ -59,6 +59,7 @@ spec:
             failureThreshold: 150
           volumeMounts:
             {{- include "konsul.agentMounts" . | nindent 12 }}
+            {{- include "konsul.more" (list .Values.clients.extraVolumeMounts 12) }}
       containers:
         - name: gateway
           {{- include "konsul.container" (list . $gateways) | nindent 10 }}
@@ -70,9 +71,9 @@ spec:
           env:
             {{- include "konsul.agentVariables" . | nindent 12 }}
             - name: WAN_ADDRESS
-              valueFrom: { configMapKeyRef: { name: {{ .Release.Name }}, key: wan-address } }
+              valueFrom: { configMapKeyRef: { name: {{ include "konsul.name" . }}, key: wan-address } }
             - name: KONSUL_HTTP_TOKEN
-              valueFrom: { secretKeyRef: { name: {{ .Release.Name }}-gateway-token, key: token } }
+              valueFrom: { secretKeyRef: { name: {{ include "konsul.name" . }}-gateway-token, key: token } }
           ports:
             - { name: wan, containerPort: 8443 }
             {{- if .Values.metrics.serviceMonitor }}
@@ -81,10 +82,17 @@ spec:
           readinessProbe:
             tcpSocket: { port: wan }
             periodSeconds: 3
+          {{- with $gateways.extraVolumeMounts }}
+          volumeMounts:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
       volumes:
         - { name: data, emptyDir: {} }
         - name: config
           configMap:
             {{- include "konsul.configFiles" (list . "client" .Values.clients) | nindent 12 }}
         {{- include "konsul.securityVolume" (list . "client") | nindent 8 }}
+        {{- /* The agent has the settings of the clients, which may name files in their volumes. */}}
+        {{- include "konsul.more" (list .Values.clients.extraVolumes 8) }}
+        {{- include "konsul.more" (list $gateways.extraVolumes 8) }}
 {{- end }}

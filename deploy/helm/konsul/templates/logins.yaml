@@ -12,7 +12,7 @@ type: kubernetes.io/service-account-token
 metadata:
   {{- include "konsul.metadata" (list . "-logins") | nindent 2 }}
   annotations:
-    kubernetes.io/service-account.name: {{ .Release.Name }}-logins
+    kubernetes.io/service-account.name: {{ include "konsul.name" . }}-logins
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

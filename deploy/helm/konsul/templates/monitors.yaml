@@ -17,7 +17,7 @@ spec:
 
 {{- if .Values.metrics.serviceMonitor }}
 {{- $metrics := .Values.metrics }}
-{{- range $role := ternary (list "server" "client") (list "server") .Values.clients.enabled }}
+{{- range $role := compact (list (ternary "server" "" (not (.Values.externalServers).enabled)) (ternary "client" "" .Values.clients.enabled)) }}
 ---
 {{ include "konsul.monitor" (list $ $role) }}
     {{- range $job := ternary (list "konsul" "consul") (list "konsul") $metrics.consulNames }}
@@ -31,10 +31,10 @@ spec:
       params: { format: [prometheus] }
       {{- end }}
       authorization:
-        credentials: { name: {{ $.Release.Name }}-metrics-token, key: token }
+        credentials: { name: {{ include "konsul.name" $ }}-metrics-token, key: token }
       tlsConfig:
         serverName: {{ $role }}.{{ $.Values.datacenter }}.{{ $.Values.domain }}
-        ca: { secret: { name: {{ $.Release.Name }}-ca, key: ca.pem } }
+        ca: { secret: { name: {{ include "konsul.name" $ }}-ca, key: ca.pem } }
       # Alerts select their targets by the job's name.
       relabelings: [{ targetLabel: job, replacement: {{ $job }} }]
     {{- end }}
@@ -49,7 +49,7 @@ metadata:
     app.kubernetes.io/component: gateway
 spec:
   clusterIP: None
-  selector: { app: {{ .Release.Name }}-mesh-gateway }
+  selector: { app: {{ include "konsul.name" . }}-mesh-gateway }
   ports:
     - { name: metrics, port: 9102 }
 ---

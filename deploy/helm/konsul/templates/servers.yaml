@@ -1,4 +1,5 @@
-{{- $name := print .Release.Name "-server" -}}
+{{- if not (.Values.externalServers).enabled -}}
+{{- $name := print (include "konsul.name" .) "-server" -}}
 {{- $servers := .Values.servers -}}
 # Agents find the servers by this name.
 apiVersion: v1
@@ -55,7 +56,7 @@ spec:
       {{- include "konsul.podMetadata" (list . "server" $servers (print (include "konsul.serverConfig" .) $servers.extraConfig)) | nindent 6 }}
     spec:
       {{- include "konsul.agentPod" (list . $servers) | nindent 6 }}
-      {{- include "konsul.spread" (list . "server" $servers.whenZonesAreUneven) | nindent 6 }}
+      {{- include "konsul.spread" (list . "server" $servers $servers.whenZonesAreUneven) | nindent 6 }}
       containers:
         - name: server
           {{- include "konsul.container" (list . $servers) | nindent 10 }}
@@ -78,7 +79,7 @@ spec:
             {{- end }}
             {{- if .Values.gateways.enabled }}
             - name: WAN_ADDRESS
-              valueFrom: { configMapKeyRef: { name: {{ .Release.Name }}, key: wan-address } }
+              valueFrom: { configMapKeyRef: { name: {{ include "konsul.name" . }}, key: wan-address } }
             {{- end }}
           ports:
             - { name: rpc, containerPort: 8300 }
@@ -96,11 +97,13 @@ spec:
             timeoutSeconds: 3
           volumeMounts:
             {{- include "konsul.agentMounts" . | nindent 12 }}
+            {{- include "konsul.more" (list $servers.extraVolumeMounts 12) }}
       volumes:
         - name: config
           configMap:
             {{- include "konsul.configFiles" (list . "server" $servers) | nindent 12 }}
         {{- include "konsul.securityVolume" (list . "server") | nindent 8 }}
+        {{- include "konsul.more" (list $servers.extraVolumes 8) }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
@@ -109,3 +112,4 @@ spec:
         storageClassName: {{ quote . }}
         {{- end }}
         resources: { requests: { storage: {{ $servers.storage }} } }
+{{- end }}

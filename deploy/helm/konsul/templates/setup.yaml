@@ -1,4 +1,4 @@
-{{- $name := .Release.Name -}}
+{{- $name := include "konsul.name" . -}}
 {{- $parts := list -}}
 {{- range $part, $isOn := dict "dns" .Values.clients.enabled "gateway" .Values.gateways.enabled "metrics" .Values.metrics.serviceMonitor "sync" .Values.sync.enabled }}
 {{- if $isOn }}{{ $parts = append $parts $part }}{{ end }}
@@ -18,16 +18,24 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get]
-    resourceNames: [{{ $name }}-server-security, {{ $name }}-client-security, {{ $name }}-logins]
+    resourceNames: [{{ $name }}-logins]
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, update]
     resourceNames:
+      - {{ $name }}-server-security
+      - {{ $name }}-client-security
       - {{ $name }}-ca
       - {{ $name }}-first-token
       {{- range $parts }}
       - {{ $name }}-{{ . }}-token
       {{- end }}
+  {{- if not (.Values.externalServers).enabled }}
+  # The job makes no new authority beside volumes that servers have used.
+  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list] }
+  - { apiGroups: [""], resources: [pods], verbs: [get] }
+  - { apiGroups: [apps], resources: [statefulsets], verbs: [get], resourceNames: [{{ $name }}-server] }
+  {{- end }}
 ---
 {{ include "konsul.binding" (list . "-setup" .Release.Namespace) }}
 ---
@@ -62,8 +70,22 @@ spec:
             {{- range $parts }}
             - -token-for={{ . }}
             {{- end }}
+            {{- if and .Values.sync.enabled .Values.sync.node }}
+            - -sync-node={{ .Values.sync.node }}
+            {{- end }}
+            {{- if (.Values.externalServers).enabled }}
+            - -external-servers
+            {{- end }}
             {{- if .Values.logins.enabled }}
-            - -logins-at=https://kubernetes.default.svc
+            - -logins-at={{ ternary "https://kubernetes.default.svc" (.Values.externalServers).kubernetesAddress (not (.Values.externalServers).enabled) }}
             {{- end }}
           env:
             {{- include "konsul.datacenterVariable" . | nindent 12 }}
+          {{- with .Values.setup.extraVolumeMounts }}
+          volumeMounts:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+      {{- with .Values.setup.extraVolumes }}
+      volumes:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}

@@ -1,5 +1,5 @@
 {{- if .Values.sync.enabled -}}
-{{- $name := print .Release.Name "-sync" -}}
+{{- $name := print (include "konsul.name" .) "-sync" -}}
 {{- $sync := .Values.sync -}}
 {{- range $sync.namespaces }}
 {{- if has . ($sync.excludedNamespaces | default list) }}
@@ -21,6 +21,19 @@ rules:
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch] }
 ---
 {{ include "konsul.binding" (list $ "-sync" .) }}
+{{- end }}
+{{- /* Node ports that were taken over need the Nodes after takeOver is off again. */}}
+{{- if or (not $sync.namespaces) $sync.takeOver (has $sync.nodePorts (list "external" "internal")) }}
+---
+# The sync reads the Nodes only for the addresses of node ports.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  {{- include "konsul.roleMetadata" (list . "-sync-nodes" "") | nindent 2 }}
+rules:
+  - { apiGroups: [""], resources: [nodes], verbs: [list, watch] }
+---
+{{ include "konsul.binding" (list . "-sync-nodes" "-sync" "") }}
 {{- end }}
 ---
 # Registers the endpoints of Services in the catalogue.
@@ -49,6 +62,14 @@ spec:
             {{- if $sync.all }}
             - -all
             {{- end }}
+            {{- if $sync.takeOver }}
+            - -take-over
+            {{- end }}
+            {{- range $flag, $value := dict "node" $sync.node "node-ports" $sync.nodePorts "load-balancers" $sync.loadBalancers }}
+            {{- if $value }}
+            - -{{ $flag }}={{ $value }}
+            {{- end }}
+            {{- end }}
             {{- range $sync.namespaces }}
             - -k8s-namespace={{ . }}
             {{- end }}
@@ -62,12 +83,14 @@ spec:
             {{- include "konsul.datacenterVariable" . | nindent 12 }}
           volumeMounts:
             - { name: access, mountPath: /consul/access, readOnly: true }
+            {{- include "konsul.more" (list $sync.extraVolumeMounts 12) }}
       volumes:
         - name: access
           projected:
             # The mode is 0440.
             defaultMode: 288
             sources:
-              - secret: { name: {{ .Release.Name }}-ca }
-              - secret: { name: {{ .Release.Name }}-sync-token }
+              - secret: { name: {{ include "konsul.name" . }}-ca }
+              - secret: { name: {{ include "konsul.name" . }}-sync-token }
+        {{- include "konsul.more" (list $sync.extraVolumes 8) }}
 {{- end }}

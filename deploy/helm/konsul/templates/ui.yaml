@@ -1,4 +1,4 @@
-{{- if .Values.ui.enabled -}}
+{{- if and .Values.ui.enabled (not (.Values.externalServers).enabled) -}}
 {{- $service := .Values.ui.service -}}
 # The web interface, and with it the HTTP API. Both need a token.
 apiVersion: v1
@@ -11,7 +11,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ $service.type }}
-  selector: { app: {{ .Release.Name }}-server }
+  selector: { app: {{ include "konsul.name" . }}-server }
   ports:
     - { name: https, port: {{ $service.port }}, targetPort: https, appProtocol: https }
 {{- $ingress := .Values.ui.ingress }}
@@ -40,6 +40,6 @@ spec:
         paths:
           - path: /
             pathType: Prefix
-            backend: { service: { name: {{ .Release.Name }}-ui, port: { name: https } } }
+            backend: { service: { name: {{ include "konsul.name" . }}-ui, port: { name: https } } }
 {{- end }}
 {{- end }}

@@ -10,7 +10,7 @@ import type { ProxyEnvironment } from '../outgoing/proxy-rule.js';
 import type { CloudCall, CloudMachine } from './cloud-client.js';
 
 const BYTES_MAX = 16 * 1024 * 1024;
-const REQUEST_MS_MAX = 15_000;
+export const REQUEST_MS_MAX = 15_000;
 /**
  * The time limit for a metadata service. It is short, because the service answers at once inside
  * its cloud, and never answers outside it.
@@ -94,7 +94,10 @@ async function exchange(
   });
 }
 
-async function wholeOf(response: IncomingMessage): Promise<{ status: number; text: string }> {
+/** Reads an answer of at most 16 MiB. */
+export async function wholeOf(
+  response: IncomingMessage,
+): Promise<{ status: number; text: string }> {
   const parts: Buffer[] = [];
   let length = 0;
   for await (const part of response as AsyncIterable<Buffer>) {

@@ -15,6 +15,8 @@ const LONG_PAUSE_MS = 60_000;
 export interface Running {
   readonly host: FakeHost;
   readonly ended: Promise<CliResult>;
+  /** The lengths of the pauses that the command has asked for. */
+  readonly pausesMs: readonly number[];
   /** Ends the command's long pause. @returns whether it had one. */
   readonly skipPause: () => boolean;
 }
@@ -43,16 +45,19 @@ export async function kubernetesWorld(): Promise<KubernetesWorld> {
   });
   const start = (line: string): Running => {
     let endPause: (() => void) | undefined;
+    const pausesMs: number[] = [];
     const host = Object.assign(new FakeHost(), {
       env: { ...agent.env, KUBECONFIG: join(directory, 'kubeconfig') },
       http: createHttpTransport({}, () => undefined),
-      pause: (durationMs: number, signal?: AbortSignal) =>
-        durationMs < LONG_PAUSE_MS || signal?.aborted
+      pause: (durationMs: number, signal?: AbortSignal) => {
+        pausesMs.push(durationMs);
+        return durationMs < LONG_PAUSE_MS || signal?.aborted
           ? delay(5)
           : new Promise<void>((resolve) => {
               endPause = resolve;
               signal?.addEventListener('abort', () => resolve());
-            }),
+            });
+      },
     });
     const skipPause = (): boolean => {
       const end = endPause;
@@ -60,7 +65,7 @@ export async function kubernetesWorld(): Promise<KubernetesWorld> {
       end?.();
       return end !== undefined;
     };
-    const running = { host, ended: host.run(...line.split(' ')), skipPause };
+    const running = { host, ended: host.run(...line.split(' ')), pausesMs, skipPause };
     started.push(running);
     return running;
   };

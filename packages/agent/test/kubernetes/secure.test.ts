@@ -43,3 +43,66 @@ test('the setup keeps keys and valid tokens, and replaces a deleted token by a n
   const { code, stderr } = await run();
   expect([code, stderr]).toEqual([1, expect.stringContaining('is missing; restore it')]);
 });
+
+test('the setup protects the Secrets of an earlier release from Argo CD, and no others', async () => {
+  const { kubernetes, start } = await kubernetesWorld();
+  await start('secure kubernetes').ended;
+  const secret = (name: string) => kubernetes.get('secrets', `konsul-${name}`);
+  const made = secret('server-security');
+  expect(JSON.stringify(made?.metadata)).toContain('Prune=false');
+  expect(JSON.stringify(made?.metadata)).not.toContain('kubernetes.io/instance');
+  const label = (name: string, labels: object) =>
+    kubernetes.put('secrets', { ...secret(name), metadata: { name: `konsul-${name}`, labels } });
+  const instance = { 'app.kubernetes.io/instance': 'konsul' };
+  label('server-security', { ...instance, 'app.kubernetes.io/name': 'konsul' });
+  label('client-security', instance);
+  const foreign = secret('client-security');
+  await start('secure kubernetes').ended;
+  const metadata = { ...made?.metadata, resourceVersion: expect.any(String) };
+  expect(secret('server-security')).toEqual({ ...made, metadata });
+  expect(secret('client-security')).toEqual(foreign);
+});
+
+test.each([
+  ['waits for its first pod', { claim: 0, pod: 1, phase: 'Pending', spec: {} }, 0],
+  ['is older than the StatefulSet', { claim: -1, pod: 1, phase: 'Pending', spec: {} }, 1],
+  ['has a running pod', { claim: 0, pod: 1, phase: 'Running', spec: {} }, 1],
+  ['has had another pod', { claim: 0, pod: 600, phase: 'Pending', spec: {} }, 1],
+  ['comes from a snapshot', { claim: 0, pod: 1, phase: 'Pending', spec: { dataSource: {} } }, 1],
+])(
+  'beside a claim that %s, the setup makes an authority only if it is empty',
+  async (_, given, code) => {
+    const { kubernetes, start } = await kubernetesWorld();
+    const put = (kind: string, name: string, seconds: number, rest = {}) => {
+      const creationTimestamp = new Date(1e12 + seconds * 1000).toISOString();
+      kubernetes.put(kind, { metadata: { name, creationTimestamp }, ...rest });
+    };
+    put('statefulsets', 'konsul-server', 0);
+    put('persistentvolumeclaims', 'data-konsul-server-other-0', -600);
+    put('persistentvolumeclaims', 'data-konsul-server-0', given.claim, { spec: given.spec });
+    put('pods', 'konsul-server-0', given.pod, { status: { phase: given.phase } });
+    const result = await start('secure kubernetes').ended;
+    expect(result.code).toBe(code);
+    expect(result.stderr.includes('data-konsul-server-0 may hold data')).toBe(code === 1);
+    expect(kubernetes.get('secrets', 'konsul-server-security') === undefined).toBe(code === 1);
+  },
+);
+
+test('the setup for external servers makes no authority', async () => {
+  const { kubernetes, start } = await kubernetesWorld();
+  const { code, stderr } = await start('secure kubernetes -external-servers').ended;
+  expect([code, stderr]).toEqual([1, expect.stringContaining('konsul-client-security is missing')]);
+  expect(kubernetes.get('secrets', 'konsul-server-security')).toBeUndefined();
+});
+
+test("the sync's token gets the right to another node, and keeps its secret", async () => {
+  const { agent, kubernetes, start } = await kubernetesWorld();
+  const setup = `secure kubernetes -token=${agent.token} -token-for=sync`;
+  await start(setup).ended;
+  const token = atob(kubernetes.get('secrets', 'konsul-sync-token')?.data['token'] ?? '');
+  kubernetes.putService('web', ['10.0.0.1']);
+  const sync = () => start(`sync kubernetes -all -once -node=east -token=${token}`).ended;
+  expect((await sync()).code).toBe(1);
+  await start(`${setup} -sync-node=east`).ended;
+  expect((await sync()).code).toBe(0);
+});

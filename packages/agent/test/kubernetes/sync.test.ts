@@ -68,6 +68,34 @@ test('nothing is removed until every page of both lists has been read', async ()
   }
 });
 
+test.each([' -once', ''])(
+  'a list continues after the pause that a 429 asks for%s',
+  async (flag) => {
+    const { kubernetes, start } = await kubernetesWorld();
+    for (let at = 0; at < 130; at += 1) kubernetes.putService(`web${at}`, []);
+    let count = 0;
+    kubernetes.intercept = (url) =>
+      /services.*continue/.test(url) && ++count <= 2
+        ? [429, {}, { 'Retry-After': '7' }]
+        : undefined;
+    const { host, pausesMs } = start(`${SYNC}${flag}`);
+    await expect.poll(() => host.out).toContain('Instances:');
+    expect(pausesMs.filter((one) => one === 7000)).toHaveLength(2);
+    expect(kubernetes.requests.filter((url) => url.endsWith('services?limit=100'))).toHaveLength(1);
+  },
+);
+
+test('a watch waits as a 429 asks, and a single run gives up in the end', async () => {
+  const { kubernetes, start } = await kubernetesWorld();
+  const busy = [429, {}, { 'Retry-After': '30' }] as const;
+  kubernetes.intercept = (url) => (url.includes('watch') ? busy : undefined);
+  const { pausesMs } = start(SYNC);
+  await expect.poll(() => pausesMs.some((one) => one > 30_000 && one < 40_000)).toBe(true);
+  kubernetes.intercept = () => busy;
+  const { code, stderr } = await start(`${SYNC} -once`).ended;
+  expect([code, stderr]).toEqual([1, expect.stringContaining('answers 429')]);
+});
+
 test('a comparison repairs the changes of others, and leaves their own instances', async () => {
   const world = await kubernetesWorld();
   const { kubernetes, start, call } = world;

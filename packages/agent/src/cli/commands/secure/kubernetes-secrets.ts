@@ -1,12 +1,20 @@
 import { Buffer } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
 import {
+  isForbidden,
   type KubernetesApi,
-  KubernetesError,
   type KubernetesObject,
 } from '../../../clouds/kubernetes-api.js';
 
 type Files = Readonly<Record<string, string>>;
+
+const NAME_LABEL = 'app.kubernetes.io/name';
+/** Argo CD takes an object with this label for its own, and prunes it if Git lacks it. */
+const INSTANCE_LABEL = 'app.kubernetes.io/instance';
+const KEEP_ANNOTATIONS = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+};
 
 interface Secret extends KubernetesObject {
   readonly data?: Files;
@@ -36,11 +44,8 @@ export class KubernetesSecrets {
 
   /** Creates a Secret. Rejects if it exists, so that two runs never use different keys. */
   async create(name: string, files: Files): Promise<void> {
-    const labels = {
-      'app.kubernetes.io/name': 'konsul',
-      'app.kubernetes.io/instance': this.#prefix,
-    };
-    const metadata = { name: this.fullName(name), labels };
+    const labels = { [NAME_LABEL]: 'konsul' };
+    const metadata = { name: this.fullName(name), labels, annotations: KEEP_ANNOTATIONS };
     await this.#api.call(await this.#path(), { metadata, data: recoded(files, 'utf8', 'base64') });
     this.#say(`==> Created the Secret ${metadata.name}`);
   }
@@ -51,21 +56,35 @@ export class KubernetesSecrets {
     if (secret === undefined) return await this.create(name, files);
     const data = { ...secret.data, ...recoded(files, 'utf8', 'base64') };
     if (isDeepStrictEqual(data, secret.data)) return;
-    await this.#api.call(
-      `${await this.#path()}/${this.fullName(name)}`,
-      { ...secret, data },
-      'PUT',
-    );
+    await this.#replace({ ...secret, data });
     this.#say(`==> Updated the Secret ${this.fullName(name)}`);
   }
 
-  async #find(name: string): Promise<Secret | undefined> {
+  /**
+   * Keeps Argo CD from pruning a Secret that an earlier release has created. A Secret that somebody
+   * else has created stays as it is.
+   */
+  async protect(name: string): Promise<void> {
     try {
-      return await this.#api.call<Secret>(`${await this.#path()}/${this.fullName(name)}`);
+      const secret = await this.#find(name);
+      const { [INSTANCE_LABEL]: instance, ...labels } = secret?.metadata.labels ?? {};
+      if (secret === undefined || instance !== this.#prefix || labels[NAME_LABEL] !== 'konsul')
+        return;
+      const annotations = { ...KEEP_ANNOTATIONS, ...secret.metadata.annotations };
+      await this.#replace({ ...secret, metadata: { ...secret.metadata, labels, annotations } });
+      this.#say(`==> Protected the Secret ${this.fullName(name)} from pruning`);
     } catch (error) {
-      if (error instanceof KubernetesError && error.status === 404) return undefined;
-      throw error;
+      if (!isForbidden(error)) throw error;
+      this.#say(`Warning: Argo CD may prune the Secret ${this.fullName(name)}: ${error.detail}`);
     }
+  }
+
+  async #replace(secret: Secret): Promise<void> {
+    await this.#api.call(`${await this.#path()}/${secret.metadata.name}`, secret, 'PUT');
+  }
+
+  async #find(name: string): Promise<Secret | undefined> {
+    return await this.#api.find<Secret>(`${await this.#path()}/${this.fullName(name)}`);
   }
 
   async #path(): Promise<string> {

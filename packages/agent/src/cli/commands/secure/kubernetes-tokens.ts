@@ -1,7 +1,10 @@
+import { createHash } from 'node:crypto';
 import type * as api from '@konsul/client/api';
 import { AgentError } from '../../../errors.js';
 import type { CommandClient } from '../../http-client.js';
 import type { KubernetesSecrets } from './kubernetes-secrets.js';
+
+type Policy = api.AclPolicyDefinition & { readonly ID: string };
 
 /** The rights of a part of the chart, and the file in which its pods expect their token. */
 interface Part {
@@ -10,7 +13,7 @@ interface Part {
    * The id is the same in every datacenter. The token therefore keeps its rights when its
    * datacenter joins a federation, and gets the policies of the primary in place of its own.
    */
-  readonly policy?: api.AclPolicyDefinition & { readonly ID: string };
+  readonly policy?: Policy;
   /**
    * Whether the token is global in a federation, because it reads other datacenters. Until then it
    * is local, since a datacenter that joins gives up its global tokens.
@@ -72,13 +75,7 @@ export async function ensureToken({ client, secrets, token }: Setup, name: strin
       (policy === undefined || [found.Policies, found.Roles].some((links) => links?.length));
     if (self.status === 200 && hasRights(self.json())) return;
   }
-  if (policy !== undefined) {
-    // Leave an existing policy alone: an operator may have narrowed it.
-    const policies = await client.call('GET /v1/acl/policies', { token, timeoutMs });
-    if (!policies.some(({ ID }) => ID === policy.ID)) {
-      await client.call('PUT /v1/acl/import/policy', { body: policy, token, timeoutMs });
-    }
-  }
+  if (policy !== undefined) await ensurePolicy({ client, token }, policy);
   const body = {
     Description: `Secret ${secrets.fullName(`${name}-token`)} in Kubernetes`,
     Local,
@@ -86,6 +83,39 @@ export async function ensureToken({ client, secrets, token }: Setup, name: strin
   };
   const { SecretID } = await client.call('PUT /v1/acl/token', { body, token, timeoutMs });
   await secrets.put(`${name}-token`, { [file.name]: file.textOf(SecretID) });
+}
+
+/**
+ * Lets the sync's token write another node than `k8s-sync`. The token keeps its secret, because the
+ * sync may already run with it. Each node has its own policy, since clusters can share the servers.
+ */
+export async function ensureSyncNode(setup: Setup, node: string): Promise<void> {
+  const { client, secrets, token } = setup;
+  const timeoutMs = TIMEOUT_MS;
+  const hash = createHash('sha256').update(node).digest('hex').slice(0, 12);
+  const policy = {
+    ID: `6b6f6e73-756c-4b38-8001-${hash}`,
+    Name: `kubernetes-sync-node-${hash}`,
+    Rules: `node ${JSON.stringify(node)} { policy = "write" }\n`,
+  };
+  const stored = (await secrets.read('sync-token'))?.[TOKEN_FILE.name]?.trim() ?? '';
+  const self = await client.call('GET /v1/acl/token/self', { token: stored, timeoutMs });
+  if (self.Policies?.some(({ ID }) => ID === policy.ID)) return;
+  await ensurePolicy(setup, policy);
+  const body = { ...self, Policies: [...(self.Policies ?? []), { ID: policy.ID }] };
+  const params = { accessor: self.AccessorID };
+  await client.call('PUT /v1/acl/token/*accessor', { params, body, token, timeoutMs });
+}
+
+/** Leaves an existing policy alone: an operator may have narrowed it. */
+async function ensurePolicy(
+  { client, token }: Omit<Setup, 'secrets'>,
+  body: Policy,
+): Promise<void> {
+  const options = { token, timeoutMs: TIMEOUT_MS };
+  const policies = await client.call('GET /v1/acl/policies', options);
+  if (policies.some(({ ID }) => ID === body.ID)) return;
+  await client.call('PUT /v1/acl/import/policy', { body, ...options });
 }
 
 /** A refusal counts as no, so that valid tokens need no first token, which may have been deleted. */

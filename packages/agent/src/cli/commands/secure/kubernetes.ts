@@ -1,5 +1,5 @@
-import { listFlags, valueFlags } from '@konsul/runtime/command-line';
-import { KubernetesApi } from '../../../clouds/kubernetes-api.js';
+import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { isForbidden, KubernetesApi } from '../../../clouds/kubernetes-api.js';
 import { ownMachine } from '../../../clouds/own-machine.js';
 import { inspectSecurityFile } from '../../../config/security-file.js';
 import type { SecurityFile } from '../../../config/security-file-fields.js';
@@ -10,16 +10,19 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { CommandClient } from '../../http-client.js';
 import { readDays, readDomain } from '../tls/days.js';
 import { KubernetesSecrets } from './kubernetes-secrets.js';
-import { ensureAuthMethod, ensureToken, PARTS } from './kubernetes-tokens.js';
+import { ensureAuthMethod, ensureSyncNode, ensureToken, PARTS } from './kubernetes-tokens.js';
+import { usedClaims } from './kubernetes-volumes.js';
 import { createClientFile, createServerFile, textOf } from './security-files.js';
 
 const RETRY_MS = 1000;
 const ATTEMPT_COUNT_MAX = 600;
+const SERVER_KEY = 'konsul-server-security.json';
+const CLIENT_KEY = 'konsul-client-security.json';
 
 /** `secure kubernetes`: the setup job of the Helm chart. */
 export const secureKubernetes: CliCommand = {
   usage: '[options]',
-  help: 'Creates the Secrets that the Helm chart needs, in the namespace of the pod or of the kubeconfig: first the security files, and once the servers have a leader, the tokens. It keeps security files and valid tokens that exist, so it can be repeated. It waits about ten minutes for Kubernetes and for the servers.',
+  help: 'Creates the Secrets that the Helm chart needs, in the namespace of the pod or of the kubeconfig: first the security files, and once the servers have a leader, the tokens. It keeps security files and valid tokens that exist, so it can be repeated. It makes no new security files beside volumes that servers may have used. It waits about ten minutes for Kubernetes and for the servers.',
   flags: [
     ...clientFlags.filter(({ name }) => ['http-addr', 'tls-server-name', 'token'].includes(name)),
     ...valueFlags({
@@ -30,6 +33,11 @@ export const secureKubernetes: CliCommand = {
       'logins-at':
         'Address at which the servers reach Kubernetes. Creates the auth method "kubernetes", with the service account of the Secret NAME-logins.',
       name: 'Name of the installation, with which the names of its Secrets begin. Default konsul.',
+      'sync-node': 'Node of the catalogue that the token of the sync may write, besides k8s-sync.',
+    }),
+    ...booleanFlags({
+      'external-servers':
+        'The servers run elsewhere, so make no security files. Needs the Secret NAME-client-security, and -token or the Secret NAME-first-token.',
     }),
     ...listFlags({
       'token-for': `Part that gets a token in the Secret NAME-PART-token: ${Object.keys(PARTS).join(', ')}.`,
@@ -44,17 +52,30 @@ export const secureKubernetes: CliCommand = {
       const detail = `-token-for must be one of ${Object.keys(PARTS).join(', ')}, got "${unknown}"`;
       throw new AgentError('INVALID_USAGE', detail);
     }
+    const syncNode = flags.text('sync-node')?.trim();
+    if (syncNode && !parts.includes('sync')) {
+      throw new AgentError('INVALID_USAGE', '-sync-node needs -token-for=sync');
+    }
     const { signal } = new AbortController();
     const api = new KubernetesApi(ownMachine(host.env), flags.text('kubeconfig'), signal);
     const namespace = await api.namespace();
     const secrets = new KubernetesSecrets(api, flags.text('name') ?? 'konsul', say);
-    const file = await patiently(context, () => ensureSecurityFiles(context, secrets));
+    const names = ['server-security', 'client-security', 'ca', 'first-token'];
+    for (const name of [...names, ...parts.map((part) => `${part}-token`)]) {
+      await patiently(context, () => secrets.protect(name));
+    }
+    const { file, token } = await patiently(context, () =>
+      flags.isOn('external-servers')
+        ? readExternalAccess(context, secrets)
+        : ensureSecurityFiles(context, { api, secrets }),
+    );
     const client = new CommandClient(flags, {
       ...host,
       http: (request) => host.http({ ...request, tls: { ...request.tls, caPem: rootsOf(file) } }),
     });
-    const setup = { client, secrets, token: flags.text('token') ?? file.management_token ?? '' };
+    const setup = { client, secrets, token: flags.text('token') ?? token ?? '' };
     for (const part of parts) await patiently(context, () => ensureToken(setup, part));
+    if (syncNode) await patiently(context, () => ensureSyncNode(setup, syncNode));
     const kubernetes = flags.text('logins-at');
     if (kubernetes !== undefined) {
       await patiently(context, () => ensureAuthMethod(setup, kubernetes));
@@ -65,13 +86,19 @@ export const secureKubernetes: CliCommand = {
   },
 };
 
-/** Creates the security files that are missing. @returns that of the servers. */
+/** A security file with the servers' authority, and a token that may manage access control. */
+interface Access {
+  readonly file: SecurityFile;
+  readonly token: string | undefined;
+}
+
+/** Creates the security files that are missing. */
 async function ensureSecurityFiles(
-  { flags, host }: CommandContext,
-  secrets: KubernetesSecrets,
-): Promise<SecurityFile> {
+  context: CommandContext,
+  { api, secrets }: { readonly api: KubernetesApi; readonly secrets: KubernetesSecrets },
+): Promise<Access> {
+  const { flags, host } = context;
   const terms = { domain: readDomain(flags), nowMs: host.wallMs(), days: readDays(flags, 3650) };
-  const [serverKey, clientKey] = ['konsul-server-security.json', 'konsul-client-security.json'];
   const hasClientFile = (await secrets.read('client-security')) !== undefined;
   let files = await secrets.read('server-security');
   const name = `The Secret ${secrets.fullName('server-security')}`;
@@ -80,24 +107,73 @@ async function ensureSecurityFiles(
       const advice = `restore it, or delete ${secrets.fullName('client-security')} for a new cluster`;
       throw new AgentError('INVALID_USAGE', `${name} is missing; ${advice}`);
     }
-    files = { [serverKey]: textOf(await createServerFile(terms, host.rng)) };
+    await refuseUsedVolumes(context, api, name);
+    files = { [SERVER_KEY]: textOf(await createServerFile(terms, host.rng)) };
     await secrets.create('server-security', files);
   }
-  const text = files[serverKey];
-  if (text === undefined) throw new AgentError('INVALID_USAGE', `${name} has no key ${serverKey}`);
-  const { file } = inspectSecurityFile(serverKey, { readText: () => text });
+  const file = securityFileIn(files, SERVER_KEY, name);
   if (file.role !== 'server') {
     throw new AgentError('INVALID_USAGE', `${name} holds the file for client agents`);
   }
   if (!hasClientFile) {
     const client = textOf(await createClientFile(file, terms));
-    await secrets.create('client-security', { [clientKey]: client });
+    await secrets.create('client-security', { [CLIENT_KEY]: client });
   }
   await secrets.put('ca', { 'ca.pem': rootsOf(file) });
   if (file.management_token !== undefined) {
     await secrets.put('first-token', { token: file.management_token });
   }
-  return file;
+  return { file, token: file.management_token };
+}
+
+async function refuseUsedVolumes(
+  { flags, host, say }: CommandContext,
+  api: KubernetesApi,
+  secret: string,
+): Promise<void> {
+  const installation = flags.text('name') ?? 'konsul';
+  const claims = await usedClaims(api, installation, host.wallMs()).catch((error: unknown) => {
+    // The role of an earlier release lacks these rights.
+    if (!isForbidden(error)) throw error;
+    say(`Warning: the setup cannot look for volumes of earlier servers: ${error.detail}`);
+    return [];
+  });
+  if (claims.length === 0) return;
+  const cause = `the volumes of ${claims.join(', ')} may hold data, which a new authority and new keys would not fit`;
+  const advice = `Restore the Secret. For a new, empty cluster, delete the StatefulSet ${installation}-server and these claims, and install again`;
+  throw new AgentError('INVALID_USAGE', `${secret} is missing, but ${cause}. ${advice}`);
+}
+
+async function readExternalAccess(
+  { flags }: CommandContext,
+  secrets: KubernetesSecrets,
+): Promise<Access> {
+  const name = `The Secret ${secrets.fullName('client-security')}`;
+  const files = await secrets.read('client-security');
+  if (files === undefined) {
+    const advice = `create it from the ${CLIENT_KEY} of the external servers`;
+    throw new AgentError('INVALID_USAGE', `${name} is missing; ${advice}`);
+  }
+  const file = securityFileIn(files, CLIENT_KEY, name);
+  if (file.role !== 'client') {
+    throw new AgentError('INVALID_USAGE', `${name} holds the file for servers`);
+  }
+  await secrets.put('ca', { 'ca.pem': rootsOf(file) });
+  const token = flags.text('token') ?? (await secrets.read('first-token'))?.['token']?.trim();
+  if (token) return { file, token };
+  const advice = 'create it with the key "token", and a token that has acl:write';
+  const detail = `The Secret ${secrets.fullName('first-token')} has no token; ${advice}`;
+  throw new AgentError('INVALID_USAGE', detail);
+}
+
+function securityFileIn(
+  files: Readonly<Record<string, string>>,
+  key: string,
+  secret: string,
+): SecurityFile {
+  const text = files[key];
+  if (text === undefined) throw new AgentError('INVALID_USAGE', `${secret} has no key ${key}`);
+  return inspectSecurityFile(key, { readText: () => text }).file;
 }
 
 function rootsOf({ roots }: SecurityFile): string {

@@ -5,6 +5,7 @@ import { SERF_CHECK_ID } from '../../../features/data/catalog/reserved-names.js'
 import { apiErrorOf } from '../../attempt.js';
 import type { CommandClient } from '../../http-client.js';
 import { type Instance, ownerOf, type Registration, SOURCE_META } from './instances.js';
+import { type Kept, keptIn } from './kept.js';
 
 /** A transaction has at most 128 operations: one for the node, and two for each instance. */
 const BATCH_COUNT_MAX = 63;
@@ -21,11 +22,21 @@ export interface Change {
 /** For each Service, the fingerprints of its registered instances by id. */
 export type Registered = Map<string, Map<string, string>>;
 
+/** The content of the sync's node. */
+export interface NodeContent {
+  readonly registered: Registered;
+  /** The Services that were taken over from Consul's sync. */
+  readonly kept: ReadonlyMap<string, Kept>;
+  /** The instances that this sync has not written. */
+  readonly foreign: readonly Registration[];
+}
+
 /** A text that is equal for two instances if the catalogue would show them alike. */
 export function fingerprintOf(service: Registration, status: string | undefined): string {
-  const { Service, Tags, Address, Port, Meta, Weights } = service;
+  const { Service, Tags, Address, Port, Ports = [], Meta, Weights } = service;
+  const ports = Ports.map((one) => [one.Name, one.Port, one.Default]);
   const meta = Object.entries(Meta ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
-  return JSON.stringify([Service, Tags, Address, Port ?? 0, meta, Weights?.Passing, status]);
+  return JSON.stringify([Service, Tags, Address, Port ?? 0, ports, meta, Weights?.Passing, status]);
 }
 
 export function statusOf({ isReady }: Instance): 'passing' | 'critical' {
@@ -65,8 +76,8 @@ export class CatalogNode {
     this.#limits = { signal, timeoutMs: TIMEOUT_MS };
   }
 
-  /** Reads the instances that came from Kubernetes. Rejects if the node belongs to an agent. */
-  async read(): Promise<Registered> {
+  /** Reads all instances. Rejects if the node belongs to an agent. */
+  async read(): Promise<NodeContent> {
     const options = { params: { name: this.#name }, ...this.#limits };
     const checks = await this.#client.call('GET /v1/health/node/*name', options);
     const statuses = new Map(checks.map(({ CheckID, Status }) => [CheckID, Status]));
@@ -77,13 +88,20 @@ export class CatalogNode {
     const answer = await this.#client.request('GET /v1/catalog/node/*name', options);
     this.isPartlyHidden = this.#client.hiddenPartsOf(answer) !== 'none';
     const registered: Registered = new Map();
+    const kept = new Map<string, Kept>();
+    const foreign: Registration[] = [];
     for (const service of Object.values(answer.json()?.Services ?? {})) {
-      if (service.Meta?.['external-source'] !== SOURCE_META['external-source']) continue;
       const owner = ownerOf(service);
+      if (owner === undefined) {
+        foreign.push(service);
+        continue;
+      }
+      const choices = keptIn(service.Meta);
+      if (choices !== undefined) kept.set(owner, choices);
       const fingerprint = fingerprintOf(service, statuses.get(checkIdOf(service.ID)));
       registered.set(owner, (registered.get(owner) ?? new Map()).set(service.ID, fingerprint));
     }
-    return registered;
+    return { registered, kept, foreign };
   }
 
   /**

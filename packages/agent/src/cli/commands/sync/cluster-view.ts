@@ -1,13 +1,16 @@
 import type { KubernetesObject } from '../../../clouds/kubernetes-api.js';
 import type { CollectionListener } from './follow-collection.js';
 import {
-  type EndpointSlice,
+  addressKindOf,
   instancesOf,
+  isSelected,
   type Selection,
-  type Service,
-  serviceKey,
   type Wanted,
 } from './instances.js';
+import type { Kept } from './kept.js';
+import { NodeView } from './node-view.js';
+import { type EndpointSlice, type Service, type Source, serviceKey } from './objects.js';
+import { isOfNodes } from './targets.js';
 
 const OWNER_LABEL = 'kubernetes.io/service-name';
 const NOTHING: Wanted = { instances: new Map(), problems: new Set() };
@@ -60,9 +63,10 @@ class Collection<Item extends KubernetesObject> implements CollectionListener<It
 export class ClusterView {
   /** The listeners by the path of their collection. */
   readonly listeners: ReadonlyMap<string, CollectionListener<KubernetesObject>>;
+  readonly nodes: NodeView;
+  readonly selection: Selection;
   readonly #services: readonly Collection<Service>[];
   readonly #slices: readonly Collection<EndpointSlice>[];
-  readonly #selection: Selection;
 
   /**
    * @param namespaces - empty for the whole cluster.
@@ -90,7 +94,8 @@ export class ClusterView {
       ),
     );
     this.listeners = listeners;
-    this.#selection = selection;
+    this.nodes = new NodeView(onChange);
+    this.selection = selection;
   }
 
   /** Whether every collection has been listed. Before that, a missing object proves nothing. */
@@ -98,15 +103,40 @@ export class ClusterView {
     return [...this.#services, ...this.#slices].every(({ isListed }) => isListed);
   }
 
-  wanted(owner: string): Wanted {
+  /** Undefined while the Service waits for the list of Nodes. */
+  wanted(owner: string, kept: Kept | undefined): Wanted | undefined {
+    const source = this.#sourceOf(owner);
+    if (source === undefined) return NOTHING;
+    const { selection } = this;
+    const needsNodes =
+      isOfNodes(addressKindOf(source.service, selection, kept)) &&
+      isSelected(source.service, selection, kept !== undefined);
+    const nodes = needsNodes ? this.nodes.usedBy(owner) : new Map();
+    return nodes && instancesOf(source, selection, { kept, nodes });
+  }
+
+  sourcesByNamespace(): ReadonlyMap<string, readonly Source[]> {
+    const found = new Map<string, Source[]>();
+    for (const owner of this.#services.flatMap(({ byOwner }) => [...byOwner.keys()])) {
+      const source = this.#sourceOf(owner);
+      if (source === undefined) continue;
+      const { namespace = '' } = source.service.metadata;
+      const sources = found.get(namespace) ?? [];
+      sources.push(source);
+      found.set(namespace, sources);
+    }
+    return found;
+  }
+
+  #sourceOf(owner: string): Source | undefined {
     const itemsIn = <Item extends KubernetesObject>(all: readonly Collection<Item>[]): Item[] =>
       all.flatMap(({ byOwner }) => [...(byOwner.get(owner)?.values() ?? [])]);
     const [service] = itemsIn(this.#services);
-    if (service === undefined) return NOTHING;
+    if (service === undefined) return undefined;
     // Sort the slices, so that the order of events does not decide between two equal addresses.
     const slices = itemsIn(this.#slices).sort((a, b) =>
       a.metadata.name < b.metadata.name ? -1 : 1,
     );
-    return instancesOf(service, slices, this.#selection);
+    return { service, slices };
   }
 }

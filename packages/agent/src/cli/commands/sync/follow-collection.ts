@@ -3,10 +3,9 @@ import {
   KubernetesError,
   type KubernetesObject,
 } from '../../../clouds/kubernetes-api.js';
+import { listAll, type WaitWhileBusy } from '../../../clouds/kubernetes-list.js';
 import type { Retries } from './retries.js';
 
-/** A page of slices with 100 endpoints each stays far below the limit of an answer's size. */
-const PAGE_SIZE = '100';
 /** The status with which Kubernetes says that it has forgotten the changes after a version. */
 const GONE = 410;
 
@@ -18,32 +17,16 @@ export interface CollectionListener<Item> {
   remove(item: Item): void;
 }
 
-interface Page<Item> {
-  readonly items: readonly Item[] | null;
-  readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
-}
-
 /** Reads all pages of a collection. @returns the version of the list. */
 export async function listCollection<Item>(
   api: KubernetesApi,
   path: string,
   listener: CollectionListener<Item>,
+  wait: WaitWhileBusy,
 ): Promise<string> {
-  const items: Item[] = [];
-  const query = new URLSearchParams({ limit: PAGE_SIZE });
-  for (;;) {
-    const page = await api.call<Partial<Page<Item>> | null>(`${path}?${query}`);
-    // Any other answer with status 200 would count as an empty list, and empty the catalogue.
-    if (page?.items === undefined || !page.metadata?.resourceVersion) {
-      throw new KubernetesError(`${path}: the answer is no list of Kubernetes`, 200);
-    }
-    items.push(...(page.items ?? []));
-    if (!page.metadata.continue) {
-      listener.replace(items);
-      return page.metadata.resourceVersion;
-    }
-    query.set('continue', page.metadata.continue);
-  }
+  const { items, version } = await listAll<Item>(api, path, wait);
+  listener.replace(items);
+  return version;
 }
 
 /**
@@ -58,7 +41,7 @@ export async function followCollection<Item extends KubernetesObject>(
   let version: string | undefined;
   await retries.repeat(async (onProgress) => {
     const isListed = version === undefined;
-    version ??= await listCollection(api, path, listener);
+    version ??= await listCollection(api, path, listener, retries.waitWhileBusy.bind(retries));
     try {
       await api.watch<Item>(path, version, ({ type, object }) => {
         if (type === 'DELETED') listener.remove(object);

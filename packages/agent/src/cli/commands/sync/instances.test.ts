@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type EndpointSlice, instancesOf, type Wanted } from './instances.js';
+import { instancesOf, type Wanted } from './instances.js';
+import type { EndpointSlice } from './objects.js';
 
 const SELECTION = { isForAll: true, excludedNamespaces: [], namePattern: '{name}-{namespace}' };
 const SLICE: EndpointSlice = {
@@ -20,7 +21,7 @@ function wanted(given: Record<string, string>, slices = [SLICE], selection = {})
     { name: 'admin', port: 90 },
   ];
   const service = { metadata: { name: 'web', namespace: 'shop', annotations }, spec: { ports } };
-  return instancesOf(service, slices, { ...SELECTION, ...selection });
+  return instancesOf({ service, slices }, { ...SELECTION, ...selection });
 }
 
 test('an endpoint becomes an instance with the fields of the annotations', () => {
@@ -33,6 +34,10 @@ test('an endpoint becomes an instance with the fields of the annotations', () =>
         Service: 'front',
         Address: 'fd00::1',
         Port: 8080,
+        Ports: [
+          { Name: 'http', Port: 8080, Default: true },
+          { Name: 'admin', Port: 9090, Default: false },
+        ],
         Tags: ['k8s', 'v1', 'a,b'],
         Weights: { Passing: 7, Warning: 1 },
         Meta: {
@@ -76,6 +81,8 @@ test.each([
   [{ port: 'htp' }, 'names no port', 1],
   [{ weight: '0' }, 'must be from 1 to 65535', 1],
   [{ 'meta-a.b': 'c' }, 'is left out', 1],
+  [{ 'meta-external-k8s-kept-name': 'db' }, 'belongs to the sync', 1],
+  [{ name: 'a'.repeat(64) }, 'cannot be found by DNS: it has a label of 64 characters', 1],
   [{ name: 'Consul' }, 'belongs to the servers', 0],
 ])('the wrong annotation %o is reported', (given, text, count) => {
   const { instances, problems } = wanted(given);
@@ -92,6 +99,21 @@ test('an address in two slices is one instance, and is ready if either slice say
   ]) {
     expect([...wanted({}, slices).instances.values()]).toMatchObject([{ isReady: true }]);
   }
+});
+
+test('a pod that shuts down is not ready, even if its Service publishes it as ready', () => {
+  const endpoints = [{ addresses: ['fd00::1'], conditions: { ready: true, terminating: true } }];
+  const { instances } = wanted({}, [{ ...SLICE, endpoints }]);
+  expect([...instances.values()]).toMatchObject([{ isReady: false }]);
+});
+
+test('a port that the Service lacks is the default beside the named ports', () => {
+  const [instance] = wanted({ port: '7000' }).instances.values();
+  expect(instance?.service.Ports).toEqual([
+    { Name: 'default', Port: 7000, Default: true },
+    { Name: 'admin', Port: 9090, Default: false },
+    { Name: 'http', Port: 8080, Default: false },
+  ]);
 });
 
 test('pods without the chosen port, and slices with null for their lists, give no instance', () => {

@@ -1,56 +1,53 @@
 import type * as api from '@konsul/client/api';
 import { formatEndpoint } from '@konsul/runtime';
-import type { KubernetesObject } from '../../../clouds/kubernetes-api.js';
+import { serviceDnsWarning } from '../../../config/dns-name.js';
 import { meta as metaKind } from '../../../config/schema/definition-keys.js';
 import { SERVER_SERVICE } from '../../../features/data/catalog/reserved-names.js';
+import { isKeptKey, type Kept, metaOfKept, PLACEHOLDER_SERVICE } from './kept.js';
+import {
+  ANNOTATION,
+  annotationOf,
+  type Nodes,
+  NUMBER_MAX,
+  numberIn,
+  type Service,
+  type Source,
+  serviceKey,
+} from './objects.js';
+import {
+  type AddressKind,
+  defaultPortOf,
+  isOfNodes,
+  namedPortsOf,
+  type Target,
+  targetsOf,
+} from './targets.js';
 
-/** The annotations have the names that Consul's sync reads. */
-const ANNOTATION = 'consul.hashicorp.com/service-';
 const META_ANNOTATION = `${ANNOTATION}meta-`;
-const NUMBER_MAX = 65_535;
 
-/** Marks the node and the instances that the sync may change. */
+/** Marks the node and the instances that come from Kubernetes. Consul's sync sets it, too. */
 export const SOURCE_META = { 'external-source': 'kubernetes' } as const;
+export const TAG = 'k8s';
 
-interface Port {
-  readonly name?: string;
-  readonly port?: number;
-}
-
-/** The fields of a Service that the sync reads. */
-export interface Service extends KubernetesObject {
-  readonly spec?: { readonly type?: string; readonly ports?: readonly Port[] };
-}
-
-interface SliceEndpoint {
-  readonly addresses: readonly string[];
-  /** An endpoint without the condition is ready. */
-  readonly conditions?: { readonly ready?: boolean };
-  readonly targetRef?: { readonly name?: string };
-  readonly nodeName?: string;
-  readonly zone?: string;
-}
-
-/** The fields of an EndpointSlice that the sync reads. */
-export interface EndpointSlice extends KubernetesObject {
-  readonly ports?: readonly Port[] | null;
-  readonly endpoints?: readonly SliceEndpoint[] | null;
-}
-
-/** Decides which Services are registered, and under which names. */
+/** Decides which Services are registered, and under which names and addresses. */
 export interface Selection {
   /** Whether a Service without the annotation `service-sync` is registered. */
   readonly isForAll: boolean;
   readonly excludedNamespaces: readonly string[];
   /** The name in the catalogue, with the placeholders `{name}` and `{namespace}`. */
   readonly namePattern: string;
+  /** Undefined: the addresses of the pods, or those that were taken over. */
+  readonly nodePorts?: AddressKind | undefined;
+  readonly loadBalancers?: AddressKind | undefined;
 }
 
 /** The part of a catalogue entry that the sync sets. */
 export type Registration = Pick<
   api.NodeService,
-  'ID' | 'Service' | 'Tags' | 'Address' | 'Port' | 'Meta' | 'Weights'
+  'ID' | 'Service' | 'Tags' | 'Address' | 'Port' | 'Ports' | 'Meta' | 'Weights'
 >;
+
+type Shared = Omit<Registration, 'ID' | 'Address' | 'Port' | 'Ports'>;
 
 /** An endpoint as it belongs in the catalogue. */
 export interface Instance {
@@ -64,131 +61,140 @@ export interface Wanted {
   readonly problems: ReadonlySet<string>;
 }
 
-/** The key of a Service. */
-export function serviceKey(namespace: string | undefined, name: string | undefined): string {
-  return `${namespace ?? ''}/${name ?? ''}`;
+/**
+ * The key of the Service for which this sync registered an instance; undefined if another program
+ * did. The metadata alone proves nothing, since an annotation lets Consul's sync write any.
+ */
+export function ownerOf({ ID, Meta }: Registration): string | undefined {
+  const [namespace, name] = [Meta?.['external-k8s-ns'], Meta?.['external-k8s-service']];
+  const isOwn = isFromKubernetes(Meta) && name && ID.startsWith(`${name}.${namespace}:`);
+  return isOwn ? serviceKey(namespace, name) : undefined;
 }
 
-/** The key of the Service that a registered instance came from. */
-export function ownerOf({ Meta }: Registration): string {
-  return serviceKey(Meta?.['external-k8s-ns'], Meta?.['external-k8s-service']);
+export function isFromKubernetes(meta: Registration['Meta']): boolean {
+  return meta?.['external-source'] === SOURCE_META['external-source'];
 }
 
 /** Translates a Service and its slices into instances: one for each address and port. */
 export function instancesOf(
-  service: Service,
-  slices: Iterable<EndpointSlice>,
+  source: Source,
   selection: Selection,
+  { kept, nodes = new Map() }: { kept?: Kept | undefined; nodes?: Nodes | undefined } = {},
 ): Wanted {
+  const { service } = source;
   const instances = new Map<string, Instance>();
   const problems = new Set<string>();
-  const shared = isSelected(service, selection, problems) && sharedOf(service, selection, problems);
+  const shared =
+    isSelected(service, selection, kept !== undefined, problems) &&
+    sharedOf(service, { selection, kept }, problems);
   if (!shared) return { instances, problems };
-  const { name, namespace } = service.metadata;
-  for (const slice of slices) {
-    for (const endpoint of slice.endpoints ?? []) {
-      // All addresses of an endpoint lead to the same pod.
-      const [Address] = endpoint.addresses;
-      const Port = portOf(service, slice.ports ?? [], problems);
-      if (Address === undefined || Port === undefined) continue;
-      const ID = `${name}.${namespace}:${formatEndpoint({ host: Address, port: Port })}`;
-      // An address is in two slices while it moves, or while a new pod takes it over.
-      if (instances.get(ID)?.isReady === true) continue;
-      const Meta = { ...shared.Meta, ...metaOf(slice, endpoint) };
-      const isReady = endpoint.conditions?.ready !== false;
-      instances.set(ID, { service: { ...shared, ID, Address, Port, Meta }, isReady });
-    }
+  const prefix = `${service.metadata.name}.${service.metadata.namespace}:`;
+  const kind = addressKindOf(service, selection, kept);
+  for (const target of targetsOf(source, { kind, nodes }, problems)) {
+    const { address: Address, ports: offered, isReady } = target;
+    const main = defaultPortOf(service, { offered, isLiteral: kept !== undefined }, problems);
+    if (main?.port === undefined) continue;
+    const ID = `${prefix}${formatEndpoint({ host: Address, port: main.port })}`;
+    // Pods share the address of their Node, and an address is in two slices while it moves.
+    if (instances.get(ID)?.isReady === true) continue;
+    const Ports = namedPortsOf(offered, main);
+    const own = { ID, Address, Port: main.port, Meta: { ...shared.Meta, ...metaOf(target) } };
+    instances.set(ID, {
+      service: { ...shared, ...own, ...(Ports.length > 0 && { Ports }) },
+      isReady,
+    });
+  }
+  if (kept !== undefined && instances.size === 0) {
+    const own = { ID: `${prefix}idle`, Service: PLACEHOLDER_SERVICE, Address: '', Port: 0 };
+    instances.set(own.ID, { service: { ...shared, ...own, Tags: [TAG] }, isReady: true });
   }
   return { instances, problems };
 }
 
-function annotationOf({ metadata }: Service, name: string): string {
-  return metadata.annotations?.[`${ANNOTATION}${name}`]?.trim() ?? '';
+/** A setting wins over the choice of Consul's sync, which counts while it fits the Service's type. */
+export function addressKindOf({ spec }: Service, selection: Selection, kept?: Kept): AddressKind {
+  const { type, externalIPs = [] } = spec ?? {};
+  const former = kept?.addresses ?? 'pods';
+  if (former === 'external-ips' && externalIPs.length > 0) return former;
+  if (type === 'ExternalName') return 'external-name';
+  if (type === 'NodePort') return selection.nodePorts ?? (isOfNodes(former) ? former : 'pods');
+  if (type !== 'LoadBalancer') return 'pods';
+  return selection.loadBalancers ?? (former === 'balancer' ? former : 'pods');
 }
 
-function isSelected(service: Service, selection: Selection, problems: Set<string>): boolean {
+export function nameOf(service: Service, { namePattern }: Selection, kept?: Kept): string {
+  const { name, namespace = '' } = service.metadata;
+  return (
+    annotationOf(service, 'name') ||
+    kept?.name ||
+    namePattern.replaceAll('{name}', name).replaceAll('{namespace}', namespace)
+  );
+}
+
+/** @param isTakenOver - counts as the annotation `true`, unless the Service has one. */
+export function isSelected(
+  service: Service,
+  selection: Selection,
+  isTakenOver: boolean,
+  problems?: Set<string>,
+): boolean {
   if (selection.excludedNamespaces.includes(service.metadata.namespace ?? '')) return false;
   const given = annotationOf(service, 'sync');
   if (/^(0|f|false)$/i.test(given)) return false;
-  if (!/^(1|t|true)$/i.test(given)) {
-    if (given !== '') problems.add(`${ANNOTATION}sync must be "true" or "false", got "${given}"`);
-    return selection.isForAll;
-  }
-  if (service.spec?.type === 'ExternalName') problems.add('an ExternalName has no endpoints');
-  return true;
+  if (/^(1|t|true)$/i.test(given)) return true;
+  if (given !== '') problems?.add(`${ANNOTATION}sync must be "true" or "false", got "${given}"`);
+  return selection.isForAll || isTakenOver;
 }
 
 /** The fields that all instances of a Service share; undefined if it cannot be registered. */
 function sharedOf(
   service: Service,
-  { namePattern }: Selection,
+  { selection, kept }: { readonly selection: Selection; readonly kept: Kept | undefined },
   problems: Set<string>,
-): Omit<Registration, 'ID' | 'Address' | 'Port'> | undefined {
-  const { name, namespace = '', annotations = {} } = service.metadata;
-  const Service =
-    annotationOf(service, 'name') ||
-    namePattern.replaceAll('{name}', name).replaceAll('{namespace}', namespace);
+): Shared | undefined {
+  const { name, namespace = '' } = service.metadata;
+  const Service = nameOf(service, selection, kept);
   if (Service.toLowerCase() === SERVER_SERVICE) {
     problems.add(`it is not registered, because the name "${Service}" belongs to the servers`);
     return undefined;
-  }
-  const Meta: Record<string, string> = {};
-  for (const [annotation, value] of Object.entries(annotations)) {
-    if (!annotation.startsWith(META_ANNOTATION)) continue;
-    const key = annotation.slice(META_ANNOTATION.length);
-    const problem = metaKind.schema.safeParse({ [key]: value }).error?.issues[0]?.message;
-    if (problem === undefined) Meta[key] = value;
-    else problems.add(`${annotation} is left out: ${problem}`);
   }
   const weight = annotationOf(service, 'weight') || '1';
   if (numberIn(weight) === undefined) {
     problems.add(`${ANNOTATION}weight must be from 1 to ${NUMBER_MAX}, got "${weight}"`);
   }
-  const tags = annotationOf(service, 'tags').split(/(?<!\\),/);
+  const given = annotationOf(service, 'tags')
+    .split(/(?<!\\),/)
+    .map((tag) => tag.replaceAll('\\,', ',').trim());
+  const Tags = [...new Set([kept?.tag ?? TAG, ...given])].filter((tag) => tag !== '');
+  const warning = serviceDnsWarning(Service, Tags);
+  if (warning !== undefined) problems.add(`it is registered as "${Service}", but ${warning}`);
+  const origin = { 'external-k8s-ns': namespace, 'external-k8s-service': name };
   return {
     Service,
-    Tags: [...new Set(['k8s', ...tags.map((tag) => tag.replaceAll('\\,', ',').trim())])].filter(
-      (tag) => tag !== '',
-    ),
-    Meta: { ...Meta, ...SOURCE_META, 'external-k8s-ns': namespace, 'external-k8s-service': name },
+    Tags,
+    Meta: { ...givenMetaOf(service, problems), ...SOURCE_META, ...origin, ...metaOfKept(kept) },
     Weights: { Passing: numberIn(weight) ?? 1, Warning: 1 },
   };
 }
 
-/**
- * The pods' port for the Service's first port, or for the one that the annotation names. Undefined
- * if the pods of this slice lack that port, and 0 for a Service without ports.
- */
-function portOf(
-  service: Service,
-  ofPods: readonly Port[],
-  problems: Set<string>,
-): number | undefined {
-  const ports = service.spec?.ports ?? [];
-  const given = annotationOf(service, 'port');
-  const number = numberIn(given);
-  if (number !== undefined && ofPods.some(({ port }) => port === number)) return number;
-  const named = ports.find(({ name, port }) => name === given || port === number);
-  if (named === undefined && number !== undefined) return number;
-  if (named === undefined && given !== '') {
-    problems.add(`${ANNOTATION}port names no port of the Service, so its first port is used`);
+function givenMetaOf({ metadata }: Service, problems: Set<string>): Record<string, string> {
+  const meta: Record<string, string> = {};
+  for (const [annotation, value] of Object.entries(metadata.annotations ?? {})) {
+    if (!annotation.startsWith(META_ANNOTATION)) continue;
+    const key = annotation.slice(META_ANNOTATION.length);
+    const problem = isKeptKey(key)
+      ? 'the key belongs to the sync'
+      : metaKind.schema.safeParse({ [key]: value }).error?.issues[0]?.message;
+    if (problem === undefined) meta[key] = value;
+    else problems.add(`${annotation} is left out: ${problem}`);
   }
-  const chosen = named ?? ports[0];
-  if (chosen === undefined) return 0;
-  return ofPods.find(({ name = '' }) => name === (chosen.name ?? ''))?.port;
+  return meta;
 }
 
-function metaOf(slice: EndpointSlice, endpoint: SliceEndpoint): Readonly<Record<string, string>> {
+function metaOf({ meta, ports }: Target): Readonly<Record<string, string>> {
   const pairs = [
-    ['external-k8s-ref-name', endpoint.targetRef?.name],
-    ['external-k8s-node-name', endpoint.nodeName],
-    ['external-k8s-topology-zone', endpoint.zone],
-    ...(slice.ports ?? []).map(({ name, port }) => [`port-${name}`, name && port && String(port)]),
+    ...Object.entries(meta),
+    ...ports.map(({ name, port }) => [`port-${name}`, name && port && String(port)]),
   ];
   return Object.fromEntries(pairs.filter(([, value]) => value));
-}
-
-function numberIn(text: string): number | undefined {
-  const number = /^\d{1,5}$/.test(text) ? Number(text) : 0;
-  return number >= 1 && number <= NUMBER_MAX ? number : undefined;
 }

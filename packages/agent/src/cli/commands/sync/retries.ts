@@ -1,9 +1,12 @@
 import { type Rng, randomBetween } from '@konsul/runtime';
+import { KubernetesError } from '../../../clouds/kubernetes-api.js';
 import { AgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';
 
 const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 5000;
+/** Single refusals are normal on a busy API server, so only this one in a row is reported. */
+const REPORTED_REFUSAL = 3;
 
 export interface RetriesOptions {
   readonly pause: CliHost['pause'];
@@ -22,6 +25,14 @@ export class Retries {
     this.#options = options;
   }
 
+  /** Waits as long as a busy API server asks. Rejects after the signal. */
+  async waitWhileBusy(refusal: KubernetesError, count: number): Promise<void> {
+    const { pause, signal, onFailure } = this.#options;
+    if (count === REPORTED_REFUSAL) onFailure(refusal.detail);
+    await pause(refusal.retryAfterMs, signal);
+    if (signal.aborted) throw refusal;
+  }
+
   /**
    * Repeats a step until the signal. A long step calls `onProgress` when it works.
    * Rejects only for a defect or for wrong options.
@@ -35,6 +46,7 @@ export class Retries {
       reported = undefined;
     };
     while (!signal.aborted) {
+      let askedMs = 0;
       try {
         await step(onProgress);
         onProgress();
@@ -44,8 +56,9 @@ export class Retries {
         if (error.detail !== reported) onFailure(error.detail);
         reported = error.detail;
         pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
+        if (error instanceof KubernetesError) askedMs = error.retryAfterMs;
       }
-      await pause(randomBetween(rng, pauseMs / 2, pauseMs), signal);
+      await pause(askedMs + randomBetween(rng, pauseMs / 2, pauseMs), signal);
     }
   }
 }
