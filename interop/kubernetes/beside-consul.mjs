@@ -105,7 +105,7 @@ export async function checkBesideConsul(machine, datacenter, flags) {
   for (const one of OF_CONSUL) {
     const body = JSON.stringify(consulRegistration({ ...one, namespace: NAMESPACE }));
     const headers = { 'X-Consul-Token': datacenter.env.CONSUL_HTTP_TOKEN };
-    const answer = await fetch(`${server.address}/v1/catalog/register`, {
+    const answer = await fetch(`http://${server.address}/v1/catalog/register`, {
       method: 'PUT',
       headers,
       body,
