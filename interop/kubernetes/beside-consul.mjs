@@ -93,7 +93,9 @@ async function chartAccount({ api, directory, programs }) {
 async function answerOf({ resolver }, service) {
   const name = `${service}.service.consul`;
   const ports = (await resolver.resolveSrv(name)).map(({ port }) => port);
-  const hosts = await resolver.resolve4(name).catch(() => resolver.resolveCname(name));
+  // No recursor is set, so the answer for a host name has only the CNAME.
+  const addresses = await resolver.resolve4(name);
+  const hosts = addresses.length > 0 ? addresses : await resolver.resolveCname(name);
   return `${[...new Set(hosts)]} ${[...new Set(ports)]}`;
 }
 
