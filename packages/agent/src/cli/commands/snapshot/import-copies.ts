@@ -1,6 +1,8 @@
 import { RESERVED_ID_PREFIX } from '../../../features/access/acl/built-in.js';
 import type { AclLink } from '../../../features/access/acl/model.js';
 import { policyTable, roleTable, tokenTable } from '../../../features/access/acl/table.js';
+import { roleOf } from '../../../features/global/federation/table.js';
+import { rootTable } from '../../../features/mesh/authority/table.js';
 import { configTable } from '../../../features/mesh/config-entries/table.js';
 import { AUTHORITY_TABLES } from '../../../features/operations/snapshots/consul/authority.js';
 import type {
@@ -48,16 +50,49 @@ export function holdsOldCopies(source: Source, target: Target, primary: Target):
   if (own.some((id) => id.endsWith(LOCAL_SUFFIX))) return true;
   const atPrimary = importsIn(primary.state);
   if (atPrimary.some((id) => id !== source.id && !own.includes(id))) return true;
-  // The datacenter that got the first import need not be the primary any more. A random id that
-  // both sides have proves a common origin, unless this datacenter's own import has brought it.
-  const isShared = (row: ConvertedRow): boolean => {
-    const table = copiedTable(row, primary.state);
+  // The datacenter that got the first import need not be the primary any more. The common origin
+  // counts unless this datacenter's own import has brought it.
+  return (
+    source.role === 'secondary' && atPrimary.length === 0 && haveCommonOrigin(source, primary.state)
+  );
+}
+
+/** A random id or a root certificate that both sides have proves that they were one federation. */
+function haveCommonOrigin({ rows }: Source, state: State): boolean {
+  return rows.some((row) => {
+    const table = row.table === rootTable.number ? rootTable : copiedTable(row, state);
     const isRandom = table !== configTable && !row.subject.name.startsWith(RESERVED_ID_PREFIX);
-    return (
-      table !== undefined && isRandom && treeOf(primary.state, table).get(row.key) !== undefined
-    );
-  };
-  return source.role === 'secondary' && atPrimary.length === 0 && source.rows.some(isShared);
+    return table !== undefined && isRandom && treeOf(state, table).get(row.key) !== undefined;
+  });
+}
+
+/**
+ * The objects by which a snapshot may undo revocations, if it is imported whole although another one
+ * of its federation was imported before. That happens in another order than the guide's, at a wrong
+ * datacenter, or with a former primary. A lone datacenter's later snapshot is meant to replace its data.
+ */
+export function undoingCopies(source: Source, target: Target, primary: Target): readonly Finding[] {
+  const { state, datacenter } = primary;
+  const isAlone = (roleOf(state).record?.members.length ?? 1) <= 1;
+  const isFirst = [target, primary].every((one) => importsIn(one.state).length === 0);
+  const isBegun = importsIn(state).includes(source.id);
+  if (isBegun || (isAlone && (isFirst || source.role !== 'secondary'))) return [];
+  if (!haveCommonOrigin(source, state)) return [];
+  return source.rows.flatMap((row): readonly Finding[] => {
+    const table = copiedTable(row, state);
+    const how = table && differenceOf(row, table, state);
+    if (how === undefined) return [];
+    const text = `${datacenter} ${how}, so this may undo a later change; -global-data=skip leaves it`;
+    return [{ ...row.subject, type: 'changed', denies: true, text }];
+  });
+}
+
+/** The words for the federation's version of a copy; undefined if they are equal. */
+function differenceOf(row: ConvertedRow, table: AnyTable, state: State): string | undefined {
+  const present = treeOf(state, table).get(row.key) as object | undefined;
+  if (present === undefined) return 'does not have it';
+  const copy = table.record.decode(row.bytes) as object;
+  return isSame(contentOf(present), contentOf(copy)) ? undefined : 'has another version';
 }
 
 /** Whether an earlier import of this snapshot has skipped the copies; undefined: there was none. */
@@ -68,7 +103,7 @@ export function hasSkippedCopies({ id }: Source, { state }: Target): boolean | u
 }
 
 /** The ids of the imports that have written global data or data of this datacenter. */
-export function importsIn(state: State): readonly string[] {
+function importsIn(state: State): readonly string[] {
   return Array.from(treeOf(state, importTable).entries(), ({ value }) => value.id).filter(
     (id) => id !== AWAITED_ID,
   );
@@ -87,11 +122,11 @@ export function localPartOf(source: Source, { state, datacenter }: Target): Loca
     if (table === undefined)
       return [row.table === tokenTable.number ? unlinked(row, deleted, findings) : row];
     const copy = table.record.decode(row.bytes) as object;
-    const present = treeOf(state, table).get(row.key) as object | undefined;
-    if (present === undefined && 'id' in copy) deleted.set(String(copy.id), row.subject);
+    const isMissing = treeOf(state, table).get(row.key) === undefined;
+    if (isMissing && 'id' in copy) deleted.set(String(copy.id), row.subject);
     const { kind, name } = row.subject;
-    const how = present === undefined ? 'does not have it' : 'has another version';
-    if (present !== undefined && isSame(contentOf(present), contentOf(copy))) equalCount += 1;
+    const how = differenceOf(row, table, state);
+    if (how === undefined) equalCount += 1;
     else lines.push(`Skipped ${kind} ${JSON.stringify(name)}: ${datacenter} ${how}`);
     return [];
   });

@@ -109,8 +109,21 @@ describe('the snapshot of a secondary whose primary was imported', () => {
     }));
 
   test.each([
+    ['that of a former primary', 'dc2', [...ofDc2, BOOTSTRAPPED]],
+    ['sent to the primary', 'dc1', ofDc2],
+  ])('asks before it undoes a revocation, if it is %s', (_, datacenter, records) =>
+    inFederation({}, async (scenario) => {
+      await revoke(scenario);
+      const { code, stdout } = await importing(scenario, datacenter, records);
+      expect(code).toBe(1);
+      expect(stdout).toContain(`Changed token "${uuid('a')}": dc1 does not have it, so this may`);
+      await expectRevoked(scenario);
+    }),
+  );
+
+  test.each([
     ['on request', ofDc2, ['-global-data=import']],
-    ['if it is a primary of its own', [...ofDc2, BOOTSTRAPPED], []],
+    ['if it is a primary of its own', [...ofDc2, BOOTSTRAPPED], ['-yes']],
   ])('brings global data %s', (_, records, flags) =>
     inFederation({}, async (scenario) => {
       await revoke(scenario);
@@ -119,6 +132,14 @@ describe('the snapshot of a secondary whose primary was imported', () => {
     }),
   );
 });
+
+test("a primary's snapshot asks before it undoes a revocation, if it comes after a secondary's", () =>
+  inFederation({}, async (scenario) => {
+    expect((await importing(scenario, 'dc2', copies())).code).toBe(0);
+    await scenario.dc1.ok(`DELETE acl/token/${uuid('a')}`);
+    expect((await importing(scenario, 'dc1', [...copies(), BOOTSTRAPPED])).code).toBe(1);
+    expect((await scenario.dc1.as('secret-a').ask('GET acl/token/self')).status).toBe(403);
+  }));
 
 describe('keys below global/ that two datacenters have', () => {
   const ofDc2: Records = [
@@ -154,6 +175,23 @@ describe('keys below global/ that two datacenters have', () => {
       expect(stdout).toContain('Changed key "global/leader": its lock is released');
     }),
   );
+
+  test('stop an interrupted import that is continued without its choice', () =>
+    afterDc1(async (scenario) => {
+      const agent = scenario.federation.agent('dc2');
+      let batchCount = 0;
+      const host = hostAt({
+        request(method, path, options) {
+          if (path.startsWith('/v1/snapshot/import') && batchCount++ > 0) throw new Error('cut');
+          return agent.request(method, path, options);
+        },
+      });
+      host.files['c.snap'] = consulSnapshot(ofDc2);
+      await host.run('snapshot', 'import', '-rename-global=site', 'c.snap').catch(String);
+      expect(batchCount).toBe(2);
+      expect((await importing(scenario, 'dc2', ofDc2)).stderr).toContain('has another value');
+      expect((await scenario.dc1.key('global/db_host'))?.value).toBe('db1');
+    }));
 
   test('stay in their datacenter below another prefix, with their locks', () =>
     afterDc1(async (scenario) => {

@@ -10,9 +10,12 @@ import type {
   ConvertedRow,
   Finding,
 } from '../../../features/operations/snapshots/consul/conversion.js';
+import {
+  type ImportProgress,
+  importTable,
+} from '../../../features/operations/snapshots/import/batch.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
-import { importsIn } from './import-copies.js';
 import type { Source, Target } from './import-plan.js';
 
 const SHOWN_COUNT_MAX = 50;
@@ -67,12 +70,16 @@ export function withGlobalKeys(
   if (choice.type === 'rename') return renamed(source, choice.prefix, primary.state);
   const isSecondary = otherPrimary(target.state, target.datacenter) !== undefined;
   const isAlone = (roleOf(target.state).record?.members.length ?? 1) <= 1;
-  const isBegun = !isRestart && importsIn(target.state).includes(source.id);
-  if (choice.type === 'replace' || (choice.type === 'stop' && (isAlone || isBegun))) return source;
+  const progressIn = ({ state }: Target): ImportProgress | undefined =>
+    isRestart ? undefined : treeOf(state, importTable).get(source.id);
+  if (choice.type === 'replace' || (choice.type === 'stop' && isAlone)) return source;
+  if (progressIn(target)?.isComplete === true) return source;
+  // An interrupted import has not stored its choice, so the keys that are left need it again.
+  const writtenPosition = progressIn(primary)?.position ?? 0;
   const conflicts = new Map<ConvertedRow, string>();
   for (const row of source.rows) {
     const pair = globalPairOf(row);
-    if (pair === undefined) continue;
+    if (pair === undefined || row.position <= writtenPosition) continue;
     const present = treeOf(primary.state, kvTable).get(pair.key);
     const isOther =
       present !== undefined && (!haveSameValue(pair, present) || present.session !== pair.session);

@@ -19,7 +19,7 @@ import {
 import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
-import { hasSkippedCopies, holdsOldCopies, localPartOf } from './import-copies.js';
+import { hasSkippedCopies, holdsOldCopies, localPartOf, undoingCopies } from './import-copies.js';
 import { keyChoiceOf, withGlobalKeys } from './import-global-keys.js';
 import {
   batchesOf,
@@ -75,11 +75,8 @@ export async function planImport(
     holdsOldCopies(whole, target, primary);
   const part = skipsCopies ? localPartOf(whole, primary) : { source: whole, lines: [] };
   const source = withGlobalKeys(part.source, keyChoice, { target, primary, isRestart });
-  const isEarly =
-    found !== undefined &&
-    !skipsCopies &&
-    isSkipping === undefined &&
-    (await isBeforeJoin(context, whole, found));
+  const isWholeUnasked = found !== undefined && !skipsCopies && isSkipping === undefined;
+  const isEarly = isWholeUnasked && (await isBeforeJoin(context, whole, found));
   const hasAccessControl =
     found === undefined ||
     (await client.request('GET /v1/acl/roles', { accepts: [401] })).status !== 401;
@@ -122,6 +119,7 @@ export async function planImport(
       ...findings,
       ...(isOpened ? [OPEN_CLUSTER] : []),
       ...(isEarly ? [BEFORE_JOIN] : []),
+      ...(isWholeUnasked ? undoingCopies(whole, target, primary) : []),
     ],
     remarks: remarks.flat(),
     isComplete,
