@@ -71,3 +71,13 @@ test('an operator can do without the import', () =>
     expect(await scenario.dc1.ok('GET health/service/web')).toEqual([]);
     expect((await run(scenario, 'migrate start-empty')).stdout).toBe('dc1 waits for no import.\n');
   }));
+
+test('a prepared query gives no empty answer for a datacenter that waits', () =>
+  inFederation(
+    { config: ({ datacenter }) => `await_import = ${datacenter === 'dc2'}` },
+    async ({ dc1 }) => {
+      const Service = { Service: 'web', Failover: { Datacenters: ['dc2'] } };
+      await dc1.ok('POST query', { Name: 'web', Service });
+      expect((await dc1.ask('GET query/web/execute')).status).toBe(503);
+    },
+  ));

@@ -16,7 +16,7 @@ let own: TestAgent;
 /** An agent of dc2. The proxy before it hides that it is not Consul. */
 let far: TestAgent;
 let proxy: Server;
-let mode: 'consul' | 'konsul' | 'down' = 'consul';
+let mode: 'consul' | 'blocked' | 'down' = 'consul';
 const seen: { line: string; token: unknown }[] = [];
 
 async function ask(agent: TestAgent, line: string, body?: string | object, token = agent.token) {
@@ -78,7 +78,7 @@ beforeAll(async () => {
     const { method, url, headers } = incoming;
     seen.push({ line: `${method} ${url}`, token: headers['x-consul-token'] });
     if (mode === 'down') return void outgoing.writeHead(502).end('bad gateway');
-    if (mode === 'consul' && url?.startsWith('/v1/agent/self'))
+    if (mode === 'blocked' || url?.startsWith('/v1/agent/self'))
       return void outgoing.writeHead(403).end();
     const passed = request(far.address + url, { method, headers }, (answer) => {
       answer.pipe(outgoing.writeHead(answer.statusCode ?? 500, answer.headers));
@@ -194,6 +194,11 @@ describe('reads through a link', () => {
       expect(await lookUp('web.service.global.consul')).toBe('10.1.0.1');
     });
   });
+
+  test('take the 403 of a proxy for a failure, and not for a denial', () =>
+    whileIn('blocked', async () => {
+      expect(await lookUp('db.service.dc2.consul')).toBe('ESERVFAIL');
+    }));
 
   test('refuse writes with the reason, and leave the keyring alone', async () => {
     const { status, headers, text } = await ask(own, 'PUT kv/a?dc=dc2', 'x');

@@ -147,12 +147,9 @@ export class QueryRunner {
           datacenter,
           error,
         });
-        if (
-          this.#options.linked?.().includes(datacenter) &&
-          !hasReason(error, 'DENIED', 'REGION')
-        ) {
-          linkFailure ??= error;
-        }
+        const isMoving =
+          hasReason(error, 'AWAITING_IMPORT') || this.#options.linked?.().includes(datacenter);
+        if (isMoving && !hasReason(error, 'DENIED', 'REGION')) linkFailure ??= error;
       }
     }
     // A datacenter that is being moved has its instances, so an empty answer would be false.

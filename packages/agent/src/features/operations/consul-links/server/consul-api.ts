@@ -33,6 +33,7 @@ export class ConsulApi {
   readonly #connections = new Map<string, Connection>();
   /** The position of the address to try first. */
   #first = 0;
+  #isClosed = false;
 
   constructor(settings: ConsulLinkSettings) {
     this.settings = settings;
@@ -40,7 +41,8 @@ export class ConsulApi {
   }
 
   /**
-   * Sends a request to one agent after the other, until one gives an answer below 500.
+   * Sends a request to one agent after the other, until one gives an answer below 500. Consul
+   * refuses an invalid write with 500, so a write gets that answer if there is no better one.
    *
    * @throws RequestError `DATACENTER_UNREACHABLE` if none does, `CANCELLED` after the signal.
    */
@@ -48,12 +50,14 @@ export class ConsulApi {
     const { addresses } = this.settings;
     const start = this.#first;
     const reasons: string[] = [];
+    let refusal: HttpResponse | undefined;
     for (let count = 0; count < addresses.length; count += 1) {
       const at = (start + count) % addresses.length;
       const url = linkUrlOf(addresses[at] ?? '');
       try {
         const response = await this.#connectionTo(url).send(this.#httpRequestOf(request));
         if (response.status < 500) return response;
+        if (response.status === 500 && request.body !== undefined) refusal = response;
         reasons.push(`${new URL(url).host}: ${textOfError(response)}`);
       } catch (error) {
         reasons.push(error instanceof Error ? error.message : String(error));
@@ -64,11 +68,13 @@ export class ConsulApi {
       }
       if (request.signal.aborted) throw new RequestError('CANCELLED', 'the caller gave up');
     }
+    if (refusal !== undefined) return refusal;
     const text = `Remote DC has no server currently reachable: "${this.datacenter}" (Consul; ${reasons.join('; ')})`;
     throw new RequestError('DATACENTER_UNREACHABLE', text);
   }
 
   close(): void {
+    this.#isClosed = true;
     for (const connection of this.#connections.values()) connection.close();
     this.#connections.clear();
   }
@@ -94,11 +100,15 @@ export class ConsulApi {
       signal,
       timeoutMs: waitMs + SILENCE_MS_MAX,
       isBackground: false,
+      // Consul limits the connections of an address, and the mirror needs some of them.
+      isWatch: waitMs > 0,
       onData: undefined,
     };
   }
 
   #connectionTo(agent: string): Connection {
+    // A read that the close has cut off must not go on with the former settings.
+    if (this.#isClosed) throw new Error('the link has been changed or removed');
     const known = this.#connections.get(agent);
     if (known !== undefined) return known;
     const { caFile, certFile, keyFile, serverName, isInsecure, token, tokenFile } = this.settings;

@@ -92,7 +92,7 @@ function startLink(
       wasMoved = isMoved;
       // An empty datacenter would remove its instances from Consul. A new leader compares first.
       const isActive = consensus.isReadyLeader && !isMoved && !isWaiting();
-      mirror = isActive ? (mirror ?? new Mirror(server, api)) : undefined;
+      mirror = isActive ? (mirror ?? new Mirror(server, api, hasMoved)) : undefined;
       await mirror?.update();
     },
     onError: (error) =>

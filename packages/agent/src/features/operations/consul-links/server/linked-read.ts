@@ -112,7 +112,9 @@ function refusalOf(response: HttpResponse, datacenter: string): RequestError {
   const text = `"${datacenter}" (Consul) answers ${answer}`;
   if (response.status === 429) return new RequestError('RATE_LIMITED', text);
   if (response.status === 400) return new RequestError('INVALID', text);
-  if (response.status !== 403) return new RequestError('INTERNAL', text);
+  // DNS turns a denial into NXDOMAIN, so the 403 of a proxy or of a blocked endpoint is none.
+  const isOfAcl = response.status === 403 && /Permission denied|ACL not found/i.test(answer);
+  if (!isOfAcl) return new RequestError('INTERNAL', text);
   if (!answer.includes('ACL not found')) return new RequestError('DENIED', text);
   const advice = 'it knows only the tokens that existed before the primary datacenter moved';
   return new RequestError('DENIED', `${text}; ${advice}`, { reason: 'UNKNOWN_TOKEN' });

@@ -1,5 +1,6 @@
 import { paceOf } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
+import { RequestError } from '../../../../request/request-error.js';
 import { residencyOf } from '../../../../request/residency.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
@@ -38,6 +39,7 @@ interface Copy {
 export class Mirror {
   readonly #server: Pick<ServerParts, 'context' | 'holder'>;
   readonly #api: ConsulApi;
+  readonly #hasMoved: () => boolean;
   readonly #node: string;
   readonly #controller = new AbortController();
   /** By the services' names in Consul, in lower case. */
@@ -45,7 +47,12 @@ export class Mirror {
   #comparedAtMs = Number.NEGATIVE_INFINITY;
   #isKonsul = false;
 
-  constructor(server: Pick<ServerParts, 'context' | 'holder'>, api: ConsulApi) {
+  constructor(
+    server: Pick<ServerParts, 'context' | 'holder'>,
+    api: ConsulApi,
+    hasMoved: () => boolean,
+  ) {
+    this.#hasMoved = hasMoved;
     this.#server = server;
     this.#api = api;
     this.#node = mirrorNodeOf(server.context.config.datacenter);
@@ -62,9 +69,12 @@ export class Mirror {
     );
     const failures: unknown[] = [];
     for (const name of new Set([...wanted.keys(), ...this.#copies.keys()])) {
-      await this.#updateCopy(name, wanted.get(name), terms).catch((error: unknown) =>
-        failures.push(error),
-      );
+      try {
+        await this.#updateCopy(name, wanted.get(name), terms);
+      } catch (error) {
+        failures.push(error);
+        if (endsUpdate(error)) break;
+      }
     }
     if (failures.length === 0) return;
     // The agent that answers next may be Konsul's, and a write without an answer may have happened.
@@ -124,14 +134,16 @@ export class Mirror {
       if (copy.versions.get(entry.id) !== entry.version) changed.push(entry);
     }
     // Additions come first, so that a service whose instances are replaced is never empty.
-    await inGroups(changed, async ({ id, registration, version }) => {
+    const notAdded = await inGroups(changed, async ({ id, registration, version }) => {
       await this.#call({ path: 'catalog/register', body: registration });
       copy.versions.set(id, version);
     });
-    await inGroups([...gone], async (ServiceID) => {
+    const notRemoved = await inGroups([...gone], async (ServiceID) => {
       await this.#call({ path: 'catalog/deregister', body: { Node: this.#node, ServiceID } });
       copy.versions.delete(ServiceID);
     });
+    const refusals = [...notAdded, ...notRemoved];
+    if (refusals.length > 0) throw refusals[0];
     copy.index = found.index;
   }
 
@@ -140,20 +152,35 @@ export class Mirror {
   }
 
   async #call(request: Pick<ConsulRequest, 'path' | 'body'>): Promise<unknown> {
+    // An update of many instances may outlast the move.
+    if (this.#hasMoved()) throw new RequestError('CANCELLED', 'the datacenter runs Konsul');
     const response = await this.#api.send(this.#request(request));
     if (response.status === 200) return JSON.parse(new TextDecoder().decode(response.body));
     throw new Error(`Consul answers ${textOfError(response)} to ${request.path}`);
   }
 }
 
-/** Runs `work` for a few items at a time. Rejects with the first failure once its group has ended. */
+/** Whether a failure is more than Consul's refusal of one entry: no agent answers, or the mirror has ended. */
+function endsUpdate(error: unknown): boolean {
+  return error instanceof RequestError;
+}
+
+/**
+ * Runs `work` for a few items at a time. An instance that Consul refuses must not freeze the health
+ * of the others, so only a failure that ends the update rejects.
+ *
+ * @returns the refusals.
+ */
 async function inGroups<Item>(
   items: readonly Item[],
   work: (item: Item) => Promise<void>,
-): Promise<void> {
+): Promise<readonly unknown[]> {
+  const refusals: unknown[] = [];
   for (let at = 0; at < items.length; at += WRITES_AT_ONCE) {
     const results = await Promise.allSettled(items.slice(at, at + WRITES_AT_ONCE).map(work));
-    const failed = results.find((result) => result.status === 'rejected');
-    if (failed !== undefined) throw failed.reason;
+    const failures = results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
+    if (failures.some(endsUpdate)) throw failures.find(endsUpdate);
+    refusals.push(...failures);
   }
+  return refusals;
 }
