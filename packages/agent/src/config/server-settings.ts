@@ -98,8 +98,8 @@ export const backupFields = {
 
 export type BackupSettings = SettingsOf<typeof backupFields>;
 
-/** A template writes an empty text for a command that is not set. */
-export function hasBackupCommand({ command }: Pick<BackupSettings, 'command'>): boolean {
+/** A template writes an empty text for a command that is not set, and a program may leave it out. */
+export function hasBackupCommand({ command = [] }: Partial<BackupSettings>): boolean {
   return command.some((word) => word !== '');
 }
 

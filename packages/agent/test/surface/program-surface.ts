@@ -36,9 +36,16 @@ export async function programSurface(program: ProgramTables): Promise<ProgramSur
     ]),
     ...commands.map((command) => [`command ${command.name}`, flagsOf(command)]),
     ...keys.map(([path, key]) => [`setting ${path}`, propertiesOf(key)]),
-    ...metricList.map(({ name, kind, unit, labels }) => [
+    // One name can have metrics of several kinds.
+    ...metricList.map(({ name }) => [
       `metric ${name}`,
-      [`kind ${kind}`, `unit ${unit}`, ...labels.map((label) => `label ${label}`)],
+      metricList
+        .filter((metric) => metric.name === name)
+        .flatMap(({ kind, unit, labels }) => [
+          `kind ${kind}`,
+          `unit ${unit}`,
+          ...labels.map((label) => `label ${label}`),
+        ]),
     ]),
   ];
   return {

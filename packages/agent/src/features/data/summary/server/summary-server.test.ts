@@ -90,7 +90,12 @@ function createSite(datacenter: string): Site {
   } as unknown as Metrics;
   const parts = {
     context: {
-      config: { datacenter, failoverReturnMs: 30_000, acl: { isEnabled: false, tokens: {} } },
+      config: {
+        datacenter,
+        failoverReturnMs: 30_000,
+        consulLinks: [],
+        acl: { isEnabled: false, tokens: {} },
+      },
       clock,
       rng: seededRng(2),
       ...hostOutputs({ logger: silentLogger }),
