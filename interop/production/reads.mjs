@@ -119,6 +119,7 @@ function ruleReads(ids) {
     forManagers('config/service-intentions/classified-svc-1', /"deny"/),
     forOperators('connect/ca/configuration', /"LeafCertTTL"/),
     forAll('connect/ca/roots', /BEGIN CERTIFICATE/),
+    forManagers('connect/access/classified-svc-1', /"deny"/, { isNew: true }),
     forAll('connect/region/open-svc-1?target=dc2', /"Allowed": ?true/),
     read('connect/intentions', 500, 250, 0),
     forOperators(`connect/intentions/check?${pair('open')}`, /"Allowed": ?false/),

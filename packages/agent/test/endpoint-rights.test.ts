@@ -246,6 +246,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Intention.Check': refused('service:read')({ source: 'x', destination: 'x' }),
   'Intention.Edit': refused('intention:write')({ command: intention, condition: 'new' }),
   'Intention.List': less('intention:read')(),
+  'Intention.Access': refused('service:write')({ service: 'x', datacenter: 'dc1' }),
   'Intention.Match': refused('intention:read')({ by: 'destination', names: ['x'] }),
   'Internal.EventFire': refused('event:write')({ name: 'x' }),
   'Conditions.List': operatorRead,

@@ -52,7 +52,7 @@ async function echoAs(service: string) {
   /** Why the reads of the service's intentions have failed. */
   const failures: string[] = [];
   const note: Logger['warn'] = (_text, fields) => {
-    if (fields?.['path'] === 'connect/intentions/match') failures.push(String(fields['error']));
+    if (fields?.['path'] === `connect/access/${service}`) failures.push(String(fields['error']));
   };
   const served = await serveAs(service, {
     ...{ agent, token: SecretID, host: HOST },

@@ -10,7 +10,7 @@ export { weightedPick } from './core/weighted-pick.js';
 export type { DiscoveryErrorCode } from './errors.js';
 export { DiscoveryError, isDiscoveryError } from './errors.js';
 export type { AgentAnswer, AgentApi, AgentCall, AgentOptions } from './node/agent-client.js';
-export { createAgentApi, readAgentOptions } from './node/agent-client.js';
+export { agentApiOver, createAgentApi, readAgentOptions } from './node/agent-client.js';
 export type { ServiceCallOptions } from './node/called-services.js';
 export type {
   ChosenInstance,

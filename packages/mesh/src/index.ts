@@ -10,6 +10,8 @@ export type { GatewayOptions } from './node/gateway.js';
 export { Gateway } from './node/gateway.js';
 export type { MeshOptions, MeshWorld } from './node/mesh-world.js';
 export { meshWorld } from './node/mesh-world.js';
+export type { FollowedPlan, FollowOptions, PlanFollowerOptions } from './node/plan-follower.js';
+export { PlanFollower } from './node/plan-follower.js';
 export type { ServedService } from './node/serve-as.js';
 export { serveAs } from './node/serve-as.js';
 export type { Caller } from './node/service-listener.js';

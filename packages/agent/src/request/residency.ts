@@ -22,6 +22,8 @@ export interface Residency {
   exitRefusal(asked: RoutedRequest, datacenter: string): string | undefined;
   /** The refusal of a connection to a service from a caller in this datacenter. */
   callerRefusal(service: string, datacenter: string): string | undefined;
+  /** The datacenters of each region of a service, always with this one. A caller must be in all. */
+  callerDatacenters(service: string): readonly (readonly string[])[];
   /** Whether a service belongs to a region. */
   confines(service: string): boolean;
   /** Whether a region forbids sending the callers of a service to a datacenter. */

@@ -76,6 +76,7 @@ function samples(): Readonly<Record<string, Sample>> {
     'GET /v1/config/:kind': { path: '/v1/config/service-defaults' },
     'GET /v1/config/:kind/:name': { path: '/v1/config/service-defaults/x' },
     'DELETE /v1/config/:kind/:name': { path: '/v1/config/service-defaults/x' },
+    'GET /v1/connect/access/*': { path: '/v1/connect/access/x' },
     'PUT /v1/connect/ca/configuration': { body: {} },
     'POST /v1/connect/intentions': { body: { ...intention, SourceName: 'new' } },
     'GET /v1/connect/intentions/:id': { path: `/v1/connect/intentions/${ids['intention']}` },

@@ -87,6 +87,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/config/:kind': less('service:read'),
   'GET /v1/config/:kind/:name': refused('service:read'),
   'DELETE /v1/config/:kind/:name': refused('service:write'),
+  'GET /v1/connect/access/*': refused('service:write'),
   'GET /v1/connect/ca/configuration': operatorRead,
   'PUT /v1/connect/ca/configuration': operatorWrite,
   'GET /v1/connect/ca/roots': open,

@@ -159,6 +159,11 @@ describe.each([
     expect(await authorize('payments', 'us-1')).toEqual({ Authorized: false, Reason: refused });
     expect(await authorize('payments', 'eu-2')).toMatchObject({ Authorized: true });
     expect(await authorize('web', 'us-1')).toMatchObject({ Authorized: true });
+    const access = (name: string): Promise<unknown> => eu1.ok(`GET connect/access/${name}`);
+    // The second service is a proxy of the first.
+    for (const name of ['Payments', 'till'])
+      expect(await access(name)).toMatchObject({ Regions: [{ Datacenters: ['eu-*'] }] });
+    expect(await access('web')).toEqual({ Intentions: [], DefaultAllow: true, Regions: [] });
     const check = (path: string): Promise<unknown> => eu1.ok(`GET connect/region/${path}`);
     expect(await check('payments?target=us-1')).toEqual({ Allowed: false, Reason: refused });
     expect(await check('payments?target=eu-2')).toMatchObject({ Allowed: true });
@@ -210,9 +215,11 @@ test('a blocking query that began before the region gets no later change', () =>
     const startMs = federation.world.clock.nowMs();
     const match = 'GET connect/intentions/match?by=destination&name=payments';
     const seen = (await eu1.ask(match)).headers['x-consul-index'];
-    const proxy = eu1
-      .ask(`${match}&index=${seen}&wait=5m`)
-      .then(() => federation.world.clock.nowMs());
+    const proxy = Promise.all(
+      [`${match}&`, 'GET connect/access/payments?'].map((read) =>
+        eu1.ask(`${read}index=${seen}&wait=5m`),
+      ),
+    ).then(() => federation.world.clock.nowMs());
     await eu1.ok('PUT config', EU);
     // A proxy is woken, so that it authorises its connected callers again.
     expect(await proxy).toBeLessThan(startMs + 5000);

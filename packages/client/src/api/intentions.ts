@@ -106,6 +106,22 @@ export interface AgentAuthorize {
   readonly DefaultAllow?: boolean;
 }
 
+/** All rules by which a service admits callers, for a proxy that cannot ask about each caller. */
+export interface ServiceAccess {
+  /**
+   * Sorted by precedence. The first one whose source is the caller or `*` decides. The source of a
+   * denial matches in any letter case.
+   */
+  readonly Intentions: readonly Intention[];
+  /** Whether a caller that matches no intention, or a request that matches no permission, is allowed. */
+  readonly DefaultAllow: boolean;
+  /**
+   * The regions of the service. A caller is denied unless its datacenter is in each of them.
+   * `Datacenters` has names, or patterns with one `*`, in lower case.
+   */
+  readonly Regions: readonly { readonly Datacenters: readonly string[] }[];
+}
+
 /** The query parameters that name the two services of an intention. */
 export interface IntentionQuery {
   readonly source: string;
@@ -148,5 +164,6 @@ export interface IntentionRoutes {
     response: { readonly ID: string };
   };
   'DELETE /v1/connect/intentions/:id': { response: boolean };
+  'GET /v1/connect/access/*name': { query: ReadQuery; response: ServiceAccess };
   'POST /v1/agent/connect/authorize': { body: AgentAuthorizeParams; response: AgentAuthorize };
 }

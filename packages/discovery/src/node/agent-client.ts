@@ -7,6 +7,7 @@ import {
   openConnection,
   readConnectionOptions,
   type TokenState,
+  type Transport,
 } from '@konsul/client';
 import { type OptionRules, option } from '@konsul/runtime';
 import { DiscoveryError } from '../errors.js';
@@ -103,7 +104,13 @@ export function createAgentApi(
   options: AgentOptions = {},
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): AgentApi {
-  const transport = connectionOf(options, options.env ?? environment);
+  const connection = connectionOf(options, options.env ?? environment);
+  const api = agentApiOver((request) => connection.send(request), connection.address);
+  return { ...api, token: connection.token };
+}
+
+/** The API of the agent behind a transport, with the transport's token. Messages name `address`. */
+export function agentApiOver(transport: Transport, address: string): AgentApi {
   const send = async (call: AgentCall): Promise<AgentAnswer> => {
     const { method = 'GET', path: target, body, signal, isPatient: isBackground = false } = call;
     const request = {
@@ -116,19 +123,22 @@ export function createAgentApi(
       headers: {},
     };
     const answer = new Answer(
-      await transport
-        .send({ ...request, token: undefined, timeoutMs: undefined, onData: undefined })
-        .catch((error: unknown) => {
-          // Callers name the agent themselves, and look at the system's code.
-          const isOwn = isApiError(error) && error.detail.startsWith('the token function');
-          throw isApiError(error, 'UNREACHABLE') && !isOwn ? (error.cause ?? error) : error;
-        }),
+      await transport({
+        ...request,
+        token: undefined,
+        timeoutMs: undefined,
+        onData: undefined,
+      }).catch((error: unknown) => {
+        // Callers name the agent themselves, and look at the system's code.
+        const isOwn = isApiError(error) && error.detail.startsWith('the token function');
+        throw isApiError(error, 'UNREACHABLE') && !isOwn ? (error.cause ?? error) : error;
+      }),
     );
     const { status, index, position } = answer;
     const code = answer.header('X-Konsul-Error');
     return { status, index, hash: position.hash ?? '', text: answer.text(), code };
   };
-  return { address: transport.address, token: transport.token, send };
+  return { address, send };
 }
 
 type Variables = Readonly<Record<string, string | undefined>>;

@@ -34,6 +34,8 @@ export interface FollowedPath {
   readonly isIndexUnordered?: boolean;
   /** The longest pause between two reads that fail. Default 30 s. */
   readonly retryMsMax?: number;
+  /** The shortest time between the starts of two reads. Default 0. */
+  readonly intervalMs?: number;
   /**
    * Called with the text of each new answer, and of the first answer after a failure. The text is
    * undefined if the path is not found (404).
@@ -107,8 +109,8 @@ export class FollowedValue {
 
   #newAttempts(): AsyncGenerator<Attempt<Found>, void> {
     const { clock, rng } = this.#world;
-    const { retryMsMax = RETRY_MS_MAX } = this.#followed;
-    const options = { signal: this.#stopping.signal, clock, rng, retryMsMax };
+    const { retryMsMax = RETRY_MS_MAX, intervalMs = 0 } = this.#followed;
+    const options = { signal: this.#stopping.signal, clock, rng, retryMsMax, intervalMs };
     return blockingQuery((blocking, signal) => this.#read(blocking, signal), options);
   }
 

@@ -1,5 +1,5 @@
 // The parts of the mesh that do no I/O. They build and parse TLS server names (SNI) and the
-// identities in certificates, and resolve a service to the sets of instances to try.
+// identities in certificates, and plan the routes, targets and access rules of proxies.
 export type { DefaultsEntry, GatewayMode } from './gateway-mode.js';
 export { defaultGatewayMode } from './gateway-mode.js';
 export type {
@@ -13,6 +13,21 @@ export type {
 export { mayRequest } from './http-permissions.js';
 export type { Identity } from './identity.js';
 export { identityUri, parseIdentity } from './identity.js';
+export type * from './mesh-plan.js';
+export type { AccessRequest } from './plan-access.js';
+export { closedAccess, decideAccess, planAccess } from './plan-access.js';
+export type { SidecarRequest } from './plan-sidecar.js';
+export { planSidecar } from './plan-sidecar.js';
+export type {
+  ListedInstance,
+  ListedIntention,
+  PlanAnswers,
+  Planner,
+  PlanSource,
+  QueryResult,
+  Reading,
+} from './plan-source.js';
+export { planUpstream } from './plan-upstream.js';
 export type { Inbound, LocalPlace, Place, ProxyPlan, Upstream, Wanted } from './proxy-plan.js';
 export { listenerFields, parsePlace, placeText } from './proxy-plan.js';
 export type { RegisteredProxy } from './registered-proxy.js';

@@ -1,5 +1,18 @@
 import { type Destination, isForeign } from './targets.js';
 
+/** Changes to headers, as config entries have them. */
+export interface StoredHeaderChanges {
+  readonly Add?: Readonly<Record<string, string>> | null;
+  readonly Set?: Readonly<Record<string, string>> | null;
+  readonly Remove?: readonly string[] | null;
+}
+
+interface StoredSplit extends Destination {
+  readonly Weight?: number;
+  readonly RequestHeaders?: StoredHeaderChanges | null;
+  readonly ResponseHeaders?: StoredHeaderChanges | null;
+}
+
 /** The parts of a config entry `service-splitter` that decide where connections go. */
 export interface SplitterEntry {
   readonly Splits?: readonly (Destination & { readonly Weight?: number })[];
@@ -13,6 +26,11 @@ export interface Split {
   readonly share: number;
   /** True if the split points out of this cluster, and so has no instances. */
   readonly isForeign: boolean;
+}
+
+/** A split with the stored splits that lead to it, the outermost first. */
+export interface TracedSplit extends Split {
+  readonly through: readonly StoredSplit[];
 }
 
 /** The most splitters that are followed for one service. Nested ones can multiply the splits. */
@@ -29,8 +47,16 @@ export function splitsOf(
   { service, subset }: Pick<Split, 'service' | 'subset'>,
   entryOf: (service: string) => SplitterEntry | undefined,
 ): readonly Split[] {
+  return tracedSplitsOf({ service, subset }, entryOf).map(({ through: _, ...split }) => split);
+}
+
+/** Like {@link splitsOf}, and tells how each split came about. */
+export function tracedSplitsOf(
+  { service, subset }: Pick<Split, 'service' | 'subset'>,
+  entryOf: (service: string) => SplitterEntry | undefined,
+): readonly TracedSplit[] {
   let splitterCount = 0;
-  const divide = (whole: Split, above: readonly string[]): readonly Split[] => {
+  const divide = (whole: TracedSplit, above: readonly string[]): readonly TracedSplit[] => {
     const name = whole.service.toLowerCase();
     const isFinal = whole.isForeign || whole.subset !== '' || above.includes(name);
     const given = isFinal || splitterCount >= SPLITTER_COUNT_MAX ? [] : entryOf(name)?.Splits;
@@ -45,9 +71,10 @@ export function splitsOf(
         subset: String(part.ServiceSubset ?? ''),
         share: (whole.share * Number(part.Weight)) / sum,
         isForeign: isForeign(part),
+        through: [...whole.through, part],
       };
       return divide(split, [...above, name]);
     });
   };
-  return divide({ service, subset, share: 1, isForeign: false }, []);
+  return divide({ service, subset, share: 1, isForeign: false, through: [] }, []);
 }

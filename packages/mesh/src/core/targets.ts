@@ -30,6 +30,7 @@ interface Failover extends Destination {
 /** The parts of a config entry `service-resolver` that decide where connections go. */
 export interface ResolverEntry {
   readonly ConnectTimeout?: string;
+  readonly RequestTimeout?: string;
   readonly DefaultSubset?: string;
   readonly Subsets?: Readonly<Record<string, Subset>>;
   readonly Redirect?: Destination;

@@ -5,7 +5,7 @@ import {
   type ResponseOf,
   type RouteName,
 } from '@konsul/client';
-import { type FollowedPath, FollowedValue } from '@konsul/discovery';
+import { type FollowedPath, FollowedValue, type FollowWorld } from '@konsul/discovery';
 import { MeshError } from '../errors.js';
 import type { MeshWorld } from './mesh-world.js';
 
@@ -44,10 +44,10 @@ export async function callAgent<Name extends RouteName>(
 
 /** Keeps the answer to a read current, once it is started. `onValue` gets undefined for a 404. */
 export function followAgent<Name extends RouteName>(
-  world: MeshWorld,
+  world: FollowWorld,
   name: Name,
   options: CallOptions<Name> &
-    Pick<FollowedPath, 'onRefused' | 'retryMsMax'> & {
+    Pick<FollowedPath, 'onRefused' | 'retryMsMax' | 'intervalMs'> & {
       readonly onValue: (value: ResponseOf<Name> | undefined) => void;
     },
 ): FollowedValue {

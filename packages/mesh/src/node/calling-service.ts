@@ -1,8 +1,8 @@
-import { ConfigEntries } from './config-entries.js';
-import { GatewayDefaults } from './gateway-defaults.js';
+import type { Calling, PlanAnswers, PlanSource } from '../core/index.js';
 import type { MeshWorld } from './mesh-world.js';
-import { ResolverEntries } from './resolver-entries.js';
 import { ServiceIdentity } from './service-identity.js';
+
+type Entries = PlanAnswers['GET /v1/config/:kind'];
 
 /**
  * The state that all outgoing calls of one service share: its certificate, and the config entries
@@ -10,26 +10,35 @@ import { ServiceIdentity } from './service-identity.js';
  */
 export class CallingService {
   readonly world: MeshWorld;
-  readonly datacenter: string;
+  readonly calling: Calling;
   readonly identity: ServiceIdentity;
-  readonly resolvers: ResolverEntries;
-  readonly splitters: ConfigEntries<'service-splitter'>;
-  readonly defaults: GatewayDefaults;
+  resolvers: Entries = [];
 
   constructor(world: MeshWorld, service: string, datacenter: string) {
     this.world = world;
-    this.datacenter = datacenter;
+    this.calling = { service, datacenter, proxy: 'built-in' };
     this.identity = new ServiceIdentity(world, service);
-    this.resolvers = new ResolverEntries(world);
-    this.splitters = new ConfigEntries(world, 'service-splitter');
-    this.defaults = new GatewayDefaults(world, service);
   }
 
+  /** Rejects if the certificate or the entries cannot be read. The plans of calls share these reads. */
   async start(): Promise<void> {
-    await Promise.all([this.identity.start(), this.resolvers.start(), this.splitters.start()]);
+    const entries = this.identity.plans.follow(readEntries, {
+      ...{ input: undefined, failsFast: true },
+      onPlan: (resolvers) => {
+        this.resolvers = resolvers;
+      },
+    });
+    await Promise.all([this.identity.start(), entries.started]);
   }
 
   stop(): void {
-    for (const part of [this.identity, this.resolvers, this.splitters, this.defaults]) part.stop();
+    this.identity.stop();
   }
+}
+
+/** Gives the resolvers, once the splitters are read as well. */
+function readEntries(source: PlanSource): Entries | undefined {
+  const resolvers = source.read('GET /v1/config/:kind', { kind: 'service-resolver' });
+  const splitters = source.read('GET /v1/config/:kind', { kind: 'service-splitter' });
+  return splitters && resolvers && (resolvers.value ?? []);
 }

@@ -1,5 +1,6 @@
 import type { Answer, ServiceEntry } from '@konsul/client';
-import { placeOf, type WeightedPlace } from './addressed-entry.js';
+import type { WeightedPlace } from '../core/index.js';
+import { placeOf } from '../core/plan-target.js';
 import { callAgent } from './agent-call.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';

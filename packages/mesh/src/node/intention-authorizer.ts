@@ -1,7 +1,8 @@
-import type { FollowedValue } from '@konsul/discovery';
-import type { AccessDecision } from '../core/index.js';
-import { callAgent, followAgent } from './agent-call.js';
+import { type AccessDecision, type AccessPlan, decideAccess, planAccess } from '../core/index.js';
+import { callAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
+import type { FollowedPlan } from './plan-follower.js';
+import type { ServiceIdentity } from './service-identity.js';
 
 /** The agent refuses the service's own token. No caller is allowed then, since a denial would go unheard. */
 export class TokenRefusedError extends Error {
@@ -9,47 +10,43 @@ export class TokenRefusedError extends Error {
 }
 
 /**
- * Maximum pause between retries. An agent that has come back, and any intentions that changed
- * meanwhile, are noticed within this time.
- */
-const RETRY_MS_MAX = 1000;
-
-/**
- * Decides by intentions whether a caller may connect to a service. The agent's answers are cached
- * until an intention changes, or until the agent comes back from an outage, since its default
- * policy may then be different.
+ * Decides whether a caller may connect to a service. The access plan decides about the callers that
+ * the agent has allowed before. Any other caller needs the agent's answer, so that rules which have
+ * silently become outdated admit no stranger. So does every caller if the plan is not exact.
  */
 export class IntentionAuthorizer {
   readonly #world: MeshWorld;
-  readonly #service: string;
-  readonly #intentions: FollowedValue;
+  readonly #identity: ServiceIdentity;
+  readonly #onChange: () => void;
+  readonly #allowedBefore = new Set<string>();
+  #followed: FollowedPlan | undefined;
+  #plan: AccessPlan | undefined;
+  /** The decisions since the rules were last read. */
   #answers = new Map<string, Promise<AccessDecision>>();
-  /** Set from a refused read of the intentions until the next one that succeeds. */
-  #refusal: TokenRefusedError | undefined;
 
   /** @param onChange - called when connected callers must be authorised again. */
-  constructor(world: MeshWorld, service: string, onChange: () => void) {
+  constructor(world: MeshWorld, identity: ServiceIdentity, onChange: () => void) {
     this.#world = world;
-    this.#service = service;
-    const forget = (refusal?: TokenRefusedError): void => {
-      this.#refusal = refusal;
-      this.#answers = new Map();
-      onChange();
-    };
-    this.#intentions = followAgent(world, 'GET /v1/connect/intentions/match', {
-      query: { by: 'destination', name: service },
-      retryMsMax: RETRY_MS_MAX,
-      onValue: () => forget(),
-      onRefused: (reason) => forget(new TokenRefusedError(reason)),
-    });
+    this.#identity = identity;
+    this.#onChange = onChange;
   }
 
   start(): Promise<void> {
-    return this.#intentions.start();
+    const { service, plans } = this.#identity;
+    this.#followed = plans.follow(planAccess, {
+      ...{ input: { service }, failsFast: true },
+      // An equal plan counts too: the agent may have answered by rules that came and went between.
+      onPlan: (plan) => {
+        this.#plan = plan;
+        this.#answers = new Map();
+        this.#onChange();
+      },
+    });
+    return this.#followed.started;
   }
 
   stop(): void {
-    this.#intentions.stop();
+    this.#followed?.stop();
   }
 
   /**
@@ -59,15 +56,19 @@ export class IntentionAuthorizer {
    * @throws TokenRefusedError if even connected callers must leave.
    */
   async judge(uri: string): Promise<AccessDecision> {
-    if (this.#refusal !== undefined) throw this.#refusal;
+    const plan = this.#plan;
+    if (plan?.refusal !== undefined) throw new TokenRefusedError(plan.refusal);
     const answers = this.#answers;
     let asked = answers.get(uri);
     if (asked === undefined) {
-      asked = this.#ask(uri);
+      const isPlanned = plan?.isExact === true && this.#allowedBefore.has(uri);
+      asked = isPlanned ? Promise.resolve(decideAccess(plan, uri)) : this.#ask(uri);
       answers.set(uri, asked);
       asked.catch(() => answers.delete(uri));
     }
     const decision = await asked;
+    if (decision === false) this.#allowedBefore.delete(uri);
+    else this.#allowedBefore.add(uri);
     // Ask again if the intentions changed while the request was in flight, because the answer may
     // be outdated.
     return answers === this.#answers ? decision : await this.judge(uri);
@@ -76,7 +77,7 @@ export class IntentionAuthorizer {
   async #ask(uri: string): Promise<AccessDecision> {
     const answer = await callAgent(this.#world, 'POST /v1/agent/connect/authorize', {
       accepts: [400, 403],
-      body: { Target: this.#service, ClientCertURI: uri, ClientCertSerial: '' },
+      body: { Target: this.#identity.service, ClientCertURI: uri, ClientCertSerial: '' },
     });
     if (answer.status === 403) {
       const { code, detail } = answer.toError();

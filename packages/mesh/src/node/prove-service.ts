@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
-import { parseIdentity, serverNameOf, type Target } from '../core/index.js';
+import { parseIdentity, type Target, type TargetPlan } from '../core/index.js';
 import type { CallingService } from './calling-service.js';
 import { HANDSHAKE_MS_MAX } from './dial.js';
 import { peerUri } from './service-identity.js';
@@ -12,7 +12,7 @@ import { peerUri } from './service-identity.js';
 export function proveService(
   { identity, world: { clock } }: CallingService,
   raw: Socket,
-  target: Target,
+  target: TargetPlan,
 ): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     const socket = connect({
@@ -20,7 +20,7 @@ export function proveService(
       // Do not resume TLS sessions: with a resumed session, Node would not expose the peer's
       // certificate.
       secureContext: identity.context,
-      servername: serverNameOf(target, identity.trustDomain),
+      servername: target.serverName,
       rejectUnauthorized: true,
       // Skip the host name check: the certificate names the service in a URI, not in a DNS name.
       // That URI is checked below.

@@ -1,10 +1,29 @@
-import { ConfigEntries } from './config-entries.js';
+import type { ConfigEntry } from '@konsul/client';
+import type { FollowedValue } from '@konsul/discovery';
+import { entryNamed, subsetFilter } from '../core/config-lookup.js';
+import { followAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
 
-/** Keeps the `service-resolver` config entries current. */
-export class ResolverEntries extends ConfigEntries<'service-resolver'> {
+/** Keeps the `service-resolver` config entries current, with one blocking query for all services. */
+export class ResolverEntries {
+  readonly #followed: FollowedValue;
+  #entries: readonly ConfigEntry[] | undefined;
+
   constructor(world: MeshWorld) {
-    super(world, 'service-resolver');
+    this.#followed = followAgent(world, 'GET /v1/config/:kind', {
+      params: { kind: 'service-resolver' },
+      onValue: (entries) => {
+        this.#entries = entries;
+      },
+    });
+  }
+
+  start(): Promise<void> {
+    return this.#followed.start();
+  }
+
+  stop(): void {
+    this.#followed.stop();
   }
 
   /**
@@ -12,9 +31,6 @@ export class ResolverEntries extends ConfigEntries<'service-resolver'> {
    * undefined if no entry defines the subset.
    */
   filterOf(service: string, subset: string): string | undefined {
-    if (subset === '') return '';
-    const subsets = Object.entries(this.get(service)?.Subsets ?? {});
-    const found = subsets.find(([name]) => name.toLowerCase() === subset.toLowerCase());
-    return found && (found[1]?.Filter ?? '');
+    return subsetFilter(entryNamed(this.#entries, service), subset);
   }
 }

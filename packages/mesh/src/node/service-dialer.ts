@@ -1,104 +1,83 @@
 import type { TLSSocket } from 'node:tls';
 import { weightedPick } from '@konsul/discovery';
-import { type Split, splitsOf } from '../core/index.js';
+import { planUpstream, type SharePlan, type Wanted } from '../core/index.js';
 import { MeshError } from '../errors.js';
 import type { CallingService } from './calling-service.js';
-import { TargetDialer, type TargetDialerOptions } from './target-dialer.js';
+import type { FollowedPlan } from './plan-follower.js';
+import { QueryRunner } from './query-runner.js';
+import { TargetDialer } from './target-dialer.js';
 
-export type ServiceDialerOptions = Omit<TargetDialerOptions, 'upstream'>;
-
-interface StartedDialer {
-  readonly dialer: TargetDialer;
-  readonly started: Promise<void>;
+export interface ServiceDialerOptions extends Wanted {
+  /**
+   * Whether a connection stays open for writing after the other end has closed its sending side.
+   */
+  readonly allowHalfOpen: boolean;
 }
 
-/** Opens connections to a service, and divides them as its `service-splitter` says. */
+/** Opens connections to a service, and divides them among the shares of its plan. */
 export class ServiceDialer {
   readonly #caller: CallingService;
-  readonly #options: ServiceDialerOptions;
-  /** The dialers of the splits that are in use or about to be, by service and subset. */
-  readonly #dialers = new Map<string, StartedDialer>();
-  #splits: readonly Split[] = [];
-  /** Counts the runs of `#split`, so that a run can detect that a newer one has started. */
-  #round = 0;
-  #latest: Promise<void> = Promise.resolve();
-  #forgetEntries = (): void => undefined;
+  readonly #wanted: Wanted;
+  readonly #allowHalfOpen: boolean;
+  #query: QueryRunner | undefined;
+  #followed: FollowedPlan | undefined;
+  #shares: readonly SharePlan[] = [];
+  /** By the name of the share. A dialer outlives changes of the plan, with all it has learned. */
+  #dialers = new Map<string, TargetDialer>();
 
   constructor(caller: CallingService, options: ServiceDialerOptions) {
+    const { service, subset, datacenters, gatewayMode, isQuery, connectTimeoutMs } = options;
     this.#caller = caller;
-    this.#options = options;
+    this.#allowHalfOpen = options.allowHalfOpen;
+    this.#wanted = {
+      ...{ service, subset, datacenters, gatewayMode },
+      ...(connectTimeoutMs !== undefined && { connectTimeoutMs }),
+    };
+    if (isQuery) this.#query = new QueryRunner(caller, this.#wanted, (one) => this.#use([one]));
   }
 
   /** Resolves once the first lists of instances have arrived. */
   async start(): Promise<void> {
-    const split = (): void => {
-      this.#latest = this.#split();
-    };
-    this.#forgetEntries = this.#caller.splitters.onChange(split);
-    split();
-    for (let awaited: Promise<void> | undefined; awaited !== this.#latest; ) {
-      awaited = this.#latest;
-      await awaited;
-    }
+    if (this.#query !== undefined) return;
+    const { calling, identity } = this.#caller;
+    this.#followed = identity.plans.follow(planUpstream, {
+      input: { calling, wanted: this.#wanted },
+      onPlan: ({ routes }) => this.#use(routes.at(-1)?.shares ?? []),
+    });
+    await this.#followed.started;
   }
 
   stop(): void {
-    this.#round += 1;
-    this.#forgetEntries();
-    this.#keepOnly([]);
+    this.#followed?.stop();
+    this.#query = undefined;
+    this.#use([]);
   }
 
   /**
-   * Connects to an instance that has proven to be the service. The connection stays within the split
+   * Connects to an instance that has proven to be the service. The connection stays within the share
    * that was drawn for it: only the failover of a `service-resolver` leads to other instances.
    *
    * @throws MeshError NO_INSTANCE with the last reason.
    */
   async connect(): Promise<TLSSocket> {
-    const split = weightedPick(this.#caller.world.rng, this.#splits, ({ share }) => share);
-    if (split !== undefined && !split.isForeign)
-      return await this.#dialerOf(split).dialer.connect();
-    const reason = split
-      ? 'a split leads to another namespace or partition'
-      : 'the proxy has stopped';
-    throw new MeshError('NO_INSTANCE', `"${this.#options.service}" cannot be reached: ${reason}`);
+    if (this.#query !== undefined) await this.#query.refresh();
+    const drawn = weightedPick(this.#caller.world.rng, this.#shares, ({ share }) => share);
+    const dialer = drawn && this.#dialers.get(drawn.name);
+    if (dialer !== undefined) return await dialer.connect();
+    const { service } = this.#wanted;
+    throw new MeshError('NO_INSTANCE', `"${service}" cannot be reached: the proxy has stopped`);
   }
 
-  /** Reads the splits again. Calls keep using the old ones until the new ones know their instances. */
-  async #split(): Promise<void> {
-    this.#round += 1;
-    const round = this.#round;
-    const { isQuery } = this.#options;
-    const splits = splitsOf(this.#options, (name) =>
-      isQuery ? undefined : this.#caller.splitters.get(name),
-    );
-    const own = splits.filter(({ isForeign }) => !isForeign);
-    await Promise.all(own.map((split) => this.#dialerOf(split).started));
-    if (round === this.#round) this.#keepOnly(splits);
-  }
-
-  #dialerOf(split: Split): StartedDialer {
-    const known = this.#dialers.get(keyOf(split));
-    if (known !== undefined) return known;
-    const { service, subset } = split;
-    const upstream = this.#options.service;
-    const dialer = new TargetDialer(this.#caller, { ...this.#options, service, subset, upstream });
-    const created = { dialer, started: dialer.start() };
-    this.#dialers.set(keyOf(split), created);
-    return created;
-  }
-
-  #keepOnly(splits: readonly Split[]): void {
-    this.#splits = splits;
-    const keys = new Set(splits.map(keyOf));
-    for (const [key, { dialer }] of this.#dialers) {
-      if (keys.has(key)) continue;
-      dialer.stop();
-      this.#dialers.delete(key);
+  #use(shares: readonly SharePlan[]): void {
+    const dialers = new Map<string, TargetDialer>();
+    for (const share of shares) {
+      if (dialers.has(share.name)) continue;
+      const dialer =
+        this.#dialers.get(share.name) ?? new TargetDialer(this.#caller, this.#allowHalfOpen);
+      dialer.use(share);
+      dialers.set(share.name, dialer);
     }
+    this.#shares = shares;
+    this.#dialers = dialers;
   }
-}
-
-function keyOf({ service, subset }: Split): string {
-  return JSON.stringify([service, subset]);
 }

@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
 import { type FollowedValue, weightedPick } from '@konsul/discovery';
-import { type MeshTarget, parseServerName, placeText } from '../core/index.js';
+import { type MeshTarget, parseServerName, placeText, type WeightedPlace } from '../core/index.js';
 import { type Refusal, refusal, UNKNOWN_CA, UNRECOGNIZED_NAME } from '../wire/tls-alert.js';
-import type { WeightedPlace } from './addressed-entry.js';
 import { followAgent } from './agent-call.js';
 import { dial } from './dial.js';
 import { type GatewayList, GatewayLists } from './gateway-lists.js';

@@ -1,9 +1,14 @@
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
-import type { CaRootList, LeafCert } from '@konsul/client';
-import type { FollowedValue } from '@konsul/discovery';
+import type { PlanAnswers, PlanSource } from '../core/index.js';
 import { MeshError } from '../errors.js';
-import { followAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
+import { PlanFollower } from './plan-follower.js';
+
+/** The agent's answers; undefined if it has none. */
+interface Issued {
+  readonly leaf: PlanAnswers['GET /v1/agent/connect/ca/leaf/:service'] | undefined;
+  readonly roots: PlanAnswers['GET /v1/agent/connect/ca/roots'] | undefined;
+}
 
 /** Certificate, key and trusted authorities in the form that a TLS server takes. */
 export interface TlsMaterial {
@@ -15,38 +20,32 @@ export interface TlsMaterial {
 /** Keeps the certificate of one service and the authorities of the mesh current. */
 export class ServiceIdentity {
   readonly service: string;
-  readonly #followed: readonly FollowedValue[];
+  /** Follows all plans of the service, so that they share their reads. It stops with the identity. */
+  readonly plans: PlanFollower;
   readonly #listeners = new Set<() => void>();
-  #leaf: LeafCert | undefined;
-  #roots: CaRootList | undefined;
+  #issued: Issued = { leaf: undefined, roots: undefined };
   #context: SecureContext | undefined;
 
   constructor(world: MeshWorld, service: string) {
     this.service = service;
-    const leaf = followAgent(world, 'GET /v1/agent/connect/ca/leaf/:service', {
-      params: { service },
-      onValue: (value) => this.#onChange(() => (this.#leaf = value)),
-    });
-    const roots = followAgent(world, 'GET /v1/agent/connect/ca/roots', {
-      onValue: (value) => this.#onChange(() => (this.#roots = value)),
-    });
-    this.#followed = [leaf, roots];
+    this.plans = new PlanFollower(world);
   }
 
   /**
    * Resolves once the agent has answered with the service's certificate and the root certificates.
    */
   async start(): Promise<void> {
-    await Promise.all(this.#followed.map((value) => value.start()));
+    const onPlan = (issued: Issued): void => this.#onChange(issued);
+    await this.plans.follow(readIssued, { input: this.service, onPlan, failsFast: true }).started;
   }
 
   stop(): void {
-    for (const value of this.#followed) value.stop();
+    this.plans.stop();
   }
 
   /** The domain that all datacenters of a federation share; part of every identity. */
   get trustDomain(): string {
-    return this.#roots?.TrustDomain ?? '';
+    return this.#issued.roots?.TrustDomain ?? '';
   }
 
   /** @throws MeshError NOT_READY before the first certificate. */
@@ -59,8 +58,9 @@ export class ServiceIdentity {
   }
 
   get material(): TlsMaterial {
-    const ca = (this.#roots?.Roots ?? []).map(({ RootCert }) => RootCert);
-    return { ca, cert: this.#leaf?.CertPEM ?? '', key: this.#leaf?.PrivateKeyPEM ?? '' };
+    const { leaf, roots } = this.#issued;
+    const ca = (roots?.Roots ?? []).map(({ RootCert }) => RootCert);
+    return { ca, cert: leaf?.CertPEM ?? '', key: leaf?.PrivateKeyPEM ?? '' };
   }
 
   /**
@@ -72,12 +72,19 @@ export class ServiceIdentity {
     return () => void this.#listeners.delete(listener);
   }
 
-  #onChange(apply: () => void): void {
-    apply();
-    if (this.#leaf === undefined || this.#roots === undefined) return;
+  #onChange(issued: Issued): void {
+    if (issued === this.#issued) return;
+    this.#issued = issued;
+    if (issued.leaf === undefined || issued.roots === undefined) return;
     this.#context = createSecureContext({ ...this.material, minVersion: 'TLSv1.2' });
     for (const listener of this.#listeners) listener();
   }
+}
+
+function readIssued(source: PlanSource, service: string): Issued | undefined {
+  const leaf = source.read('GET /v1/agent/connect/ca/leaf/:service', { service });
+  const roots = source.read('GET /v1/agent/connect/ca/roots');
+  return leaf && roots && { leaf: leaf.value, roots: roots.value };
 }
 
 /** The URI in the certificate of the other end; empty if there is none. */

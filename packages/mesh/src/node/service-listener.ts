@@ -62,7 +62,7 @@ export class ServiceListener {
     const { world, identity } = options;
     this.#options = options;
     this.#log = limitedLog(world, 'info', 'connection refused');
-    this.#gate = new IntentionAuthorizer(world, identity.service, () => {
+    this.#gate = new IntentionAuthorizer(world, identity, () => {
       for (const [socket, uri] of this.#inside) this.#judgeAgain(socket, uri);
     });
     this.#newcomers = new Newcomers(world.clock, (socket, reason) => this.#refuse(socket, reason));

@@ -1,15 +1,20 @@
 import type { TLSSocket } from 'node:tls';
 import { Balancer, defaultBreakerSettings, type InstanceKeys } from '@konsul/discovery';
-import { parseGoDurationMs } from '@konsul/runtime';
-import { placeText } from '../core/index.js';
+import { placeText, type SharePlan, type TargetPlan, type WeightedPlace } from '../core/index.js';
 import { MeshError } from '../errors.js';
 import type { CallingService } from './calling-service.js';
 import { dial } from './dial.js';
 import { limitedLog } from './limited-log.js';
 import { proveService } from './prove-service.js';
-import { QueryPlaces } from './query-places.js';
-import { TargetLists, type WantedTargets } from './target-lists.js';
-import type { PlaceSource, TargetPlace } from './target-place.js';
+
+/** An address at which a target can be reached. */
+interface TargetPlace extends WeightedPlace {
+  readonly target: TargetPlan;
+  /** Tells targets apart. */
+  readonly targetKey: string;
+  /** One gateway has a different key for each target behind it. */
+  readonly key: string;
+}
 
 /**
  * Maximum number of instances of one target that are tried for a connection, before moving on to
@@ -22,41 +27,35 @@ const KEYS: InstanceKeys<TargetPlace> = {
   weightOf: ({ weight }) => weight,
 };
 
-export interface TargetDialerOptions extends WantedTargets {
-  /**
-   * Whether a connection stays open for writing after the other end has closed its sending side.
-   */
-  readonly allowHalfOpen: boolean;
-}
-
-/** Opens connections to a service: to the least busy healthy instance of the first target that works. */
+/** Opens the connections of one share: to the least busy healthy instance of the first target that works. */
 export class TargetDialer {
   readonly #caller: CallingService;
-  readonly #options: TargetDialerOptions;
+  readonly #allowHalfOpen: boolean;
   readonly #balancer: Balancer<TargetPlace>;
-  readonly #source: PlaceSource;
   readonly #log: ReturnType<typeof limitedLog>;
+  #share: Pick<SharePlan, 'service' | 'targets' | 'problem'> = {
+    service: '',
+    targets: [],
+    problem: undefined,
+  };
   #places: readonly TargetPlace[] = [];
 
-  constructor(caller: CallingService, options: TargetDialerOptions) {
+  constructor(caller: CallingService, allowHalfOpen: boolean) {
     const { world } = caller;
     this.#caller = caller;
-    this.#options = options;
+    this.#allowHalfOpen = allowHalfOpen;
     this.#log = limitedLog(world, 'info', 'an instance could not be reached');
     this.#balancer = new Balancer(KEYS, defaultBreakerSettings, world.rng);
-    this.#source = new (options.isQuery ? QueryPlaces : TargetLists)(caller, options, (places) => {
-      this.#places = places;
-      this.#balancer.setInstances(places, world.clock.nowMs());
-    });
   }
 
-  /** Resolves once the first lists of instances have arrived. */
-  start(): Promise<void> {
-    return this.#source.start();
-  }
-
-  stop(): void {
-    this.#source.stop();
+  /** Sends the next connections to the targets of this share. */
+  use(share: SharePlan): void {
+    const { targets } = share;
+    const before = this.#share.targets;
+    this.#share = share;
+    if (targets.length === before.length && targets.every((one, at) => one === before[at])) return;
+    this.#places = targets.flatMap(placesOf);
+    this.#balancer.setInstances(this.#places, this.#caller.world.clock.nowMs());
   }
 
   /**
@@ -66,8 +65,7 @@ export class TargetDialer {
    */
   async connect(): Promise<TLSSocket> {
     const { clock } = this.#caller.world;
-    const { service } = this.#options;
-    await this.#source.refresh?.();
+    const { service } = this.#share;
     const tried: TargetPlace[] = [];
     let reason: unknown;
     for (;;) {
@@ -92,7 +90,8 @@ export class TargetDialer {
         tried.push(...this.#places.filter(isOfTarget));
       }
     }
-    reason ??= this.#source.problem;
+    const { problem } = this.#share;
+    reason ??= problem?.cause ?? new Error(problem?.message ?? 'no instance may be tried');
     const text = reason instanceof Error ? reason.message : String(reason);
     throw new MeshError('NO_INSTANCE', `"${service}" cannot be reached: ${text}`, {
       cause: reason,
@@ -100,11 +99,18 @@ export class TargetDialer {
   }
 
   async #dial(place: TargetPlace): Promise<TLSSocket> {
-    const { world, resolvers } = this.#caller;
-    const { allowHalfOpen, connectTimeoutMs } = this.#options;
-    const ofResolver = String(resolvers.get(place.target.service)?.ConnectTimeout ?? '');
-    const timeoutMs = connectTimeoutMs ?? (parseGoDurationMs(ofResolver) || undefined);
-    const raw = await dial(place, world.clock, { allowHalfOpen, timeoutMs });
+    const options = {
+      allowHalfOpen: this.#allowHalfOpen,
+      timeoutMs: place.target.connectTimeoutMs,
+    };
+    const raw = await dial(place, this.#caller.world.clock, options);
     return await proveService(this.#caller, raw, place.target);
   }
+}
+
+function placesOf(target: TargetPlan): readonly TargetPlace[] {
+  const targetKey = `${target.name} ${target.filter}`;
+  return target.addresses.map(({ host, port, weight }) => {
+    return { host, port, weight, target, targetKey, key: `${host}:${port} ${targetKey}` };
+  });
 }

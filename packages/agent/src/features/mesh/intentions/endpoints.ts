@@ -67,7 +67,7 @@ const travelling = messageCodec<TravellingIntention>({
   createIndex: count(14),
   modifyIndex: count(15),
 });
-const intentionCodec: Codec<Intention> = {
+export const intentionCodec: Codec<Intention> = {
   encode: ({ permissions, ...others }) =>
     travelling.encode({ ...others, permissions: { all: permissions } }),
   decode(bytes) {
@@ -126,7 +126,7 @@ function intentionsWithIds(
  * The intentions for some destinations and for `*`. It watches only their entries: every proxy waits
  * on such a read, and would otherwise wake at each change of any intention.
  */
-function intentionsTo(
+export function intentionsTo(
   state: State,
   names: readonly string[],
   watch: WatchSet,
@@ -192,6 +192,17 @@ export const intentionMatch: ReadEndpoint<
   },
 };
 
+/** The rights on a service, also as the entry of its intentions spells its name. */
+export function destinationDemands(
+  state: State,
+  destination: string,
+  access: 'read' | 'write',
+): readonly AclDemand[] {
+  const known = treeOf(state, configTable).get(entryKey(INTENTIONS_KIND, destination));
+  const names = [destination, known?.name ?? destination];
+  return names.map((name) => ({ resource: 'service', name, access, ignoresRegions: true }));
+}
+
 /** The question whether one service may connect to another. */
 export interface CheckRequest {
   readonly source: string;
@@ -210,14 +221,9 @@ export const intentionCheck: ReadEndpoint<CheckRequest, readonly Intention[]> = 
   name: 'Intention.Check',
   kind: 'read',
   readsGlobal: () => true,
-  rule: demandAll(({ destination, isAuthorization }, state) => {
-    const known = treeOf(state, configTable).get(entryKey(INTENTIONS_KIND, destination));
-    const access = isAuthorization ? 'write' : 'read';
-    const names = [destination, known?.name ?? destination];
-    return names.map(
-      (name): AclDemand => ({ resource: 'service', name, access, ignoresRegions: true }),
-    );
-  }),
+  rule: demandAll(({ destination, isAuthorization }, state) =>
+    destinationDemands(state, destination, isAuthorization ? 'write' : 'read'),
+  ),
   request: messageCodec<CheckRequest>({
     source: text(1),
     destination: text(2),

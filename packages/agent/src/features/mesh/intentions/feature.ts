@@ -1,4 +1,5 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import { intentionAccess } from './access.js';
 import { deleteIntention, setIntention } from './commands.js';
 import {
   intentionApply,
@@ -15,6 +16,13 @@ import { intentionRoutes } from './routes.js';
  */
 export const intentions: Feature = defineFeature({
   commands: [setIntention, deleteIntention],
-  endpoints: [intentionList, intentionMatch, intentionCheck, intentionApply, intentionEdit],
+  endpoints: [
+    intentionList,
+    intentionMatch,
+    intentionCheck,
+    intentionAccess,
+    intentionApply,
+    intentionEdit,
+  ],
   routes: intentionRoutes,
 });

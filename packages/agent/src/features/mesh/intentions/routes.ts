@@ -17,6 +17,7 @@ import { filterOf } from '../../data/catalog/list-query.js';
 import type { RouteContext } from '../../route-context.js';
 import type { Condition } from '../config-entries/commands.js';
 import { conditionOf } from '../config-entries/routes.js';
+import { answerAccess } from './access.js';
 import { readDefinition, serviceName } from './body.js';
 import { editIntention } from './change-entry.js';
 import { type Ends, type IntentionCommand, settingOf } from './commands.js';
@@ -84,6 +85,11 @@ export function intentionRoutes(context: RouteContext): readonly TypedRoute[] {
         PUT: (request) => changeIntention(context, request),
         DELETE: (request) => deleteById(context, request),
       },
+    },
+    {
+      path: '/v1/connect/access/*',
+      summary: 'All rules by which a service admits callers: intentions, the default and regions.',
+      methods: { GET: (request) => answerAccess(context, request) },
     },
     {
       path: '/v1/agent/connect/authorize',

@@ -124,6 +124,16 @@ class Border implements Residency {
     return withheld?.refusalOf({ resource: 'service', name: service, access: 'read' });
   }
 
+  callerDatacenters(service: string): readonly (readonly string[])[] {
+    const { regions, datacenter: own } = this.#known;
+    return regions
+      .filter((region) => this.#hasService(region, service))
+      .map((region) => [
+        ...region.datacenters,
+        ...(isInside(region, own) ? [] : [own.toLowerCase()]),
+      ]);
+  }
+
   confines(service: string): boolean {
     return this.#known.regions.some((region) => this.#hasService(region, service));
   }

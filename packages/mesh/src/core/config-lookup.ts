@@ -1,0 +1,98 @@
+import { parseGoDurationMs } from '@konsul/runtime/core';
+import type { DefaultsEntry } from './gateway-mode.js';
+import type { Protocol } from './mesh-plan.js';
+import type { PlanSource, Reading } from './plan-source.js';
+import type { ResolverEntry } from './targets.js';
+
+/** The `Expose` of a registration or of a config entry. */
+export interface ExposeSettings {
+  readonly Checks?: boolean;
+  readonly Paths?:
+    | readonly {
+        readonly ListenerPort?: number;
+        readonly Path?: string;
+        readonly LocalPathPort?: number;
+        readonly Protocol?: string;
+      }[]
+    | null;
+}
+
+/** The settings of a service for its calls to one upstream, or to all. */
+export interface UpstreamDefaults {
+  readonly Name?: string;
+  readonly Protocol?: string;
+  readonly ConnectTimeoutMs?: number;
+}
+
+/** The parts of `service-defaults` and `proxy-defaults` that plans read. */
+export type ServiceDefaults = DefaultsEntry & {
+  readonly Protocol?: string;
+  readonly Config?: Readonly<Record<string, unknown>> | null;
+  readonly Expose?: ExposeSettings | null;
+  readonly LocalConnectTimeoutMs?: number;
+  readonly LocalRequestTimeoutMs?: number;
+  readonly UpstreamConfig?: {
+    readonly Defaults?: UpstreamDefaults | null;
+    readonly Overrides?: readonly UpstreamDefaults[] | null;
+  } | null;
+};
+
+const PROTOCOLS: readonly Protocol[] = ['tcp', 'http', 'http2', 'grpc'];
+const byName = new WeakMap<object, ReadonlyMap<string, unknown>>();
+
+/** Finds a config entry by its name in any letter case. Each list is indexed once. */
+export function entryNamed<Entry>(
+  entries: readonly { readonly Name: string }[] | undefined,
+  name: string,
+): Entry | undefined {
+  if (!entries) return undefined;
+  const index = byName.get(entries) ?? new Map(entries.map((one) => [one.Name.toLowerCase(), one]));
+  byName.set(entries, index);
+  return index.get(name.toLowerCase()) as Entry | undefined;
+}
+
+/** Reads the `service-defaults` of a service, or without a service the `proxy-defaults`. */
+export function readDefaults(
+  source: PlanSource,
+  service?: string,
+): Reading<ServiceDefaults> | undefined {
+  const kind = service === undefined ? 'proxy-defaults' : 'service-defaults';
+  return source.read('GET /v1/config/:kind/:name', { kind, name: service ?? 'global' });
+}
+
+/** The filter of a subset: empty if it has all instances, undefined if the resolver lacks it. */
+export function subsetFilter(
+  resolver: ResolverEntry | undefined,
+  subset: string,
+): string | undefined {
+  if (subset === '') return '';
+  const subsets = Object.entries(resolver?.Subsets ?? {});
+  const found =
+    subsets.find(([name]) => name === subset) ??
+    subsets.find(([name]) => name.toLowerCase() === subset.toLowerCase());
+  return found && (found[1]?.Filter ?? '');
+}
+
+/** The first protocol that is set, the one of `proxy-defaults` last. An unknown one counts as `tcp`. */
+export function firstProtocol(
+  named: readonly unknown[],
+  ofAll: ServiceDefaults | undefined,
+): Protocol {
+  const first = [...named, ofAll?.Config?.['protocol'], ofAll?.Protocol].find(Boolean);
+  return PROTOCOLS.find((one) => one === String(first).trim().toLowerCase()) ?? 'tcp';
+}
+
+/** The first value that is a number above 0. */
+export function firstPositive(...values: readonly unknown[]): number | undefined {
+  return values.map(Number).find((one) => one > 0 && Number.isFinite(one));
+}
+
+/** Reads a duration of a config entry. Undefined unless it is above 0. */
+export function durationMs(text: unknown): number | undefined {
+  return firstPositive(parseGoDurationMs(String(text ?? '')));
+}
+
+/** The items of a stored list. Older releases stored entries of any form. */
+export function itemsOf<Item>(list: readonly Item[] | null | undefined): readonly Item[] {
+  return Array.isArray(list) ? list.filter((item) => item !== null) : [];
+}
