@@ -12,6 +12,7 @@ const benches = {
   area: 'area/run.mjs',
   replicator: 'replicator/run.mjs',
   traffic: 'traffic/run.mjs',
+  sidecars: 'traffic/sidecars.mjs',
   agent: 'agent/speed.mjs',
   consul: 'agent/consul.mjs',
   calls: 'agent/calls.mjs',

@@ -4,26 +4,28 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { until } from '../agent/datacenter.mjs';
+import { envoyArguments, KONSUL, XDS_FLAGS } from './envoy.mjs';
 
-const KONSUL = fileURLToPath(new URL('../../packages/agent/bin/konsul.mjs', import.meta.url));
 const HOST = '127.0.27.20';
 const AGENT = `${HOST}:8500`;
 
 /**
- * Runs the service `db` with and without TLS. For both Konsul and HAProxy, it runs three proxies
- * that lead to `db`: `inbound`, `upstream` and `gateway`.
+ * Runs the service `db` with and without TLS. For both Konsul and the peer, it runs the proxies that
+ * lead to `db`: `inbound`, `upstream` and, unless the peer is Envoy, `gateway`.
  */
 export class Stage {
   /** The proxy processes and their addresses, by side and kind of proxy. */
-  ways = { konsul: {}, haproxy: {} };
+  ways = { konsul: {}, peer: {} };
   /** The file with the certificate of the caller, and the name that it puts into its TLS hello. */
   caller = { certificate: '', serverName: '' };
   #children = [];
   #options;
 
-  /** @param options `directory`, the first `port`, the program `load`, and `nodeFlags` for our proxies. */
+  /**
+   * @param options `directory`, the first `port`, the program `load`, and `nodeFlags` for our proxies.
+   * The peer is the program `envoy` if that is given, and otherwise HAProxy.
+   */
   constructor(options) {
     this.#options = options;
     process.once('exit', () => {
@@ -33,6 +35,7 @@ export class Stage {
 
   async start() {
     const flags = ['-dev', '-log-level=error', `-bind=${HOST}`, `-client=${HOST}`];
+    if (this.#options.envoy) flags.push(...XDS_FLAGS);
     this.#spawn(process.execPath, KONSUL, 'agent', ...flags);
     await until(
       'the agent has an authority',
@@ -50,7 +53,8 @@ export class Stage {
     const native = { Name: 'db', Port: this.#options.port + 1, Connect: { Native: true } };
     await api('service/register', { method: 'PUT', body: JSON.stringify(native) });
     this.#startOurs(plain);
-    this.#startHaproxy(files, plain, tls);
+    if (this.#options.envoy) await this.#startEnvoys();
+    else this.#startHaproxy(files, plain, tls);
     for (const { address } of Object.values(this.ways).flatMap(Object.values)) {
       await until(`${address} is open`, () => isOpen(address));
     }
@@ -84,6 +88,30 @@ export class Stage {
     };
   }
 
+  async #startEnvoys() {
+    const { envoy, port, directory } = this.#options;
+    const upstream = { DestinationName: 'db', LocalBindAddress: HOST, LocalBindPort: port + 6 };
+    const sidecars = {
+      inbound: { DestinationServiceName: 'db', LocalServiceAddress: HOST, LocalServicePort: port },
+      upstream: { DestinationServiceName: 'web', Upstreams: [upstream] },
+    };
+    for (const [at, [id, settings]] of Object.entries(sidecars).entries()) {
+      const registration = {
+        ...{ Name: id, Kind: 'connect-proxy', Address: HOST, Port: port + 5 + 2 * at },
+        // This check stays critical, so that both sides call the service itself and not this proxy.
+        ...{ Proxy: settings, Check: { TTL: '1h' } },
+      };
+      await api('service/register', { method: 'PUT', body: JSON.stringify(registration) });
+      const words = await envoyArguments({
+        agent: AGENT,
+        id,
+        admin: this.#address(8 + at),
+        directory,
+      });
+      this.ways.peer[id] = { address: this.#address(5 + at), pid: this.#spawn(envoy, ...words) };
+    }
+  }
+
   #startHaproxy(files, plain, tls) {
     const [inbound, upstream, gateway] = [5, 6, 7].map((offset) => this.#address(offset));
     const verified = `ca-file ${files.roots} verify required`;
@@ -112,7 +140,7 @@ backend db
 `;
     const pid = this.#spawn('haproxy', '-db', '-f', this.#write('haproxy.cfg', configuration));
     for (const [way, address] of Object.entries({ inbound, upstream, gateway })) {
-      this.ways.haproxy[way] = { address, pid };
+      this.ways.peer[way] = { address, pid };
     }
   }
 

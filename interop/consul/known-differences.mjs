@@ -281,7 +281,7 @@ const noticed = [
     when: isPair(403, 404),
   },
   {
-    reason: 'the routes of a `service-router`, which has no effect, are stored unchecked',
+    reason: 'the routes of a `service-router` are stored unchecked',
     kind: /^unusual$/,
     path: STATUS,
     when: (found) => isPair(404, 200)(found) && found.answers.konsul.body.Kind === 'service-router',

@@ -12,15 +12,23 @@ export const NOMAD_SERVER = '127.0.0.21:4646';
  * it.
  */
 const CONTAINED = ['unshare', '--pid', '--fork', '--kill-child', '--mount-proc'];
+/** The bridge network keeps its state in these two folders, which must not be the machine's. */
+const OWN_STATE = [
+  'sh',
+  '-c',
+  'mount -t tmpfs run /run && mount -t tmpfs lib /var/lib && exec "$@"',
+  'sh',
+];
 
-const ROLES = {
+const rolesOf = (bridge) => ({
   server: { host: '127.0.0.21', settings: 'server {\n enabled = true\n bootstrap_expect = 1\n}' },
   client: {
     host: '127.0.0.22',
     // Without the two options, Nomad asks the clouds' metadata services and Docker's socket.
     settings: `client {
         enabled           = true
-        network_interface = "lo"
+        network_interface = "${bridge?.interfaceName ?? 'lo'}"
+        ${bridge ? `cni_path = "${bridge.cniPath}"` : ''}
         cpu_total_compute = 4000
         options = {
           "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean"
@@ -31,10 +39,16 @@ const ROLES = {
         config { enabled = true }
       }`,
   },
-};
+});
 
 export class NomadAgents {
   #started = [];
+  #bridge;
+
+  /** @param bridge - `interfaceName` and `cniPath`, for jobs with the network mode `bridge`. */
+  constructor(bridge) {
+    this.#bridge = bridge;
+  }
 
   async start(test, konsulSettings) {
     await this.#startAgent('server', test, konsulSettings);
@@ -64,7 +78,7 @@ export class NomadAgents {
   }
 
   async #startAgent(role, { program, directory, env }, konsulSettings) {
-    const { host, settings } = ROLES[role];
+    const { host, settings } = rolesOf(this.#bridge)[role];
     const base = join(directory, `nomad-${role}`);
     await writeFile(
       `${base}.hcl`,
@@ -80,7 +94,13 @@ export class NomadAgents {
        ${settings}
        ${konsulSettings}`,
     );
-    const command = [...CONTAINED, program, 'agent', `-config=${base}.hcl`];
+    const command = [
+      ...CONTAINED,
+      ...(this.#bridge ? OWN_STATE : []),
+      program,
+      'agent',
+      `-config=${base}.hcl`,
+    ];
     const logPath = `${base}.log`;
     this.#started.push({ logPath, child: startCommand(command, logPath, { env }) });
   }

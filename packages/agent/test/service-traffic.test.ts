@@ -106,10 +106,10 @@ test('the writer of a config entry learns which of its parts have no effect', as
     (await put('config', { Kind, Name, ...content })).headers.get('X-Konsul-No-Effect');
   const MeshGateway = { Mode: 'local' };
   expect(await noticeOn('proxy-defaults', 'global', { MeshGateway })).toBeNull();
-  expect(await noticeOn('service-defaults', 'x', { Protocol: 'http' })).toContain('nothing here');
-  expect(await noticeOn('service-defaults', 'x', { Protocol: 'http', MeshGateway })).toContain(
-    'only its MeshGateway acts',
+  expect(await noticeOn('service-defaults', 'x', { Protocol: 'http', MeshGateway })).toBe(
+    'in effect, but only Envoy acts on Protocol',
   );
+  expect(await noticeOn('mesh', 'mesh', {})).toBe('kept and shown; nothing here acts on it');
   expect(await noticeOn('service-resolver', 'x', { ConnectTimeout: '5s' })).toBeNull();
   expect(await noticeOn('service-resolver', 'x', { LoadBalancer: { Policy: 'random' } })).toBe(
     'in effect, but nothing here acts on LoadBalancer, Policy',

@@ -25,7 +25,7 @@ test('a server with the mesh settings of common tutorials starts, and names the 
     telemetry { prometheus_retention_time = "30s", disable_hostname = true }`;
   expect(await said('/etc/consul.d/server.hcl', text)).toEqual([
     'ports.grpc has no effect here, because nothing is served by gRPC',
-    'config_entries.bootstrap[0]: proxy-defaults is kept and shown; nothing here acts on it',
+    'config_entries.bootstrap[0]: proxy-defaults is in effect, but only Envoy acts on Config.protocol',
   ]);
 });
 

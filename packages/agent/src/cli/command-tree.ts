@@ -230,7 +230,10 @@ export const commandTree: AgentCommands = {
     },
   },
   config: { synopsis: 'Works with configuration entries', children: config },
-  connect: { synopsis: 'Works with the certificates of services', children: connect },
+  connect: {
+    synopsis: 'Runs sidecar proxies, and works with their certificates',
+    children: connect,
+  },
   datacenter: { synopsis: 'Works with the federation of datacenters', children: datacenter },
   debug: {
     synopsis: 'Collects diagnostic data of an agent in an archive',

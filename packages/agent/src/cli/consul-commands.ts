@@ -1,5 +1,3 @@
-const NO_ENVOY =
-  'Envoy is not configured. Use `konsul connect proxy` or `konsul gateway`. Another proxy gets its certificate at /v1/agent/connect/ca/leaf/SERVICE and asks /v1/agent/connect/authorize whom it lets in';
 const NO_EXPORT =
   'there are no peers or partitions to export to. Every joined datacenter finds a service by ?dc=DATACENTER or as SERVICE.service.DATACENTER.consul';
 const NO_ENTERPRISE = 'it belongs to the paid edition of Consul';
@@ -7,11 +5,10 @@ const NO_ENTERPRISE = 'it belongs to the paid edition of Consul';
 /** Commands of Consul that Konsul does not have, each with its replacement if there is one. */
 export const consulCommands: Readonly<Record<string, string>> = {
   'acl translate-rules': 'rules of the legacy form are not known; write them anew',
-  'connect envoy': NO_ENVOY,
   'connect expose':
     'there are no ingress gateways. Publish the port of the service itself, or that of a proxy before it',
   'connect redirect-traffic':
-    'traffic is not redirected. Call the port that `konsul connect proxy -upstream` opens',
+    'traffic is not redirected. Neither Envoy nor the built-in proxy has a transparent mode: call the local port of an upstream',
   exec: 'agents do not run what others send. Have them run a program of their own with a watch of type event in their configuration, and call it by `konsul event`',
   license: NO_ENTERPRISE,
   namespace: NO_ENTERPRISE,

@@ -27,6 +27,8 @@ export const examples: readonly string[] = [
   'konsul config list -kind=service-defaults',
   'konsul config read -kind=service-defaults -name=web',
   'konsul config delete -kind=service-defaults -name=web',
+  'konsul connect envoy -sidecar-for=web',
+  'konsul connect envoy -sidecar-for=web -bootstrap',
   'konsul connect proxy -sidecar-for=web',
   'konsul datacenter federate -primary=dc1',
   'konsul datacenter list',

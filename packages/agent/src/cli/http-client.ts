@@ -30,6 +30,15 @@ export interface ClientEnvironment {
   readonly stderr?: (text: string) => void;
 }
 
+/** The way to the agent. */
+export interface AgentConnection {
+  /** `localhost` for a Unix socket. */
+  readonly host: string;
+  readonly isTls: boolean;
+  readonly tls: HttpTls;
+  readonly token: string | undefined;
+}
+
 /** Finds `.` and `..` between slashes. The class URL would remove them from a path. */
 const DOTS = /(?:^|\/)\.{1,2}(?:\/|$)/;
 
@@ -60,6 +69,7 @@ export class CommandClient extends ApiClient {
   readonly #environment: ClientEnvironment;
   /** The token of the latest call. Its file may be a pipe, which cannot be read again. */
   #sentToken: string | undefined;
+  #keptToken: string | undefined;
   #addressWithoutAgent: string | undefined;
   #isEmptinessReported = false;
   #areHiddenPartsReported = false;
@@ -136,7 +146,7 @@ export class CommandClient extends ApiClient {
     const { method, target, body, timeoutMs, onData, signal } = request;
     const token = request.token === '' ? undefined : (request.token ?? (await this.#token()));
     this.#sentToken = token;
-    const auth = this.#setting('http-auth', 'HTTP_AUTH');
+    const auth = this.setting('http-auth', 'HTTP_AUTH');
     const [path = '', search] = target.slice('/v1/'.length).split('?');
     const given = new URLSearchParams(search);
     const query = Object.fromEntries([...given.keys()].map((name) => [name, given.getAll(name)]));
@@ -168,7 +178,28 @@ export class CommandClient extends ApiClient {
    * an agent that does not answer. @throws AgentError `INVALID_USAGE`.
    */
   async checkToken(): Promise<void> {
-    await this.#token().catch((cause: Error) => {
+    await this.#checkedToken();
+  }
+
+  /**
+   * The settings with which another program can call the agent. This client keeps that token from
+   * then on, since its file may be a pipe. @throws as `checkToken` does.
+   */
+  async connection(): Promise<AgentConnection> {
+    const { hostname, protocol } = new URL(this.#base());
+    const host = hostname.replace(/^\[|\]$/g, '');
+    const token = await this.#checkedToken();
+    this.#keptToken = token;
+    return { host, isTls: protocol === 'https:', tls: this.#tls(), token };
+  }
+
+  /** The value of a flag, or else of the variable `KONSUL_NAME` or `CONSUL_NAME`. */
+  setting(flag: string, variable: string): string | undefined {
+    return this.#flags.text(flag) ?? this.#variable(variable);
+  }
+
+  #checkedToken(): Promise<string | undefined> {
+    return this.#token().catch((cause: Error) => {
       if (cause instanceof AgentError) throw cause;
       const detail = `The token file ${this.#tokenFile()} cannot be read: ${cause.message}`;
       throw new AgentError('INVALID_USAGE', detail, { cause });
@@ -220,7 +251,7 @@ export class CommandClient extends ApiClient {
   }
 
   #address(): string {
-    return this.#setting('http-addr', 'HTTP_ADDR') ?? '127.0.0.1:8500';
+    return this.setting('http-addr', 'HTTP_ADDR') ?? '127.0.0.1:8500';
   }
 
   /** The path of the agent's Unix socket; undefined: the agent is reached over the network. */
@@ -236,7 +267,7 @@ export class CommandClient extends ApiClient {
       const detail = `-http-addr must begin with http://, https:// or unix://, got ${address}`;
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const isTls = /^(1|t|true)$/i.test(this.#setting('', 'HTTP_SSL') ?? '');
+    const isTls = /^(1|t|true)$/i.test(this.setting('', 'HTTP_SSL') ?? '');
     const full = /^https?:\/\//i.test(address)
       ? address
       : `${isTls ? 'https' : 'http'}://${address}`;
@@ -248,12 +279,12 @@ export class CommandClient extends ApiClient {
 
   #tls(): HttpTls {
     return {
-      caFile: this.#setting('ca-file', 'CACERT'),
-      caPath: this.#setting('ca-path', 'CAPATH'),
-      certFile: this.#setting('client-cert', 'CLIENT_CERT'),
-      keyFile: this.#setting('client-key', 'CLIENT_KEY'),
-      serverName: this.#setting('tls-server-name', 'TLS_SERVER_NAME'),
-      isVerified: !/^(0|f|false)$/i.test(this.#setting('', 'HTTP_SSL_VERIFY') ?? ''),
+      caFile: this.setting('ca-file', 'CACERT'),
+      caPath: this.setting('ca-path', 'CAPATH'),
+      certFile: this.setting('client-cert', 'CLIENT_CERT'),
+      keyFile: this.setting('client-key', 'CLIENT_KEY'),
+      serverName: this.setting('tls-server-name', 'TLS_SERVER_NAME'),
+      isVerified: !/^(0|f|false)$/i.test(this.setting('', 'HTTP_SSL_VERIFY') ?? ''),
     };
   }
 
@@ -262,6 +293,7 @@ export class CommandClient extends ApiClient {
   }
 
   async #token(): Promise<string | undefined> {
+    if (this.#keptToken !== undefined) return this.#keptToken;
     const file = this.#tokenFile();
     const flag = this.#flags.text('token');
     if (flag === undefined && file !== undefined) {
@@ -274,10 +306,6 @@ export class CommandClient extends ApiClient {
     }
     const given = flag ?? this.#variable('HTTP_TOKEN');
     return given === undefined ? undefined : bareToken(given, 'the token');
-  }
-
-  #setting(flag: string, variable: string): string | undefined {
-    return this.#flags.text(flag) ?? this.#variable(variable);
   }
 
   /**

@@ -127,10 +127,9 @@ function lengthOf(body: Uint8Array | string): string {
 async function tlsOptions(tls: HttpTls, world: TransportWorld): Promise<ConnectionOptions> {
   const { createSecureContext } = await import('node:tls');
   const { serverNameOptions } = await import('../outgoing/server-name.js');
-  const { caFile, caPath, certFile, keyFile } = tls;
-  const authorities = tls.caPem === undefined ? [] : [trustAnchors(tls.caPem)];
-  if (caFile !== undefined) authorities.push(trustAnchors(await pemIn(caFile, 'certificates')));
-  if (caPath !== undefined) authorities.push(trustAnchors(await authoritiesBelow(caPath)));
+  const { caPem, certFile, keyFile } = tls;
+  const pems = [...(caPem === undefined ? [] : [caPem]), ...(await authoritiesOf(tls))];
+  const authorities = pems.map(trustAnchors);
   const identity = {
     ...(certFile === undefined ? {} : { cert: await pemIn(certFile, 'certificates') }),
     ...(keyFile === undefined ? {} : { key: await pemIn(keyFile, 'keys') }),
@@ -150,6 +149,17 @@ async function tlsOptions(tls: HttpTls, world: TransportWorld): Promise<Connecti
       : { ca: authorities, ...identity }),
     ...(tls.serverName === undefined ? {} : serverNameOptions(tls.serverName)),
   };
+}
+
+/** Reads the certificate authorities of a file and of a folder, as PEM. */
+export async function authoritiesOf({
+  caFile,
+  caPath,
+}: Pick<HttpTls, 'caFile' | 'caPath'>): Promise<readonly string[]> {
+  return [
+    ...(caFile === undefined ? [] : [await pemIn(caFile, 'certificates')]),
+    ...(caPath === undefined ? [] : [await authoritiesBelow(caPath)]),
+  ];
 }
 
 /**

@@ -1,5 +1,8 @@
 import { spawn } from 'node:child_process';
-import { constants } from 'node:os';
+import { randomUUID } from 'node:crypto';
+import { closeSync, openSync, unlinkSync, writeSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { startReason } from '@konsul/runtime';
 import type { ProcessSignal } from '@konsul/runtime/command-line';
 import { hasProcessGroups, signalGroup } from '../outgoing/process-group.js';
@@ -16,6 +19,8 @@ export interface ProgramCall {
    * command's input.
    */
   readonly input?: string;
+  /** The text of a file that has no name, and that the program reads as `/dev/fd/3`. */
+  readonly secretFile?: string;
   /**
    * Run the program in a process group of its own. Then the command can send signals to all its
    * child processes, and Ctrl-C does not reach them directly. Windows has no process groups: there
@@ -35,14 +40,17 @@ export interface RunningProgram {
 }
 
 /** Starts a program on this machine. */
-export function runProgram({ command, env, input, isGroup = false }: ProgramCall): RunningProgram {
+export function runProgram(call: ProgramCall): RunningProgram {
+  const { command, env, input, secretFile, isGroup = false } = call;
+  const files = secretFile === undefined ? [] : [namelessFile(secretFile)];
   const [program = '', ...parameters] = command;
   const child = spawn(program, parameters, {
     detached: isGroup && hasProcessGroups(),
     env: { ...process.env, ...env },
-    stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'],
+    stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit', ...files],
     ...quotingOf(command),
   });
+  for (const file of files) closeSync(file);
   // Ignore this error: a program need not read its input.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(input);
@@ -58,6 +66,16 @@ export function runProgram({ command, env, input, isGroup = false }: ProgramCall
       else child.kill(signal);
     },
   };
+}
+
+/** A pipe would not do: Node's pipes are sockets, which Linux does not open by a path. */
+function namelessFile(text: string): number {
+  const path = join(tmpdir(), `konsul-${randomUUID()}`);
+  const file = openSync(path, 'wx+', 0o600);
+  unlinkSync(path);
+  // Writing at a position leaves the offset at 0, which the reader shares on macOS.
+  writeSync(file, text, 0);
+  return file;
 }
 
 function signalCode(signal: NodeJS.Signals | null): number {

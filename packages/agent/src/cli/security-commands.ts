@@ -43,6 +43,10 @@ export const connect: AgentCommands = {
       },
     },
   },
+  envoy: {
+    synopsis: 'Starts Envoy as a sidecar, or prints its bootstrap',
+    load: async () => (await import('./commands/connect/envoy/command.js')).connectEnvoy,
+  },
   proxy: {
     synopsis: 'Connects a service with others by mutual TLS',
     load: async () => (await import('./commands/connect/proxy.js')).connectProxy,

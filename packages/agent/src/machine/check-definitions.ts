@@ -73,7 +73,10 @@ function noteIgnoredSettings(service: ServiceDefinition, findings: Findings): vo
   const warn = (text: string): void =>
     findings.warning('services', `service ${JSON.stringify(service.service)}`, text);
   if (typeof plan === 'string') warn(`the built-in proxy cannot run: ${plan}`);
-  else if (plan.ignored?.length) warn(`the built-in proxy ignores ${plan.ignored.join(', ')}`);
+  else if (plan.ignored?.length) {
+    const ofEnvoy = plan.envoyOnly ? `Envoy acts on ${plan.envoyOnly.join(', ')}` : 'so does Envoy';
+    warn(`the built-in proxy ignores ${plan.ignored.join(', ')}; ${ofEnvoy}`);
+  }
 }
 
 function noteUnusedValues(

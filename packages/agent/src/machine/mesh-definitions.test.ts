@@ -78,6 +78,12 @@ it('the settings that the built-in proxy ignores are named', async () => {
       upstreams { destination_name = "db" local_bind_port = 9191 destination_peer = "east" }`),
   );
   expect(warnings.join()).toContain('ignores Mode, Expose, the upstream db (there is no peering');
+  expect(warnings.join()).toContain('; so does Envoy');
+});
+
+it('the settings that only Envoy acts on are named', async () => {
+  const { warnings } = await load(withProxy('config { protocol = "http" other = 1 }'));
+  expect(warnings.join()).toMatch(/ignores Config.*other.*; Envoy acts on Config.protocol$/);
 });
 
 const sidecars = (count: number): string =>

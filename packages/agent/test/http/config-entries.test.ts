@@ -20,7 +20,9 @@ test("an entry is written in the format of files, and shown with the API's names
   };
   const written = await api.put('/v1/config', entry);
   expect(written).toMatchObject({ status: 200, body: 'true' });
-  expect(written.headers['X-Konsul-No-Effect']).toContain('nothing here acts on it');
+  expect(written.headers['X-Konsul-No-Effect']).toBe(
+    'in effect, but only Envoy acts on Protocol, UpstreamConfig.Defaults.ConnectTimeoutMs, and nothing here acts on ExternalSNI',
+  );
   const shown = {
     Kind: 'service-defaults',
     Name: 'web',

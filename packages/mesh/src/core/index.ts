@@ -31,7 +31,12 @@ export { planUpstream } from './plan-upstream.js';
 export type { Inbound, LocalPlace, Place, ProxyPlan, Upstream, Wanted } from './proxy-plan.js';
 export { listenerFields, parsePlace, placeText } from './proxy-plan.js';
 export type { RegisteredProxy } from './registered-proxy.js';
-export { listenPlaceOf, planOfRegistration } from './registered-proxy.js';
+export {
+  ignoredByAllProxies,
+  isEnvoyDefault,
+  listenPlaceOf,
+  planOfRegistration,
+} from './registered-proxy.js';
 export { patternProblem } from './rule-pattern.js';
 export type { MeshTarget } from './server-name.js';
 export { parseServerName, serverNameOf } from './server-name.js';

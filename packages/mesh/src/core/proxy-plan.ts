@@ -49,6 +49,8 @@ export interface ProxyPlan {
   readonly upstreams: readonly Upstream[];
   /** Settings of the registration that have no effect in this proxy; it logs them. */
   readonly ignored?: readonly string[];
+  /** Those of `ignored` on which Envoy acts. */
+  readonly envoyOnly?: readonly string[];
 }
 
 /** An address as people write it: `10.0.0.1:80`, `[::1]:80` or the path of a socket. */

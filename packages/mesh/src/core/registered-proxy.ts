@@ -1,3 +1,4 @@
+import type { ExposeSettings } from './config-lookup.js';
 import { firstGatewayMode, type WithGatewayMode } from './gateway-mode.js';
 import {
   type LocalPlace,
@@ -49,6 +50,13 @@ const LOCAL_HOST = '127.0.0.1';
 /** The keys of `Config` that have an effect. Source: Consul's built-in proxy. */
 const PROXY_KEYS = ['bind_address', 'bind_port', 'local_service_address'];
 const UPSTREAM_KEYS = ['connect_timeout_ms'];
+/** The further keys that have an effect in Envoy. `konsul connect envoy` reads those with `envoy_`. */
+const ENVOY_KEYS = [
+  ...['protocol', 'local_connect_timeout_ms', 'local_request_timeout_ms'],
+  ...['envoy_prometheus_bind_addr', 'envoy_stats_bind_addr', 'envoy_stats_tags'],
+  ...['envoy_statsd_url', 'envoy_dogstatsd_url', 'envoy_stats_flush_interval'],
+];
+const ENVOY_UPSTREAM_KEYS = ['protocol'];
 
 /**
  * Converts a proxy's registration into its configuration.
@@ -72,8 +80,11 @@ export function planOfRegistration(registration: RegisteredProxy): ProxyPlan | s
   if (typeof listen === 'string') return listen;
   const local = listen && localPlaceOf(proxy);
   if (typeof local === 'string') return local;
+  const [ignored, ignoredByAll] = [ignoredIn(proxy, 'built-in'), ignoredByAllProxies(proxy)];
+  const envoyOnly = ignored.filter((name) => !ignoredByAll.includes(name));
   return {
-    ...{ service: proxy.DestinationServiceName, upstreams, ignored: ignoredIn(proxy) },
+    ...{ service: proxy.DestinationServiceName, upstreams, ignored },
+    ...(envoyOnly.length > 0 && { envoyOnly }),
     inbound: listen && local && { listen, local },
     ...(listen && !local && { healthPort: listen }),
   };
@@ -142,20 +153,37 @@ function listenOf(upstream: RegisteredUpstream): LocalPlace | string {
   return `needs a LocalBindSocketMode like 0660, got "${mode}"`;
 }
 
-function ignoredIn(proxy: ProxySettings): readonly string[] {
+/** Names the settings of a registration on which neither the built-in proxy nor Envoy acts. */
+export function ignoredByAllProxies(proxy: NonNullable<RegisteredProxy['Proxy']>): string[] {
+  return ignoredIn(proxy, 'envoy');
+}
+
+/** Whether Envoy acts on a key of `Config` that `proxy-defaults` sets. The built-in proxy reads none. */
+export function isEnvoyDefault(key: string): boolean {
+  return ENVOY_KEYS.includes(key);
+}
+
+/** Envoy acts on everything that the built-in proxy acts on. */
+function ignoredIn(proxy: ProxySettings, reader: 'built-in' | 'envoy'): string[] {
+  const isEnvoy = reader === 'envoy';
+  const proxyKeys = isEnvoy ? [...PROXY_KEYS, ...ENVOY_KEYS] : PROXY_KEYS;
+  const upstreamKeys = isEnvoy ? [...UPSTREAM_KEYS, ...ENVOY_UPSTREAM_KEYS] : UPSTREAM_KEYS;
   const otherKeys = (config: Config | undefined, known: readonly string[]): readonly string[] =>
     Object.keys(config ?? {}).filter((key) => !known.includes(key));
+  const blocks = (['Expose', 'TransparentProxy', 'AccessLogs', 'EnvoyExtensions'] as const).filter(
+    (name) => Object.values(proxy[name] ?? {}).some(Boolean),
+  );
+  const { Paths, Checks } = (proxy.Expose ?? {}) as ExposeSettings;
+  const ofExpose = isEnvoy && Paths?.length ? (Checks ? ['Expose.Checks'] : []) : ['Expose'];
   return [
     ...(proxy.Mode === 'transparent' ? ['Mode'] : []),
-    ...(['Expose', 'TransparentProxy', 'AccessLogs', 'EnvoyExtensions'] as const).filter((name) =>
-      Object.values(proxy[name] ?? {}).some(Boolean),
-    ),
-    ...otherKeys(proxy.Config, PROXY_KEYS).map((key) => `Config.${key}`),
+    ...blocks.flatMap((name) => (name === 'Expose' ? ofExpose : name)),
+    ...otherKeys(proxy.Config, proxyKeys).map((key) => `Config.${key}`),
     ...(proxy.Upstreams ?? []).flatMap((upstream) => {
       const { DestinationName: name, Config } = upstream;
       const reason = reasonToSkip(upstream, proxy);
       if (reason !== undefined) return `the upstream ${name} (${reason})`;
-      return otherKeys(Config, UPSTREAM_KEYS).map((key) => `Config.${key} of ${name}`);
+      return otherKeys(Config, upstreamKeys).map((key) => `Config.${key} of ${name}`);
     }),
   ];
 }

@@ -90,7 +90,7 @@ export class SidecarProxy {
   }
 
   async #apply(plan: ProxyPlan): Promise<void> {
-    const { service, inbound, healthPort, upstreams, ignored = [] } = plan;
+    const { service, inbound, healthPort, upstreams, ignored = [], envoyOnly = [] } = plan;
     if (this.#isEnding) return;
     const caller = this.#caller;
     const { world, identity } = caller;
@@ -98,7 +98,11 @@ export class SidecarProxy {
       throw new Error(`the proxy of "${identity.service}" must start anew to serve "${service}"`);
     }
     if (ignored.length > 0) {
-      world.logger.warn('settings have no effect in this proxy', { service, settings: ignored });
+      world.logger.warn('settings have no effect in this proxy', {
+        service,
+        settings: ignored,
+        envoyActsOn: envoyOnly,
+      });
     }
     const meter = this.#meter;
     const wanted = new Map<string, () => Port>();

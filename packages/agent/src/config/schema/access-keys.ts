@@ -109,7 +109,7 @@ export const connect: ValueKind<Fragment<ConnectSettings>> = section<ConnectSett
   ...idle('servers are put behind gateways by `wan_gateway`', {
     enable_mesh_gateway_wan_federation: 'Datacenters reach each other by gateways of the mesh.',
   }),
-  ...idle('the built-in proxy has no such setting', {
+  ...idle('neither proxy has such a setting', {
     enable_serverless_plugin: 'Support for serverless cloud functions.',
   }),
   ...idle('an agent runs the registered proxies with `connect.run_proxies`', {

@@ -146,7 +146,7 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
   proxy: [
     'proxy',
     proxyKeys,
-    'Settings of a proxy. The built-in proxy follows them, and logs those that have no effect in it.',
+    'Settings of a proxy. The built-in proxy and Envoy follow them, and `konsul validate` names those that one of them ignores.',
   ],
   datacenter: ['datacenter', datacenterName(), 'May only name the datacenter of the agent.'],
   ...idle('there is one namespace', {

@@ -23,7 +23,7 @@ const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   destination_peer: [
     'DestinationPeer',
     text(),
-    'A peered cluster. Konsul has no peering, so the built-in proxy opens no port for such an upstream.',
+    'A peered cluster. Konsul has no peering, so no proxy opens a port for such an upstream.',
   ],
   datacenter: ['Datacenter', text(), 'Datacenter of the upstream service.'],
   local_bind_address: [
@@ -45,7 +45,7 @@ const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   config: [
     'Config',
     freeMap(),
-    'Free-form settings for this upstream. The built-in proxy reads only `connect_timeout_ms`.',
+    'Free-form settings for this upstream. Both proxies read `connect_timeout_ms`, and Envoy also `protocol`.',
   ],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
 });
@@ -62,7 +62,7 @@ const expose: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   checks: [
     'Checks',
     flag(),
-    'Expose the health checks of the service. The built-in proxy ignores this.',
+    'Expose the health checks of the service. No proxy acts on this: list their paths in `paths`.',
   ],
   paths: ['Paths', blocks(exposedPath), 'Paths of the service.'],
 });
@@ -95,32 +95,28 @@ export const proxyKeys: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocume
     text(),
     'Where the proxy reaches the local service.',
   ],
-  mode: ['Mode', text(), '`direct` or `transparent`. The built-in proxy ignores `transparent`.'],
+  mode: ['Mode', text(), '`direct` or `transparent`. No proxy acts on `transparent`.'],
   config: [
     'Config',
     freeMap(),
-    'Free-form settings. The built-in proxy reads only `bind_address`, `bind_port` and `local_service_address`.',
+    'Free-form settings. Both proxies read `bind_address`, `bind_port` and `local_service_address`. Envoy reads [further keys](guides/envoy.md#which-proxy-acts-on-a-field).',
   ],
   upstreams: ['Upstreams', blocks(upstream), 'Other services that the proxy gives access to.'],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
   expose: [
     'Expose',
     expose,
-    'Paths that can be called from outside the mesh. The built-in proxy ignores this block.',
+    'Paths that can be called from outside the mesh. Only Envoy acts on this block.',
   ],
   transparent_proxy: [
     'TransparentProxy',
     transparentProxy,
-    'For the mode `transparent`. The built-in proxy ignores this block.',
+    'For the mode `transparent`. No proxy acts on this block.',
   ],
-  access_logs: [
-    'AccessLogs',
-    freeMap(),
-    'Settings for access logs. The built-in proxy ignores them.',
-  ],
+  access_logs: ['AccessLogs', freeMap(), 'Settings for access logs. No proxy acts on them.'],
   envoy_extensions: [
     'EnvoyExtensions',
     blocks(freeMap()),
-    'Extensions of Envoy. The built-in proxy ignores them.',
+    'Extensions of Envoy. No proxy acts on them, not even Envoy.',
   ],
 });

@@ -30,12 +30,17 @@ export const proxyFlags: readonly FlagSpec[] = [
   ...booleanFlags({ register: 'Register the proxy of -service while it runs.' }),
 ];
 
+interface RegisteredChoice {
+  readonly type: 'proxy' | 'sidecar';
+  readonly id: string;
+}
+
 /**
  * The proxy that a command line asks for: one registered under an id, the sidecar of a registered
  * service, or one that the flags describe.
  */
 export type ProxyChoice =
-  | { readonly type: 'proxy' | 'sidecar'; readonly id: string }
+  | RegisteredChoice
   | { readonly type: 'flags'; readonly plan: ProxyPlan; readonly registerId: string | undefined };
 
 /**
@@ -43,7 +48,8 @@ export type ProxyChoice =
  * @throws AgentError INVALID_USAGE if they contradict each other, or if one of them would have no
  * effect.
  */
-export function choiceOf({ flags, host: { env } }: CommandContext): ProxyChoice {
+export function choiceOf(context: CommandContext): ProxyChoice {
+  const { flags } = context;
   const isGiven = (name: string): boolean => Boolean(flags.text(name));
   const [chosen, second] = ['service', 'proxy-id', 'sidecar-for'].filter(isGiven);
   if (second !== undefined) refuse(`Give either -${chosen} or -${second}`);
@@ -55,11 +61,20 @@ export function choiceOf({ flags, host: { env } }: CommandContext): ProxyChoice 
     ...(flags.isOn('register') ? ['register'] : []),
   ];
   if (needless !== undefined) refuse(`-${needless} needs -service`);
-  const proxyId = chosen === undefined ? env['CONNECT_PROXY_ID'] : flags.text('proxy-id');
+  return registeredChoiceOf(context) ?? refuse('Give -sidecar-for, -proxy-id or -service');
+}
+
+/** The registered proxy that the flags name, or else the environment. */
+export function registeredChoiceOf({
+  flags,
+  host: { env },
+}: CommandContext): RegisteredChoice | undefined {
+  const [ofProxy, ofService] = [flags.text('proxy-id'), flags.text('sidecar-for')];
+  if (ofProxy && ofService) refuse('Give either -proxy-id or -sidecar-for');
+  const proxyId = ofService ? undefined : ofProxy || env['CONNECT_PROXY_ID'];
   if (proxyId) return { type: 'proxy', id: proxyId };
-  const serviceId = flags.text('sidecar-for') || env['CONNECT_SIDECAR_FOR'];
-  if (serviceId) return { type: 'sidecar', id: serviceId };
-  return refuse('Give -sidecar-for, -proxy-id or -service');
+  const serviceId = ofService || env['CONNECT_SIDECAR_FOR'];
+  return serviceId ? { type: 'sidecar', id: serviceId } : undefined;
 }
 
 function choiceOfService(flags: FlagValues, service: string): ProxyChoice {
@@ -100,6 +115,7 @@ function upstreamOf(text: string): Upstream {
   return { service, isQuery, subset: '', datacenters, gatewayMode: '', listen };
 }
 
-function refuse(text: string): never {
+/** @throws AgentError `INVALID_USAGE`, always. */
+export function refuse(text: string): never {
   throw new AgentError('INVALID_USAGE', text);
 }

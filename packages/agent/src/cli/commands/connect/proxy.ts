@@ -9,6 +9,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
 import { proxyFlagOf, proxySettingOf, withPortAdvice } from './port-advice.js';
 import { choiceOf, proxyFlags } from './proxy-flags.js';
+import { sidecarOf } from './registered-sidecar.js';
 import { startProxy, waitForRights } from './start-proxy.js';
 
 /** Time limit for deregistering, so that the proxy can exit even if the agent does not answer. */
@@ -64,23 +65,6 @@ function withPort(plan: ProxyPlan, port: number | undefined): ProxyPlan {
   const { inbound } = plan;
   if (inbound === undefined || port === undefined) return plan;
   return { ...plan, inbound: { ...inbound, listen: { ...inbound.listen, port } } };
-}
-
-/**
- * The ID of the one proxy that is registered for a service. As in Consul, the comparison ignores
- * letter case.
- */
-async function sidecarOf({ client }: CommandContext, serviceId: string): Promise<string> {
-  const all = await attempt('Failed looking up the proxy', client.call('GET /v1/agent/services'));
-  const ids = Object.values(all)
-    .filter((one) => one.Proxy?.DestinationServiceID?.toLowerCase() === serviceId.toLowerCase())
-    .map(({ ID }) => ID);
-  if (ids[0] !== undefined && ids.length === 1) return ids[0];
-  const text =
-    ids.length === 0
-      ? `No proxy is registered for service ID "${serviceId}" at this agent`
-      : `Several proxies are registered for "${serviceId}": choose one of ${ids.join(', ')} with -proxy-id`;
-  throw new AgentError('INVALID_USAGE', text);
 }
 
 /** Runs a proxy as it is registered, and follows changes of the registration. */

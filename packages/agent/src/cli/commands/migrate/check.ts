@@ -14,7 +14,7 @@ import { type AgentFacts, expectProgram } from './program-of.js';
 /** `migrate check`. */
 export const migrateCheck: CliCommand = {
   usage: '[options] [FILE_OR_DIRECTORY...]',
-  help: 'Reads all datacenters of a running Consul over HTTP, or the one of -datacenter, and the configuration files and the data directory of one of its agents. Lists everything that would not work with Konsul: Envoy, peers, namespaces, auth methods, keys of the configuration, checks that cannot run, and data that the import would leave out. Prints the order in which to move the datacenters. Changes nothing. Needs a management token of Consul. Exits with 1 if it finds a problem.',
+  help: 'Reads all datacenters of a running Consul over HTTP, or the one of -datacenter, and the configuration files and the data directory of one of its agents. Lists everything that would not work with Konsul: Envoy as a gateway, settings that no proxy acts on, peers, namespaces, auth methods, keys of the configuration, checks that cannot run, and data that the import would leave out. Prints the order in which to move the datacenters. Changes nothing. Needs a management token of Consul. Exits with 1 if it finds a problem.',
   flags: [
     ...serverFlags,
     ...formatFlag,

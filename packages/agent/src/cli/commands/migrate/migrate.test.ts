@@ -42,11 +42,36 @@ test('the check names Envoy, legacy tokens, idle entries and refused keys of the
     Problems: [
       expect.stringMatching(/^c\.hcl.*auto_config/),
       expect.stringContaining('it is a legacy token'),
-      expect.stringContaining('"web-sidecar-proxy" seems to be Envoy'),
-      expect.stringContaining('service-router "web"'),
     ],
-    Notes: expect.arrayContaining([expect.stringContaining('Keys below global/')]),
+    Notes: expect.arrayContaining([
+      expect.stringContaining('Keys below global/'),
+      expect.stringContaining('"web-sidecar-proxy" seems to be Envoy: set xds { enabled = true }'),
+      expect.stringContaining('service-router "web" is in effect, but only Envoy'),
+    ]),
   });
+});
+
+test('the check calls those proxies a problem that Envoy cannot run here', async () => {
+  const registered = (Service: string, Kind: string, more: object = {}) => {
+    const settings = { DestinationServiceName: 'web', ...more };
+    const instance = { ID: Service, Service, Kind, Port: 1, Proxy: settings };
+    return [0, { Node: 'n', Address: '10.0.0.1', Service: instance }] as const;
+  };
+  const { stdout } = await consulWith(
+    consulSnapshot([
+      registered('a', 'connect-proxy', { Config: { protocol: 'http', handshake_timeout_ms: 5 } }),
+      registered('b', 'connect-proxy', { Mode: 'transparent' }),
+      registered('c', 'connect-proxy', { Config: { envoy_public_listener_json: '{}' } }),
+      registered('d', 'ingress-gateway'),
+    ]),
+  ).run('migrate', 'check', '-format=json');
+  const { Problems, Notes } = JSON.parse(stdout);
+  expect(Problems).toEqual([
+    expect.stringMatching(/"b" seems to be Envoy.*No proxy acts on its Mode$/),
+    expect.stringMatching(/"c".*No proxy acts on its Config.envoy_public_listener_json$/),
+    'ingress-gateway "d" is Envoy, which Konsul configures only as a sidecar',
+  ]);
+  expect(Notes).toContainEqual(expect.stringMatching(/"a".* its Config.handshake_timeout_ms$/));
 });
 
 test('the check names peers, namespaces and auth methods, and passes plain data', async () => {

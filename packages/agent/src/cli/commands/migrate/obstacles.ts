@@ -1,7 +1,13 @@
+import { ignoredByAllProxies } from '@konsul/mesh/core';
 import type { NodeService } from '../../../features/data/catalog/model.js';
+import { agentServiceView } from '../../../features/data/catalog/service-view.js';
 import { serviceTable } from '../../../features/data/catalog/table.js';
-import { noEffectNotice } from '../../../features/mesh/config-entries/effect.js';
-import { configTable } from '../../../features/mesh/config-entries/table.js';
+import {
+  hasForeignParts,
+  ignoredFieldsOf,
+  noEffectNotice,
+} from '../../../features/mesh/config-entries/effect.js';
+import { configTable, type EntryDefinition } from '../../../features/mesh/config-entries/table.js';
 import { type State, treeOf } from '../../../store/state.js';
 import {
   batchesOf,
@@ -22,8 +28,11 @@ export interface Obstacle {
   readonly isCopied?: boolean | undefined;
 }
 
-/** Kinds of entries that most meshes have, and whose idle fields only tune Envoy. */
+/** Kinds of entries that most meshes have, and whose idle fields mostly tune Envoy. */
 const TUNING_KINDS = ['proxy-defaults', 'service-defaults', 'mesh'];
+/** The ignored settings without which calls fail, or pass unchecked. */
+const VITAL_SETTING =
+  /^(Mode|MutualTLSMode|Destination|Expose|EnvoyExtensions|the upstream)\b|_json|JSON$/;
 
 /** Finds the obstacles in Consul's data, by importing it into an empty state. */
 export function obstaclesIn(
@@ -46,7 +55,7 @@ export function obstaclesIn(
     const notice = noEffectNotice(entry);
     if (notice === undefined) continue;
     const text = `${entry.kind} ${JSON.stringify(entry.name)} is ${notice}`;
-    found.push({ isProblem: !TUNING_KINDS.includes(entry.kind), text, isCopied: true });
+    found.push({ isProblem: isLoss(entry), text, isCopied: true });
   }
   return { state, obstacles: found };
 }
@@ -61,15 +70,25 @@ function proxyObstacles(state: State, servesEnvoy: boolean): readonly Obstacle[]
   return [...byName.values()];
 }
 
-function proxyObstacle({ kind, service, proxy }: NodeService, servesEnvoy: boolean): Obstacle {
+function proxyObstacle(instance: NodeService, servesEnvoy: boolean): Obstacle {
+  const { kind, service, proxy } = instance;
   const subject = `${kind} ${JSON.stringify(service)}`;
-  const noEnvoy = 'Konsul does not configure Envoy';
   if (kind !== 'connect-proxy') {
     const other = kind === 'mesh-gateway' ? '; "konsul gateway" takes its place' : '';
-    return { isProblem: true, text: `${subject} is Envoy, and ${noEnvoy}${other}` };
+    const text = `${subject} is Envoy, which Konsul configures only as a sidecar${other}`;
+    return { isProblem: true, text };
   }
+  const ignored = ignoredByAllProxies(agentServiceView(instance, '').Proxy ?? {});
   const isEnvoy = servesEnvoy || /envoy|"transparent"/i.test(proxy?.settings ?? '');
   const verb = isEnvoy ? 'seems to be Envoy' : 'may be Envoy';
-  const text = `${subject} ${verb}, and ${noEnvoy}; "konsul connect proxy" takes its place`;
-  return { isProblem: isEnvoy, text };
+  const idle = ignored.length === 0 ? '' : `. No proxy acts on its ${ignored.join(', ')}`;
+  const text = `${subject} ${verb}: set xds { enabled = true }, and start it anew with "konsul connect envoy"${idle}`;
+  return { isProblem: ignored.some((name) => VITAL_SETTING.test(name)), text };
+}
+
+/** Fields that only Envoy acts on are no problem, since they needed Envoy in Consul, too. */
+function isLoss(entry: EntryDefinition): boolean {
+  const idle = ignoredFieldsOf(entry)?.idle;
+  if (TUNING_KINDS.includes(entry.kind)) return !!idle?.some((name) => VITAL_SETTING.test(name));
+  return idle === undefined || idle.length > 0 || hasForeignParts(entry);
 }

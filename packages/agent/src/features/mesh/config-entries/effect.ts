@@ -1,4 +1,4 @@
-import { isForeign } from '@konsul/mesh/core';
+import { isEnvoyDefault, isForeign } from '@konsul/mesh/core';
 import { destinationsOf } from './destinations.js';
 import { isForeignSource } from './foreign-source.js';
 import type { EntryDefinition, JsonObject } from './table.js';
@@ -11,22 +11,37 @@ const FOREIGN_SOURCES =
 const FOREIGN_DESTINATIONS =
   'destinations with a Peer, a SamenessGroup, or another Partition or Namespace have no instances';
 
-/**
- * Lists, for each kind of config entry that Konsul acts on, the fields that are stored but have no
- * effect. They may be nested at any depth.
- */
-const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['region', []],
-  ['service-intentions', ['JWT']],
-  ['service-resolver', ['LoadBalancer', 'Policy', 'PrioritizeByLocality', 'RequestTimeout']],
-  ['service-splitter', ['RequestHeaders', 'ResponseHeaders']],
+const NAMES_SHOWN_MAX = 20;
+const ROUTER_READERS =
+  'only Envoy and gRPC clients without a proxy act on it; Envoy needs the Protocol http, http2 or grpc for the service';
+
+/** The fields of an entry that the built-in proxy ignores. */
+export interface IgnoredFields {
+  readonly envoyOnly: readonly string[];
+  /** Envoy ignores them, too. */
+  readonly idle: readonly string[];
+}
+
+/** The kinds of entries that Konsul acts on, beside `DEFAULTS`. Their fields may be at any depth. */
+const IGNORED_FIELDS: ReadonlyMap<string, IgnoredFields> = new Map([
+  ['region', { envoyOnly: [], idle: [] }],
+  ['service-intentions', { envoyOnly: [], idle: ['JWT'] }],
+  [
+    'service-resolver',
+    { envoyOnly: ['RequestTimeout'], idle: ['LoadBalancer', 'Policy', 'PrioritizeByLocality'] },
+  ],
+  ['service-router', { envoyOnly: [], idle: [] }],
+  ['service-splitter', { envoyOnly: ['RequestHeaders', 'ResponseHeaders'], idle: [] }],
 ]);
 
-/**
- * The kinds of config entries in which only the field `MeshGateway` has an effect. Proxies read
- * that field.
- */
 const DEFAULTS = ['proxy-defaults', 'service-defaults'];
+/** The blocks of `DEFAULTS` whose fields differ in their effect. */
+const MIXED_BLOCK = /^(Config|Expose|UpstreamConfig(\.(Defaults|Overrides))?)$/;
+const DEFAULT_OF_BOTH = /^(UpstreamConfig\.\w+\.)?MeshGateway$/;
+const DEFAULT_OF_ENVOY =
+  /^(Protocol|Local(Connect|Request)TimeoutMs|Expose\.Paths|UpstreamConfig\.\w+\.(Protocol|ConnectTimeoutMs))$/;
+/** The values that only name what both proxies do anyway. */
+const USUAL_VALUES: Readonly<Record<string, string>> = { Mode: 'direct', MutualTLSMode: 'strict' };
 
 /** Parts of a region's lists that are valid, but most likely a slip that leaves data unprotected. */
 const REGION_SLIPS: readonly (readonly [field: string, slip: RegExp, effect: string])[] = [
@@ -54,28 +69,64 @@ const REGION_SLIPS: readonly (readonly [field: string, slip: RegExp, effect: str
 ];
 
 /**
- * Returns a notice that tells the writer of an entry which of its parts have no effect, or
- * undefined if all parts have an effect.
+ * Returns a notice that tells the writer of an entry which of its parts have no effect, or one
+ * only in Envoy. Returns undefined if all parts have an effect in both proxies.
  *
  * @param further - a notice that depends on other entries.
  */
 export function noEffectNotice(entry: EntryDefinition, further?: string): string | undefined {
   const { kind, content } = entry;
-  const used = fieldsIn(content);
-  if (DEFAULTS.includes(kind) && used.includes('MeshGateway')) {
-    const isAll = Object.keys(content).every((name) => name === 'MeshGateway' || name === 'Meta');
-    return isAll ? undefined : 'kept and shown; only its MeshGateway acts here';
-  }
-  const idle = IDLE_FIELDS.get(kind)?.filter((name) => used.includes(name));
-  if (idle === undefined) return NO_EFFECT;
+  const ignored = ignoredFieldsOf(entry);
+  if (ignored === undefined) return NO_EFFECT;
+  const { envoyOnly, idle } = ignored;
   const notices = [
-    ...(idle.length === 0 ? [] : [`nothing here acts on ${idle.join(', ')}`]),
+    ...(kind === 'service-router' ? [ROUTER_READERS] : []),
+    ...(envoyOnly.length === 0 ? [] : [`only Envoy acts on ${envoyOnly.join(', ')}`]),
+    ...(idle.length === 0 ? [] : [`nothing here acts on ${shortList(idle)}`]),
     ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
     ...(destinationsOf(entry).some(isForeign) ? [FOREIGN_DESTINATIONS] : []),
     ...(kind === 'region' ? regionSlips(content) : []),
     ...(further === undefined ? [] : [further]),
   ];
   return notices.length === 0 ? undefined : `in effect, but ${notices.join(', and ')}`;
+}
+
+/** Undefined for a kind of entry that nothing acts on. */
+export function ignoredFieldsOf({ kind, content }: EntryDefinition): IgnoredFields | undefined {
+  if (DEFAULTS.includes(kind)) {
+    const paths = [...new Set(settingsIn(content, ''))].filter((one) => !DEFAULT_OF_BOTH.test(one));
+    const isOfEnvoy = (path: string): boolean =>
+      DEFAULT_OF_ENVOY.test(path) || (path.startsWith('Config.') && isEnvoyDefault(path.slice(7)));
+    return { envoyOnly: paths.filter(isOfEnvoy), idle: paths.filter((one) => !isOfEnvoy(one)) };
+  }
+  const known = IGNORED_FIELDS.get(kind);
+  const used = fieldsIn(content);
+  const given = (names: readonly string[]) => names.filter((name) => used.includes(name));
+  return known && { envoyOnly: given(known.envoyOnly), idle: given(known.idle) };
+}
+
+/** Whether an entry names sources or destinations that Konsul does not have. */
+export function hasForeignParts(entry: EntryDefinition): boolean {
+  return hasForeignSource(entry.content) || destinationsOf(entry).some(isForeign);
+}
+
+/** The paths of the settings that an entry of `DEFAULTS` has, such as `Expose.Paths`. */
+function settingsIn(block: unknown, prefix: string): readonly string[] {
+  if (Array.isArray(block)) return block.flatMap((item) => settingsIn(item, prefix));
+  if (typeof block !== 'object' || block === null) return [];
+  return Object.entries(block).flatMap(([name, value]) => {
+    // The keys of `Config` are free-form, and the notice becomes a header.
+    const path = prefix + name.slice(0, 64).replace(/[^\w.-]/g, '?');
+    if (MIXED_BLOCK.test(path)) return settingsIn(value, `${path}.`);
+    const isSetting = !/^(Name|Namespace|Partition)$/.test(name) && USUAL_VALUES[name] !== value;
+    return isSetting && fieldsIn({ [name]: value }).length > 0 ? path : [];
+  });
+}
+
+/** Clients limit the size of headers. */
+function shortList(names: readonly string[]): string {
+  const rest = names.length - NAMES_SHOWN_MAX;
+  return names.slice(0, NAMES_SHOWN_MAX).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 }
 
 function regionSlips(content: JsonObject): readonly string[] {
