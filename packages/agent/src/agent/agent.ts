@@ -27,6 +27,7 @@ import { RequestError } from '../request/request-error.js';
 import { Turns } from '../request/turns.js';
 import { createDnsListeners, type DnsListeners } from '../surfaces/dns/dns-listeners.js';
 import { createHttpListeners, type HttpListeners } from '../surfaces/http/http-listeners.js';
+import type { XdsListeners } from '../surfaces/xds/xds-listeners.js';
 import { raisingLimits } from '../telemetry/condition-metrics.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
 import type { Watches } from '../watch/watches.js';
@@ -41,6 +42,7 @@ import {
   reportOwnHealth,
   sendCoordinates,
 } from './agent-wiring.js';
+import { createXdsListeners } from './agent-xds.js';
 import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
 import { openOwnDirectory } from './own-directory.js';
 import { reloadAgent } from './reload-agent.js';
@@ -198,6 +200,9 @@ class RunningAgent implements AgentRun {
     const proxies = startOwnProxies(this.#context, { requester, shown, local });
     this.#parts = { ...this.#parts, watches, proxies };
     watches.run(config.watches);
+    const xds = await createXdsListeners(this.#context, { requester, shown });
+    this.#parts = { ...this.#parts, xds };
+    await xds?.start();
     this.#joinPools(member);
     if (member instanceof Server) member.group.raft.on('fault', (error) => this.#onFault(error));
     for (const pool of member.pools) pool.on('fault', (error) => this.#onFault(error));
@@ -248,13 +253,13 @@ class RunningAgent implements AgentRun {
 
   async #takeOver(config: AgentConfig): Promise<void> {
     const { live, tokens, logger, onPhase = () => undefined } = this.#options;
-    const { local, http, watches } = this.#parts;
+    const { local, http, xds, watches } = this.#parts;
     // Do not call `onPhase` until the agent has been ready once. Otherwise the end of a reload
     // would report `ready` before the agent has joined its pool.
     const report = this.#isReady ? onPhase : () => undefined;
     report('reloading');
     try {
-      const parts = { config: live, logger, local, http, watches, tls: this.#tls };
+      const parts = { config: live, logger, local, http, xds, watches, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
       if (this.#parts.member instanceof Server) this.#parts.member.reloaded();
@@ -298,6 +303,7 @@ class RunningAgent implements AgentRun {
         // Take the final Raft snapshot first, while the server still answers, so that it adds no
         // downtime.
         { name: 'snapshot', stop: () => member instanceof Server && member.group.lastSnapshot() },
+        { name: 'xDS', stop: () => this.#parts.xds?.stop() },
         { name: 'watches', stop: () => watches?.stop() },
         { name: 'DNS', stop: () => dns?.stop() },
         { name: 'HTTP API', stop: () => http?.stop() },
@@ -352,4 +358,5 @@ export interface Parts {
   readonly dns: DnsListeners;
   readonly watches: Watches;
   readonly proxies: OwnProxies;
+  readonly xds: XdsListeners | undefined;
 }

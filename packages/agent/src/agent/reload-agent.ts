@@ -7,6 +7,7 @@ import { readReloadedMaterial } from '../config/tls-material.js';
 import type { LiveConfig } from '../control/live-config.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import type { HttpListeners } from '../surfaces/http/http-listeners.js';
+import type { XdsListeners } from '../surfaces/xds/xds-listeners.js';
 import type { AgentLogger } from '../telemetry/agent-logger.js';
 import type { Watches } from '../watch/watches.js';
 
@@ -16,6 +17,7 @@ export interface ReloadedParts {
   readonly logger: AgentLogger;
   readonly local: LocalServicesRuntime | undefined;
   readonly http: HttpListeners | undefined;
+  readonly xds: XdsListeners | undefined;
   readonly watches: Watches | undefined;
   /** The TLS credentials of the server port. */
   readonly tls: TlsCredentials | undefined;
@@ -28,7 +30,7 @@ export interface ReloadedParts {
  * If a setting cannot be used, rejects with an AgentError `INVALID_CONFIG`, and changes no setting.
  */
 export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Promise<void> {
-  const { config, logger, local, http, watches, tls: credentials } = parts;
+  const { config, logger, local, http, xds, watches, tls: credentials } = parts;
   // Keep the service that shows the state of backups, because a reload does not change the backup
   // settings.
   const services = [...wanted.settings.services, ...backupServices(config.view)];
@@ -39,8 +41,10 @@ export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Pr
   // checks all services and checks before it changes any.
   const material = readReloadedMaterial(next, config.view);
   const reloadHttps = http?.prepareReload(next);
+  const reloadXds = xds?.prepareReload(next);
   await local?.reload(next);
   reloadHttps?.();
+  reloadXds?.();
   if ((credentials === undefined) !== (material === undefined)) {
     logger.warn('TLS between servers begins and ends with a restart only');
   } else if (material !== undefined) credentials?.reload(material);

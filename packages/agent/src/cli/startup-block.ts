@@ -14,7 +14,7 @@ export function startupBlock(
 ): string {
   const { ports, isServer, datacenter } = config;
   const segment = isServer ? '<all>' : config.segment;
-  const { http, https, httpSockets } = config.listeners;
+  const { http, https, httpSockets, grpc, grpcTls } = config.listeners;
   const clients = [
     ...new Set((http.length > 0 ? http : https).map(({ host }) => host)),
     ...httpSockets.map((path) => `unix://${path}`),
@@ -29,7 +29,7 @@ export function startupBlock(
     ['Server', `${isServer} (Bootstrap: ${config.isBootstrap})`],
     [
       'Client Addr',
-      `[${clients.join(' ')}] (HTTP: ${ports.http}, HTTPS: ${ports.https}, gRPC: -1, DNS: ${ports.dns})`,
+      `[${clients.join(' ')}] (HTTP: ${ports.http}, HTTPS: ${ports.https}, gRPC: ${grpc?.[0]?.port ?? -1},${grpcTls?.[0] ? ` gRPC-TLS: ${grpcTls[0].port},` : ''} DNS: ${ports.dns})`,
     ],
     ['Cluster Addr', `${config.advertiseAddress} (LAN: ${ports.serfLan}, WAN: ${ports.serfWan})`],
     [

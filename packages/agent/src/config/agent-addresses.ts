@@ -6,13 +6,21 @@ type Places = Pick<AgentConfig, 'advertiseAddress' | 'advertiseAddressWan' | 'li
 
 const EVERYWHERE: readonly string[] = ['0.0.0.0', '::'];
 
+function secured({ https, grpcTls = [] }: Places['listeners']): Places['listeners']['https'] {
+  return [...https, ...grpcTls];
+}
+
 /** The configured addresses at which other members and HTTPS clients reach this agent. */
 export function configuredAddresses({
   advertiseAddress,
   advertiseAddressWan,
   listeners,
 }: Places): readonly string[] {
-  const hosts = [advertiseAddress, advertiseAddressWan, ...listeners.https.map(({ host }) => host)];
+  const hosts = [
+    advertiseAddress,
+    advertiseAddressWan,
+    ...secured(listeners).map(({ host }) => host),
+  ];
   const named = hosts.filter((host) => isIP(host) !== 0 && !EVERYWHERE.includes(host));
   return [...new Set(named)];
 }
@@ -22,7 +30,7 @@ export function reachedAddresses(
   config: Places,
   { addresses }: Pick<ConfigHost, 'addresses'>,
 ): readonly string[] {
-  const isEverywhere = config.listeners.https.some(({ host }) => EVERYWHERE.includes(host));
+  const isEverywhere = secured(config.listeners).some(({ host }) => EVERYWHERE.includes(host));
   // Leave out link-local addresses: they include an interface name, which certificates cannot hold.
   const found = addresses()
     .map(({ address }) => address)

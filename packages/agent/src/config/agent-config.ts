@@ -72,6 +72,9 @@ export interface ClientListeners {
   readonly httpSockets: readonly string[];
   /** The DNS listeners. Each serves both UDP and TCP. */
   readonly dns: readonly Endpoint[];
+  /** The listeners of xDS, without and with TLS. Absent unless xDS is enabled. */
+  readonly grpc?: readonly Endpoint[];
+  readonly grpcTls?: readonly Endpoint[];
 }
 
 /** A segment with its resolved addresses. */

@@ -5,6 +5,7 @@ import { readHostPattern } from './host-pattern.js';
 import { otlpTracesUrl, receiverEndpoint } from './receiver-endpoint.js';
 import { hasBackupCommand, tagProblem } from './server-settings.js';
 import type { AgentSettings } from './settings.js';
+import { checkXds } from './xds-settings.js';
 
 /** Largest number of segments that one server can connect. */
 const SEGMENT_COUNT_MAX = 64;
@@ -34,6 +35,7 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkLimits(settings, findings);
   checkAutopilot(settings, findings);
   checkDefinitions(settings, findings);
+  checkXds(settings, findings);
 }
 
 function checkRole(settings: AgentSettings, findings: Findings): void {

@@ -22,6 +22,7 @@ import {
   portFields,
   soaFields,
   uiFields,
+  xdsFields,
 } from './network-settings.js';
 import {
   autopilotFields,
@@ -98,6 +99,7 @@ export const defaultSettings: AgentSettings = {
     ...defaultsOf(connectFields),
     defaultIntentionPolicy: undefined,
   },
+  xds: defaultsOf(xdsFields),
   configEntries: { bootstrap: [] },
   telemetry: {
     metricsPrefix: 'consul',

@@ -197,13 +197,13 @@ describe('sources', () => {
   test("Consul's keys that have no effect here lead to warnings, unless they are switched off", async () => {
     const config = await load(
       hcl(
-        'xds { a = 1 } ports { grpc = 8502 } peering { enabled = false } telemetry { "disable_compat_1.9" = true }',
+        'xds { update_max_per_second = 1 } ports { grpc = 8502 } peering { enabled = false } telemetry { "disable_compat_1.9" = true }',
       ),
     );
     expect(config.warnings).toEqual([
-      'flag -hcl: xds has no effect here, because the built-in proxy needs no such setting',
-      'flag -hcl: ports.grpc has no effect here, because nothing is served by gRPC',
+      'flag -hcl: xds.update_max_per_second has no effect here, because a proxy gets the next change when it has taken the last',
       'flag -hcl: telemetry.disable_compat_1.9 has no effect here, because the set of metrics is fixed',
+      'flag -hcl: ports.grpc: has no effect here, because xds.enabled is not true',
     ]);
   });
 });

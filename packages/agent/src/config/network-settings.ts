@@ -8,6 +8,16 @@ export const portFields = {
     'HTTP API with TLS; without a certificate every handshake fails.',
     { default: -1, rule: 'port' },
   ],
+  grpc: [
+    'count',
+    'xDS without TLS, if `xds.enabled` is set. With a `security_file` it serves no sidecars.',
+    { default: null, otherwise: '8502 if `grpc_tls` is off', rule: 'port' },
+  ],
+  grpcTls: [
+    'count',
+    'xDS with TLS, if `xds.enabled` is set.',
+    { default: null, otherwise: '8503 with a `security_file`, else -1', rule: 'port' },
+  ],
   dns: ['count', 'DNS, by UDP and TCP.', { default: 8600, rule: 'port' }],
   server: ['count', 'All traffic between servers except gossip.', { default: 8300, rule: 'port' }],
   serfLan: ['count', 'Gossip in this datacenter.', { default: 8301, rule: 'port' }],
@@ -41,10 +51,23 @@ export const addressFields = {
     { otherwise: '`client_addr`' },
   ],
   https: ['text', 'Addresses of the HTTP API with TLS.', { otherwise: '`client_addr`' }],
+  grpc: ['text', 'Addresses of xDS.', { otherwise: '`client_addr`' }],
+  grpcTls: ['text', 'Addresses of xDS with TLS.', { otherwise: '`client_addr`' }],
   dns: ['text', 'Addresses of DNS.', { otherwise: '`client_addr`' }],
 } as const;
 
 export type AddressSettings = SettingsOf<typeof addressFields>;
+
+/** `xds`: the configuration service for Envoy and gRPC clients. */
+export const xdsFields = {
+  isEnabled: [
+    'flag',
+    'Serves Envoy sidecars, and gRPC clients that call `xds:///NAME`, at `ports.grpc` and `ports.grpc_tls`.',
+    { key: 'enabled' },
+  ],
+} as const;
+
+export type XdsSettings = SettingsOf<typeof xdsFields>;
 
 /** A network segment that a server connects with the rest of the datacenter. */
 export interface SegmentSettings {
@@ -265,4 +288,5 @@ export interface TlsSettings {
   readonly defaults: Partial<TlsListenerSource>;
   readonly internalRpc: Partial<TlsListenerSource>;
   readonly https: Partial<TlsListenerSource>;
+  readonly grpc?: Partial<TlsListenerSource>;
 }

@@ -9,6 +9,7 @@ import type { ConfigHost } from './config-host.js';
 import type { Findings } from './findings.js';
 import { isJoinQuery, parseJoinQuery } from './join-query.js';
 import type { AgentSettings } from './settings.js';
+import { xdsPortsOf } from './xds-settings.js';
 
 /** All addresses where the agent listens and is reached. */
 export interface ResolvedAddresses {
@@ -234,17 +235,27 @@ function isAnyAddress(address: string): boolean {
 /** Longest path that a unix socket can have on every system. */
 const SOCKET_PATH_BYTES_MAX = 103;
 
+/** The key of each listener in the blocks `ports` and `addresses`. */
+const LISTENER_KEYS = {
+  http: 'http',
+  https: 'https',
+  dns: 'dns',
+  grpc: 'grpc',
+  grpcTls: 'grpc_tls',
+} as const;
+
 function listeners(context: Context): ClientListeners {
-  const { addresses, ports, clientAddress } = context.settings;
+  const { addresses, clientAddress, xds } = context.settings;
+  const ports = { ...context.settings.ports, ...xdsPortsOf(context.settings) };
   const sockets = (addresses.http ?? '').split(/\s+/).filter(isSocket);
-  const list = (kind: 'http' | 'https' | 'dns'): Endpoint[] => {
+  const list = (kind: keyof typeof LISTENER_KEYS): Endpoint[] => {
     const port = ports[kind];
     if (port < 0) return [];
     const own = addresses[kind];
     const [blamed, key] =
       own === undefined
         ? (['clientAddress', 'client_addr'] as const)
-        : (['addresses', `addresses.${kind}`] as const);
+        : (['addresses', `addresses.${LISTENER_KEYS[kind]}`] as const);
     const texts = filled(context, [blamed, key], own ?? clientAddress);
     return texts.flatMap((text) => {
       if (!isSocket(text)) return [{ host: ip(context, [blamed, key], text), port }];
@@ -260,6 +271,7 @@ function listeners(context: Context): ClientListeners {
     https: list('https'),
     httpSockets: sockets.map((text) => socketPath(context, text)),
     dns: list('dns'),
+    ...(xds.isEnabled && { grpc: list('grpc'), grpcTls: list('grpcTls') }),
   };
 }
 
@@ -328,8 +340,9 @@ function refuseSharedPorts(context: Context, resolved: ResolvedAddresses): void 
     }
     used.push({ key, endpoint });
   };
-  for (const kind of ['http', 'https', 'dns'] as const) {
-    for (const { host, port } of resolved.listeners[kind]) use(`ports.${kind}`, host, port);
+  for (const [kind, key] of Object.entries(LISTENER_KEYS)) {
+    const places = resolved.listeners[kind as keyof typeof LISTENER_KEYS] ?? [];
+    for (const { host, port } of places) use(`ports.${key}`, host, port);
   }
   use('ports.serf_lan', resolved.serfLanBindAddress, ports.serfLan);
   if (settings.isServer) {

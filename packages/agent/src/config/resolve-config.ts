@@ -49,6 +49,11 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
   if (settings.securityFile === undefined) {
     checkCertificateFiles(withoutFetchedCertificate(tls, settings), host, findings);
   }
+  for (const { host: address } of settings.securityFile ? [] : (addresses.listeners.grpc ?? [])) {
+    if (ipaddr.process(address).range() === 'loopback') continue;
+    const text = `sends the private keys of sidecars without TLS at ${address}; use ports.grpc_tls, or set addresses.grpc to 127.0.0.1`;
+    findings.warning('ports', 'ports.grpc', text);
+  }
   const isLoneServer = settings.isBootstrap || settings.bootstrapExpect === 1;
   return {
     ...settings,

@@ -3,6 +3,7 @@ import { checkAutoEncrypt, fetchedCertificate, withFetchedCertificate } from './
 import { Findings } from './findings.js';
 import type { TlsListenerSettings, TlsListenerSource } from './network-settings.js';
 import type { AgentSettings } from './settings.js';
+import { grpcTlsOf, xdsPortsOf } from './xds-settings.js';
 
 /** Applies `tls.defaults` to each kind of listener, and checks that the settings can work. */
 export function resolveTls(settings: AgentSettings, findings: Findings): TlsConfig {
@@ -23,6 +24,7 @@ export function resolveTls(settings: AgentSettings, findings: Findings): TlsConf
     const text = 'every handshake will fail without tls.https.cert_file and tls.https.key_file';
     findings.warning('ports', 'ports.https', text);
   }
+  if (xdsPortsOf(settings).grpcTls >= 0) checkGrpc(grpcTlsOf(settings, resolved), findings);
   warnOfOldVersions(settings, findings);
   return resolved;
 }
@@ -35,6 +37,21 @@ export function reloadedTls(next: AgentConfig, running: AgentConfig): TlsConfig 
   if (fetchedCertificate(next.settings) === fetchedCertificate(running.settings)) return next.tls;
   const { autoEncrypt } = running.settings;
   return resolveTls({ ...next.settings, autoEncrypt }, new Findings(new Map()));
+}
+
+function checkGrpc(listener: TlsListenerSettings, findings: Findings): void {
+  checkListener('tls.grpc', listener, findings);
+  if (!listener.certFile && !listener.keyFile) {
+    findings.problem(
+      'ports',
+      'ports.grpc_tls',
+      'needs cert_file and key_file in tls.grpc, tls.https or tls.defaults',
+    );
+  }
+  if (!listener.verifyIncoming) return;
+  const text =
+    'refuses the Envoy of "konsul connect envoy", which has no client certificate; set it to false';
+  findings.warning('tls', 'tls.grpc.verify_incoming', text);
 }
 
 function warnOfOldVersions({ tls }: AgentSettings, findings: Findings): void {

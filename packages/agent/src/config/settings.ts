@@ -25,6 +25,7 @@ import type {
   TlsSettings,
   UiSettings,
   UnixSocketSettings,
+  XdsSettings,
 } from './network-settings.js';
 import type {
   AutopilotSettings,
@@ -76,6 +77,7 @@ export interface AgentSettings
   readonly acl: AclSettings;
   readonly audit: AuditSettings;
   readonly connect: ConnectSettings;
+  readonly xds: XdsSettings;
   readonly configEntries: ConfigEntrySettings;
   readonly telemetry: TelemetrySettings;
 

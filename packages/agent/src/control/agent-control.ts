@@ -96,6 +96,7 @@ function selfOf({ config, nodeId, lan, stats }: AgentControlOptions): AgentSelf 
     coordinate: lan.coordinate(),
     member: lan.localMember(),
     debugConfig: debugConfigOf(config),
+    servesXds: config.xds.isEnabled,
     stats: statsOf(stats, config),
   };
 }

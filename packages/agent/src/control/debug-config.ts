@@ -74,6 +74,8 @@ function addressesOf(config: AgentConfig): Readonly<Record<string, unknown>> {
     BindAddr: bindAddress,
     ClientAddrs: [...new Set([...listeners.http, ...listeners.https].map(({ host }) => host))],
     DNSAddrs: all(listeners.dns).flatMap((address) => [address, address.replace('tcp', 'udp')]),
+    ...(listeners.grpc && { GRPCAddrs: all(listeners.grpc) }),
+    ...(listeners.grpcTls && { GRPCTLSAddrs: all(listeners.grpcTls) }),
     HTTPAddrs: [...all(listeners.http), ...listeners.httpSockets.map((path) => `unix://${path}`)],
     HTTPSAddrs: all(listeners.https),
     RPCAdvertiseAddr: tcp(advertiseAddress, ports.server),
@@ -85,12 +87,12 @@ function addressesOf(config: AgentConfig): Readonly<Record<string, unknown>> {
   };
 }
 
-/** The ports of the agent. The gRPC port is -1, because there is no gRPC. */
-function portsOf({ ports }: AgentConfig): Readonly<Record<string, number>> {
+/** The ports of the agent. Those of gRPC are -1 unless xDS listens there. */
+function portsOf({ ports, listeners }: AgentConfig): Readonly<Record<string, number>> {
   return {
     DNSPort: ports.dns,
-    GRPCPort: -1,
-    GRPCTLSPort: -1,
+    GRPCPort: listeners.grpc?.[0]?.port ?? -1,
+    GRPCTLSPort: listeners.grpcTls?.[0]?.port ?? -1,
     HTTPPort: ports.http,
     HTTPSPort: ports.https,
     SerfPortLAN: ports.serfLan,

@@ -190,6 +190,11 @@ export const conditionKinds = {
     afterMs: 5000,
     namesDatacenters: true,
   },
+  'envoy-outdated': {
+    text: 'does not run as it is configured',
+    cure: 'Fix the registration or config entry that the evidence names, or free the port. Envoy keeps the former form of a part that it refuses, but admits nobody while it refuses access rules.',
+    namesDatacenters: true,
+  },
   'watch-failing': {
     text: 'fails, so changes are missed',
     cure: "Correct the watch's token or its handler, and reload the agent.",

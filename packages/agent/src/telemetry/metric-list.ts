@@ -13,8 +13,10 @@ const requests: readonly MetricDescription[] = [
   ]),
   ...metrics('gauge', '', [
     ['rpc.queue.length', 'Requests that wait for their turn at a server.', 'queue'],
+    ['xds.server.streams', 'Open xDS streams of Envoy and of gRPC clients.'],
   ]),
   ...metrics('counter', '', [
+    ['xds.refusals', 'xDS responses that Envoy or a gRPC client has refused.', 'type'],
     ['acl.token.cache_hit', 'Tokens whose rights a client agent took from its cache.'],
     ['acl.token.cache_miss', 'Tokens whose rights a client agent had to wait for.'],
     ['client.rpc', 'Requests that a client agent has sent to the servers.'],

@@ -17,20 +17,25 @@ test('an outsider cannot deregister an instance or a check of a region', () =>
     expect(await eu1.ok('GET catalog/service/web')).toEqual([]);
   }));
 
-test('a service that stands in for one of a region does not fail over to the outside', () =>
-  inRegionScene({}, async ({ us, eu1, federation, until }) => {
-    const addresses = async (name: string): Promise<unknown[]> =>
-      (await federation.agent('eu-1').resolve(`${name}.consul`)).answers.map(({ data }) => data);
-    await register(eu1, 'spare', { Status: 'critical', Failover: [{ Datacenter: 'us-1' }] });
-    await register(us, 'spare');
-    const Redirect = { Service: 'spare' };
-    await eu1.ok('PUT config', { Kind: 'service-resolver', Name: 'payments', Redirect });
-    await until(async () => (await addresses('spare.service')).length > 0);
-    const names = ['payments.service', 'payments.service.global', 'spare.service'];
-    await eu1.ok('PUT config', EU);
-    await federation.sleep(5000);
-    expect(await Promise.all(names.map(addresses))).toEqual([[], [], []]);
-  }));
+test.each([
+  ['service-resolver', { Redirect: { Service: 'spare' } }],
+  ['service-router', { Routes: [{ Destination: { Service: 'spare' } }] }],
+])(
+  'a service that stands in for one of a region by a %s does not fail over to the outside',
+  (Kind, fields) =>
+    inRegionScene({}, async ({ us, eu1, federation, until }) => {
+      const addresses = async (name: string): Promise<unknown[]> =>
+        (await federation.agent('eu-1').resolve(`${name}.consul`)).answers.map(({ data }) => data);
+      await register(eu1, 'spare', { Status: 'critical', Failover: [{ Datacenter: 'us-1' }] });
+      await register(us, 'spare');
+      await eu1.ok('PUT config', { Kind, Name: 'payments', ...fields });
+      await until(async () => (await addresses('spare.service')).length > 0);
+      const names = ['payments.service', 'payments.service.global', 'spare.service'];
+      await eu1.ok('PUT config', EU);
+      await federation.sleep(5000);
+      expect(await Promise.all(names.map(addresses))).toEqual([[], [], []]);
+    }),
+);
 
 test('the failover of an outsider goes on past a datacenter that refuses', () =>
   inRegionScene({ datacenters: ['us-1', 'eu-1', 'us-2'] }, async ({ us, eu1, federation }) => {

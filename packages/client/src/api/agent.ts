@@ -46,6 +46,8 @@ export interface AgentSelf {
   readonly Stats: Readonly<Record<string, TextMap>>;
   /** The metadata of the node. */
   readonly Meta: TextMap;
+  /** Present if the agent serves xDS. It lists the tested releases of `envoy`, the newest first. */
+  readonly xDS?: { readonly SupportedProxies: Readonly<Record<string, readonly string[]>> };
 }
 
 /** The build of an agent. */

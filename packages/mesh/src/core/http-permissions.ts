@@ -1,7 +1,7 @@
 import { type PathReading, type Respell, readingsOf } from './path-readings.js';
 import { matchesPattern } from './rule-pattern.js';
 
-interface HeaderRule {
+export interface HeaderRule {
   readonly Name?: string;
   readonly Present?: boolean;
   readonly Exact?: string;
@@ -13,7 +13,7 @@ interface HeaderRule {
   readonly Invert?: boolean;
 }
 
-interface HttpRule {
+export interface HttpRule {
   readonly PathExact?: string;
   readonly PathPrefix?: string;
   readonly PathRegex?: string;

@@ -1,5 +1,7 @@
 // The parts of the mesh that do no I/O. They build and parse TLS server names (SNI) and the
 // identities in certificates, and plan the routes, targets and access rules of proxies.
+export type { CallerGroup } from './caller-groups.js';
+export { callerGroupsOf } from './caller-groups.js';
 export type { DefaultsEntry, GatewayMode } from './gateway-mode.js';
 export { defaultGatewayMode } from './gateway-mode.js';
 export type {
@@ -37,6 +39,8 @@ export {
   listenPlaceOf,
   planOfRegistration,
 } from './registered-proxy.js';
+export type { HeaderTest, RequestCondition, RequestConditions } from './request-condition.js';
+export { requestConditionsOf } from './request-condition.js';
 export { patternProblem } from './rule-pattern.js';
 export type { MeshTarget } from './server-name.js';
 export { parseServerName, serverNameOf } from './server-name.js';

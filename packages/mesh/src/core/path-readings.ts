@@ -21,7 +21,7 @@ export interface PathReading {
 const SEPARATORS = '%./\\;?&=';
 
 /** Converts percent escapes to upper case, and percent-encodes non-ASCII characters as UTF-8. */
-const escaped: Respell = (text) =>
+export const escaped: Respell = (text) =>
   text
     .replace(/%[\da-f]{2}/gi, (found) => found.toUpperCase())
     .replace(/[\x80-\ud7ff\ue000-\u{10ffff}]/gu, encodeURIComponent);
@@ -35,7 +35,7 @@ function decoding(kept: string): Respell {
     });
 }
 
-const decoded = decoding('');
+export const decoded: Respell = decoding('');
 const partlyDecoded = decoding(SEPARATORS);
 
 /** All normalisations that may be applied to a pattern. */

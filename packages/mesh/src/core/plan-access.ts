@@ -63,11 +63,11 @@ function ruleOf(intention: ListedIntention, isAllowedByDefault: boolean): Access
 }
 
 /** The agent ignores the case of ASCII letters only. */
-function foldCase(name: string): string {
+export function foldCase(name: string): string {
   return name.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
-function isAmong(patterns: readonly string[], name: string): boolean {
+export function isAmong(patterns: readonly string[], name: string): boolean {
   return patterns.some((pattern) => {
     const star = pattern.indexOf('*');
     if (star < 0) return pattern === name;

@@ -45,7 +45,12 @@ function compile(source: string, respell: Respell | undefined): LinearPattern {
   return pattern;
 }
 
-function respelled(source: string, respell: Respell): string {
+/** The pattern that matches only this text. */
+export function quotePattern(text: string): string {
+  return text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+}
+
+export function respelled(source: string, respell: Respell): string {
   return source.replace(TOKEN, (token, literal: string | undefined) => {
     if (token.startsWith('\\Q')) return respell(token);
     if (literal === undefined) return token;

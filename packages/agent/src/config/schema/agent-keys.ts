@@ -29,6 +29,7 @@ import {
   tls,
   ui,
   unixSockets,
+  xds,
 } from './network-keys.js';
 import { plainKeys } from './plain-keys.js';
 import { type Fragment, type KeyTable, section } from './section.js';
@@ -111,6 +112,7 @@ const servers: KeyTable<AgentSettings> = {
   acl: ['acl', acl, 'Access control.'],
   audit: ['audit', audit, 'A log of requests and their callers.'],
   connect: ['connect', connect, 'Certificates and intentions of services.'],
+  xds: ['xds', xds, 'The configuration service for Envoy and gRPC clients.'],
   config_entries: [
     'configEntries',
     configEntriesSection,

@@ -26,6 +26,7 @@ export const olderKeys: KeyTable<AgentSettings> = {
     flag(),
     older('tls.internal_rpc.verify_incoming'),
   ],
+  verify_incoming_grpc: ['tls.grpc.verifyIncoming', flag(), older('tls.grpc.verify_incoming')],
   verify_incoming_https: ['tls.https.verifyIncoming', flag(), older('tls.https.verify_incoming')],
   verify_outgoing: ['tls.defaults.verifyOutgoing', flag(), older('tls.defaults.verify_outgoing')],
   verify_server_hostname: [
@@ -93,7 +94,6 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   }),
   ...idle(NO_MESH, {
     enable_central_service_config: 'Applies `service-defaults` to services.',
-    xds: 'Configures proxies.',
   }),
   ...idle('gateways are joined by `konsul operator area create -retry-join`', {
     primary_gateways: 'Gateways of the primary.',
@@ -176,7 +176,4 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   }),
   ...idle('there is one version', { protocol: "Version of the agents' protocol." }),
   ...idle('the datacenter is one zone', { locality: 'Region and zone.' }),
-  ...idle('nothing is served by gRPC', {
-    verify_incoming_grpc: 'Requires client certificates for gRPC.',
-  }),
 };

@@ -10,6 +10,7 @@ import type {
   TlsSettings,
   UiSettings,
   UnixSocketSettings,
+  XdsSettings,
 } from '../network-settings.js';
 import {
   addressFields,
@@ -19,10 +20,11 @@ import {
   portFields,
   soaFields,
   uiFields,
+  xdsFields,
 } from '../network-settings.js';
 import { tlsVersion } from './name-values.js';
 import { plainKeys } from './plain-keys.js';
-import { type Fragment, idle, section } from './section.js';
+import { type Fragment, idle, type KeyTable, section } from './section.js';
 import {
   blocks,
   durationMs,
@@ -36,7 +38,6 @@ import {
 } from './values.js';
 
 const NO_COMMAND_PORT = 'commands use the HTTP API';
-const NO_GRPC = 'nothing is served by gRPC';
 const NO_MESH = 'the built-in proxy has no such setting';
 
 /**
@@ -48,7 +49,6 @@ const NO_DASHBOARDS = 'the web interface shows no measurements';
 
 export const ports: ValueKind<Fragment<PortSettings>> = section<PortSettings>({
   ...plainKeys(portFields),
-  ...idle(NO_GRPC, { grpc: 'gRPC.', grpc_tls: 'gRPC with TLS.' }),
   ...idle(NO_COMMAND_PORT, { rpc: 'Port for the command line of Consul before 0.8.' }),
   ...idle(NO_MESH, {
     expose_min_port: 'First port of exposed checks.',
@@ -60,8 +60,14 @@ export const ports: ValueKind<Fragment<PortSettings>> = section<PortSettings>({
 
 export const addresses: ValueKind<Fragment<AddressSettings>> = section<AddressSettings>({
   ...plainKeys(addressFields),
-  ...idle(NO_GRPC, { grpc: 'Address for gRPC.', grpc_tls: 'Address for gRPC with TLS.' }),
   ...idle(NO_COMMAND_PORT, { rpc: 'Address for the command line of Consul before 0.8.' }),
+});
+
+export const xds: ValueKind<Fragment<XdsSettings>> = section<XdsSettings>({
+  ...plainKeys(xdsFields),
+  ...idle('a proxy gets the next change when it has taken the last', {
+    update_max_per_second: 'Limit on the changes that are sent to proxies.',
+  }),
 });
 
 export const unixSockets: ValueKind<Fragment<UnixSocketSettings>> = section<UnixSocketSettings>({
@@ -169,7 +175,7 @@ export const ui: ValueKind<Fragment<UiSettings>> = section<UiSettings>({
 
 const isReloaded = true;
 
-const tlsListener: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerSource>({
+const tlsKeys: KeyTable<TlsListenerSource> = {
   ca_file: [
     'caFile',
     text(),
@@ -210,11 +216,20 @@ const tlsListener: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerS
     'Oldest TLS version that is accepted; lower values are treated as 1.2.',
   ],
   ...idle('Node.js chooses them', { tls_cipher_suites: 'Cipher suites.' }),
+};
+
+const tlsListener: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerSource>(tlsKeys);
+
+const grpcTls: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerSource>({
+  ...tlsKeys,
+  ...idle('xDS has the certificate of HTTPS unless `tls.grpc` names one', {
+    use_auto_cert: 'Uses the certificate of `auto_encrypt`.',
+  }),
 });
 
 export const tls: ValueKind<Fragment<TlsSettings>> = section<TlsSettings>({
   defaults: ['defaults', tlsListener, 'For all kinds of listeners.'],
   internal_rpc: ['internalRpc', tlsListener, 'For the server port, and for calls to it.'],
   https: ['https', tlsListener, 'For the HTTP API.'],
-  ...idle(NO_GRPC, { grpc: 'For gRPC.' }),
+  grpc: ['grpc', grpcTls, 'For xDS. Files that it does not name are those of `https`.'],
 });

@@ -24,7 +24,7 @@ import { blocks, evenEmpty, refined, textLike, type ValueKind } from './values.j
 
 export const performance: ValueKind<Fragment<PerformanceSettings>> = section<PerformanceSettings>({
   ...plainKeys(performanceFields),
-  ...idle('nothing is served by gRPC', {
+  ...idle('the agent sends no pings; Envoy sends its own', {
     grpc_keepalive_interval: 'Time between keepalive pings.',
     grpc_keepalive_timeout: 'Time limit for the answer to a keepalive ping.',
   }),

@@ -63,7 +63,10 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
       if (started.length > 0) return;
       const { http, https, httpSockets } = config.listeners;
       const rights = config.unixSockets;
-      const tls = https.length === 0 ? undefined : loadCertificate(config);
+      const tls =
+        https.length === 0
+          ? undefined
+          : loadCertificate('tls.https', config.tls.https, config.limits);
       const wanted: HttpServerOptions[] = [
         ...http.map((listen) => ({ ...shared, listen })),
         ...httpSockets.map((path) => ({ ...shared, listen: { path, rights } })),
@@ -84,7 +87,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     },
     prepareReload(next): () => void {
       if (config.listeners.https.length === 0) return () => undefined;
-      const tls = loadCertificate(next);
+      const tls = loadCertificate('tls.https', next.tls.https, next.limits);
       demandUsable('tls.https', tls);
       return () => {
         for (const server of started) server.useCertificate(tls);
@@ -94,16 +97,18 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   };
 }
 
-function loadCertificate({
-  tls: { https },
-  limits,
-}: AgentConfig): NonNullable<HttpServerOptions['tls']> {
-  const { verifyIncoming, minVersion } = https;
-  const pem = readListenerPem('tls.https', https);
+/** @param section - for messages, for example `tls.https`. */
+export function loadCertificate(
+  section: string,
+  listener: AgentConfig['tls']['https'],
+  limits: AgentConfig['limits'],
+): NonNullable<HttpServerOptions['tls']> {
+  const { verifyIncoming, minVersion } = listener;
+  const pem = readListenerPem(section, listener);
   // Demand a configured authority: without one, Node.js would accept client certificates from every
   // public authority.
   if (verifyIncoming && pem.ca === undefined) {
-    throw new AgentError('INVALID_CONFIG', 'tls.https.verify_incoming needs ca_file or ca_path');
+    throw new AgentError('INVALID_CONFIG', `${section}.verify_incoming needs ca_file or ca_path`);
   }
   return {
     // If there is no certificate yet, the port is open, but every TLS handshake fails.

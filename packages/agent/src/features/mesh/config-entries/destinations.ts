@@ -1,7 +1,12 @@
 import type { Destination } from '@konsul/mesh/core';
 import type { EntryDefinition } from './table.js';
 
-const ROUTING_KINDS = ['service-resolver', 'service-splitter', 'service-router'];
+/** The kinds of config entries that send the callers of a service to another one. */
+export const ROUTING_KINDS: readonly string[] = [
+  'service-resolver',
+  'service-splitter',
+  'service-router',
+];
 
 /** A place in a config entry that sends the traffic of its service somewhere. */
 export interface NamedDestination extends Destination {

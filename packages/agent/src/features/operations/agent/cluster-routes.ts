@@ -117,6 +117,9 @@ async function listMembers(
   return json(members === undefined ? null : visible.map(memberView));
 }
 
+/** The releases that the tests run. Nomad starts the image of the first. */
+const ENVOY_VERSIONS = ['1.40.0'];
+
 /** The answer of `/v1/agent/self`. */
 export function agentSelfView(self: AgentSelf): api.AgentSelf {
   return {
@@ -139,5 +142,7 @@ export function agentSelfView(self: AgentSelf): api.AgentSelf {
     }),
     Stats: self.stats,
     Meta: self.meta,
+    ...(self.servesXds &&
+      ({ xDS: { SupportedProxies: { envoy: ENVOY_VERSIONS } } } satisfies Partial<api.AgentSelf>)),
   };
 }

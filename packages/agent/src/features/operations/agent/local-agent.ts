@@ -40,6 +40,7 @@ export interface AgentSelf {
   readonly member: AgentMember;
   /** The agent's current settings, under Consul's `DebugConfig` names and without secrets. */
   readonly debugConfig: Readonly<Record<string, unknown>>;
+  readonly servesXds?: boolean;
   /**
    * Groups `agent`, `build`, `consul`, `raft`, `runtime`, `serf_lan` and `serf_wan`, each with
    * texts by name.

@@ -10,7 +10,7 @@ import { connectNameOf } from '../../data/catalog/mesh.js';
 import { serviceTable } from '../../data/catalog/table.js';
 import { lockTable } from '../../data/kv/table.js';
 import { sessionTable } from '../../data/sessions/table.js';
-import { destinationsOf } from '../../mesh/config-entries/destinations.js';
+import { destinationsOf, ROUTING_KINDS } from '../../mesh/config-entries/destinations.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
 import {
   hasKey,
@@ -27,8 +27,6 @@ import { subjectsOf } from './subjects.js';
 import { enforcedRegions, pinTable } from './table.js';
 
 const SIDECAR_SUFFIX = /-sidecar-proxy$/i;
-/** The kinds of config entries that send the callers of a service to other services. */
-export const ROUTING_KINDS: readonly string[] = ['service-resolver', 'service-splitter'];
 
 /** The results that depend only on the config entries and the pins, which rarely change. */
 interface Known {

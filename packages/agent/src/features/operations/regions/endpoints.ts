@@ -40,7 +40,8 @@ import {
   regionManager,
 } from '../../mesh/config-entries/region-entry.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
-import { borderOf, ROUTING_KINDS } from './border.js';
+import { ROUTING_KINDS } from '../../mesh/config-entries/destinations.js';
+import { borderOf } from './border.js';
 import { type Region, regionProblem } from './region.js';
 import { regionCodec, watchRegions } from './table.js';
 

@@ -1,0 +1,132 @@
+// Pieces of Envoy's configuration that both directions of a sidecar use.
+import { type LocalPlace, type Protocol, placeText } from '@konsul/mesh/core';
+import { FULL_NAMES, type Message, type NamedType } from './envoy-fields.js';
+import { anyOf } from './xds-wire.js';
+
+/** The IP addresses of a host, which may be an address itself. Envoy accepts no names. */
+export type AddressesOf = (host: string) => readonly string[];
+
+const [API_V3, TLS_1_3, URI_NAME] = [2, 4, 3];
+
+/** Makes Envoy ask in the same stream, and wait for the answer without a time limit. */
+export const SAME_STREAM: Message<'Source'> = {
+  ads: {},
+  initialFetchTimeout: 0,
+  resourceApiVersion: API_V3,
+};
+
+/** Envoy's defaults are 1,024 connections or requests, and 3 retries at once. */
+export const NO_LIMITS: Message<'Breakers'> = {
+  thresholds: { maxConnections: 1e9, maxPendingRequests: 1e9, maxRequests: 1e9, maxRetries: 1024 },
+};
+
+/** The names of secrets. `callers` has the roots, and admits only the callers of a TCP service. */
+export const SECRETS = { leaf: 'leaf', roots: 'roots', callers: 'callers' } as const;
+
+export function plugin<Type extends NamedType>(
+  type: Type,
+  message: Message<Type>,
+): Message<'Plugin'> {
+  return { name: `envoy.${FULL_NAMES[type]}`, typedConfig: anyOf(type, message) };
+}
+
+export function textMatch(
+  type: 'exact' | 'prefix' | 'suffix' | 'contains' | 'regex',
+  text: string,
+): Message<'Text'> {
+  return type === 'regex' ? { safeRegex: { regex: text } } : { [type]: text };
+}
+
+export function valueMatch(
+  type: Parameters<typeof textMatch>[0] | 'present',
+  text: string,
+  ignoreCase = false,
+): Message<'Query'> {
+  if (type === 'present') return { presentMatch: true };
+  return { stringMatch: { ...textMatch(type, text), ignoreCase } };
+}
+
+export function uriMatch(matcher: Message<'Text'>): Message<'San'> {
+  return { sanType: URI_NAME, matcher };
+}
+
+/** Certificates come as secrets, so that their rotation changes no listener and no cluster. */
+export function meshTls(trusted: keyof typeof SECRETS, peer?: Message<'Text'>): Message<'Tls'> {
+  return {
+    tlsParams: { tlsMaximumProtocolVersion: TLS_1_3 },
+    tlsCertificateSdsSecretConfigs: { name: SECRETS.leaf, sdsConfig: SAME_STREAM },
+    combinedValidationContext: {
+      defaultValidationContext: { matchTypedSubjectAltNames: peer && uriMatch(peer) },
+      validationContextSdsSecretConfig: { name: SECRETS[trusted], sdsConfig: SAME_STREAM },
+    },
+  };
+}
+
+export function protocolOptionsOf(protocol: Protocol): Message<'Cluster'> {
+  if (protocol !== 'http2' && protocol !== 'grpc') return {};
+  const value = anyOf('HttpOptions', { explicitHttpConfig: { http2ProtocolOptions: {} } });
+  return { typedExtensionProtocolOptions: { key: `envoy.${FULL_NAMES.HttpOptions}`, value } };
+}
+
+/** Reads requests, and passes them on with their paths as they were sent. */
+export function httpManager(
+  name: string,
+  filters: readonly Message<'Filter'>[] = [],
+): Message<'Http'> {
+  return {
+    statPrefix: name,
+    rds: { configSource: SAME_STREAM, routeConfigName: name },
+    httpFilters: [...filters, plugin('Router', {})],
+    upgradeConfigs: { upgradeType: 'websocket' },
+    generateRequestId: false,
+    // By default, Envoy ends a request that is silent for five minutes.
+    streamIdleTimeout: 0,
+  };
+}
+
+export function virtualHostOf(routes: readonly Message<'Route'>[]): Message<'Routes'> {
+  return { virtualHosts: { name: 'all', domains: '*', routes } };
+}
+
+export function listenerAt(
+  place: LocalPlace,
+  filterChains: Message<'Chain'>,
+  addressesOf: AddressesOf,
+): Message<'Listener'> {
+  // Envoy refuses a name that has no address, and that refusal tells the user.
+  const at = 'path' in place ? place : { ...place, host: addressesOf(place.host)[0] ?? place.host };
+  // By default, two sidecars could share a port, and calls would leave under the wrong identity.
+  return { address: addressOf(at), filterChains, enableReusePort: false };
+}
+
+export function endpointsOf(
+  places: readonly (LocalPlace & { readonly weight?: number })[],
+  addressesOf: AddressesOf,
+): Message<'Endpoints'> {
+  // gRPC refuses a list that has an address twice.
+  const members = new Map<string, { readonly place: LocalPlace; readonly weight: number }>();
+  for (const given of places) {
+    const found =
+      'path' in given ? [given] : addressesOf(given.host).map((host) => ({ ...given, host }));
+    for (const place of found) {
+      const key = placeText(place);
+      members.set(key, { place, weight: (members.get(key)?.weight ?? 0) + (given.weight ?? 1) });
+    }
+  }
+  const lbEndpoints = [...members.values()].map(({ place, weight }) => ({
+    endpoint: { address: addressOf(place) },
+    loadBalancingWeight: weight,
+  }));
+  return {
+    endpoints: members.size === 0 ? [] : { locality: {}, loadBalancingWeight: 1, lbEndpoints },
+    // The next target gets calls only when this one has no usable instance left.
+    policy: { overprovisioningFactor: 100_000 },
+  };
+}
+
+function addressOf(place: LocalPlace): Message<'Address'> {
+  if ('path' in place) return { pipe: { path: place.path, mode: place.mode } };
+  return {
+    socketAddress: { address: place.host, portValue: place.port, ipv4Compat: place.host === '::' },
+  };
+}

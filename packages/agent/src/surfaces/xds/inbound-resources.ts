@@ -1,0 +1,117 @@
+// Translates the ports at which a sidecar is called: that of the mesh, and those of exposed paths.
+import { createHash } from 'node:crypto';
+import {
+  type AccessPlan,
+  callerGroupsOf,
+  type ExposedPath,
+  type InboundPlan,
+  placeText,
+  type SidecarPlan,
+} from '@konsul/mesh/core';
+import { ACCESS_FILTER, LOCAL_APP, PUBLIC_ROUTES } from './access-resources.js';
+import type { Message } from './envoy-fields.js';
+import {
+  type AddressesOf,
+  endpointsOf,
+  httpManager,
+  listenerAt,
+  meshTls,
+  NO_LIMITS,
+  plugin,
+  protocolOptionsOf,
+  virtualHostOf,
+} from './envoy-parts.js';
+import type { Resource } from './resource.js';
+import { resourceOf } from './xds-wire.js';
+
+export type InboundPorts = Pick<SidecarPlan, 'inbound' | 'healthPort' | 'exposed' | 'access'>;
+
+export function inboundResources(
+  ports: InboundPorts,
+  trustDomain: string,
+  addressesOf: AddressesOf,
+): readonly Resource[] {
+  const { inbound, healthPort, exposed, access } = ports;
+  const resources = exposedResources(exposed, addressesOf);
+  const listen = inbound?.listen ?? healthPort;
+  if (listen === undefined) return resources;
+  const chain = inbound
+    ? publicChain(inbound, access, trustDomain)
+    : { filters: plugin('Close', {}) };
+  return [
+    ...resources,
+    ...(inbound ? [localCluster(LOCAL_APP, inbound, addressesOf)] : []),
+    resourceOf(
+      'Listener',
+      `${PUBLIC_ROUTES}:${placeText(listen)}`,
+      listenerAt(listen, chain, addressesOf),
+    ),
+  ];
+}
+
+function publicChain(
+  { protocol }: InboundPlan,
+  access: AccessPlan,
+  trustDomain: string,
+): Message<'Chain'> {
+  const secured = (commonTlsContext: Message<'Tls'>): Message<'Plugin'> =>
+    plugin('TlsIn', {
+      ...{ commonTlsContext, requireClientCertificate: true },
+      // A resumed session would skip the check of the caller.
+      ...{ disableStatelessSessionResumption: true, disableStatefulSessionResumption: true },
+    });
+  if (protocol === 'tcp') {
+    const admitted = callerGroupsOf(access, trustDomain).filter(
+      ({ decision }) => decision === true,
+    );
+    return {
+      // A new name makes Envoy drain the open connections, which is the only way to end a denied one.
+      name: createHash('sha256').update(JSON.stringify(admitted)).digest('base64url'),
+      filters: plugin('Tcp', { statPrefix: PUBLIC_ROUTES, cluster: LOCAL_APP, idleTimeout: 0 }),
+      transportSocket: secured(meshTls('callers')),
+    };
+  }
+  const manager = httpManager(PUBLIC_ROUTES, [ACCESS_FILTER]);
+  return {
+    filters: plugin('Http', { ...manager, httpProtocolOptions: { allowAbsoluteUrl: false } }),
+    // The prefix keeps out agents and gateways, whose certificates have the same roots.
+    transportSocket: secured(
+      meshTls('roots', { prefix: `spiffe://${trustDomain}/ns/default/dc/` }),
+    ),
+  };
+}
+
+function localCluster(
+  name: string,
+  to: Pick<InboundPlan, 'local' | 'protocol'> & Partial<InboundPlan>,
+  addressesOf: AddressesOf,
+): Resource {
+  return resourceOf('Cluster', name, {
+    ...{ connectTimeout: to.connectTimeoutMs, circuitBreakers: NO_LIMITS },
+    ...protocolOptionsOf(to.protocol),
+    loadAssignment: { clusterName: name, ...endpointsOf([to.local], addressesOf) },
+  });
+}
+
+function exposedResources(
+  exposed: readonly ExposedPath[],
+  addressesOf: AddressesOf,
+): readonly Resource[] {
+  const clusterOf = ({ local, protocol }: ExposedPath): string =>
+    `${LOCAL_APP}:${placeText(local)}/${protocol}`;
+  const ports = new Map(exposed.map(({ listen }) => [placeText(listen), listen]));
+  const listeners = [...ports].map(([text, listen]) => {
+    const routes = exposed
+      .filter((one) => placeText(one.listen) === text)
+      .map((one) => ({
+        match: { path: one.path },
+        route: { cluster: clusterOf(one), timeout: 0 },
+      }));
+    const name = `exposed_paths:${text}`;
+    // After an upgrade, the caller's bytes would reach the service unchecked.
+    const own = { rds: undefined, upgradeConfigs: undefined, routeConfig: virtualHostOf(routes) };
+    const filters = plugin('Http', { ...httpManager(name), ...own });
+    return resourceOf('Listener', name, listenerAt(listen, { filters }, addressesOf));
+  });
+  return [...exposed.map((one) => localCluster(clusterOf(one), one, addressesOf)), ...listeners];
+}

@@ -1,0 +1,190 @@
+import type { FollowedPlan } from '@konsul/mesh';
+import {
+  type AccessPlan,
+  type CertificatePlan,
+  closedAccess,
+  type NoSidecarPlan,
+  type PlanSource,
+  planSidecar,
+  type SidecarPlan,
+  type SidecarRequest,
+} from '@konsul/mesh/core';
+import {
+  type Authorities,
+  accessResources,
+  CLOSED_RESOURCES,
+  trustOf,
+} from './access-resources.js';
+import { SECRETS } from './envoy-parts.js';
+import { type Feed, type FeedOptions, refusalsText } from './feed.js';
+import { HostAddresses } from './host-addresses.js';
+import { inboundResources } from './inbound-resources.js';
+import type { Offer, Resource } from './resource.js';
+import type { Refusal } from './stream-order.js';
+import { Translations } from './translations.js';
+import { hostsOf, upstreamResources } from './upstream-resources.js';
+import { resourceOf } from './xds-wire.js';
+
+interface Planned {
+  readonly sidecar: SidecarPlan | NoSidecarPlan;
+  /** Read apart from the service's certificate, for which access rules must not wait. */
+  readonly authorities: Authorities | undefined;
+}
+
+/** Keeps the configuration of an Envoy that runs as a registered sidecar. */
+export class SidecarFeed implements Feed {
+  readonly #id: string;
+  readonly #options: FeedOptions;
+  readonly #followed: FollowedPlan;
+  readonly #hosts: HostAddresses;
+  readonly #translations = new Translations();
+  #planned: Planned | undefined;
+  /** The last plan that the token had the rights for. It outlasts an invalid registration. */
+  #plan: SidecarPlan | undefined;
+  #refusals = '';
+  #hasCondition = false;
+
+  constructor(id: string, options: FeedOptions) {
+    this.#id = id;
+    this.#options = options;
+    this.#hosts = new HostAddresses(options, () => this.#publish());
+    this.#followed = options.follower.follow(planWithAuthorities, {
+      input: { id, datacenter: options.datacenter },
+      onPlan: (planned) => {
+        if (planned === this.#planned) return;
+        this.#planned = planned;
+        this.#publish();
+      },
+    });
+  }
+
+  ask(): void {}
+
+  report(refusals: readonly Refusal[]): void {
+    this.#refusals = refusalsText(refusals);
+    this.#updateCondition();
+  }
+
+  stop(): void {
+    this.#followed.stop();
+    this.#hosts.follow([]);
+    if (this.#hasCondition) this.#options.conditions.clear('envoy-outdated', this.#id);
+  }
+
+  #publish(): void {
+    if (this.#planned === undefined) return;
+    const { sidecar, authorities } = this.#planned;
+    const { onOffer, onEnd } = this.#options;
+    const access =
+      sidecar.type === 'plan' ? sidecar.access : (sidecar.access ?? closedAccess(sidecar.message));
+    if (sidecar.type === 'plan' && access.refusal === undefined) this.#accept(sidecar);
+    try {
+      onOffer(this.#offerOf(access, authorities));
+    } catch (error) {
+      onOffer({ resources: CLOSED_RESOURCES, isComplete: false });
+      onEnd('internal', `the plan cannot be translated: ${String(error)}`);
+    }
+    this.#updateCondition();
+    if (sidecar.type === 'missing') onEnd('missing', sidecar.message);
+    else if (sidecar.type === 'invalid' && this.#plan === undefined)
+      onEnd('unfit', sidecar.message);
+    else if (access.refusal !== undefined) onEnd('refused', access.refusal);
+  }
+
+  #accept(plan: SidecarPlan): void {
+    const proxy = this.#id;
+    for (const warning of plan.warnings) {
+      if (this.#plan?.warnings.includes(warning)) continue;
+      this.#options.log.warn(`${proxy} ${warning}`, 'a setting of a sidecar has no effect', {
+        proxy,
+        warning,
+      });
+    }
+    this.#plan = plan;
+  }
+
+  #offerOf(access: AccessPlan, authorities: Authorities | undefined): Offer {
+    const [plan, parts] = [this.#plan, this.#translations];
+    parts.next();
+    const resources = access.refusal === undefined ? [] : [...CLOSED_RESOURCES];
+    if (authorities === undefined) return { resources, isComplete: false };
+    if (access.refusal === undefined) {
+      resources.push(
+        ...parts.of(
+          'access',
+          accessResources,
+          access,
+          authorities,
+          plan?.inbound?.requestTimeoutMs,
+        ),
+      );
+    }
+    if (plan === undefined) return { resources, isComplete: false };
+    const { certificates, upstreams, inbound, healthPort, exposed } = plan;
+    if (certificates) resources.push(...parts.of('certificates', secretsOf, certificates));
+    if (upstreams === undefined || !this.#hosts.follow(allHostsOf(plan)))
+      return { resources, isComplete: false };
+    const { addressesOf } = this.#hosts;
+    const ports = { inbound, healthPort, exposed, access };
+    return {
+      resources: [
+        ...resources,
+        ...parts.of('inbound', inboundResources, ports, authorities.trustDomain, addressesOf),
+        ...upstreams.flatMap((one) =>
+          parts.of(`upstream ${one.name}`, upstreamResources, one, addressesOf),
+        ),
+      ],
+      isComplete: true,
+    };
+  }
+
+  #updateCondition(): void {
+    // Only a stream with the service's rights may speak for it.
+    if (this.#plan === undefined) return;
+    const sidecar = this.#planned?.sidecar;
+    const refusals = this.#refusals && `Envoy refuses ${this.#refusals}`;
+    const evidence = sidecar?.type === 'invalid' ? sidecar.message : refusals;
+    const { conditions } = this.#options;
+    const failure = { subject: this.#id, service: this.#plan.service, evidence };
+    if (evidence !== '') conditions.raise('envoy-outdated', failure);
+    else if (this.#hasCondition) conditions.clear('envoy-outdated', this.#id);
+    this.#hasCondition = evidence !== '';
+  }
+}
+
+function planWithAuthorities(source: PlanSource, request: SidecarRequest): Planned | undefined {
+  const roots = source.read('GET /v1/agent/connect/ca/roots')?.value;
+  const sidecar = source.part(planSidecar, request);
+  const rootPems = roots?.Roots?.map(({ RootCert }) => RootCert) ?? [];
+  const authorities =
+    roots && rootPems.length > 0 ? { trustDomain: roots.TrustDomain, rootPems } : undefined;
+  return sidecar && { sidecar, authorities };
+}
+
+function secretsOf(certificates: CertificatePlan): readonly Resource[] {
+  const tlsCertificate = {
+    certificateChain: { inlineString: certificates.certificatePem },
+    privateKey: { inlineString: certificates.privateKeyPem },
+  };
+  return [
+    resourceOf('Secret', SECRETS.roots, { validationContext: trustOf(certificates) }),
+    resourceOf('Secret', SECRETS.leaf, { tlsCertificate }),
+  ];
+}
+
+function allHostsOf({
+  inbound,
+  healthPort,
+  exposed,
+  upstreams = [],
+}: SidecarPlan): readonly string[] {
+  const places = [
+    ...[...exposed, ...(inbound ? [inbound] : [])].flatMap(({ listen, local }) => [listen, local]),
+    ...(healthPort ? [healthPort] : []),
+    ...upstreams.map(({ listen }) => listen),
+  ];
+  return [
+    ...places.flatMap((one) => ('host' in one ? one.host : [])),
+    ...upstreams.flatMap(hostsOf),
+  ];
+}

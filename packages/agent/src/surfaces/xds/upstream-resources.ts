@@ -1,0 +1,149 @@
+// Translates the plan of an upstream. Each target is a cluster, since it has its own server name and
+// identity. Each share is an aggregate of its targets, so that a new failover changes no listener.
+import type { ListeningUpstream, SharePlan, TargetPlan, UpstreamPlan } from '@konsul/mesh/core';
+import type { Message } from './envoy-fields.js';
+import {
+  type AddressesOf,
+  endpointsOf,
+  httpManager,
+  listenerAt,
+  meshTls,
+  NO_LIMITS,
+  plugin,
+  protocolOptionsOf,
+  SAME_STREAM,
+  virtualHostOf,
+} from './envoy-parts.js';
+import type { Resource } from './resource.js';
+import { CONNECT_ATTEMPT_COUNT, clientRoutesOf, envoyRouteOf, weightOf } from './route-messages.js';
+import { anyOf, resourceOf } from './xds-wire.js';
+
+const BY_EDS = 3;
+const [LEAST_REQUEST, CLUSTER_PROVIDED] = [1, 6];
+/** A cluster whose list cannot be read holds back other changes this long. */
+const ENDPOINTS_WAIT_MS = 5000;
+
+/** Only failed connections eject an instance. Otherwise a dead one keeps its calls until its check fails. */
+const EJECTION: Message<'Outliers'> = {
+  ...{ splitExternalLocalOriginErrors: true, consecutiveLocalOriginFailure: 2 },
+  ...{ enforcingConsecutive_5xx: 0, enforcingSuccessRate: 0, enforcingLocalOriginSuccessRate: 0 },
+  ...{ interval: 1000, baseEjectionTime: 5000, maxEjectionTime: 30_000, maxEjectionPercent: 100 },
+};
+
+/** The settings that a proxy adds to the clusters of a gRPC client. */
+interface ProxySettings {
+  readonly ofTarget: (target: TargetPlan) => Message<'Cluster'>;
+  readonly ofShare: Message<'Cluster'>;
+}
+
+export function upstreamResources(
+  upstream: ListeningUpstream,
+  addressesOf: AddressesOf,
+): readonly Resource[] {
+  const { name, protocol, routes } = upstream;
+  const clusterOf = (share: SharePlan): string => shareName(name, share);
+  const clusters = clustersOf(name, upstream, addressesOf, {
+    ofShare: { lbPolicy: CLUSTER_PROVIDED, circuitBreakers: NO_LIMITS },
+    ofTarget: ({ serverName: sni, identity, connectTimeoutMs }) => ({
+      ...{ connectTimeout: connectTimeoutMs, lbPolicy: LEAST_REQUEST },
+      ...{ circuitBreakers: NO_LIMITS, outlierDetection: EJECTION, ...protocolOptionsOf(protocol) },
+      // A resumed session would skip the check of the peer's certificate.
+      transportSocket: plugin('TlsOut', {
+        sni,
+        maxSessionKeys: 0,
+        commonTlsContext: meshTls('roots', { exact: identity, ignoreCase: true }),
+      }),
+    }),
+  });
+  const listener = (filters: Message<'Filter'>): Resource =>
+    resourceOf('Listener', name, listenerAt(upstream.listen, { filters }, addressesOf));
+  if (protocol === 'tcp') {
+    const shares = (routes[0]?.shares ?? []).map((one) => ({
+      name: clusterOf(one),
+      weight: weightOf(one),
+    }));
+    // Envoy's default ends a connection that is silent for an hour.
+    const limits = { maxConnectAttempts: CONNECT_ATTEMPT_COUNT, idleTimeout: 0 };
+    return [
+      ...clusters,
+      listener(
+        plugin('Tcp', { statPrefix: name, ...limits, weightedClusters: { clusters: shares } }),
+      ),
+    ];
+  }
+  const table = virtualHostOf(routes.map((route) => envoyRouteOf(route, clusterOf)));
+  return [
+    ...clusters,
+    listener(plugin('Http', httpManager(name))),
+    { ...resourceOf('Routes', name, table), needsClusters: true },
+  ];
+}
+
+/** The resources by which a gRPC client without a proxy finds `xds:///NAME`. */
+export function clientResources(
+  upstream: UpstreamPlan,
+  addressesOf: AddressesOf,
+): readonly Resource[] {
+  const { service: name, routes } = upstream;
+  const table = routes.flatMap((route) => clientRoutesOf(route, (share) => shareName(name, share)));
+  return [
+    ...clustersOf(name, upstream, addressesOf, { ofTarget: () => ({}), ofShare: {} }),
+    resourceOf('Listener', name, {
+      apiListener: { apiListener: anyOf('Http', httpManager(name)) },
+    }),
+    resourceOf('Routes', name, virtualHostOf(table)),
+  ];
+}
+
+/** The hosts of all instances and gateways of an upstream. */
+export function hostsOf({ routes }: UpstreamPlan): readonly string[] {
+  const targets = routes.flatMap(({ shares }) => shares.flatMap((share) => share.targets));
+  return [...new Set(targets)].flatMap(({ addresses }) => addresses.map(({ host }) => host));
+}
+
+function shareName(upstream: string, { name }: SharePlan): string {
+  return `${upstream}/share/${name}`;
+}
+
+function clustersOf(
+  upstream: string,
+  { routes }: UpstreamPlan,
+  addressesOf: AddressesOf,
+  settings: ProxySettings,
+): readonly Resource[] {
+  const shares = new Map(routes.flatMap((route) => route.shares).map((one) => [one.name, one]));
+  const targets = new Map<string, TargetPlan | undefined>();
+  const aggregates = [...shares.values()].map((share): Resource => {
+    // An aggregate needs a member, so a share without targets gets an empty one.
+    const clusters = (share.targets.length > 0 ? share.targets : [undefined]).map((target) => {
+      const name = `${upstream}/target/${target?.name ?? 'none'}`;
+      targets.set(name, target);
+      return name;
+    });
+    const clusterType = {
+      name: 'envoy.clusters.aggregate',
+      typedConfig: anyOf('Aggregate', { clusters }),
+    };
+    const cluster = resourceOf('Cluster', shareName(upstream, share), {
+      clusterType,
+      ...settings.ofShare,
+    });
+    return { ...cluster, needsClusters: true };
+  });
+  const edsClusterConfig = {
+    edsConfig: { ...SAME_STREAM, initialFetchTimeout: ENDPOINTS_WAIT_MS },
+  };
+  const members = [...targets].flatMap(([name, target]) => {
+    const { addresses = [], isKnown = true } = target ?? {};
+    const endpoints = resourceOf('Endpoints', name, endpointsOf(addresses, addressesOf));
+    return [
+      resourceOf('Cluster', name, {
+        type: BY_EDS,
+        edsClusterConfig,
+        ...(target && settings.ofTarget(target)),
+      }),
+      { ...endpoints, isPlaceholder: !isKnown && addresses.length === 0 },
+    ];
+  });
+  return [...members, ...aggregates];
+}
