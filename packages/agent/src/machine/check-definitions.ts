@@ -26,7 +26,7 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
   for (const registration of configuredServices(config)) {
     const { service } = registration;
     serviceIds.add(service.id);
-    noteIgnoredSettings(service, findings);
+    noteIgnoredSettings(service, config, findings);
     const sidecar = portlessSidecars.has(service.id) ? service : undefined;
     const subject = `service ${JSON.stringify(service.service)}`;
     const dnsWarning = serviceDnsWarning(service.service, service.tags);
@@ -66,17 +66,21 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
   noteUnusedValues('checks', config.checks, findings);
 }
 
-/** Only warns, because another proxy than the built-in one may read the registration. */
-function noteIgnoredSettings(service: ServiceDefinition, findings: Findings): void {
+/** Only warns, because any other proxy may read the registration. */
+function noteIgnoredSettings(service: ServiceDefinition, config: AgentConfig, findings: Findings): void {
   if (service.kind !== CONNECT_PROXY) return;
   const plan = planOfRegistration(agentServiceView(service, '') as unknown as RegisteredProxy);
   const warn = (text: string): void =>
     findings.warning('services', `service ${JSON.stringify(service.service)}`, text);
-  if (typeof plan === 'string') warn(`the built-in proxy cannot run: ${plan}`);
-  else if (plan.ignored?.length) {
-    const ofEnvoy = plan.envoyOnly ? `Envoy acts on ${plan.envoyOnly.join(', ')}` : 'so does Envoy';
-    warn(`the built-in proxy ignores ${plan.ignored.join(', ')}; ${ofEnvoy}`);
+  if (typeof plan === 'string') {
+    warn(`the built-in proxy cannot run: ${plan}; nor can Envoy`);
+    return;
   }
+  const { ignored = [], envoyOnly = [] } = plan;
+  const isForEnvoy = config.xds.isEnabled && !config.connect.runsProxies;
+  if (ignored.length === (isForEnvoy ? envoyOnly.length : 0)) return;
+  const ofEnvoy = envoyOnly.length > 0 ? `Envoy acts on ${envoyOnly.join(', ')}` : 'so does Envoy';
+  warn(`the built-in proxy ignores ${ignored.join(', ')}; ${ofEnvoy}`);
 }
 
 function noteUnusedValues(

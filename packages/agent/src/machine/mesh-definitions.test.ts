@@ -84,6 +84,8 @@ it('the settings that the built-in proxy ignores are named', async () => {
 it('the settings that only Envoy acts on are named', async () => {
   const { warnings } = await load(withProxy('config { protocol = "http" other = 1 }'));
   expect(warnings.join()).toMatch(/ignores Config.*other.*; Envoy acts on Config.protocol$/);
+  const forEnvoy = `xds { enabled = true }\n${withProxy('config { protocol = "http" }')}`;
+  expect((await load(forEnvoy)).warnings.join()).not.toContain('ignores');
 });
 
 const sidecars = (count: number): string =>

@@ -5,7 +5,7 @@ import { OWN_PAGES } from './network-keys.js';
 import { type ForeignKey, idle, type KeyTable } from './section.js';
 import { flag, secret, text, textMap, texts } from './values.js';
 
-const NO_MESH = 'the built-in proxy needs no such setting';
+const NO_MESH = 'both proxies always follow the config entries';
 const NO_STREAM = 'answers to `?cached` are kept up to date without it';
 const NO_SYSLOG = 'logs go to standard output and to log_file';
 const NOT_SENT = 'the agent sends no update checks or usage reports';

@@ -38,7 +38,7 @@ import {
 } from './values.js';
 
 const NO_COMMAND_PORT = 'commands use the HTTP API';
-const NO_MESH = 'the built-in proxy has no such setting';
+const NO_MESH = 'neither proxy has such a setting';
 
 /**
  * The reason that a warning gives when a folder with custom web pages is configured, which has no
