@@ -13,6 +13,11 @@ const WAIT_MS = 30_000;
 const SUBSETS = Object.fromEntries(
   ['v1', 'v2'].map((one) => [one, { Filter: `Service.Meta.version == ${one}` }]),
 );
+const RESOLVER = {
+  DefaultSubset: 'v1',
+  Subsets: SUBSETS,
+  Failover: { '*': { Datacenters: ['dc2'] } },
+};
 
 async function call(port, path = '/', options = {}) {
   const signal = AbortSignal.timeout(10_000);
@@ -91,8 +96,7 @@ async function startScene(mesh) {
   const { dc1, dc2 } = mesh;
   const ports = { http: nextPort(), tcp: nextPort(), exposed: nextPort() };
   await mesh.write('service-defaults', 'shop', { Protocol: 'http' });
-  const Failover = { '*': { Datacenters: ['dc2'] } };
-  await mesh.write('service-resolver', 'shop', { DefaultSubset: 'v1', Subsets: SUBSETS, Failover });
+  await mesh.write('service-resolver', 'shop', RESOLVER);
   for (const name of ['shop', 'ledger']) await mesh.allow('front', name);
   const address = `${dc2.agent.host}:8443`;
   const gateway = dc2.api.launch(
@@ -165,6 +169,44 @@ async function routes(mesh, { http, exposed }) {
     [200, 504, 200, 404],
   );
   await mesh.remove('service-router', 'shop');
+}
+
+/** Two instances of one subset: a header chooses between them, and a limit refuses the second request. */
+async function tunes(mesh, { http }) {
+  const HashPolicies = [{ Field: 'header', FieldValue: 'user' }];
+  await mesh.write('service-resolver', 'shop', {
+    LoadBalancer: { Policy: 'maglev', HashPolicies },
+  });
+  const instanceOf = async (user) => (await call(http, '/', { headers: { user } })).body;
+  const choices = () => Promise.all([...'abcdefghijklmnop'].map(instanceOf));
+  await eventually(
+    'each user stays with one of two instances',
+    async () => {
+      const first = await choices();
+      assert.deepEqual([new Set(first).size, await choices()], [2, first]);
+    },
+    WAIT_MS,
+  );
+  const Defaults = {
+    Limits: { MaxConcurrentRequests: 1 },
+    PassiveHealthCheck: { MaxFailures: 3, Interval: '2s' },
+  };
+  await mesh.write('service-defaults', 'front', { UpstreamConfig: { Defaults } });
+  await eventually(
+    'a second request is refused',
+    async () => {
+      const calls = [1, 2].map(() => call(http, '/hang', { signal: AbortSignal.timeout(500) }));
+      assert.equal((await Promise.any(calls)).status, 503);
+    },
+    WAIT_MS,
+  );
+  await mesh.remove('service-defaults', 'front');
+  await mesh.write('service-resolver', 'shop', RESOLVER);
+  await eventually(
+    'v1 gets all calls',
+    async () => assert.deepEqual(new Set(await choices()), new Set(['v1'])),
+    WAIT_MS,
+  );
 }
 
 async function explainsRefusal({ dc1 }) {
@@ -244,6 +286,7 @@ async function underLoad(mesh, { ports, proxies }) {
 export async function testTraffic(mesh) {
   const scene = await startScene(mesh);
   await step('routes, retries, timeouts and exposed paths', () => routes(mesh, scene.ports));
+  await step('a load balancer and limits', () => tunes(mesh, scene.ports));
   await step('a refused listener shows in explain', () => explainsRefusal(mesh));
   await underLoad(mesh, scene);
   for (const { stats, id } of scene.proxies.filter(({ id }) => id !== 'v1')) {

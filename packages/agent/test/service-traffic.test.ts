@@ -112,7 +112,7 @@ test('the writer of a config entry learns which of its parts have no effect', as
   expect(await noticeOn('mesh', 'mesh', {})).toBe('kept and shown; nothing here acts on it');
   expect(await noticeOn('service-resolver', 'x', { ConnectTimeout: '5s' })).toBeNull();
   expect(await noticeOn('service-resolver', 'x', { LoadBalancer: { Policy: 'random' } })).toBe(
-    'in effect, but nothing here acts on LoadBalancer, Policy',
+    'in effect, but only Envoy acts on LoadBalancer',
   );
 });
 

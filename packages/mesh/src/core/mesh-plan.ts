@@ -33,6 +33,52 @@ export interface PlanProblem {
   readonly cause?: unknown;
 }
 
+/** A part of a request by which an instance is chosen. */
+export interface HashKey {
+  readonly type: 'header' | 'cookie' | 'query_parameter' | 'source_ip';
+  readonly name: string;
+  /** Whether later keys are skipped if the request has this one. */
+  readonly isTerminal: boolean;
+  /** If set, the proxy makes a missing cookie. 0: one for the session. */
+  readonly cookieTtlMs: number | undefined;
+  readonly cookiePath: string;
+}
+
+/** The `LoadBalancer` of a `service-resolver`. */
+export interface BalancingPlan {
+  readonly policy: 'round_robin' | 'least_request' | 'ring_hash' | 'random' | 'maglev';
+  readonly hashKeys: readonly HashKey[];
+  readonly choiceCount: number | undefined;
+  readonly ringSizeMin: number | undefined;
+  readonly ringSizeMax: number | undefined;
+}
+
+/** The most connections, waiting requests and running requests of one target. Undefined: no limit. */
+export interface LimitsPlan {
+  readonly connectionCount: number | undefined;
+  readonly pendingCount: number | undefined;
+  readonly requestCount: number | undefined;
+}
+
+/** A passive health check: when an instance is avoided for its answers. Undefined: the proxy's default. */
+export interface EjectionPlan {
+  /** Failures in a row. */
+  readonly failureCount: number | undefined;
+  readonly enforcedPercent: number | undefined;
+  /** Answers with the status 502, 503 or 504 in a row. */
+  readonly gatewayFailureCount: number | undefined;
+  readonly gatewayEnforcedPercent: number | undefined;
+  readonly ejectedPercentMax: number | undefined;
+  readonly intervalMs: number | undefined;
+  readonly ejectionMs: number | undefined;
+}
+
+/** The caller's own settings for an upstream. Only Envoy gets them. */
+export interface UpstreamTuning {
+  readonly limits?: LimitsPlan;
+  readonly ejection?: EjectionPlan;
+}
+
 /** A set of instances, and the way to them. */
 export interface TargetPlan extends Target {
   /** Made of service, subset and datacenter. Within one upstream, equal names mean equal targets. */
@@ -42,6 +88,8 @@ export interface TargetPlan extends Target {
   /** The URI that the peer's certificate must have, in any letter case. Empty without a proxy. */
   readonly identity: string;
   readonly connectTimeoutMs: number;
+  /** Only Envoy gets it. */
+  readonly balancing?: BalancingPlan;
   /** Only healthy ones, and none if a region forbids the call. */
   readonly addresses: readonly WeightedPlace[];
   /** Whether the addresses are those of gateways. */
@@ -143,7 +191,7 @@ export interface UpstreamPlan {
 }
 
 /** An upstream of a sidecar. */
-export interface ListeningUpstream extends UpstreamPlan {
+export interface ListeningUpstream extends UpstreamPlan, UpstreamTuning {
   /** Made of the service and the address, so it is unique in the sidecar. */
   readonly name: string;
   readonly listen: LocalPlace;

@@ -16,6 +16,7 @@ import { isFarFrom, nameOf, type TargetRequest } from './plan-target.js';
 import { headerChangesOf, routeSettingsOf, type StoredRoute } from './request-routes.js';
 import { type SplitterEntry, type TracedSplit, tracedSplitsOf } from './splits.js';
 import { isForeign, type ResolverEntry, resolveTargets, type Target } from './targets.js';
+import { balancingOf } from './upstream-tuning.js';
 
 /** A share whose addresses are yet to be read. Its `problem` is one of the config entries. */
 export interface RoutedShare extends Omit<SharePlan, 'targets'> {
@@ -70,7 +71,10 @@ export function planRouting(source: PlanSource, request: UpstreamRequest): Routi
     isWaiting ||= mode === undefined;
     const connectTimeoutMs = connectTimeoutOf(settings, resolverOf(target.service));
     const { trustDomain } = settings;
-    return { calling, target, gatewayMode: mode ?? '', trustDomain, connectTimeoutMs };
+    const balancing = balancingOf(
+      calling.proxy === 'envoy' && resolverOf(target.service)?.LoadBalancer,
+    );
+    return { calling, target, gatewayMode: mode ?? '', trustDomain, connectTimeoutMs, balancing };
   };
   const shareOf = (split: TracedSplit): RoutedShare => {
     const { targets, reason } = targetsOf(split, request, resolverOf);
@@ -147,7 +151,7 @@ export function shareWithout(
   };
 }
 
-function upstreamDefaultsOf(
+export function upstreamDefaultsOf(
   ofCaller: ServiceDefaults | undefined,
   upstream: string,
 ): readonly UpstreamDefaults[] {

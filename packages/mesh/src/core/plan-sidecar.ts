@@ -16,10 +16,12 @@ import type {
   UpstreamRequest,
 } from './mesh-plan.js';
 import { closedAccess, planAccess } from './plan-access.js';
+import { upstreamDefaultsOf } from './plan-routing.js';
 import { isAnswered, type PlanSource } from './plan-source.js';
 import { planUpstream } from './plan-upstream.js';
 import { placeText } from './proxy-plan.js';
 import { planOfRegistration, type RegisteredProxy } from './registered-proxy.js';
+import { tuningOf } from './upstream-tuning.js';
 
 /** A proxy that is registered with an agent. */
 export interface SidecarRequest {
@@ -57,11 +59,12 @@ export function planSidecar(
     return service && !access ? undefined : { type: 'invalid', message: ports, access };
   }
   const certificates = source.part(planCertificates, ports.service);
+  const [ofService, ofAll] = [readDefaults(source, ports.service), readDefaults(source)];
   const upstreams = source.part(planReadyUpstreams, request)?.flatMap(({ request, ...port }) => {
     const plan = source.part(planUpstream, request);
-    return plan === undefined ? [] : { ...plan, ...port };
+    const defaults = upstreamDefaultsOf(ofService?.value, request.wanted.service);
+    return plan === undefined ? [] : { ...plan, ...port, ...tuningOf([port.config, ...defaults]) };
   });
-  const [ofService, ofAll] = [readDefaults(source, ports.service), readDefaults(source)];
   if (access === undefined || !isAnswered(ofService) || !isAnswered(ofAll)) return undefined;
 
   const own = registration.Proxy?.Config ?? {};

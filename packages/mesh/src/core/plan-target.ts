@@ -1,6 +1,12 @@
 import type { GatewayMode } from './gateway-mode.js';
 import { identityUri } from './identity.js';
-import type { Calling, PlanProblem, TargetPlan, WeightedPlace } from './mesh-plan.js';
+import type {
+  BalancingPlan,
+  Calling,
+  PlanProblem,
+  TargetPlan,
+  WeightedPlace,
+} from './mesh-plan.js';
 import type { ListedInstance, PlanSource, Reading } from './plan-source.js';
 import { serverNameOf } from './server-name.js';
 import type { Target } from './targets.js';
@@ -13,6 +19,7 @@ export interface TargetRequest {
   readonly gatewayMode: GatewayMode;
   readonly trustDomain: string;
   readonly connectTimeoutMs: number;
+  readonly balancing?: BalancingPlan | undefined;
 }
 
 interface List {
@@ -42,13 +49,14 @@ export function nameOf(...parts: readonly string[]): string {
 
 /** A target that has no addresses yet. */
 export function emptyTarget(request: TargetRequest): TargetPlan {
-  const { calling, target, trustDomain, connectTimeoutMs } = request;
+  const { calling, target, trustDomain, connectTimeoutMs, balancing } = request;
   const isInMesh = calling.proxy !== 'none';
   return {
     name: nameOf(target.service, target.subset, target.datacenter),
     serverName: isInMesh ? serverNameOf(target, trustDomain) : '',
     identity: isInMesh ? identityUri({ type: 'service', trustDomain, ...target }) : '',
     connectTimeoutMs,
+    ...(balancing && { balancing }),
     ...{ addresses: [], isThroughGateway: false, isKnown: true, problem: undefined },
     ...target,
   };

@@ -56,7 +56,7 @@ const ENVOY_KEYS = [
   ...['envoy_prometheus_bind_addr', 'envoy_stats_bind_addr', 'envoy_stats_tags'],
   ...['envoy_statsd_url', 'envoy_dogstatsd_url', 'envoy_stats_flush_interval'],
 ];
-const ENVOY_UPSTREAM_KEYS = ['protocol'];
+const ENVOY_UPSTREAM_KEYS = ['protocol', 'limits', 'passive_health_check'];
 
 /**
  * Converts a proxy's registration into its configuration.

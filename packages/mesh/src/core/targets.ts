@@ -31,6 +31,7 @@ interface Failover extends Destination {
 export interface ResolverEntry {
   readonly ConnectTimeout?: string;
   readonly RequestTimeout?: string;
+  readonly LoadBalancer?: unknown;
   readonly DefaultSubset?: string;
   readonly Subsets?: Readonly<Record<string, Subset>>;
   readonly Redirect?: Destination;

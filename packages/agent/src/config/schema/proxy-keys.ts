@@ -45,7 +45,7 @@ const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   config: [
     'Config',
     freeMap(),
-    'Free-form settings for this upstream. Both proxies read `connect_timeout_ms`, and Envoy also `protocol`.',
+    'Free-form settings for this upstream. Both proxies read `connect_timeout_ms`, and Envoy also `protocol`, `limits` and `passive_health_check`.',
   ],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
 });

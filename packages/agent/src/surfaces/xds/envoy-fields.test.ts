@@ -19,6 +19,7 @@ const NOT_IN_GRPC = [
   'HttpVersion',
   'OtherHosts',
   'Tcp',
+  'TcpHash',
   'TcpShare',
   'TcpShares',
 ];

@@ -1,5 +1,5 @@
 // Pieces of Envoy's configuration that both directions of a sidecar use.
-import { type LocalPlace, type Protocol, placeText } from '@konsul/mesh/core';
+import { type LimitsPlan, type LocalPlace, type Protocol, placeText } from '@konsul/mesh/core';
 import { FULL_NAMES, type Message, type NamedType } from './envoy-fields.js';
 import { anyOf } from './xds-wire.js';
 
@@ -15,10 +15,18 @@ export const SAME_STREAM: Message<'Source'> = {
   resourceApiVersion: API_V3,
 };
 
-/** Envoy's defaults are 1,024 connections or requests, and 3 retries at once. */
-export const NO_LIMITS: Message<'Breakers'> = {
-  thresholds: { maxConnections: 1e9, maxPendingRequests: 1e9, maxRequests: 1e9, maxRetries: 1024 },
-};
+/** Only the given limits apply. Envoy's defaults are 1,024 connections or requests, and 3 retries at once. */
+export function breakersOf(limits?: LimitsPlan): Message<'Breakers'> {
+  const { connectionCount = 1e9, pendingCount = 1e9, requestCount = 1e9 } = limits ?? {};
+  return {
+    thresholds: {
+      maxConnections: connectionCount,
+      maxPendingRequests: pendingCount,
+      maxRequests: requestCount,
+      maxRetries: 1024,
+    },
+  };
+}
 
 /** The names of secrets. `callers` has the roots, and admits only the callers of a TCP service. */
 export const SECRETS = { leaf: 'leaf', roots: 'roots', callers: 'callers' } as const;

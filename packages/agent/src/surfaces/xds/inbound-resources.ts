@@ -16,7 +16,7 @@ import {
   httpManager,
   listenerAt,
   meshTls,
-  NO_LIMITS,
+  breakersOf,
   plugin,
   protocolOptionsOf,
   virtualHostOf,
@@ -87,7 +87,7 @@ function localCluster(
   addressesOf: AddressesOf,
 ): Resource {
   return resourceOf('Cluster', name, {
-    ...{ connectTimeout: to.connectTimeoutMs, circuitBreakers: NO_LIMITS },
+    ...{ connectTimeout: to.connectTimeoutMs, circuitBreakers: breakersOf() },
     ...protocolOptionsOf(to.protocol),
     loadAssignment: { clusterName: name, ...endpointsOf([to.local], addressesOf) },
   });

@@ -7,6 +7,7 @@ import type {
 } from '@konsul/mesh/core';
 import type { Message } from './envoy-fields.js';
 import { plugin, valueMatch } from './envoy-parts.js';
+import { hashKeysOf, hashPolicyOf } from './tuning-messages.js';
 
 const [APPEND, OVERWRITE] = [0, 2];
 const WEIGHT_TOTAL = 1_000_000;
@@ -34,6 +35,7 @@ export function envoyRouteOf(route: RoutePlan, clusterOf: ClusterOf): Message<'R
       // Envoy's default is 15 s.
       timeout: route.requestTimeoutMs ?? 0,
       idleTimeout: route.idleTimeoutMs,
+      hashPolicy: hashKeysOf(route.shares).map(hashPolicyOf),
       retryPolicy: {
         retryOn: [...new Set([...UNSEEN, ...conditionsOf(retry)])].join(),
         numRetries: retry?.count ?? (isAfterAnswer ? 1 : CONNECT_ATTEMPT_COUNT - 1),

@@ -8,7 +8,7 @@ import {
   httpManager,
   listenerAt,
   meshTls,
-  NO_LIMITS,
+  breakersOf,
   plugin,
   protocolOptionsOf,
   SAME_STREAM,
@@ -16,19 +16,13 @@ import {
 } from './envoy-parts.js';
 import type { Resource } from './resource.js';
 import { CONNECT_ATTEMPT_COUNT, clientRoutesOf, envoyRouteOf, weightOf } from './route-messages.js';
+import { hashKeysOf, tunedCluster } from './tuning-messages.js';
 import { anyOf, resourceOf } from './xds-wire.js';
 
 const BY_EDS = 3;
-const [LEAST_REQUEST, CLUSTER_PROVIDED] = [1, 6];
+const CLUSTER_PROVIDED = 6;
 /** A cluster whose list cannot be read holds back other changes this long. */
 const ENDPOINTS_WAIT_MS = 5000;
-
-/** Only failed connections eject an instance. Otherwise a dead one keeps its calls until its check fails. */
-const EJECTION: Message<'Outliers'> = {
-  ...{ splitExternalLocalOriginErrors: true, consecutiveLocalOriginFailure: 2 },
-  ...{ enforcingConsecutive_5xx: 0, enforcingSuccessRate: 0, enforcingLocalOriginSuccessRate: 0 },
-  ...{ interval: 1000, baseEjectionTime: 5000, maxEjectionTime: 30_000, maxEjectionPercent: 100 },
-};
 
 /** The settings that a proxy adds to the clusters of a gRPC client. */
 interface ProxySettings {
@@ -43,10 +37,11 @@ export function upstreamResources(
   const { name, protocol, routes } = upstream;
   const clusterOf = (share: SharePlan): string => shareName(name, share);
   const clusters = clustersOf(name, upstream, addressesOf, {
-    ofShare: { lbPolicy: CLUSTER_PROVIDED, circuitBreakers: NO_LIMITS },
-    ofTarget: ({ serverName: sni, identity, connectTimeoutMs }) => ({
-      ...{ connectTimeout: connectTimeoutMs, lbPolicy: LEAST_REQUEST },
-      ...{ circuitBreakers: NO_LIMITS, outlierDetection: EJECTION, ...protocolOptionsOf(protocol) },
+    ofShare: { lbPolicy: CLUSTER_PROVIDED, circuitBreakers: breakersOf() },
+    ofTarget: ({ serverName: sni, identity, connectTimeoutMs, balancing }) => ({
+      connectTimeout: connectTimeoutMs,
+      ...tunedCluster(upstream, balancing),
+      ...protocolOptionsOf(protocol),
       // A resumed session would skip the check of the peer's certificate.
       transportSocket: plugin('TlsOut', {
         sni,
@@ -58,18 +53,7 @@ export function upstreamResources(
   const listener = (filters: Message<'Filter'>): Resource =>
     resourceOf('Listener', name, listenerAt(upstream.listen, { filters }, addressesOf));
   if (protocol === 'tcp') {
-    const shares = (routes[0]?.shares ?? []).map((one) => ({
-      name: clusterOf(one),
-      weight: weightOf(one),
-    }));
-    // Envoy's default ends a connection that is silent for an hour.
-    const limits = { maxConnectAttempts: CONNECT_ATTEMPT_COUNT, idleTimeout: 0 };
-    return [
-      ...clusters,
-      listener(
-        plugin('Tcp', { statPrefix: name, ...limits, weightedClusters: { clusters: shares } }),
-      ),
-    ];
+    return [...clusters, listener(tcpProxyOf(name, routes[0]?.shares ?? []))];
   }
   const table = virtualHostOf(routes.map((route) => envoyRouteOf(route, clusterOf)));
   return [
@@ -99,6 +83,19 @@ export function clientResources(
 export function hostsOf({ routes }: UpstreamPlan): readonly string[] {
   const targets = routes.flatMap(({ shares }) => shares.flatMap((share) => share.targets));
   return [...new Set(targets)].flatMap(({ addresses }) => addresses.map(({ host }) => host));
+}
+
+function tcpProxyOf(upstream: string, shares: readonly SharePlan[]): Message<'Filter'> {
+  const clusters = shares.map((one) => ({ name: shareName(upstream, one), weight: weightOf(one) }));
+  const isHashed = hashKeysOf(shares).some(({ type }) => type === 'source_ip');
+  return plugin('Tcp', {
+    statPrefix: upstream,
+    maxConnectAttempts: CONNECT_ATTEMPT_COUNT,
+    // Envoy's default ends a connection that is silent for an hour.
+    idleTimeout: 0,
+    weightedClusters: { clusters },
+    hashPolicy: isHashed ? { sourceIp: {} } : undefined,
+  });
 }
 
 function shareName(upstream: string, { name }: SharePlan): string {

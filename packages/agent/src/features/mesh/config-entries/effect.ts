@@ -28,7 +28,7 @@ const IGNORED_FIELDS: ReadonlyMap<string, IgnoredFields> = new Map([
   ['service-intentions', { envoyOnly: [], idle: ['JWT'] }],
   [
     'service-resolver',
-    { envoyOnly: ['RequestTimeout'], idle: ['LoadBalancer', 'Policy', 'PrioritizeByLocality'] },
+    { envoyOnly: ['LoadBalancer', 'RequestTimeout'], idle: ['Policy', 'PrioritizeByLocality'] },
   ],
   ['service-router', { envoyOnly: [], idle: [] }],
   ['service-splitter', { envoyOnly: ['RequestHeaders', 'ResponseHeaders'], idle: [] }],
@@ -39,7 +39,7 @@ const DEFAULTS = ['proxy-defaults', 'service-defaults'];
 const MIXED_BLOCK = /^(Config|Expose|UpstreamConfig(\.(Defaults|Overrides))?)$/;
 const DEFAULT_OF_BOTH = /^(UpstreamConfig\.\w+\.)?MeshGateway$/;
 const DEFAULT_OF_ENVOY =
-  /^(Protocol|Local(Connect|Request)TimeoutMs|Expose\.Paths|UpstreamConfig\.\w+\.(Protocol|ConnectTimeoutMs))$/;
+  /^(Protocol|Local(Connect|Request)TimeoutMs|Expose\.Paths|UpstreamConfig\.\w+\.(Protocol|ConnectTimeoutMs|Limits|PassiveHealthCheck))$/;
 /** The values that only name what both proxies do anyway. */
 const USUAL_VALUES: Readonly<Record<string, string>> = { Mode: 'direct', MutualTLSMode: 'strict' };
 
@@ -146,6 +146,8 @@ function fieldsIn(value: unknown): readonly string[] {
   return Object.entries(value).flatMap(([name, part]) => {
     if (name === 'Meta' || name === 'LegacyMeta') return [];
     const inner = fieldsIn(part);
+    // Its `Policy` is not that of a failover.
+    if (name === 'LoadBalancer') return inner.length > 0 ? [name] : [];
     const hasValue = typeof part === 'object' ? inner.length > 0 : Boolean(part) && part !== '0s';
     return hasValue ? [name, ...inner] : [];
   });
