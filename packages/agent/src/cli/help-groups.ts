@@ -2,7 +2,7 @@ import type { CommandGroup } from '@konsul/runtime/command-line';
 
 /** A section of `konsul -help`. The command reference has a page for each. */
 export interface HelpGroup extends CommandGroup {
-  /** The name of its page in `docs/commands/`. */
+  /** The name of its page in `docs/reference/commands/`. */
   readonly page: string;
 }
 

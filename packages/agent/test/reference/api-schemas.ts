@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { createGenerator } from 'ts-json-schema-generator';
+import { meaningOf } from './field-meanings.js';
 
 /** A JSON Schema, as far as the API's types need it. */
 export interface Schema {
@@ -67,7 +68,7 @@ function generate(): ApiSchemas {
     JSON.stringify(generated),
     forOpenApi,
   );
-  const all = {
+  const all: Readonly<Record<string, Schema>> = {
     ...root.definitions,
     Uint64: { ...root.definitions['Uint64'], ...INT64 },
     Float64: { ...root.definitions['Float64'], type: 'number', format: 'double' },
@@ -101,9 +102,19 @@ function generate(): ApiSchemas {
   return {
     calls,
     definitions: Object.fromEntries(
-      [...used].sort().map((name) => [name, (all as Record<string, Schema>)[name] ?? {}]),
+      [...used].sort().map((name) => [name, withMeanings(name, all[name])]),
     ),
   };
+}
+
+/** Gives the fields that have no comment in their type the meaning from their table of fields. */
+function withMeanings(type: string, schema: Schema = {}): Schema {
+  if (schema.properties === undefined) return schema;
+  const fields = Object.entries(schema.properties).map(([field, inner]) => {
+    const description = inner.description ?? meaningOf(type, field);
+    return [field, description === undefined ? inner : { ...inner, description }];
+  });
+  return { ...schema, properties: Object.fromEntries(fields) };
 }
 
 /** Adapts one value of the generated schema. */

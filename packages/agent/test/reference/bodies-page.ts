@@ -33,8 +33,8 @@ export const TOPICS: Readonly<Record<string, string>> = {
 
 const INTRODUCTION = `# Bodies of the HTTP API
 
-These pages show the request and the response of each [route](agent-http-api.md). \`npm run docs:reference\` generates them,
-and the [OpenAPI document](openapi.json), from the types of [\`@konsul/client\`](../packages/client/README.md).
+These pages show the request and the response of each [route](http-api.md). \`npm run docs:reference\` generates them,
+and the [OpenAPI document](../openapi.json), from the types of [\`@konsul/client\`](../../packages/client/README.md).
 
 The name of a call is the first argument of the client's \`call\`. In it, \`:name\` stands for one segment of the path, and
 \`*name\` for the rest. A field with \`?\` may be missing. Later releases may add fields.
@@ -79,7 +79,7 @@ export function topicPage(topic: string): string {
   return page([
     `# HTTP bodies: ${TOPICS[topic]}`,
     '',
-    'This page is generated. [The list of topics](../agent-http-bodies.md) explains its notation.',
+    'This page is generated. [The list of topics](../http-bodies.md) explains its notation.',
     '',
     ...(rows.length === 0 ? [] : table(['call', 'request', 'response', 'notes'], rows)),
     ...types.flatMap(([name, schema]) => typeSection(name, schema)),

@@ -53,7 +53,7 @@ const CONDITIONS = `## Conditions
 A part of an agent that keeps failing raises a *condition*, and clears it when it works again. The agent logs both, with
 the field \`condition\`. \`konsul explain\` and the web interface show conditions as causes: all of a datacenter, those of a
 node, or those that concern a service. The token needs \`node:read\` for the node, and \`service:read\` if the condition is
-about a service. The leader's metric \`conditions.nodes\` counts them for [the alerts](guides/monitoring.md#alerts).
+about a service. The leader's metric \`conditions.nodes\` counts them for [the alerts](../guides/monitoring.md#alerts).
 Three conditions are faults of a service and not of its agent, so neither that metric nor the datacenter's explanation has them:
 
 - \`service-removed\` shows only for a service that has no instance left.

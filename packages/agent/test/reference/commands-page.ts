@@ -18,7 +18,7 @@ value, and is off unless its description names another default; \`-flag=false\` 
 \`konsul COMMAND -help\` shows a command's description, examples and flags in the terminal. The exit code is 0 on success.
 
 Every command that lists something takes \`-format=json\`, and then prints only JSON to standard output, also for an empty
-list. Most of them print the objects of the [HTTP API](agent-http-bodies.md).
+list. Most of them print the objects of the [HTTP API](http-bodies.md).
 
 If a command finds nothing under a name, it suggests a similar name on standard error, from those that its token may
 see. Keys are suggested only on a terminal.
@@ -60,7 +60,7 @@ export async function commandGroupPage(group: HelpGroup): Promise<string> {
   return pageOf([
     `# Commands: ${group.title.toLowerCase()}`,
     '',
-    '[The index](../agent-commands.md) lists all commands and the flags that they share.',
+    '[The index](../commands.md) lists all commands and the flags that they share.',
     '',
     ...(await commandsOf(group)).flatMap(describe),
   ]);
@@ -101,7 +101,7 @@ function sharedBy(flags: readonly FlagSpec[]): string {
   const shared = { connection: clientFlags, datacenter: serverFlags, output: outputFlags };
   const links = Object.entries(shared)
     .filter(([, all]) => all.every((flag) => flags.includes(flag)))
-    .map(([kind]) => `[${kind} flags](../agent-commands.md#${kind}-flags)`);
+    .map(([kind]) => `[${kind} flags](../commands.md#${kind}-flags)`);
   return links.length === 0 ? '' : ` Takes ${new Intl.ListFormat('en-GB').format(links)}.`;
 }
 
@@ -119,7 +119,7 @@ function keyTable(flags: readonly FlagSpec[]): readonly string[] {
     return [nameOf(flag), code(key), defaultOfKey(key), flag.help];
   });
   return [
-    'These flags set [keys of the configuration](../agent-configuration.md). A flag overrides the value in configuration files, except that a repeatable flag adds to the values in the files:',
+    'These flags set [keys of the configuration](../configuration.md). A flag overrides the value in configuration files, except that a repeatable flag adds to the values in the files:',
     '',
     ...table(['flag', 'key', 'default', 'meaning'], rows),
   ];

@@ -7,9 +7,9 @@ import { code, page, table } from './markdown.js';
 
 const INTRODUCTION = `# Configuration of the agent
 
-This page and three others list every key of a configuration file: [blocks](agent-configuration-blocks.md) such as
-\`tls\` and \`acl\`, [services, checks and watches](agent-configuration-services.md), and
-[older and ignored keys](agent-configuration-consul.md). \`npm run docs:reference\` generates them from the program's schema.
+This page and three others list every key of a configuration file: [blocks](configuration-blocks.md) such as
+\`tls\` and \`acl\`, [services, checks and watches](configuration-services.md), and
+[older and ignored keys](configuration-consul.md). \`npm run docs:reference\` generates them from the program's schema.
 
 The ending of a file's name gives its format: \`.json\`, \`.hcl\`, or \`.yaml\` and \`.yml\`. \`-config-format\` sets one format
 for all files, whatever their names. In a directory, the agent reads only \`.json\` and \`.hcl\` files, unless
@@ -39,7 +39,7 @@ interface Block {
   readonly defaults: unknown;
 }
 
-const BACK = '[The main page](agent-configuration.md) has the other keys, and the rules for files.';
+const BACK = '[The main page](configuration.md) has the other keys, and the rules for files.';
 const NESTING =
   'Each block has its own table, after that of the block that contains it. ↻ marks keys that take effect on a reload.';
 const DEFINITIONS = /^(services?|checks?|watches)\b/;

@@ -7,16 +7,16 @@ import { parametersOf, probeContext } from './route-probe.js';
 
 const INTRODUCTION = `# HTTP API of the agent
 
-This page lists every route with [the query parameters](agent-http-parameters.md) that it reads. \`npm run docs:reference\` generates this page from the program.
-Requests and answers are those of Consul's API, with [these differences](coming-from-consul.md#http).
-[A second page](agent-http-bodies.md) shows their bodies, and an [OpenAPI document](openapi.json) has both.
+This page lists every route with [the query parameters](http-parameters.md) that it reads. \`npm run docs:reference\` generates this page from the program.
+Requests and answers are those of Consul's API, with [these differences](../coming-from-consul.md#http).
+[A second page](http-bodies.md) shows their bodies, and an [OpenAPI document](../openapi.json) has both.
 
 In a route, a name with a colon such as \`:id\` stands for one segment of the path, and \`*\` for the rest of the path.
 \`?pretty\` indents the JSON of a response. Every route answers \`OPTIONS\` with its methods in the header \`Allow\`. Any
 other method that the table does not list for the route gets status 405.
 
 Without \`acl.enabled\`, the API needs no token: everyone who can reach it may read and write. With \`acl.enabled\`,
-callers need [these rights](agent-http-rights.md). [Two settings](agent-configuration-blocks.md#http_config) restrict all callers, whatever
+callers need [these rights](http-rights.md). [Two settings](configuration-blocks.md#http_config) restrict all callers, whatever
 their token: \`http_config.allow_write_http_from\` accepts writes only from the listed networks, and
 \`http_config.block_endpoints\` refuses all requests to the listed path prefixes.
 `;
@@ -59,7 +59,7 @@ export async function httpApiPage(): Promise<string> {
     INTRODUCTION,
     '## Routes',
     '',
-    'A route with `index` in the column "waits for" supports blocking queries: a GET with `?index=` waits until the data\nhas changed or the waiting time is over. Such a route also accepts the [parameters of reads](agent-http-parameters.md#parameters-of-reads).\nA route with `hash` in that column waits in the same way, but compares a hash of its response instead of an index.',
+    'A route with `index` in the column "waits for" supports blocking queries: a GET with `?index=` waits until the data\nhas changed or the waiting time is over. Such a route also accepts the [parameters of reads](http-parameters.md#parameters-of-reads).\nA route with `hash` in that column waits in the same way, but compares a hash of its response instead of an index.',
     '',
     ...table(['route', 'methods', 'what it does', 'parameters', 'waits for'], rows),
     GENERATED_CLIENTS,
@@ -80,7 +80,7 @@ export function parametersPage(): string {
   return page([
     '# Query parameters of the HTTP API',
     '',
-    'This page explains the parameters that [the routes](agent-http-api.md) read. `npm run docs:reference` generates it.',
+    'This page explains the parameters that [the routes](http-api.md) read. `npm run docs:reference` generates it.',
     '',
     ...['## Parameters of reads', '', ...meanings(readParameters)],
     ...['## Parameters of all requests that servers answer', '', ...meanings(clusterParameters)],

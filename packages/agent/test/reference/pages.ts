@@ -22,24 +22,24 @@ export interface ReferencePage {
 
 /** Every generated page. `npm run docs:reference` writes them. */
 export const referencePages: readonly ReferencePage[] = [
-  { path: 'docs/agent-configuration.md', render: configurationPage },
-  { path: 'docs/agent-configuration-blocks.md', render: blocksPage },
-  { path: 'docs/agent-configuration-services.md', render: definitionsPage },
-  { path: 'docs/agent-configuration-consul.md', render: consulKeysPage },
-  { path: 'docs/agent-commands.md', render: commandsPage },
+  { path: 'docs/reference/configuration.md', render: configurationPage },
+  { path: 'docs/reference/configuration-blocks.md', render: blocksPage },
+  { path: 'docs/reference/configuration-services.md', render: definitionsPage },
+  { path: 'docs/reference/configuration-consul.md', render: consulKeysPage },
+  { path: 'docs/reference/commands.md', render: commandsPage },
   ...helpGroups.map((group) => ({
-    path: `docs/commands/${group.page}.md`,
+    path: `docs/reference/commands/${group.page}.md`,
     render: () => commandGroupPage(group),
   })),
-  { path: 'docs/agent-http-api.md', render: httpApiPage },
-  { path: 'docs/agent-http-bodies.md', render: bodiesPage },
+  { path: 'docs/reference/http-api.md', render: httpApiPage },
+  { path: 'docs/reference/http-bodies.md', render: bodiesPage },
   ...Object.keys(TOPICS).map((topic) => ({
-    path: `docs/http/${topic}.md`,
+    path: `docs/reference/http/${topic}.md`,
     render: () => topicPage(topic),
   })),
-  { path: 'docs/agent-http-parameters.md', render: parametersPage },
+  { path: 'docs/reference/http-parameters.md', render: parametersPage },
   { path: 'docs/openapi.json', render: openApiDocument },
-  { path: 'docs/agent-http-rights.md', render: rightsPage },
-  { path: 'docs/agent-metrics.md', render: metricsPage },
-  { path: 'docs/agent-causes.md', render: causesPage },
+  { path: 'docs/reference/http-rights.md', render: rightsPage },
+  { path: 'docs/reference/metrics.md', render: metricsPage },
+  { path: 'docs/reference/causes.md', render: causesPage },
 ];

@@ -13,7 +13,7 @@ export const readParameters: Readonly<Record<string, string>> = {
 
 /** Parameters of every request that servers answer. */
 export const clusterParameters: Readonly<Record<string, string>> = {
-  dc: 'The datacenter that must answer. For the instances of a service, `*` stands for [all datacenters](guides/global-names.md).',
+  dc: 'The datacenter that must answer. For the instances of a service, `*` stands for [all datacenters](../guides/global-names.md).',
   datacenter: 'The same as `dc`.',
   durable:
     'Answer a write of global data only once a majority of the datacenters holds it. The header `X-Konsul-Durable` says whether that was seen.',

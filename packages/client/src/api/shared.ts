@@ -21,6 +21,7 @@ export type StoredSettings = Readonly<Record<string, unknown>>;
 
 /** The indexes of a stored object. They have a meaning only in the datacenter that gave them. */
 export interface RaftIndexes {
+  /** The index of the write that created the object. */
   readonly CreateIndex: number;
   /** Never below `CreateIndex`. */
   readonly ModifyIndex: number;

@@ -99,7 +99,7 @@ export const proxyKeys: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocume
   config: [
     'Config',
     freeMap(),
-    'Free-form settings. Both proxies read `bind_address`, `bind_port` and `local_service_address`. Envoy reads [further keys](guides/envoy.md#which-proxy-acts-on-a-field).',
+    'Free-form settings. Both proxies read `bind_address`, `bind_port` and `local_service_address`. Envoy reads [further keys](../guides/envoy.md#which-proxy-acts-on-a-field).',
   ],
   upstreams: ['Upstreams', blocks(upstream), 'Other services that the proxy gives access to.'],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
