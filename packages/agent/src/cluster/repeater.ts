@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, type Rng, randomBetween } from '@konsul/runtime';
+import { backoffMs, type Cancel, type Clock, type Rng } from '@konsul/runtime';
 import type { PartCondition } from '../telemetry/conditions.js';
 
 /**
@@ -43,8 +43,7 @@ export function createRepeater(options: RepeaterOptions): Repeater {
 
   const delayMs = (): number => {
     if (failureCount === 0) return intervalMs;
-    const retryMs = Math.min(intervalMs, FIRST_RETRY_MS * 2 ** (failureCount - 1));
-    return randomBetween(rng, retryMs / 2, retryMs);
+    return backoffMs(failureCount, { minMs: FIRST_RETRY_MS, maxMs: intervalMs, rng });
   };
   const arm = (): void => {
     cancel?.();

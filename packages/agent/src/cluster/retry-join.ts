@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, type Logger, type Rng, randomBetween } from '@konsul/runtime';
+import { backoffMs, type Cancel, type Clock, type Logger, type Rng } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { gossipKeyHint, heldNameNotice, turnedAwayNotice } from './gossip/join-reason.js';
 
@@ -40,7 +40,8 @@ export function retryJoin(options: RetryJoinOptions): () => void {
   const { pool, poolName, addresses, intervalMs, clock, rng, logger, attemptCountMax } = options;
   let isStopped = false;
   let cancel: Cancel | undefined;
-  let pauseMs = FIRST_RETRY_MS;
+  const backoff = { minMs: FIRST_RETRY_MS, maxMs: intervalMs };
+  let failureCount = 0;
   let attemptCount = 1;
 
   /**
@@ -48,15 +49,15 @@ export function retryJoin(options: RetryJoinOptions): () => void {
    * the time until giving up depends only on the configured interval and number.
    */
   const retryLater = (error: unknown): void => {
-    const isWholeInterval = pauseMs >= intervalMs;
-    const retryMs = isWholeInterval ? intervalMs : randomBetween(rng, pauseMs / 2, pauseMs);
+    failureCount += 1;
+    const isWholeInterval = backoffMs(failureCount, backoff) === intervalMs;
+    const retryMs = isWholeInterval ? intervalMs : backoffMs(failureCount, { rng, ...backoff });
     const hint = gossipKeyHint(String(error));
     logger.warn(`join ${poolName} failed, will retry`, {
       error,
       ...(hint === undefined ? {} : { hint }),
       retryMs: Math.round(retryMs),
     });
-    pauseMs *= 2;
     cancel = clock.schedule(clock.nowMs() + retryMs, () => {
       if (isWholeInterval) attemptCount += 1;
       void attempt();

@@ -1,6 +1,6 @@
 import { isRouterError, type RouterServer } from '@konsul/federation-router';
 import { isRpcError } from '@konsul/rpc';
-import type { Clock } from '@konsul/runtime';
+import { backoffMs, type Clock } from '@konsul/runtime';
 import { denial } from './access-rule.js';
 import { Answer, type Call, isRepeatable } from './call.js';
 import { outcomeOf, routeFailureTypeOf } from './call-outcome.js';
@@ -16,7 +16,7 @@ export const TIMEOUT_MS = 4000;
 /**
  * The first and the longest pause between two attempts. A change of routes ends the pause early.
  */
-const PAUSE_MS = { min: 50, max: 500 };
+const BACKOFF = { minMs: 50, maxMs: 500 };
 /** The maximum number of servers in one datacenter whose failures an error message lists. */
 const NAMED_SERVER_COUNT_MAX = 3;
 
@@ -85,7 +85,7 @@ export class FarCalls {
     const untilMs = clock.nowMs() + TIMEOUT_MS;
     const news = new RetryNews(relays && ((listener) => relays.onChanged(listener)));
     try {
-      for (let pauseMs = PAUSE_MS.min; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+      for (let failureCount = 1; ; failureCount += 1) {
         news.forget();
         const found = await this.#byAnyRoute(call, datacenter);
         if (found instanceof Answer) return found;
@@ -96,7 +96,7 @@ export class FarCalls {
         }
         const isHopeful = isFirst && relays?.isExpected(datacenter) === true;
         if (!isHopeful || clock.nowMs() >= untilMs) throw this.#noRoute(call, datacenter, found);
-        await news.wait(pauseMs, clock, call.signal);
+        await news.wait(backoffMs(failureCount, BACKOFF), clock, call.signal);
       }
     } finally {
       news.stop();

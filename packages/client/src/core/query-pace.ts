@@ -1,4 +1,4 @@
-import { type Rng, randomBetween } from '@konsul/runtime/core';
+import { backoffMs, type Rng } from '@konsul/runtime/core';
 
 /** The version of an answer: its index or its hash, as text, because some indexes have 64 bits. */
 export interface Position {
@@ -18,12 +18,6 @@ export interface PaceSettings {
 
 /** The pause after the first of several failures, and between reads that do not block. */
 export const RETRY_MS_MIN = 500;
-
-/** The pause after a number of failures in a row. It is random, so that clients do not return together. */
-export function retryDelayMs(rng: Rng, failureCount: number, retryMsMax: number): number {
-  const delayMs = Math.min(RETRY_MS_MIN * 2 ** (failureCount - 1), retryMsMax);
-  return randomBetween(rng, delayMs / 2, delayMs);
-}
 
 /** Decides at which position the next read of a blocking query waits, and when it starts. */
 export class QueryPace {
@@ -80,7 +74,7 @@ export class QueryPace {
     this.#failureCount += 1;
     const delayMs =
       this.#settings.retryDelayMs?.(this.#failureCount) ??
-      retryDelayMs(this.#rng, this.#failureCount, retryMsMax);
+      backoffMs(this.#failureCount, { minMs: RETRY_MS_MIN, maxMs: retryMsMax, rng: this.#rng });
     this.#nextAtMs = nowMs + Math.max(delayMs, intervalMs);
     return this.#failureCount;
   }

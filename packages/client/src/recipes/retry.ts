@@ -1,12 +1,13 @@
+import { backoffMs } from '@konsul/runtime/core';
 import type { Answer } from '../calls/answer.js';
 import { sleepUntil } from '../calls/timers.js';
-import { retryDelayMs } from '../core/query-pace.js';
+import { RETRY_MS_MIN } from '../core/query-pace.js';
 import { type ApiErrorCode, isApiError, isRefusal } from '../errors.js';
 import { type Context, millisecondsOf } from './context.js';
 
 /** Longer than an election, or than the start of an agent. */
 const START_MS_MAX = 15_000;
-const RETRY_MS_MAX = 2000;
+const BACKOFF = { minMs: RETRY_MS_MIN, maxMs: 2000 };
 /** A token that can change gets this long to be replaced, or to reach the datacenter. */
 const UNKNOWN_TOKEN_MS_MAX = 60_000;
 const NEVER_REPEATED: readonly ApiErrorCode[] = ['INVALID_ARGUMENT', 'INVALID_VALUE', 'CLOSED'];
@@ -72,11 +73,7 @@ export class RetryPolicy {
         this.onFailure(error);
         logger[failureCount === 1 ? 'warn' : 'debug']('a call to the agent is repeated', { error });
       }
-      await sleepUntil(
-        clock,
-        clock.nowMs() + retryDelayMs(rng, failureCount, RETRY_MS_MAX),
-        signal,
-      );
+      await sleepUntil(clock, clock.nowMs() + backoffMs(failureCount, { rng, ...BACKOFF }), signal);
     }
   }
 }
@@ -96,8 +93,7 @@ export async function outlastOverload(
     const answer = await send();
     if (answer.status !== 429) return;
     // The random part keeps refused clients from returning together.
-    const pauseMs =
-      Number(answer.header('Retry-After')) * 1000 + retryDelayMs(rng, 1, RETRY_MS_MAX);
+    const pauseMs = Number(answer.header('Retry-After')) * 1000 + backoffMs(1, { rng, ...BACKOFF });
     const atMs = clock.nowMs() + pauseMs;
     if (!(pauseMs > 0 && atMs <= untilMs)) throw answer.toError();
     await new Promise<void>((resolve) => clock.schedule(atMs, resolve));

@@ -1,11 +1,11 @@
 import {
   type ByteStream,
+  backoffMs,
   type Cancel,
   type Clock,
   type Endpoint,
   type Metrics,
   type Rng,
-  randomBetween,
   type StreamTransport,
 } from '@konsul/runtime';
 import type { RaftMessage } from '../core/message.js';
@@ -180,10 +180,9 @@ export class PeerLink {
     this.#unansweredSinceMs = undefined;
     this.#writer.reset(BUFFER_BYTES_MAX);
     if (this.#isClosed) return;
-    const { clock, rng, backoffMinMs, backoffMaxMs } = this.#options;
-    const ceilingMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** this.#failureCount);
-    this.#failureCount = Math.min(this.#failureCount + 1, 30);
-    const delayMs = randomBetween(rng, ceilingMs / 2, ceilingMs);
+    const { clock, rng, backoffMinMs: minMs, backoffMaxMs: maxMs } = this.#options;
+    this.#failureCount += 1;
+    const delayMs = backoffMs(this.#failureCount, { minMs, maxMs, rng });
     this.#retryTimer = clock.schedule(clock.nowMs() + delayMs, () => {
       this.#retryTimer = undefined;
     });

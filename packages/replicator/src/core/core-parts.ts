@@ -1,4 +1,4 @@
-import { type Rng, randomBetween } from '@konsul/runtime/core';
+import { backoffMs, type Rng } from '@konsul/runtime/core';
 import type { CommittedData } from './answer-pull.js';
 import type { Claim } from './claim.js';
 import type { ReplicatorConfig } from './config.js';
@@ -172,8 +172,7 @@ export class CoreParts implements CommittedData {
   /** The pause after this number of failures in a row, with a random part. */
   retryDelayMs(failureCount: number): number {
     const { retryMsMin, retryMsMax } = this.config;
-    const delayMs = Math.min(retryMsMax, retryMsMin * 2 ** Math.min(failureCount - 1, 30));
-    return randomBetween(this.rng, delayMs / 2, delayMs);
+    return backoffMs(failureCount, { minMs: retryMsMin, maxMs: retryMsMax, rng: this.rng });
   }
 
   #nextId(): number {

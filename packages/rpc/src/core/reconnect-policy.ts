@@ -1,4 +1,4 @@
-import { type Rng, randomBetween } from '@konsul/runtime/core';
+import { backoffMs, type Rng } from '@konsul/runtime/core';
 
 export interface ReconnectPolicyOptions {
   /** Wait after a first failure, before jitter, in milliseconds. Default 100. */
@@ -44,12 +44,11 @@ export class ReconnectPolicy {
   }
 
   onFailure(nowMs: number): void {
-    const doubled = this.#delayMsMin * 2 ** Math.min(this.#failureCount, 30);
     const scale = this.#scale?.() ?? 1;
     const factor = Number.isFinite(scale) ? Math.max(1, scale) : 1;
-    const delayMs = Math.min(doubled, this.#delayMsMax) * factor;
+    const [minMs, maxMs] = [this.#delayMsMin * factor, this.#delayMsMax * factor];
     this.#failureCount += 1;
-    this.#retryAtMs = nowMs + randomBetween(this.#rng, delayMs / 2, delayMs);
+    this.#retryAtMs = nowMs + backoffMs(this.#failureCount, { minMs, maxMs, rng: this.#rng });
   }
 
   onSuccess(): void {

@@ -1,3 +1,4 @@
+export { type Backoff, backoffMs } from './backoff.js';
 export type { Deadline } from './deadline-queue.js';
 export { DeadlineQueue } from './deadline-queue.js';
 export type { Endpoint } from './endpoint.js';

@@ -1,4 +1,4 @@
-import { type Clock, type Endpoint, type Rng, randomBetween } from '@konsul/runtime';
+import { backoffMs, type Clock, type Endpoint, type Rng } from '@konsul/runtime';
 
 /**
  * The longest first pause between attempts to join. It is short because members that are started
@@ -63,11 +63,11 @@ export function quietOnAbort<Value>(
 
 async function repeat<Result>(options: RetryJoin<Result>): Promise<Result> {
   const { attempt, isPassing, signals, clock, rng, intervalMs = DEFAULT_INTERVAL_MS } = options;
-  for (let pauseMs = FIRST_RETRY_MS; ; pauseMs *= 2) {
+  const backoff = { minMs: FIRST_RETRY_MS, maxMs: intervalMs, rng };
+  for (let failureCount = 1; ; failureCount += 1) {
     const result = await unlessAborted(signals, () => settle(attempt, isPassing));
     if (result !== undefined) return result;
-    const longestMs = Math.min(pauseMs, intervalMs);
-    const againAtMs = clock.nowMs() + randomBetween(rng, longestMs / 2, longestMs);
+    const againAtMs = clock.nowMs() + backoffMs(failureCount, backoff);
     let cancel = (): void => undefined;
     const pause = (): Promise<void> =>
       new Promise((resolve) => {

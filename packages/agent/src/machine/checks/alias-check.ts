@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, type Rng, randomRatio } from '@konsul/runtime';
+import { backoffMs, type Cancel, type Clock, type Rng, randomRatio } from '@konsul/runtime';
 import { catalogNodeServices } from '../../features/data/catalog/endpoints.js';
 import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { healthNodeChecks } from '../../features/data/health/endpoints.js';
@@ -128,7 +128,7 @@ export class RemoteAliasCheck implements CheckRunner {
         minIndex = 0;
         failureCount += 1;
       }
-      await this.#pause(Math.min(PAUSE_MS * 2 ** failureCount, RETRY_MS_MAX));
+      await this.#pause(backoffMs(failureCount + 1, { minMs: PAUSE_MS, maxMs: RETRY_MS_MAX }));
     }
   }
 

@@ -1,6 +1,6 @@
 import type { SidecarProxy } from '@konsul/mesh';
 import type { ProxyPlan } from '@konsul/mesh/core';
-import type { Cancel, Clock } from '@konsul/runtime';
+import { backoffMs, type Cancel, type Clock } from '@konsul/runtime';
 
 /** The methods of a proxy that its supervisor uses. */
 export type Sidecar = Pick<SidecarProxy, 'start' | 'apply' | 'drain' | 'stop'>;
@@ -36,7 +36,7 @@ export class OwnProxy {
   #isEnded = false;
   /** A promise chain that runs the attempts one after the other. */
   #work: Promise<void> = Promise.resolve();
-  #retryMs = RETRY_MS_MIN;
+  #failureCount = 0;
   #cancelRetry: Cancel = () => undefined;
 
   constructor(options: OwnProxyOptions) {
@@ -79,7 +79,7 @@ export class OwnProxy {
       this.#sidecar = this.#isRunning && this.#sidecar !== undefined ? this.#sidecar : create();
       await (this.#isRunning ? this.#sidecar.apply(plan) : this.#sidecar.start(plan));
       this.#isRunning = true;
-      this.#retryMs = RETRY_MS_MIN;
+      this.#failureCount = 0;
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
     }
@@ -87,10 +87,11 @@ export class OwnProxy {
     // the proxy again to close it.
     if (this.#isEnded) return this.#sidecar?.stop();
     if (problem !== undefined) {
-      this.#cancelRetry = clock.schedule(clock.nowMs() + this.#retryMs, () =>
+      this.#failureCount += 1;
+      const retryMs = backoffMs(this.#failureCount, { minMs: RETRY_MS_MIN, maxMs: RETRY_MS_MAX });
+      this.#cancelRetry = clock.schedule(clock.nowMs() + retryMs, () =>
         this.follow(this.#plan ?? plan),
       );
-      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
     }
     report({ isRunning: this.#isRunning, problem });
   }

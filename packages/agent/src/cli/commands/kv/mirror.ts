@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { backoffMs } from '@konsul/runtime';
 import { booleanFlags, FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
@@ -8,8 +9,7 @@ import { CommandClient } from '../../http-client.js';
 import { Mirror, type MirrorRound } from './mirror/mirror.js';
 import { STATUS_ROOT, StatusStore } from './mirror/mirror-status.js';
 
-const RETRY_MS_MIN = 1000;
-const RETRY_MS_MAX = 30_000;
+const BACKOFF = { minMs: 1000, maxMs: 30_000 };
 
 /** `kv mirror`. */
 export const kvMirror: CliCommand = {
@@ -150,19 +150,19 @@ function createMirror({ client, flags }: CommandContext, source: Source, pair: P
  */
 async function goOn(context: CommandContext, name: string, mirror: Mirror): Promise<never> {
   context.host.progress?.end();
-  for (let retryMs = RETRY_MS_MIN; ; retryMs = Math.min(RETRY_MS_MAX, 2 * retryMs)) {
+  for (let failureCount = 1; ; failureCount += 1) {
     try {
       for (;;) {
         const round = await mirror.round();
         report(context, name, round);
         if (round.doubt !== undefined) break;
-        retryMs = RETRY_MS_MIN;
+        failureCount = 1;
       }
     } catch (error) {
       if (!(error instanceof AgentError)) throw error;
       context.complain(`${name}: ${error.detail}`);
     }
-    await context.host.pause(retryMs);
+    await context.host.pause(backoffMs(failureCount, BACKOFF));
   }
 }
 

@@ -1,10 +1,9 @@
-import { type Rng, randomBetween } from '@konsul/runtime';
+import { backoffMs, type Rng } from '@konsul/runtime';
 import { KubernetesError } from '../../../clouds/kubernetes-api.js';
 import { AgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';
 
-const PAUSE_MS_MIN = 100;
-const PAUSE_MS_MAX = 5000;
+const BACKOFF = { minMs: 100, maxMs: 5000 };
 /** Single refusals are normal on a busy API server, so only this one in a row is reported. */
 const REPORTED_REFUSAL = 3;
 
@@ -39,10 +38,10 @@ export class Retries {
    */
   async repeat(step: (onProgress: () => void) => Promise<void>): Promise<void> {
     const { pause, rng, signal, onFailure } = this.#options;
-    let pauseMs = PAUSE_MS_MIN;
+    let failureCount = 0;
     let reported: string | undefined;
     const onProgress = (): void => {
-      pauseMs = PAUSE_MS_MIN;
+      failureCount = 0;
       reported = undefined;
     };
     while (!signal.aborted) {
@@ -55,10 +54,10 @@ export class Retries {
         if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
         if (error.detail !== reported) onFailure(error.detail);
         reported = error.detail;
-        pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
+        failureCount += 1;
         if (error instanceof KubernetesError) askedMs = error.retryAfterMs;
       }
-      await pause(askedMs + randomBetween(rng, pauseMs / 2, pauseMs), signal);
+      await pause(askedMs + backoffMs(failureCount + 1, { rng, ...BACKOFF }), signal);
     }
   }
 }

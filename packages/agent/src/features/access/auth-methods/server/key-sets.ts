@@ -1,4 +1,4 @@
-import type { Clock } from '@konsul/runtime';
+import { backoffMs, type Clock } from '@konsul/runtime';
 import type { JSONWebKeySet } from 'jose';
 import type { KeySource } from '../proof/jwt-config.js';
 import { DocumentError, type FetchDocument } from './fetch-document.js';
@@ -105,8 +105,8 @@ export class KeySets {
       issuer.failureCount += 1;
     }
     const hasKeys = this.#keysYoungerThan(USABLE_MS, issuer) !== undefined;
-    const backoffMs = Math.min(PAUSE_MS, FIRST_PAUSE_MS * 2 ** (issuer.failureCount - 1));
-    issuer.pausedUntilMs = this.#clock.nowMs() + (hasKeys ? PAUSE_MS : backoffMs);
+    const retryMs = backoffMs(issuer.failureCount, { minMs: FIRST_PAUSE_MS, maxMs: PAUSE_MS });
+    issuer.pausedUntilMs = this.#clock.nowMs() + (hasKeys ? PAUSE_MS : retryMs);
     issuer.request = undefined;
   }
 

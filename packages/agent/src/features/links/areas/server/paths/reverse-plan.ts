@@ -1,4 +1,10 @@
-import { type ProtocolCore, type Rng, randomBetween, TokenBucket } from '@konsul/runtime/core';
+import {
+  backoffMs,
+  type ProtocolCore,
+  type Rng,
+  randomBetween,
+  TokenBucket,
+} from '@konsul/runtime/core';
 
 /**
  * The number of idle connections that this server keeps open to each server of the peer datacenter.
@@ -157,8 +163,8 @@ export class ReversePlan implements ProtocolCore<ReverseInput, ReverseEffect> {
   #pause(server: Server, nowMs: number): void {
     // Connections that are lost together count as one failure.
     if (nowMs < server.pausedUntilMs) return;
-    const pauseMs = Math.min(PAUSE_MS_MIN * 2 ** server.failureCount, PAUSE_MS_MAX);
-    server.failureCount = Math.min(server.failureCount + 1, 30);
+    server.failureCount += 1;
+    const pauseMs = backoffMs(server.failureCount, { minMs: PAUSE_MS_MIN, maxMs: PAUSE_MS_MAX });
     server.pausedUntilMs = nowMs + randomBetween(this.#rng, 0, pauseMs);
   }
 }
