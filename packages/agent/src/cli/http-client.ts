@@ -1,11 +1,15 @@
 import { Buffer } from 'node:buffer';
 import {
+  type AgentVariables,
   Answer,
   ApiClient,
   ApiError,
   type HttpRequest as ApiRequest,
+  agentVariables,
   errorCodeOf,
   isApiError,
+  parseAgentAddress,
+  readVariable,
   type UntypedOptions,
 } from '@konsul/client/fetch';
 import { FlagValues } from '@konsul/runtime/command-line';
@@ -67,6 +71,7 @@ class CommandAnswer<Body> extends Answer<Body> {
 export class CommandClient extends ApiClient {
   readonly #flags: FlagValues;
   readonly #environment: ClientEnvironment;
+  readonly #variables: AgentVariables;
   /** The token of the latest call. Its file may be a pipe, which cannot be read again. */
   #sentToken: string | undefined;
   #keptToken: string | undefined;
@@ -78,6 +83,12 @@ export class CommandClient extends ApiClient {
     super((request) => this.exchange(request));
     this.#flags = flags;
     this.#environment = environment;
+    this.#variables = agentVariables(environment.env);
+  }
+
+  /** The agent's address, as it was given. */
+  get address(): string {
+    return this.#flags.text('http-addr') ?? this.#variables.address;
   }
 
   /**
@@ -146,16 +157,17 @@ export class CommandClient extends ApiClient {
     const { method, target, body, timeoutMs, onData, signal } = request;
     const token = request.token === '' ? undefined : (request.token ?? (await this.#token()));
     this.#sentToken = token;
-    const auth = this.setting('http-auth', 'HTTP_AUTH');
+    const { origin, prefix, socketPath, login } = this.#place();
+    const auth = this.#flags.text('http-auth') ?? this.#variables.auth ?? login;
     const [path = '', search] = target.slice('/v1/'.length).split('?');
     const given = new URLSearchParams(search);
     const query = Object.fromEntries([...given.keys()].map((name) => [name, given.getAll(name)]));
-    const url = this.#url({ path, query });
+    const url = this.#url(origin + prefix, { path, query });
     const response = await this.#transmit({
       method,
       url,
-      socketPath: this.#socketPath(),
-      ...(DOTS.test(path) ? { target: this.#target(path) + url.search } : {}),
+      socketPath,
+      ...(DOTS.test(path) ? { target: `${prefix}/v1/${path}${url.search}` } : {}),
       headers: {
         ...request.headers,
         ...(token === undefined ? {} : { 'X-Consul-Token': token }),
@@ -186,7 +198,7 @@ export class CommandClient extends ApiClient {
    * then on, since its file may be a pipe. @throws as `checkToken` does.
    */
   async connection(): Promise<AgentConnection> {
-    const { hostname, protocol } = new URL(this.#base());
+    const { hostname, protocol } = new URL(this.#place().origin);
     const host = hostname.replace(/^\[|\]$/g, '');
     const token = await this.#checkedToken();
     this.#keptToken = token;
@@ -195,7 +207,7 @@ export class CommandClient extends ApiClient {
 
   /** The value of a flag, or else of the variable `KONSUL_NAME` or `CONSUL_NAME`. */
   setting(flag: string, variable: string): string | undefined {
-    return this.#flags.text(flag) ?? this.#variable(variable);
+    return this.#flags.text(flag) ?? readVariable(this.#environment.env, variable)?.value;
   }
 
   #checkedToken(): Promise<string | undefined> {
@@ -228,8 +240,8 @@ export class CommandClient extends ApiClient {
     this.#environment.stderr?.(`${warning}\n`);
   }
 
-  #url(call: Target): URL {
-    const url = new URL(`${this.#base()}/v1/${call.path}`);
+  #url(base: string, call: Target): URL {
+    const url = new URL(`${base}/v1/${call.path}`);
     const common = {
       dc: this.#flags.text('datacenter'),
       ns: this.#flags.text('namespace'),
@@ -242,54 +254,36 @@ export class CommandClient extends ApiClient {
     return url;
   }
 
-  /**
-   * Builds the request path as plain text. Used for keys with `.` or `..` between slashes, which
-   * the class URL would remove.
-   */
-  #target(path: string): string {
-    return `${this.#base().replace(/^\w+:\/\/[^/]*/, '')}/v1/${path}`;
-  }
-
-  #address(): string {
-    return this.setting('http-addr', 'HTTP_ADDR') ?? '127.0.0.1:8500';
-  }
-
-  /** The path of the agent's Unix socket; undefined: the agent is reached over the network. */
-  #socketPath(): string | undefined {
-    return /^unix:(?:\/\/)?(.+)$/i.exec(this.#address())?.[1];
-  }
-
-  #base(): string {
-    if (this.#socketPath() !== undefined) return 'http://localhost';
-    const address = this.#address();
-    const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(address)?.[1]?.toLowerCase() ?? 'http';
-    if (scheme !== 'http' && scheme !== 'https') {
-      const detail = `-http-addr must begin with http://, https:// or unix://, got ${address}`;
-      throw new AgentError('INVALID_USAGE', detail);
-    }
-    const isTls = /^(1|t|true)$/i.test(this.setting('', 'HTTP_SSL') ?? '');
-    const full = /^https?:\/\//i.test(address)
-      ? address
-      : `${isTls ? 'https' : 'http'}://${address}`;
-    if (!URL.canParse(full)) {
-      throw new AgentError('INVALID_USAGE', `-http-addr must be an address, got ${address}`);
-    }
-    return full.replace(/\/+$/, '');
+  #place(): {
+    readonly origin: string;
+    /** The path before `/v1/`, for an agent behind a proxy. */
+    readonly prefix: string;
+    readonly socketPath: string | undefined;
+    readonly login: string | undefined;
+  } {
+    const { url, socketPath, login } = parseAgentAddress(
+      this.address,
+      this.#variables.usesTls,
+      refuseAddress,
+    );
+    const prefix = url?.pathname.replace(/\/+$/, '') ?? '';
+    return { origin: url?.origin ?? 'http://localhost', prefix, socketPath, login };
   }
 
   #tls(): HttpTls {
+    const [flags, variables] = [this.#flags, this.#variables];
     return {
-      caFile: this.setting('ca-file', 'CACERT'),
-      caPath: this.setting('ca-path', 'CAPATH'),
-      certFile: this.setting('client-cert', 'CLIENT_CERT'),
-      keyFile: this.setting('client-key', 'CLIENT_KEY'),
-      serverName: this.setting('tls-server-name', 'TLS_SERVER_NAME'),
-      isVerified: !/^(0|f|false)$/i.test(this.setting('', 'HTTP_SSL_VERIFY') ?? ''),
+      caFile: flags.text('ca-file') ?? variables.caFile?.value,
+      caPath: flags.text('ca-path') ?? variables.caPath?.value,
+      certFile: flags.text('client-cert') ?? variables.certFile?.value,
+      keyFile: flags.text('client-key') ?? variables.keyFile?.value,
+      serverName: flags.text('tls-server-name') ?? variables.serverName,
+      isVerified: variables.isVerified,
     };
   }
 
   #tokenFile(): string | undefined {
-    return this.#flags.text('token-file') ?? this.#variable('HTTP_TOKEN_FILE');
+    return this.#flags.text('token-file') ?? this.#variables.tokenFile?.value;
   }
 
   async #token(): Promise<string | undefined> {
@@ -304,18 +298,15 @@ export class CommandClient extends ApiClient {
       }
       return token;
     }
-    const given = flag ?? this.#variable('HTTP_TOKEN');
+    const given = flag ?? this.#variables.token;
     return given === undefined ? undefined : bareToken(given, 'the token');
   }
+}
 
-  /**
-   * Reads an environment variable. If it is set under both Konsul's and Consul's name, Konsul's
-   * name wins.
-   */
-  #variable(name: string): string | undefined {
-    const { env } = this.#environment;
-    return env[`KONSUL_${name}`] || env[`CONSUL_${name}`] || undefined;
-  }
+function refuseAddress(shown: string): never {
+  const hasOtherScheme = /^(?!https?:)[a-z][a-z0-9+.-]*:\/\//i.test(shown);
+  const wanted = hasOtherScheme ? 'begin with http://, https:// or unix://' : 'be an address';
+  throw new AgentError('INVALID_USAGE', `-http-addr must ${wanted}, got ${shown}`);
 }
 
 function base64(text: string): string {

@@ -729,6 +729,16 @@ describe('the connection to the agent', () => {
     ]);
   });
 
+  test('a password in the address is sent as a header, and no message shows it', async () => {
+    const host = new FakeHost();
+    await host.run('leave', '-http-addr=http://ann:p%40ss@10.0.0.1:8500/proxy/');
+    expect(host.sent.map(({ url, headers }) => [url.href, headers['Authorization']])).toEqual([
+      ['http://10.0.0.1:8500/proxy/v1/agent/leave', `Basic ${btoa('ann:p@ss')}`],
+    ]);
+    const { stderr } = await new FakeHost().run('leave', '-http-addr=ftp://ann:secret@x');
+    expect(stderr).toContain('got ftp://***@x\n');
+  });
+
   test('an invalid address is refused', async () => {
     const host = new FakeHost();
     expect((await host.run('leave', '-http-addr=http://')).code).toBe(1);

@@ -1,4 +1,12 @@
 // The parts of the client that need nothing of Node, for browsers and for own transports.
+export {
+  type AgentAddress,
+  type AgentVariables,
+  agentVariables,
+  type NamedValue,
+  parseAgentAddress,
+  readVariable,
+} from '../calls/agent-settings.js';
 export { Answer } from '../calls/answer.js';
 export { ApiClient, type JsonRouteName } from '../calls/api-client.js';
 export {

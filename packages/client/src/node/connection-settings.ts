@@ -1,6 +1,7 @@
 import { decodeText } from '@konsul/runtime';
+import { type AgentVariables, agentVariables, parseAgentAddress } from '../calls/agent-settings.js';
 import { ApiError } from '../errors.js';
-import { followFile, followFolder, type NamedPath } from './followed-file.js';
+import { followFile, followFolder } from './followed-file.js';
 
 /**
  * TLS settings for an address with `https://`. Certificates and keys are PEM. Files are
@@ -79,15 +80,6 @@ export interface ConnectionSettings {
     | undefined;
 }
 
-type Variable = (name: string) => NamedPath | undefined;
-
-function variablesOf({ env = process.env }: ConnectionOptions): Variable {
-  return (suffix) =>
-    [`KONSUL_${suffix}`, `CONSUL_${suffix}`]
-      .map((name) => ({ name, value: env[name]?.trim() ?? '' }))
-      .find(({ value }) => value !== '');
-}
-
 /**
  * The token of the options or the variables. That of a file is a function, since it may change.
  *
@@ -97,31 +89,33 @@ export function tokenOf(options: ConnectionOptions): ConnectionOptions['token'] 
   const { token, tokenFile } = options;
   refuseBoth('token', token, 'tokenFile', tokenFile);
   if (token !== undefined) return token;
-  const variable = variablesOf(options);
+  const variables = agentVariables(options.env ?? process.env);
   const path =
-    tokenFile === undefined ? variable('HTTP_TOKEN_FILE') : { name: 'tokenFile', value: tokenFile };
-  if (path === undefined) return variable('HTTP_TOKEN')?.value;
+    tokenFile === undefined ? variables.tokenFile : { name: 'tokenFile', value: tokenFile };
+  if (path === undefined) return variables.token;
   return followFile(path, (text) => /^[ -~]+$/.test(text.trim()));
 }
 
 /** @throws ApiError `INVALID_ARGUMENT` for an address or a file that cannot be read. */
 export function connectionSettings(options: ConnectionOptions): ConnectionSettings {
-  const variable = variablesOf(options);
+  const variables = agentVariables(options.env ?? process.env);
   if (options.agent !== options.address)
     refuseBoth('agent', options.agent, 'address', options.address);
-  const address =
-    (options.agent ?? options.address)?.trim() ||
-    (variable('HTTP_ADDR')?.value ?? '127.0.0.1:8500');
-  const auth = variable('HTTP_AUTH')?.value;
-  const socketPath = /^unix:(?:\/\/)?(.+)$/i.exec(address)?.[1];
+  const address = (options.agent ?? options.address)?.trim() || variables.address;
+  const { auth } = variables;
+  const usesTls = options.tls !== undefined || variables.usesTls;
+  const { socketPath, url, login } = parseAgentAddress(address, usesTls, (shown) => {
+    const hint = shown === address ? '' : ', with a percent-encoded password';
+    throw new ApiError(
+      'INVALID_ARGUMENT',
+      `${options.agent ? 'agent' : 'address'} must be like http://127.0.0.1:8500 or unix:///run/konsul.sock${hint}; it is "${shown}"`,
+    );
+  });
   if (socketPath !== undefined) {
     if (options.tls !== undefined)
       throw new ApiError('INVALID_ARGUMENT', 'tls has no effect with a Unix socket');
     return { address, place: { socketPath }, pathPrefix: '', auth, tls: undefined };
   }
-  const usesTls =
-    options.tls !== undefined || /^(1|t|true)$/i.test(variable('HTTP_SSL')?.value ?? '');
-  const { url, login } = parseAddress(address, usesTls, options.agent ? 'agent' : 'address');
   if (options.tls !== undefined && url.protocol === 'http:') {
     throw new ApiError('INVALID_ARGUMENT', `tls has no effect with ${url.origin}; use https://`);
   }
@@ -130,45 +124,24 @@ export function connectionSettings(options: ConnectionOptions): ConnectionSettin
     place: { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port || undefined },
     pathPrefix: url.pathname.replace(/(\/v1)?\/*$/, ''),
     auth: login ?? auth,
-    tls: url.protocol === 'https:' ? tlsSettings(options.tls ?? {}, variable) : undefined,
+    tls: url.protocol === 'https:' ? tlsSettings(options.tls ?? {}, variables) : undefined,
   };
 }
 
-/** @returns also the `user:password` in the address, if it has one. */
-function parseAddress(
-  address: string,
-  usesTls: boolean,
-  name: string,
-): { url: URL; login: string | undefined } {
-  const text = address.includes('://') ? address : `${usesTls ? 'https' : 'http'}://${address}`;
-  try {
-    const url = new URL(text);
-    const login = decodeURIComponent(`${url.username}:${url.password}`);
-    if (/^https?:$/.test(url.protocol)) return { url, login: login === ':' ? undefined : login };
-  } catch {
-    // This error is not passed on as a cause, since it holds the password.
-  }
-  const shown = address.replace(/^(\w+:\/\/)?.*@/s, '$1***@');
-  const hint = shown === address ? '' : ', with a percent-encoded password';
-  throw new ApiError(
-    'INVALID_ARGUMENT',
-    `${name} must be like http://127.0.0.1:8500 or unix:///run/konsul.sock${hint}; it is "${shown}"`,
-  );
-}
-
-function tlsSettings(tls: TlsOptions, variable: Variable): ConnectionSettings['tls'] {
-  const source = (name: 'ca' | 'cert' | 'key', suffix: string): PemSource | undefined => {
+function tlsSettings(tls: TlsOptions, variables: AgentVariables): ConnectionSettings['tls'] {
+  const source = (name: 'ca' | 'cert' | 'key'): PemSource | undefined => {
     const [pem, file] = [tls[name], tls[`${name}File`]];
     refuseBoth(`tls.${name}`, pem, `tls.${name}File`, file);
     if (pem !== undefined) {
       return { name: `tls.${name}`, read: () => (typeof pem === 'string' ? pem : decodeText(pem)) };
     }
-    const path = file === undefined ? variable(suffix) : { name: `tls.${name}File`, value: file };
+    const path =
+      file === undefined ? variables[`${name}File`] : { name: `tls.${name}File`, value: file };
     return path && { name: path.name, read: followFile(path, isWholePem) };
   };
-  const folder = (tls.ca ?? tls.caFile) === undefined ? variable('CAPATH') : undefined;
+  const folder = (tls.ca ?? tls.caFile) === undefined ? variables.caPath : undefined;
   const authorities = [
-    source('ca', 'CACERT'),
+    source('ca'),
     folder && { name: folder.name, read: followFolder(folder) },
   ].filter((one) => one !== undefined);
   const readCa = (): string => authorities.map(({ read }) => read()).join('\n');
@@ -176,11 +149,11 @@ function tlsSettings(tls: TlsOptions, variable: Variable): ConnectionSettings['t
     const problem = `${authorities[0].name} holds no certificate in PEM form`;
     throw new ApiError('INVALID_ARGUMENT', problem);
   }
-  const [cert, key] = [source('cert', 'CLIENT_CERT'), source('key', 'CLIENT_KEY')];
+  const [cert, key] = [source('cert'), source('key')];
   return {
     material: () => ({ ca: readCa(), cert: cert?.read(), key: key?.read() }),
-    serverName: tls.serverName ?? variable('TLS_SERVER_NAME')?.value,
-    isVerified: tls.isVerified ?? !/^(0|f|false)$/i.test(variable('HTTP_SSL_VERIFY')?.value ?? ''),
+    serverName: tls.serverName ?? variables.serverName,
+    isVerified: tls.isVerified ?? variables.isVerified,
   };
 }
 

@@ -1,13 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText, systemClock } from '@konsul/runtime';
+import type { NamedValue } from '../calls/agent-settings.js';
 import { ApiError } from '../errors.js';
-
-/** A path, and the option or variable that gives it. */
-export interface NamedPath {
-  readonly name: string;
-  readonly value: string;
-}
 
 /** A folder of authorities may have hundreds of files, and connections often open together. */
 const FOLDER_AGE_MS_MAX = 1000;
@@ -19,7 +14,7 @@ const FOLDER_AGE_MS_MAX = 1000;
  *
  * @throws ApiError `INVALID_ARGUMENT` if the first read fails.
  */
-export function followFile(path: NamedPath, fits: (text: string) => boolean): () => string {
+export function followFile(path: NamedValue, fits: (text: string) => boolean): () => string {
   const read = (): string => decodeText(readFileSync(path.value));
   let text = firstRead(path, read);
   return () => {
@@ -34,7 +29,7 @@ export function followFile(path: NamedPath, fits: (text: string) => boolean): ()
 }
 
 /** Like {@link followFile}, for the joined files of a folder. Subfolders and dead links are skipped. */
-export function followFolder(path: NamedPath): () => string {
+export function followFolder(path: NamedValue): () => string {
   const read = (): string =>
     readdirSync(path.value)
       .map((name) => textOrNothing(() => decodeText(readFileSync(join(path.value, name)))))
@@ -57,7 +52,7 @@ function textOrNothing(read: () => string): string {
   }
 }
 
-function firstRead({ name }: NamedPath, read: () => string): string {
+function firstRead({ name }: NamedValue, read: () => string): string {
   try {
     return read();
   } catch (cause) {

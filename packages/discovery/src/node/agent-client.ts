@@ -1,5 +1,6 @@
 import {
   Answer,
+  agentVariables,
   type Client,
   type Connection,
   type ConnectionOptions,
@@ -169,13 +170,10 @@ function connectionOf(options: AgentOptions, env: Variables): Connection {
 /** Differs from the client: the token's variable wins over its file, and an authority does not turn TLS on. */
 function connect(options: AgentOptions, env: Variables): Connection {
   const { agent, address, tokenFile, tls, authorityPem, watchConnectionCountMax } = options;
-  const variable = (name: string): string | undefined =>
-    env[`KONSUL_${name}`] || env[`CONSUL_${name}`] || undefined;
-  const place = agent ?? address ?? variable('HTTP_ADDR') ?? '';
-  const usesTls = place.includes('://')
-    ? /^https:/i.test(place)
-    : /^(1|t|true)$/i.test(variable('HTTP_SSL') ?? '');
-  const token = options.token ?? (tokenFile === undefined ? variable('HTTP_TOKEN') : undefined);
+  const variables = agentVariables(env);
+  const place = agent ?? address ?? variables.address;
+  const usesTls = place.includes('://') ? /^https:/i.test(place) : variables.usesTls;
+  const token = options.token ?? (tokenFile === undefined ? variables.token : undefined);
   if (authorityPem && (tls?.ca ?? tls?.caFile) !== undefined)
     throw new DiscoveryError('INVALID_CONFIG', 'give authorityPem or tls.ca, not both');
   try {

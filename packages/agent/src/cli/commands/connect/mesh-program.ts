@@ -55,16 +55,8 @@ export function meshWorldOf({ client, flags, host }: CommandContext): MeshWorld 
   const isJson = flags.isOn('log-json');
   const logger = createAgentLogger({ clock: systemClock, level, isJson, write });
   const metrics = new MetricsSink({ clock: systemClock, prefix: 'konsul' });
-  const api: AgentApi = agentApi(client, addressOf(flags, host.env));
+  const api: AgentApi = agentApi(client, client.address);
   return { api, clock: systemClock, rng: host.rng, logger, metrics };
-}
-
-/** The agent's address, for messages. */
-function addressOf(flags: FlagValues, env: CommandContext['host']['env']): string {
-  return (
-    flags.text('http-addr') ??
-    (env['KONSUL_HTTP_ADDR'] || env['CONSUL_HTTP_ADDR'] || '127.0.0.1:8500')
-  );
 }
 
 /**

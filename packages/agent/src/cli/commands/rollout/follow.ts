@@ -1,13 +1,13 @@
-import type * as api from '@konsul/client/api';
-import type { Answer } from '@konsul/client/fetch';
+import { type BlockingParameters, blockingQuery, isApiError } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { notesOf, progressOf } from './render.js';
 
-const RETRY_INTERVAL_MS = 1000;
+const PACE = { retryDelayMs: (): number => 1000, answerMsMax: 60_000 };
 /** Failures in a row that are tolerated, for example during the election of a leader. */
 const FAILURES_MAX = 30;
+const FAILED = 'Error following the rollout';
 const ROLLED_BACK =
   'The rollout is rolled back automatically. Do not run "konsul global undo": it would revert the change before this rollout.';
 
@@ -17,18 +17,28 @@ const ROLLED_BACK =
  * @returns the exit code: 0 if the rollout is done, 1 if it was rolled back.
  */
 export async function follow(
-  context: CommandContext,
+  { client, host }: CommandContext,
   id: string,
   report: (line: string) => void,
 ): Promise<number> {
-  context.host.progress?.describe('Waiting for the next step of the rollout');
-  let index: number | undefined;
+  host.progress?.describe('Waiting for the next step of the rollout');
+  // Unlike the answer for a single rollout, the list does not contain the changed values.
+  const read = (query: BlockingParameters, signal: AbortSignal) =>
+    attempt(FAILED, client.request('GET /v1/rollouts', { query, signal }));
+  const { signal } = new AbortController();
   let reported = '';
-  for (;;) {
-    const answer = await attempt('Error following the rollout', nextList(context, index));
-    index = answer.index || 1;
-    const all = answer.json();
-    const rollout = all.find((one) => one.ID === id);
+  for await (const outcome of blockingQuery(read, {
+    signal,
+    clock: host,
+    rng: host.rng,
+    ...PACE,
+  })) {
+    if (outcome.type === 'error') {
+      const { error, failureCount } = outcome;
+      if (reported !== '' && failureCount < FAILURES_MAX) continue;
+      throw isApiError(error) ? new AgentError('UNREACHABLE', `${FAILED}: ${error.detail}`) : error;
+    }
+    const rollout = outcome.answer.json().find((one) => one.ID === id);
     if (rollout === undefined) {
       throw new AgentError('UNEXPECTED_RESPONSE', `There is no rollout ${id} in this datacenter`);
     }
@@ -39,23 +49,5 @@ export async function follow(
     if (state === 'halted') report(ROLLED_BACK);
     if (state !== 'open' && state !== 'paused') return state === 'done' ? 0 : 1;
   }
-}
-
-/**
- * Returns the list of rollouts: at once without `index`, otherwise by a blocking query, which is
- * retried if it fails. Unlike the answer for a single rollout, the list does not contain the
- * changed values.
- */
-async function nextList(
-  { client, host }: CommandContext,
-  index?: number,
-): Promise<Answer<readonly api.Rollout[]>> {
-  for (let failures = 1; ; failures += 1) {
-    try {
-      return await client.request('GET /v1/rollouts', { query: { index } });
-    } catch (error) {
-      if (index === undefined || failures >= FAILURES_MAX) throw error;
-      await host.pause(RETRY_INTERVAL_MS);
-    }
-  }
+  return 1;
 }
