@@ -115,5 +115,5 @@ function pageOf(target) {
     const label = file.endsWith('.md') ? titleOf(read(file)) : file.slice(target.length + 1);
     return `- [${label}](${posix.relative(posix.dirname(path), file)})\n`;
   });
-  return { path, text: `# ${target === 'docs/adr' ? 'Decisions' : target}\n\n${lines.join('')}` };
+  return { path, text: `# ${target}\n\n${lines.join('')}` };
 }
