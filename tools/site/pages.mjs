@@ -59,7 +59,7 @@ export function writePages(folder, packages) {
       const child = pathOf(target);
       if (known.has(child) || target === path) continue;
       // A decision belongs to the list of decisions, whichever page mentions it first.
-      if (child.startsWith('docs/adr/') && path !== pathOf('docs/adr')) continue;
+      if (child.startsWith('docs/adr/0') && path !== pathOf('docs/adr')) continue;
       known.add(child);
       if (MEDIA.test(child)) {
         write(child, '');
