@@ -139,9 +139,7 @@ const README_HEADINGS = [
 const SOURCE_LINES_MAX = 400;
 
 const files = listFiles();
-const packageSources = files.filter(
-  (path) => /^packages\/[^/]+\/src\/.*\.ts$/.test(path) && !path.includes('/gen/'),
-);
+const packageSources = files.filter((path) => /^packages\/[^/]+\/src\/.*\.ts$/.test(path));
 const isTest = (path: string): boolean => path.endsWith('.test.ts') || path.includes('/test/');
 
 function importsOf(path: string): string[] {
@@ -272,20 +270,6 @@ describe('allowed imports', () => {
     expect(findCircles(imports)).toEqual([]);
   });
 
-  test('only codecs import generated code', () => {
-    // In the agent, each feature has its own codecs.
-    const codec =
-      /\/src\/wire\/|^packages\/agent\/src\/.*(records|messages|commands|command-bodies|envelope-codec)\.ts$/;
-    const breaches = packageSources
-      .filter((path) => !codec.test(path) && !isTest(path))
-      .flatMap((path) =>
-        importsOf(path)
-          .filter((target) => target.includes('/gen/'))
-          .map((target) => `${path} -> ${target}`),
-      );
-    expect(breaches).toEqual([]);
-  });
-
   test('a manifest names the siblings that its source imports, and no others', () => {
     for (const owner of packageNames()) {
       const imported = new Set<string>();
@@ -395,7 +379,7 @@ describe('size and shape', () => {
     // Split each word in two, so that the search does not find this file itself.
     const marks = new RegExp(['TO' + 'DO', 'FIX' + 'ME', 'XX' + 'X\\b', 'HA' + 'CK\\b'].join('|'));
     const off = /\b(it|test|describe)\.(skip|only|todo)\b/;
-    const code = files.filter((path) => /\.(ts|mjs)$/.test(path) && !path.includes('/gen/'));
+    const code = files.filter((path) => /\.(ts|mjs)$/.test(path));
     expect(code.filter((path) => marks.test(readText(path)))).toEqual([]);
     expect(code.filter((path) => isTest(path) && off.test(readText(path)))).toEqual([]);
   });

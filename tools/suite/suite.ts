@@ -71,7 +71,7 @@ export function suite(groups: readonly TestGroup[]): ViteUserConfig {
       coverage: {
         provider: 'v8',
         include: ['packages/*/src/**/*.ts'],
-        exclude: ['**/gen/**', '**/*.test.ts'],
+        exclude: ['**/*.test.ts'],
       },
     },
   });

@@ -109,7 +109,7 @@ test('every setting is read by the agent, or its key says why it has no effect',
     jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
   };
   const program = ts.createProgram(
-    ts.sys.readDirectory(SOURCE, ['.ts'], ['**/*.test.ts', '**/gen/**']),
+    ts.sys.readDirectory(SOURCE, ['.ts'], ['**/*.test.ts']),
     options,
     host,
   );

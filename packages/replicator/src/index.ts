@@ -1,4 +1,7 @@
 // Exports for programs that replicate global data between datacenters.
+
+export type { Codec, Malformed } from '@konsul/rpc/protobuf';
+export { isMalformed } from '@konsul/rpc/protobuf';
 export { resolveReplicatorConfig } from './config.js';
 // For programs that run the reducer in their own replicated state, and the core on their leader.
 export * from './core/index.js';
@@ -22,7 +25,5 @@ export type {
   ReplicationTarget,
 } from './store.js';
 export { commandCodec } from './wire/command-codec.js';
-export type { Codec, Malformed } from './wire/malformed.js';
-export { isMalformed } from './wire/malformed.js';
 export { messageCodec } from './wire/message-codec.js';
 export { roleCodec } from './wire/role-codec.js';

@@ -1,5 +1,5 @@
+import { demand, type NestableCodec } from '@konsul/rpc/protobuf';
 import type { Codec } from './codec.js';
-import { demand, type NestableCodec } from './message-fields.js';
 import { type Numbered, readNumbered } from './numbered.js';
 import { SharingReader } from './sharing-reader.js';
 import { concatenate, snapshotFormatVersion } from './snapshot.js';

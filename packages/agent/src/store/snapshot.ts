@@ -1,5 +1,4 @@
-import { Writer } from '@konsul/rpc/protobuf';
-import { partOf } from './message-fields.js';
+import { partOf, Writer } from '@konsul/rpc/protobuf';
 import { HEADER_NUMBER, headerCodec, TRAILER_NUMBER, trailerCodec } from './snapshot-frame.js';
 import { SnapshotHash } from './snapshot-hash.js';
 import { type State, treeOf } from './state.js';

@@ -1,3 +1,4 @@
+import { isMalformed } from '@konsul/rpc/protobuf';
 import {
   type Cancel,
   type Clock,
@@ -28,7 +29,6 @@ import {
 } from '../core/index.js';
 import type { ReplicatorEvents } from '../events.js';
 import type { ElectionHost, ElectionPart, Peers, ReplicationTarget } from '../store.js';
-import { isMalformed } from '../wire/malformed.js';
 import { IndexUpdater } from './index-updater.js';
 import { NOTHING, readLetter, writeLetter } from './letters.js';
 import { publishReport } from './publish-report.js';

@@ -1,3 +1,4 @@
+import { isMalformed, type Malformed } from '@konsul/rpc/protobuf';
 import {
   type FederationRecord,
   heardAs,
@@ -6,7 +7,6 @@ import {
   sealingSecrets,
   withoutSecrets,
 } from '../core/index.js';
-import { isMalformed, type Malformed } from '../wire/malformed.js';
 import { messageCodec } from '../wire/message-codec.js';
 import { sealedCodec } from '../wire/sealed-codec.js';
 import { type Route, sealFinder, sealsOf } from './seal.js';

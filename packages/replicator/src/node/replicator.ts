@@ -1,3 +1,4 @@
+import { isMalformed } from '@konsul/rpc/protobuf';
 import {
   type Cancel,
   type Clock,
@@ -37,7 +38,6 @@ import {
 import { ReplicatorError, refuseOption } from '../errors.js';
 import { REPLICATOR_EVENT_NAMES, type ReplicatorEvents } from '../events.js';
 import type { ElectionHost, Peers, ReplicationTarget } from '../store.js';
-import { isMalformed } from '../wire/malformed.js';
 import { buildIndex } from './build-index.js';
 import { LeaderDriver } from './leader-driver.js';
 import { readLetter, writeLetter } from './letters.js';

@@ -1,5 +1,5 @@
+import { isMalformed } from '@konsul/rpc/protobuf';
 import { expect, it } from 'vitest';
-import { isMalformed } from '../wire/malformed.js';
 import { sealedCodec } from '../wire/sealed-codec.js';
 import { type Route, sealFinder, sealsOf } from './seal.js';
 

@@ -1,35 +1,47 @@
+import {
+  bytes,
+  type Codec,
+  count,
+  type Field,
+  flag,
+  type MessageOf,
+  many,
+  mappedCodec,
+  mappedField,
+  maybe,
+  maybeNested,
+  messageCodec,
+  oneOf,
+  optional,
+  required,
+  small,
+  text,
+  texts,
+} from '@konsul/rpc/protobuf';
 import type {
-  Expectation,
   Patience,
   RoleAction,
   RoleCommand,
   TakeOver,
+  VoterState,
   WriteOperation,
 } from '../core/index.js';
-import { readElectionAction, writeElectionAction } from './election-codec.js';
-import { konsul } from './gen/replication.js';
-import { checkSize, DATACENTER_COUNT_MAX, readList, readText } from './limits.js';
-import { type Codec, codecOf, reject } from './malformed.js';
-import { readMessage, readProof, writeMessage } from './message-codec.js';
+import { voters } from './election-codec.js';
+import { boundedCodec, choice, name, names, reject, shortText } from './limits.js';
+import { messages, proofs } from './message-codec.js';
 import {
-  type Part,
-  type Raw,
-  readCatchUp,
-  readClaim,
-  readHistory,
-  readHome,
+  catchUps,
+  claim,
+  claims,
+  history,
+  homes,
+  itemEntries,
+  NO_BYTES,
   readItems,
-  readKey,
-  readName,
-  readNames,
-  readRecord,
-  readVersion,
-  writeCatchUp,
-  writeHome,
+  record,
+  records,
+  versions,
   writeItems,
-  writeRecord,
-  writeRun,
-  writeVersion,
 } from './parts.js';
 
 const operationTypes: readonly WriteOperation['type'][] = [
@@ -38,216 +50,149 @@ const operationTypes: readonly WriteOperation['type'][] = [
   'delete-prefix',
   'check',
 ];
-export const patiences: readonly Patience[] = ['nobody', 'silent', 'unmerged'];
+const patiences: readonly Patience[] = ['nobody', 'silent', 'unmerged'];
 
-/** Encodes the commands in a datacenter's log. */
-export const commandCodec: Codec<RoleCommand> = codecOf({
-  encode: ({ random, pool, action, home }) =>
-    konsul.federation.RoleCommand.encode({
-      random,
-      pool: [...pool],
-      home: writeHome(home),
-      ...writeAction(action),
-    }).finish(),
-  decode(bytes): RoleCommand {
-    checkSize(bytes);
-    const raw = konsul.federation.RoleCommand.decode(bytes);
-    return {
-      random: readText(raw.random),
-      pool: readList(raw.pool, DATACENTER_COUNT_MAX, readName),
-      action: readAction(raw),
-      ...readHome(raw.home),
-    };
-  },
+export function patience(number: number): Field<Patience> {
+  return choice(number, patiences, 'an unknown patience');
+}
+
+const operationFields = {
+  type: choice(1, operationTypes, 'an unknown operation'),
+  key: text(2),
+  kind: small(3),
+  value: bytes(4),
+  version: maybeNested(5, versions),
+  isAbsent: flag(6),
+};
+type SentOperation = MessageOf<typeof operationFields>;
+
+const operations = mappedCodec(messageCodec<SentOperation>(operationFields), {
+  toInner: writeOperation,
+  toOuter: readOperation,
 });
 
-function writeAction(action: RoleAction): Raw<'RoleCommand'> {
-  switch (action.type) {
-    case 'found':
-      return { found: { secret: action.secret } };
-    case 'admit':
-      return { admit: { datacenter: action.datacenter } };
-    case 'join':
-      return { join: { record: writeRecord(action.record) } };
-    case 'remove':
-      return {
-        remove: { datacenter: action.datacenter, epoch: action.epoch, secret: action.secret },
-      };
-    case 'hear':
-      return { hear: { from: action.from, message: writeMessage(action.message) } };
-    case 'promote':
-      return { promote: { epoch: action.epoch, without: patiences.indexOf(action.without) } };
-    case 'freeze':
-      return { freeze: { to: action.to, token: action.token, epoch: action.epoch } };
-    case 'thaw':
-      return { thaw: action.token };
-    case 'hand-over': {
-      const { claim, token, level } = action.proof;
-      return {
-        handOver: { from: action.from, proof: { claim, token, level: writeVersion(level) } },
-      };
-    }
-    case 'write':
-      return {
-        write: {
-          claim: action.claim ?? null,
-          id: action.id ?? null,
-          operations: action.operations.map(writeOperation),
-        },
-      };
-    case 'apply':
-      return { apply: writeTakeOver(action) };
-    case 'merge':
-      return { merge: { ...writeTakeOver(action), from: action.from } };
-    case 'cold-start':
-      return { coldStart: {} };
-    case 'restore': {
-      const { record, revision } = action;
-      return { restore: { record: record === undefined ? null : writeRecord(record), revision } };
-    }
-    case 'reap':
-      return { reap: { keys: [...action.keys] } };
-    case 'settle': {
-      const { revision, keys, isLast } = action;
-      return { settle: { revision, keys: [...keys], isLast } };
-    }
-    default:
-      return writeElectionAction(action);
-  }
+function writeOperation(operation: WriteOperation): SentOperation {
+  const { type } = operation;
+  const { key, expected } =
+    type === 'delete-prefix' ? { key: operation.prefix, expected: undefined } : operation;
+  const { kind, value } = type === 'set' ? operation : { kind: 0, value: NO_BYTES };
+  const isAbsent = expected === 'absent';
+  return { type, key, kind, value, version: isAbsent ? undefined : expected, isAbsent };
 }
 
-/**
- * Decodes the action of a command. The actions of operators are read here, all others by
- * `readUpkeep` and `readExchange`.
- */
-function readAction(raw: Raw<'RoleCommand'>): RoleAction {
-  const { found, admit, join, remove, promote, freeze, thaw } = raw;
-  if (found != null) return { type: 'found', secret: readName(found.secret) };
-  if (admit != null) return { type: 'admit', datacenter: readName(admit.datacenter) };
-  if (join != null) return { type: 'join', record: readRecord(join.record) };
-  if (remove != null) {
-    const { datacenter, epoch, secret } = remove;
-    return {
-      type: 'remove',
-      datacenter: readName(datacenter),
-      epoch: epoch ?? 0,
-      secret: readName(secret),
-    };
-  }
-  if (promote != null) {
-    const without = patiences[promote.without ?? 0] ?? reject('an unknown patience');
-    return { type: 'promote', epoch: promote.epoch ?? 0, without };
-  }
-  if (freeze != null) {
-    const { to, token, epoch } = freeze;
-    return { type: 'freeze', to: readName(to), token: readName(token), epoch: epoch ?? 0 };
-  }
-  if (thaw != null) return { type: 'thaw', token: readText(thaw) };
-  return readUpkeep(raw);
-}
-
-/** Decodes the maintenance actions that a leader proposes without an operator's request. */
-function readUpkeep(raw: Raw<'RoleCommand'>): RoleAction {
-  const { coldStart, restore, reap, settle } = raw;
-  if (coldStart != null) return { type: 'cold-start' };
-  if (restore != null) {
-    const record = restore.record == null ? undefined : readRecord(restore.record);
-    return { type: 'restore', record, revision: restore.revision ?? 0 };
-  }
-  if (reap != null) {
-    return { type: 'reap', keys: readList(reap.keys, Number.POSITIVE_INFINITY, readKey) };
-  }
-  if (settle != null) {
-    const { revision, keys, isLast } = settle;
-    return {
-      type: 'settle',
-      revision: revision ?? 0,
-      keys: readList(keys, Number.POSITIVE_INFINITY, readKey),
-      isLast: isLast ?? false,
-    };
-  }
-  return readElectionAction(raw) ?? readExchange(raw);
-}
-
-function readExchange({ hear, handOver, write, apply, merge }: Raw<'RoleCommand'>): RoleAction {
-  if (hear != null) {
-    const message = readMessage(hear.message);
-    const isHeard =
-      message.type === 'beat' ||
-      message.type === 'ask' ||
-      message.type === 'stranger' ||
-      message.type === 'pull';
-    if (!isHeard) return reject(`a log entry about a message of type ${message.type}`);
-    return { type: 'hear', from: readName(hear.from), message };
-  }
-  if (handOver != null) {
-    return { type: 'hand-over', from: readName(handOver.from), proof: readProof(handOver.proof) };
-  }
-  if (write != null) {
-    return {
-      type: 'write',
-      claim: write.claim == null ? undefined : readClaim(write.claim),
-      id: write.id ?? undefined,
-      operations: readList(write.operations, Number.POSITIVE_INFINITY, readOperation),
-    };
-  }
-  if (apply != null) return { type: 'apply', ...readTakeOver(apply) };
-  if (merge != null) return { type: 'merge', from: readName(merge.from), ...readTakeOver(merge) };
-  return reject('a log entry of no known type');
-}
-
-function writeOperation(operation: WriteOperation): Raw<'WriteOperation'> {
-  const type = operationTypes.indexOf(operation.type);
-  if (operation.type === 'delete-prefix') return { type, key: operation.prefix };
-  const { expected } = operation;
-  const isExpectedAbsent = expected === 'absent';
-  return {
-    type,
-    key: operation.key,
-    expected: expected === undefined || isExpectedAbsent ? null : writeVersion(expected as never),
-    isExpectedAbsent,
-    ...(operation.type === 'set' ? { kind: operation.kind, value: operation.value } : {}),
-  };
-}
-
-function readOperation(raw: Raw<'WriteOperation'>): WriteOperation {
-  const type = operationTypes[raw.type ?? 0];
-  const key = readKey(raw.key);
-  const version = raw.expected == null ? undefined : readVersion(raw.expected);
-  const expected: Expectation | undefined = raw.isExpectedAbsent === true ? 'absent' : version;
+function readOperation({
+  type,
+  key,
+  kind,
+  value,
+  version,
+  isAbsent,
+}: SentOperation): WriteOperation {
+  const expected = isAbsent ? 'absent' : version;
   if (type === 'delete-prefix') return { type, prefix: key };
   if (type === 'delete') return { type, key, expected: version };
   if (type === 'check') return { type, key, expected: expected ?? reject('a check of nothing') };
-  if (type === undefined) return reject('an unknown operation');
-  return { type, key, kind: raw.kind ?? 0, value: new Uint8Array(raw.value ?? []), expected };
+  return { type, key, kind, value, expected };
 }
 
-function writeTakeOver(takeOver: TakeOver): Raw<'TakeOver'> {
-  const { revision, claim, line, members, gone, items, absent, isCompared, rest } = takeOver;
-  return {
-    revision,
-    claim,
-    line: line.map(writeRun),
-    members: [...members],
-    gone: [...gone],
-    entries: writeItems(items, line),
-    absent: [...absent],
-    isCompared,
-    rest: rest === undefined ? null : writeCatchUp(rest),
-  };
+const takeOverFields = {
+  revision: count(1),
+  claim: claim(2),
+  line: history(3),
+  members: names(4),
+  gone: names(5),
+  entries: many(6, itemEntries),
+  absent: texts(7),
+  isCompared: flag(8),
+  rest: maybeNested(9, catchUps),
+};
+type SentTakeOver = MessageOf<typeof takeOverFields>;
+
+const takeOver = {
+  toInner: <Whole extends TakeOver>(whole: Whole) => ({
+    entries: writeItems(whole.items, whole.line),
+    ...whole,
+  }),
+  toOuter: <Sent extends SentTakeOver>({ entries, ...sent }: Sent) => ({
+    items: readItems(entries, sent.line),
+    ...sent,
+  }),
+};
+const applies = mappedCodec<TakeOver, SentTakeOver>(messageCodec(takeOverFields), takeOver);
+const merges = mappedCodec<TakeOver & { from: string }, SentTakeOver & { from: string }>(
+  messageCodec({ ...takeOverFields, from: name(10) }),
+  takeOver,
+);
+
+const heard = mappedCodec(messages, {
+  toInner: (message: Extract<RoleAction, { type: 'hear' }>['message']) => message,
+  toOuter(message) {
+    const { type } = message;
+    const isHeard = type === 'beat' || type === 'ask' || type === 'stranger' || type === 'pull';
+    return isHeard ? message : reject(`a log entry about a message of type ${type}`);
+  },
+});
+
+const savedVoters = mappedCodec(voters, {
+  toInner: (saved: Omit<VoterState, 'claimTerm'>) => ({ ...saved, claimTerm: 0 }),
+  toOuter: ({ id, saveCount, log }) => ({ id, saveCount, log }),
+});
+
+/** An action that is sent as the value of its only property, and not as a message. */
+function bare<Key extends string, Value extends string | number>(
+  key: Key,
+  field: Field<Value>,
+): Field<Record<Key, Value>> {
+  return mappedField(optional(field), {
+    toInner: (action: Record<Key, Value>) => action[key],
+    toOuter: (value) => ({ [key]: value }) as Record<Key, Value>,
+  });
 }
 
-function readTakeOver(raw: NonNullable<Part<'TakeOver'>>): TakeOver {
-  const history = readHistory(raw.line);
-  return {
-    revision: raw.revision ?? 0,
-    claim: readClaim(raw.claim),
-    line: history,
-    members: readNames(raw.members),
-    gone: readNames(raw.gone),
-    items: readItems(raw.entries, history),
-    absent: readList(raw.absent, Number.POSITIVE_INFINITY, readKey),
-    isCompared: raw.isCompared ?? false,
-    rest: readCatchUp(raw.rest),
-  };
+/** An action without properties that is sent as a flag. */
+function signal(number: number): Field<object> {
+  return mappedField(flag(number), { toInner: () => true, toOuter: () => ({}) });
 }
+
+const action = oneOf<RoleAction>({
+  found: [3, { secret: name(1) }],
+  admit: [4, { datacenter: name(1) }],
+  join: [5, { record: record(1) }],
+  remove: [6, { datacenter: name(1), epoch: small(2), secret: name(3) }],
+  hear: [7, { from: name(1), message: required(maybeNested(2, heard), 'a message is missing') }],
+  promote: [8, { epoch: small(1), without: patience(2) }],
+  freeze: [9, { to: name(1), token: name(2), epoch: small(3) }],
+  thaw: bare('token', shortText(10)),
+  'hand-over': [
+    11,
+    { from: name(1), proof: required(maybeNested(2, proofs), 'a proof is missing') },
+  ],
+  write: [
+    12,
+    { claim: maybeNested(1, claims), id: optional(text(2)), operations: many(3, operations) },
+  ],
+  apply: maybeNested(13, applies),
+  merge: maybeNested(14, merges),
+  'cold-start': [15, {}],
+  restore: [16, { record: maybeNested(1, records), revision: count(2) }],
+  reap: [17, { keys: texts(1) }],
+  settle: [18, { revision: count(1), keys: texts(2), isLast: flag(3) }],
+  'start-elections': signal(19),
+  'stop-elections': signal(20),
+  'join-group': signal(21),
+  'leave-group': bare('id', name(22)),
+  'save-voter': maybeNested(23, savedVoters),
+  lead: [24, { term: count(1), rival: maybeNested(2, records), isPlanned: flag(3) }],
+  skip: bare('datacenter', name(25)),
+  'promote-without-majority': bare('epoch', small(26)),
+});
+
+/** Encodes the commands in a datacenter's log. */
+export const commandCodec: Codec<RoleCommand> = boundedCodec(
+  messageCodec<RoleCommand>({
+    random: shortText(1),
+    pool: names(2),
+    action: required(action, 'a log entry of no known type'),
+    home: maybe(maybeNested(30, homes)),
+  }),
+);

@@ -1,8 +1,9 @@
 // Codecs for hosts. A host that stores the role in its replicated state needs the codecs of
 // commands and records. A host that checks callers needs those of messages.
+
+export type { Codec, Malformed } from '@konsul/rpc/protobuf';
+export { isMalformed } from '@konsul/rpc/protobuf';
 export { commandCodec } from './command-codec.js';
-export type { Codec, Malformed } from './malformed.js';
-export { isMalformed } from './malformed.js';
 export { messageCodec } from './message-codec.js';
 export { roleCodec } from './role-codec.js';
 export type { Sealed } from './sealed-codec.js';

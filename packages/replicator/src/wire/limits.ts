@@ -1,11 +1,23 @@
-import { Reader } from '@konsul/rpc/protobuf';
-import { reject } from './malformed.js';
+import {
+  type Codec,
+  checked,
+  codecOf,
+  demand,
+  type Field,
+  mappedField,
+  type NestableCodec,
+  Reader,
+  signed,
+  strictCodec,
+  text,
+  texts,
+} from '@konsul/rpc/protobuf';
 
 /**
  * Maximum size of one message: the largest answer that any configuration allows, plus space for the
  * fields other than items.
  */
-export const MESSAGE_BYTES_MAX = 34_603_008;
+const MESSAGE_BYTES_MAX = 34_603_008;
 /** Maximum number of parts in one message. No answer has that many items. */
 const PART_COUNT_MAX = 262_144;
 /** Maximum length of a name, id or token. */
@@ -17,11 +29,28 @@ export const SEEN_COUNT_MAX = 16;
 
 const LENGTH_DELIMITED = 2;
 
+/** Stops decoding because of an invalid value. */
+export function reject(reason: string): never {
+  throw new RangeError(reason);
+}
+
+/** The codec of a whole message. It checks the size first, and refuses invalid UTF-8. */
+export function boundedCodec<Value>(codec: NestableCodec<Value>): Codec<Value> {
+  const { encode, decode } = strictCodec(codec);
+  return codecOf({
+    encode,
+    decode(bytes) {
+      checkSize(bytes);
+      return demand(decode(bytes));
+    },
+  });
+}
+
 /**
  * Refuses a message that would need far more memory than its own size, because it has very many
  * very small parts. The parts are counted in the bytes, before any object is created.
  */
-export function checkSize(bytes: Uint8Array): void {
+function checkSize(bytes: Uint8Array): void {
   if (bytes.length > MESSAGE_BYTES_MAX) {
     reject(`a message of ${bytes.length} bytes; ${MESSAGE_BYTES_MAX} are the most`);
   }
@@ -51,24 +80,51 @@ function countFields(bytes: Uint8Array): number {
   return count;
 }
 
-/** Reads a text of limited length. */
-export function readText(
-  text: string | null | undefined,
-  lengthMax: number = NAME_LENGTH_MAX,
-): string {
-  const read = text ?? '';
-  if (read.length > lengthMax)
-    reject(`a text of ${read.length} characters; ${lengthMax} are the most`);
-  return read;
+/** Returns a text, unless it is too long for a name, id or token. */
+export function checkText(read: string): string {
+  if (read.length <= NAME_LENGTH_MAX) return read;
+  return reject(`a text of ${read.length} characters; ${NAME_LENGTH_MAX} are the most`);
 }
 
-/** Reads a list of limited length. */
-export function readList<Raw, Read>(
-  list: readonly Raw[] | null | undefined,
+function checkName(read: string): string {
+  return checkText(read) || reject('a name is missing');
+}
+
+/** A text of limited length. */
+export function shortText(number: number): Field<string> {
+  return checked(text(number), checkText);
+}
+
+/** A text of limited length that must not be empty. */
+export function name(number: number): Field<string> {
+  return checked(text(number), checkName);
+}
+
+export function names(
+  number: number,
+  countMax: number = DATACENTER_COUNT_MAX,
+): Field<readonly string[]> {
+  return checked(atMost(countMax, texts(number)), (list) => list.map(checkName));
+}
+
+/** A list of limited length. */
+export function atMost<Item>(
   countMax: number,
-  read: (raw: Raw) => Read,
-): Read[] {
-  const raw = list ?? [];
-  if (raw.length > countMax) reject(`a list of ${raw.length}; ${countMax} are the most`);
-  return raw.map(read);
+  field: Field<readonly Item[]>,
+): Field<readonly Item[]> {
+  return checked(field, (list) =>
+    list.length > countMax ? reject(`a list of ${list.length}; ${countMax} are the most`) : list,
+  );
+}
+
+/** An enum whose numbers are the places in `values`. Other numbers are refused with `reason`. */
+export function choice<Value>(
+  number: number,
+  values: readonly Value[],
+  reason: string,
+): Field<Value> {
+  return mappedField(signed(number), {
+    toInner: (value: Value) => values.indexOf(value),
+    toOuter: (place) => values[place] ?? reject(reason),
+  });
 }

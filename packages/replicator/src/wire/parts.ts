@@ -1,3 +1,23 @@
+import {
+  checked,
+  count,
+  type Field,
+  flag,
+  many,
+  mappedCodec,
+  mappedField,
+  maybe,
+  maybeNested,
+  messageCodec,
+  type NestableCodec,
+  optional,
+  passingBytes,
+  required,
+  signed,
+  small,
+  smalls,
+  text,
+} from '@konsul/rpc/protobuf';
 import { HOME_SOURCES, type Home } from '../core/home.js';
 import {
   type CatchUp,
@@ -12,25 +32,12 @@ import {
   SECRETS_MAX,
   type Version,
 } from '../core/index.js';
-import type { konsul } from './gen/replication.js';
-import {
-  DATACENTER_COUNT_MAX,
-  MESSAGE_BYTES_MAX,
-  readList,
-  readText,
-  SEEN_COUNT_MAX,
-} from './limits.js';
-import { reject } from './malformed.js';
-
-type Wire = typeof konsul.federation;
-type Raw<Name extends keyof Wire> = Parameters<
-  Wire[Name] extends { encode: (...values: never) => unknown } ? Wire[Name]['encode'] : never
->[0];
-/** A part of a message while it is decoded. It may be missing. */
-type Part<Name extends keyof Wire> = Raw<Name> | null | undefined;
+import { atMost, checkText, choice, name, names, reject, SEEN_COUNT_MAX } from './limits.js';
 
 const RUN_BYTES = 8;
 const BUCKET_COUNT = 65_536;
+
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export function writeRunId(run: RunId): Uint8Array {
   return Uint8Array.from({ length: run.length / 2 }, (_, at) =>
@@ -38,193 +45,173 @@ export function writeRunId(run: RunId): Uint8Array {
   );
 }
 
-export function readRunId(bytes: Uint8Array | null | undefined): RunId {
-  const read = bytes ?? new Uint8Array();
-  if (read.length !== 0 && read.length !== RUN_BYTES) reject(`a run of ${read.length} bytes`);
+export function readRunId(bytes: Uint8Array): RunId {
+  if (bytes.length !== 0 && bytes.length !== RUN_BYTES) reject(`a run of ${bytes.length} bytes`);
   let run = '';
-  for (const byte of read) run += byte.toString(16).padStart(2, '0');
+  for (const byte of bytes) run += byte.toString(16).padStart(2, '0');
   return run;
 }
 
-export function writeVersion({ run, index }: Version): Raw<'Version'> {
-  return { run: writeRunId(run), index };
+export function runId(number: number): Field<RunId> {
+  return mappedField(passingBytes(number), { toInner: writeRunId, toOuter: readRunId });
 }
 
-export function readVersion(raw: Part<'Version'>): Version {
-  if (raw == null) return reject('a version is missing');
-  return { run: readRunId(raw.run), index: raw.index ?? 0 };
+export const versions: NestableCodec<Version> = messageCodec<Version>({
+  run: runId(1),
+  index: count(2),
+});
+
+export function version(number: number): Field<Version> {
+  return required(maybeNested(number, versions), 'a version is missing');
 }
 
-export function readOptionalVersion(raw: Part<'Version'>): Version | undefined {
-  return raw == null ? undefined : readVersion(raw);
+export function seen(number: number): Field<readonly Version[]> {
+  return atMost(SEEN_COUNT_MAX, many(number, versions));
 }
 
-export function readSeen(raw: readonly Raw<'Version'>[] | null | undefined): Version[] {
-  return readList(raw, SEEN_COUNT_MAX, readVersion);
+export const claims: NestableCodec<Claim> = messageCodec<Claim>({
+  cuts: small(1),
+  epoch: small(2),
+  primary: name(3),
+});
+
+export function claim(number: number): Field<Claim> {
+  return required(maybeNested(number, claims), 'a claim is missing');
 }
 
-function writePosition({ run, index, key }: Position): Raw<'Position'> {
-  return { run: writeRunId(run), index, key: key ?? null };
-}
+export const runs: NestableCodec<Run> = mappedCodec(
+  messageCodec({ run: runId(1), claim: claim(2), start: count(3), end: count(4) }),
+  {
+    toInner: (run: Run) => ({ claim: run, ...run }),
+    toOuter: ({ claim: { cuts, epoch, primary }, run, start, end }) => ({
+      cuts,
+      epoch,
+      primary,
+      run,
+      start,
+      end,
+    }),
+  },
+);
 
-function readPosition(raw: Part<'Position'>): Position {
-  return { ...readVersion(raw), key: readOptionalKey(raw?.key) };
-}
-
-export function readKey(key: string | null | undefined): string {
-  return readText(key, MESSAGE_BYTES_MAX);
-}
-
-export function readOptionalKey(key: string | null | undefined): string | undefined {
-  return key == null ? undefined : readKey(key);
-}
-
-export function readClaim(raw: Part<'Claim'>): Claim {
-  if (raw == null) return reject('a claim is missing');
-  return { cuts: raw.cuts ?? 0, epoch: raw.epoch ?? 0, primary: readName(raw.primary) };
-}
-
-/** Reads the name of a datacenter, which must not be empty. */
-export function readName(name: string | null | undefined): string {
-  return readText(name) || reject('a name is missing');
-}
-
-export function readNames(names: readonly string[] | null | undefined): string[] {
-  return readList(names, DATACENTER_COUNT_MAX, readName);
-}
-
-export function writeRun({ run, start, end, cuts, epoch, primary }: Run): Raw<'Run'> {
-  return { run: writeRunId(run), claim: { cuts, epoch, primary }, start, end };
-}
-
-export function readRun(raw: Part<'Run'>): Run {
-  if (raw == null) return reject('a run is missing');
-  const { start, end } = raw;
-  return { ...readClaim(raw.claim), run: readRunId(raw.run), start: start ?? 0, end: end ?? 0 };
-}
-
-export function readHistory(raw: readonly Raw<'Run'>[] | null | undefined): Run[] {
+export function history(number: number): Field<RunHistory> {
   // Allow more runs than a primary's history can have: a datacenter that is about to become the
   // primary may have merged several histories.
-  return readList(raw, 4 * HISTORY_LENGTH_MAX, readRun);
+  return atMost(4 * HISTORY_LENGTH_MAX, many(number, runs));
 }
 
-export function writeRecord(record: FederationRecord): Raw<'FederationRecord'> {
-  const { id, secrets, members, gone, cuts, epoch, primary, group, home } = record;
-  return {
-    id,
-    secrets: [...secrets],
-    members: [...members],
-    gone: [...gone],
-    claim: { cuts, epoch, primary },
-    groupGeneration: group?.generation ?? null,
-    groupId: group?.id || null,
-    home: writeHome(home),
-  };
+export const homes: NestableCodec<Home> = messageCodec<Home>({
+  datacenter: name(1),
+  source: choice(2, HOME_SOURCES, 'an unknown source of the home'),
+  cuts: small(3),
+  epoch: small(4),
+  defaultPolicy: mappedField(maybe(text(5)), {
+    toInner: (policy: Home['defaultPolicy']) => policy,
+    toOuter: (policy) => (policy === 'allow' || policy === 'deny' ? policy : undefined),
+  }),
+  revision: small(6),
+});
+
+export const records: NestableCodec<FederationRecord> = mappedCodec(
+  messageCodec({
+    id: name(1),
+    claim: claim(2),
+    members: names(3),
+    gone: names(4),
+    secrets: names(5, SECRETS_MAX),
+    generation: small(6),
+    groupId: text(7),
+    home: maybeNested(8, homes),
+  }),
+  {
+    toInner(record: FederationRecord) {
+      const { id, members, gone, secrets, group, home } = record;
+      const { generation = 0, id: groupId = '' } = group ?? {};
+      return { id, claim: record, members, gone, secrets, generation, groupId, home };
+    },
+    toOuter: ({ id, claim, members, gone, secrets, generation, groupId, home }) => ({
+      ...claim,
+      id,
+      secrets,
+      members,
+      gone,
+      ...(generation === 0 ? {} : { group: { generation, id: checkText(groupId) } }),
+      ...(home === undefined ? {} : { home }),
+    }),
+  },
+);
+
+export function record(number: number): Field<FederationRecord> {
+  return required(maybeNested(number, records), 'a record is missing');
 }
 
-export function writeHome(home: Home | undefined): Raw<'Home'> | null {
-  if (home === undefined) return null;
-  const { source, defaultPolicy = null } = home;
-  return { ...home, source: HOME_SOURCES.indexOf(source), defaultPolicy };
+/** An item as it is sent. */
+export interface ItemEntry {
+  readonly kind: number;
+  readonly key: string;
+  readonly value: Uint8Array;
+  readonly index: number;
+  readonly isDeleted: boolean;
+  /** The place of the run in the accompanying history, from 1. If 0, `run` has the run. */
+  readonly place: number;
+  readonly run: Uint8Array;
 }
 
-/** Reads the field `home` of a record or command, for a spread. */
-export function readHome(raw: Part<'Home'>): { readonly home?: Home } {
-  if (raw == null) return {};
-  const { defaultPolicy } = raw;
-  const home: Home = {
-    datacenter: readName(raw.datacenter),
-    source: HOME_SOURCES[raw.source ?? 0] ?? reject('an unknown source of the home'),
-    cuts: raw.cuts ?? 0,
-    epoch: raw.epoch ?? 0,
-    revision: raw.revision ?? 0,
-    ...(defaultPolicy === 'allow' || defaultPolicy === 'deny' ? { defaultPolicy } : {}),
-  };
-  return { home };
-}
-
-export function readRecord(raw: Part<'FederationRecord'>): FederationRecord {
-  if (raw == null) return reject('a record is missing');
-  const { members, gone, groupGeneration: generation } = raw;
-  return {
-    ...readClaim(raw.claim),
-    id: readName(raw.id),
-    secrets: readList(raw.secrets, SECRETS_MAX, readName),
-    members: readNames(members),
-    gone: readNames(gone),
-    ...(generation ? { group: { generation, id: readText(raw.groupId) } } : {}),
-    ...readHome(raw.home),
-  };
-}
+export const itemEntries: NestableCodec<ItemEntry> = messageCodec<ItemEntry>({
+  kind: signed(1),
+  key: text(2),
+  value: passingBytes(3),
+  index: count(4),
+  isDeleted: flag(5),
+  place: small(6),
+  run: passingBytes(7),
+});
 
 /**
  * Encodes items. Each refers to its run by a position in the accompanying history (`line`), which
  * takes one byte instead of ten.
  */
-export function writeItems(items: readonly Item[], history: RunHistory): Raw<'ReplicatedEntry'>[] {
-  const places = new Map(history.map(({ run }, place) => [run, place + 1]));
+export function writeItems(items: readonly Item[], line: RunHistory): ItemEntry[] {
+  const places = new Map(line.map(({ run }, place) => [run, place + 1]));
   return items.map(({ key, kind, value, version }) => {
-    const place = places.get(version.run);
-    return {
-      type: kind,
-      key,
-      value: value ?? null,
-      deleted: value === undefined,
-      modifyIndex: version.index,
-      runPlace: place ?? 0,
-      run: place === undefined ? writeRunId(version.run) : null,
-    };
+    const place = places.get(version.run) ?? 0;
+    const run = place === 0 ? writeRunId(version.run) : NO_BYTES;
+    const isDeleted = value === undefined;
+    return { kind, key, value: value ?? NO_BYTES, index: version.index, isDeleted, place, run };
   });
 }
 
-export function readItems(
-  raw: readonly Raw<'ReplicatedEntry'>[] | null | undefined,
-  history: RunHistory,
-): Item[] {
-  return readList(raw, Number.POSITIVE_INFINITY, (entry) => {
-    const place = entry.runPlace ?? 0;
-    const run = place === 0 ? readRunId(entry.run) : history[place - 1]?.run;
-    if (run === undefined) return reject(`an entry of run ${place} in a line of ${history.length}`);
-    return {
-      key: readKey(entry.key),
-      kind: entry.type ?? 0,
-      version: { run, index: entry.modifyIndex ?? 0 },
-      // Copy the value. Otherwise it would keep the whole message in memory.
-      value: entry.deleted === true ? undefined : new Uint8Array(entry.value ?? []),
-    };
+export function readItems(entries: readonly ItemEntry[], line: RunHistory): Item[] {
+  return entries.map((entry) => {
+    const { key, kind, index, place } = entry;
+    const run = place === 0 ? readRunId(entry.run) : line[place - 1]?.run;
+    if (run === undefined) return reject(`an entry of run ${place} in a line of ${line.length}`);
+    // Copy the value. Otherwise it would keep the whole message in memory.
+    const value = entry.isDeleted ? undefined : new Uint8Array(entry.value);
+    return { key, kind, version: { run, index }, value };
   });
 }
 
-/** Reads the numbers of buckets, which must be unique and in order. */
-export function readBuckets(raw: readonly number[] | null | undefined): number[] {
+/** Returns the numbers of buckets, which must be unique and in order. */
+export function checkBuckets(buckets: readonly number[]): readonly number[] {
   let last = -1;
-  return readList(raw, BUCKET_COUNT, (bucket) => {
+  for (const bucket of buckets) {
     if (bucket <= last || bucket >= BUCKET_COUNT) reject(`bucket ${bucket} behind bucket ${last}`);
     last = bucket;
-    return bucket;
-  });
+  }
+  return buckets;
 }
 
-export function writeCatchUp({ position, by, top, todo, after }: CatchUp): Raw<'CatchUp'> {
-  return {
-    position: writePosition(position),
-    by: writeRunId(by),
-    top: writeVersion(top),
-    todo: [...todo],
-    after: after ?? null,
-  };
-}
+const positions = messageCodec<Position>({
+  run: runId(1),
+  index: count(2),
+  key: optional(text(3)),
+});
 
-export function readCatchUp(raw: Part<'CatchUp'>): CatchUp | undefined {
-  if (raw == null) return undefined;
-  return {
-    position: readPosition(raw.position),
-    by: readRunId(raw.by),
-    top: readVersion(raw.top),
-    todo: readBuckets(raw.todo),
-    after: readOptionalKey(raw.after),
-  };
-}
-
-export type { Part, Raw };
+export const catchUps: NestableCodec<CatchUp> = messageCodec<CatchUp>({
+  position: required(maybeNested(1, positions), 'a version is missing'),
+  by: runId(2),
+  top: version(3),
+  todo: checked(smalls(4), checkBuckets),
+  after: optional(text(5)),
+});

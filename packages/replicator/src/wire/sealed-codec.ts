@@ -1,7 +1,6 @@
+import { type Codec, codecOf, many, messageCodec, passingBytes } from '@konsul/rpc/protobuf';
 import { SECRETS_MAX } from '../core/index.js';
-import { konsul } from './gen/replication.js';
-import { checkSize, readList } from './limits.js';
-import { type Codec, codecOf, reject } from './malformed.js';
+import { atMost, boundedCodec, reject } from './limits.js';
 
 /** The size of an HMAC-SHA256. */
 const SEAL_BYTES = 32;
@@ -13,18 +12,12 @@ export interface Sealed {
   readonly seals: readonly Uint8Array[];
 }
 
-/** Encodes sealed messages. */
-export const sealedCodec: Codec<Sealed> = codecOf({
-  encode: ({ content, seals }) =>
-    konsul.federation.Sealed.encode({ content, seals: [...seals] }).finish(),
-  decode(bytes): Sealed {
-    checkSize(bytes);
-    const { content, seals } = konsul.federation.Sealed.decode(bytes);
-    return {
-      content: content ?? new Uint8Array(),
-      seals: readList(seals, SECRETS_MAX, (seal) =>
-        seal.length === SEAL_BYTES ? seal : reject(`a seal of ${seal.length} bytes`),
-      ),
-    };
-  },
+const seals = codecOf<Uint8Array>({
+  encode: (seal) => seal,
+  decode: (seal) => (seal.length === SEAL_BYTES ? seal : reject(`a seal of ${seal.length} bytes`)),
 });
+
+/** Encodes sealed messages. */
+export const sealedCodec: Codec<Sealed> = boundedCodec(
+  messageCodec<Sealed>({ content: passingBytes(1), seals: atMost(SECRETS_MAX, many(2, seals)) }),
+);

@@ -1,5 +1,11 @@
 import protobuf from 'protobufjs/minimal.js';
 
+export * from './codec.js';
+export * from './field-modifiers.js';
+export * from './message.js';
+export * from './message-fields.js';
+export * from './message-maps.js';
+export * from './one-of.js';
 export { Reader } from './safe-reader.js';
 export { Writer } from './safe-writer.js';
 

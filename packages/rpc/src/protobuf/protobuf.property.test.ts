@@ -73,6 +73,16 @@ describe('64-bit fields', () => {
   });
 });
 
+const unit = fc.constantFrom('a', 'é', '😀', '\ud83d', '\ude00');
+
+test.prop([fc.string({ unit, maxLength: 200, size: 'max' })], { examples: [['cut \ud83d']] })(
+  'a text is written as valid UTF-8, with U+FFFD for each lone surrogate',
+  (text) => {
+    const reader = Reader.create(Writer.create().uint32(7).string(text).finish());
+    expect([reader.uint32(), reader.stringVerify()]).toEqual([7, Buffer.from(text).toString()]);
+  },
+);
+
 describe('the application that uses this package', () => {
   test('still reads Long objects with its protobufjs, and keeps its own roots', () => {
     expect(util.Long).toBeUndefined();

@@ -84,6 +84,11 @@ export class Reader extends readerBase {
   }
 }
 
+/** Throws for a text with invalid UTF-8. */
+export class StrictReader extends Reader {
+  override readonly string: () => string = this.stringVerify;
+}
+
 function toUnsigned(low: number, high: number): number {
   return checkSafe(high * WORD + low);
 }

@@ -3,6 +3,8 @@ import protobuf from 'protobufjs/minimal.js';
 /** The declared type of a 64-bit field in generated code; only numbers are accepted. */
 type Integer64 = Parameters<protobuf.Writer['uint64']>[0];
 
+const LONE_SURROGATES = /\p{Surrogate}/gu;
+
 /**
  * Writes protobuf. A 64-bit value that the reader would refuse throws a RangeError, so that
  * everything written can be read again exactly.
@@ -11,6 +13,20 @@ export class Writer extends protobuf.BufferWriter {
   /** Generated code calls this factory. */
   static override create(): Writer {
     return new Writer();
+  }
+
+  /**
+   * Writes a lone surrogate as U+FFFD. In a short text, protobufjs would write it as invalid UTF-8,
+   * and a strict reader would refuse the whole message.
+   */
+  override string(value: string): this {
+    const start = this.pos;
+    super.string(value);
+    const isShortAscii = this.pos - start === 1 + value.length;
+    if (isShortAscii || value.search(LONE_SURROGATES) === -1) return this;
+    this.pos = start;
+    super.string(value.replace(LONE_SURROGATES, '\ufffd'));
+    return this;
   }
 
   override uint64(value: Integer64): this {

@@ -1,5 +1,6 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect } from 'vitest';
+import { protoFile } from '../../../../test-support/proto-file.js';
 import { type Frame, FrameDecoder, type Hello, type HelloAck } from '../core/index.js';
 import { decodeRpcFrame, encodeRpcFrame } from './frame-codec.js';
 import { handshakeCodec } from './handshake-codec.js';
@@ -91,6 +92,16 @@ describe('frames of protocol rpc', () => {
     expect(plain(decodeRpcFrame(payload ?? new Uint8Array(0)))).toEqual(plain(sent));
   });
 
+  test('carry an error whose text ends in half an emoji, and leave out the body', () => {
+    const error = { code: 'X', message: 'cut \ud83d', isNotRun: false, isByProtocol: false };
+    const sent: Frame = { type: 'response', id: 1, more: false, error, body: Uint8Array.of(1) };
+    expect(decodeRpcFrame(encodeRpcFrame(sent).subarray(4))).toEqual({
+      ...sent,
+      error: { ...error, message: 'cut \ufffd' },
+      body: new Uint8Array(0),
+    });
+  });
+
   test.prop([fc.uint8Array({ maxLength: 200 })])('never throw when decoded', (bytes) => {
     const decoded = decodeRpcFrame(bytes);
     if (decoded !== undefined && 'id' in decoded)
@@ -106,6 +117,24 @@ describe('frames of protocol rpc', () => {
       expect(() => decodeRpcFrame(bytes.subarray(0, position % (bytes.length + 1)))).not.toThrow();
     },
   );
+});
+
+test('frames and the handshake are written as rpc.proto specifies', () => {
+  const proto = protoFile(new URL('../../proto/rpc.proto', import.meta.url), {
+    notRun: 'isNotRun',
+    byProtocol: 'isByProtocol',
+  });
+  const seeded = { seed: 1, numRuns: 100 };
+  for (const sent of fc.sample(frame, seeded)) {
+    proto.expectMessage('Frame', encodeRpcFrame(sent).subarray(4), sent);
+  }
+  for (const sent of fc.sample(hello, seeded)) {
+    proto.expectMessage('Hello', handshakeCodec.encodeHello(sent), sent);
+  }
+  for (const sent of fc.sample(ack, seeded)) {
+    proto.expectMessage('HelloAck', handshakeCodec.encodeHelloAck(sent), sent);
+  }
+  expect(proto.unusedFields()).toEqual([]);
 });
 
 describe('the handshake', () => {

@@ -1,6 +1,21 @@
 import { type CallError, FRAME_HEADER_BYTES, type Frame, writeFrameLength } from '../core/index.js';
-import { Writer } from '../protobuf/index.js';
-import { konsul } from './gen/rpc.js';
+import {
+  count,
+  type Field,
+  fieldCodec,
+  flag,
+  isMalformed,
+  mappedField,
+  maybe,
+  maybeNested,
+  messageCodec,
+  oneOf,
+  passingBytes,
+  small,
+  strictCodec,
+  text,
+  Writer,
+} from '../protobuf/index.js';
 
 /** The most bytes that a frame adds to its body: numbers and the method's name. */
 export const FRAME_OVERHEAD_BYTES = 1024;
@@ -16,9 +31,41 @@ const ERROR_TEXT_LENGTH_MAX = 1024;
  */
 const COPIED_BODY_BYTES_MAX = 4096;
 
+const NO_BODY = new Uint8Array(0);
+
+const errors = messageCodec<CallError>({
+  code: cutText(1, METHOD_LENGTH_MAX),
+  message: cutText(2, ERROR_TEXT_LENGTH_MAX),
+  isNotRun: flag(3),
+  isByProtocol: flag(4),
+  reason: maybe(cutText(5, METHOD_LENGTH_MAX)),
+});
+
+/** See `Frame` in `proto/rpc.proto`. */
+const frames = fieldCodec(
+  oneOf<Frame>({
+    request: [
+      1,
+      { id: count(1), method: text(2), deadlineMs: small(3), windowBytes: small(4), body: body(5) },
+    ],
+    response: [
+      2,
+      { id: count(1), more: flag(2), error: maybe(maybeNested(3, errors)), body: body(4) },
+    ],
+    cancel: [3, { id: count(1) }],
+    credit: [4, { id: count(1), bytes: small(2) }],
+    ping: [5, { nonce: count(1) }],
+    pong: [6, { nonce: count(1) }],
+    'go-away': [7, { lastId: count(1), reason: text(2) }],
+  }),
+);
+const { decode } = strictCodec(frames);
+
 /** Encodes a frame of protocol `rpc` with its length before it, ready to be written. */
 export function encodeRpcFrame(frame: Frame): Uint8Array {
-  const writer = konsul.rpc.Frame.encode(toMessage(frame), Writer.create());
+  const writer = Writer.create();
+  const isFailure = frame.type === 'response' && frame.error !== undefined;
+  frames.write(writer, isFailure ? { ...frame, body: NO_BODY } : frame);
   const bytes = Buffer.allocUnsafe(FRAME_HEADER_BYTES + writer.pos);
   writeFrameLength(bytes, writer.pos);
   return writer.finishInto(bytes, FRAME_HEADER_BYTES);
@@ -26,81 +73,19 @@ export function encodeRpcFrame(frame: Frame): Uint8Array {
 
 /** @returns undefined when the payload is not a known frame. Never throws. */
 export function decodeRpcFrame(payload: Uint8Array): Frame | undefined {
-  try {
-    return fromMessage(konsul.rpc.Frame.decode(payload));
-  } catch {
-    return undefined;
-  }
+  const frame = decode(payload);
+  return isMalformed(frame) ? undefined : frame;
 }
 
-function toMessage(frame: Frame): konsul.rpc.Frame.$Properties {
-  switch (frame.type) {
-    case 'request':
-      return { request: frame };
-    case 'response': {
-      const { id, more, body, error } = frame;
-      if (error === undefined) return { response: { id, more, body } };
-      return { response: { id, more, error: toErrorMessage(error) } };
-    }
-    case 'cancel':
-      return { cancel: frame };
-    case 'credit':
-      return { credit: frame };
-    case 'ping':
-      return { ping: frame };
-    case 'pong':
-      return { pong: frame };
-    case 'go-away':
-      return { goAway: frame };
-  }
+function cutText(number: number, lengthMax: number): Field<string> {
+  return mappedField(text(number), {
+    toInner: (whole: string) => whole.slice(0, lengthMax),
+    toOuter: (read) => read,
+  });
 }
 
-function toErrorMessage(error: CallError): konsul.rpc.Error.$Properties {
-  return {
-    code: error.code.slice(0, METHOD_LENGTH_MAX),
-    message: error.message.slice(0, ERROR_TEXT_LENGTH_MAX),
-    notRun: error.isNotRun,
-    byProtocol: error.isByProtocol,
-    ...(error.reason ? { reason: error.reason.slice(0, METHOD_LENGTH_MAX) } : {}),
-  };
-}
-
-function fromMessage(message: konsul.rpc.Frame & konsul.rpc.Frame.$Shape): Frame | undefined {
-  switch (message.kind) {
-    case 'request': {
-      const { id, method, deadlineMs, windowBytes, body } = message.request as konsul.rpc.Request;
-      return { type: 'request', id, method, deadlineMs, windowBytes, body: ownBody(body) };
-    }
-    case 'response': {
-      const { id, more, error, body } = message.response as konsul.rpc.Response;
-      const base = { type: 'response', id, more, body: ownBody(body) } as const;
-      return error == null ? base : { ...base, error: fromErrorMessage(error) };
-    }
-    case 'cancel':
-      return { type: 'cancel', id: message.cancel.id ?? 0 };
-    case 'credit':
-      return { type: 'credit', id: message.credit.id ?? 0, bytes: message.credit.bytes ?? 0 };
-    case 'ping':
-      return { type: 'ping', nonce: message.ping.nonce ?? 0 };
-    case 'pong':
-      return { type: 'pong', nonce: message.pong.nonce ?? 0 };
-    case 'goAway': {
-      const { lastId, reason } = message.goAway;
-      return { type: 'go-away', lastId: lastId ?? 0, reason: reason ?? '' };
-    }
-    default:
-      return undefined;
-  }
-}
-
-function fromErrorMessage(error: konsul.rpc.Error.$Properties): CallError {
-  return {
-    code: error.code ?? '',
-    message: error.message ?? '',
-    isNotRun: error.notRun ?? false,
-    isByProtocol: error.byProtocol ?? false,
-    ...(error.reason ? { reason: error.reason } : {}),
-  };
+function body(number: number): Field<Uint8Array> {
+  return { ...passingBytes(number), read: (reader) => ownBody(reader.bytes()) };
 }
 
 /**

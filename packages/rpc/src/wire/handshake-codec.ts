@@ -1,57 +1,65 @@
-import type { HandshakeCodec, Hello, HelloAck, PeerIdentity } from '../core/hello.js';
-import { konsul } from './gen/rpc.js';
+import type { HandshakeCodec, Hello, HelloRefusal, PeerIdentity } from '../core/hello.js';
+import {
+  isMalformed,
+  maybeNested,
+  messageCodec,
+  small,
+  strictCodec,
+  text,
+  texts,
+} from '../protobuf/index.js';
 
 /** The most capabilities of a peer; a hello with more is malformed. */
 const CAPABILITY_COUNT_MAX = 64;
 
+type Refusal = Omit<HelloRefusal, 'type'>;
+type Ack = PeerIdentity & { readonly version: number; readonly error?: Refusal | undefined };
+
+const hellos = strictCodec(
+  messageCodec<Hello>({
+    protocol: text(1),
+    versionMin: small(2),
+    versionMax: small(3),
+    capabilities: texts(4),
+    datacenter: text(5),
+    area: text(6),
+    nodeName: text(7),
+    nodeId: text(8),
+    frameBytesMax: small(9),
+  }),
+);
+const refusal = maybeNested(7, messageCodec<Refusal>({ code: text(1), message: text(2) }));
+const refusals = messageCodec({ error: refusal });
+const acks = strictCodec(
+  messageCodec<Ack>({
+    version: small(1),
+    capabilities: texts(2),
+    datacenter: text(3),
+    nodeName: text(4),
+    nodeId: text(5),
+    frameBytesMax: small(6),
+    error: refusal,
+  }),
+);
+
 /** Encodes the handshake as protobuf, see `proto/rpc.proto`. */
 export const handshakeCodec: HandshakeCodec = {
-  encodeHello: (hello) =>
-    konsul.rpc.Hello.encode({ ...hello, capabilities: [...hello.capabilities] }).finish(),
-  decodeHello: (payload) => rejectMalformed(() => decodeHello(payload)),
-  encodeHelloAck: (ack) => encodeHelloAck(ack),
-  decodeHelloAck: (payload) => rejectMalformed(() => decodeHelloAck(payload)),
+  encodeHello: hellos.encode,
+  decodeHello(payload) {
+    const hello = hellos.decode(payload);
+    return isMalformed(hello) || !isValid(hello) || hello.protocol === '' ? undefined : hello;
+  },
+  encodeHelloAck: (ack) =>
+    ack.type === 'refused' ? refusals.encode({ error: ack }) : acks.encode(ack),
+  decodeHelloAck(payload) {
+    const decoded = acks.decode(payload);
+    if (isMalformed(decoded)) return undefined;
+    const { error, ...ack } = decoded;
+    if (error !== undefined) return { type: 'refused', ...error };
+    return isValid(ack) && ack.version !== 0 ? { type: 'accepted', ...ack } : undefined;
+  },
 };
 
-function decodeHello(payload: Uint8Array): Hello | undefined {
-  const hello = konsul.rpc.Hello.decode(payload);
-  const identity = identityOf(hello);
-  if (identity === undefined || hello.protocol === '') return undefined;
-  const { protocol, versionMin, versionMax, area } = hello;
-  return { ...identity, protocol, versionMin, versionMax, area };
-}
-
-function encodeHelloAck(ack: HelloAck): Uint8Array {
-  if (ack.type === 'refused') {
-    const { code, message } = ack;
-    return konsul.rpc.HelloAck.encode({ error: { code, message } }).finish();
-  }
-  return konsul.rpc.HelloAck.encode({ ...ack, capabilities: [...ack.capabilities] }).finish();
-}
-
-function decodeHelloAck(payload: Uint8Array): HelloAck | undefined {
-  const ack = konsul.rpc.HelloAck.decode(payload);
-  if (ack.error != null)
-    return { type: 'refused', code: ack.error.code ?? '', message: ack.error.message ?? '' };
-  const identity = identityOf(ack);
-  if (identity === undefined || ack.version === 0) return undefined;
-  return { type: 'accepted', version: ack.version, ...identity };
-}
-
-function identityOf(message: konsul.rpc.Hello | konsul.rpc.HelloAck): PeerIdentity | undefined {
-  const { datacenter, nodeName, nodeId, capabilities, frameBytesMax } = message;
-  if (capabilities.length > CAPABILITY_COUNT_MAX || frameBytesMax === 0) return undefined;
-  return { datacenter, nodeName, nodeId, capabilities, frameBytesMax };
-}
-
-/**
- * Turns an exception of the protobuf library into undefined: malformed bytes from a peer must not
- * throw.
- */
-function rejectMalformed<T>(decode: () => T | undefined): T | undefined {
-  try {
-    return decode();
-  } catch {
-    return undefined;
-  }
+function isValid({ capabilities, frameBytesMax }: PeerIdentity): boolean {
+  return capabilities.length <= CAPABILITY_COUNT_MAX && frameBytesMax !== 0;
 }

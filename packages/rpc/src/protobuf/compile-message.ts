@@ -1,5 +1,6 @@
-import type { Reader, Writer } from '@konsul/rpc/protobuf';
 import { type Field, tagOf } from './message-fields.js';
+import type { Reader } from './safe-reader.js';
+import type { Writer } from './safe-writer.js';
 
 type Write<Message> = (writer: Writer, message: Message) => void;
 type Read<Message> = (reader: Reader) => Message;
@@ -38,32 +39,35 @@ export function compileWriter<Message>(fields: readonly NamedField[]): Write<Mes
 export function compileReader<Message>(fields: readonly NamedField[]): Read<Message> {
   const declared = fields.map((_, at) => `let value${at} = fields[${at}].field.absent;`);
   const cases = fields.flatMap(({ field }, at) => {
-    const { number, wireType, plain, second } = field;
+    const { number, wireType, plain, others = [] } = field;
     const read = plain ? `reader.${plain}()` : `fields[${at}].field.read(reader, value${at})`;
-    const ofSecond = `fields[${at}].field.second.read(reader, value${at})`;
     return [
       `case ${tagOf(number, wireType)}: value${at} = ${read}; break;`,
-      ...(second
-        ? [`case ${tagOf(second.number, second.wireType)}: value${at} = ${ofSecond}; break;`]
-        : []),
+      ...others.map((other, place) => {
+        const ofOther = `fields[${at}].field.others[${place}].read(reader, value${at})`;
+        return `case ${tagOf(other.number, other.wireType)}: value${at} = ${ofOther}; break;`;
+      }),
     ];
   });
+  const finishes: string[] = [];
   const always: string[] = [];
   const sometimes: string[] = [];
   for (const [at, { name, field }] of fields.entries()) {
     const key = JSON.stringify(name);
+    if (field.finish) finishes.push(`value${at} = fields[${at}].field.finish(value${at});`);
     if (!field.isOptional) always.push(`${key}: value${at}`);
     else sometimes.push(`if (value${at} !== undefined) message[${key}] = value${at};`);
   }
   const source = `return (reader) => {
     ${declared.join('\n')}
     while (reader.pos < reader.len) {
-      const tag = reader.uint32();
+      const tag = reader.tag();
       switch (tag) {
         ${cases.join('\n')}
-        default: reader.skipType(tag & 7);
+        default: reader.skipType(tag & 7, 0, tag >>> 3);
       }
     }
+    ${finishes.join('\n')}
     const message = { ${always.join(', ')} };
     ${sometimes.join('\n')}
     return message;
@@ -85,24 +89,22 @@ export function writeByTable<Message>(fields: readonly NamedField[]): Write<Mess
 export function readByTable<Message>(fields: readonly NamedField[]): Read<Message> {
   const byTag = new Map<number, NamedField>();
   for (const { name, field } of fields) {
-    for (const one of field.second ? [field, field.second] : [field]) {
+    for (const one of [field, ...(field.others ?? [])]) {
       byTag.set(tagOf(one.number, one.wireType), { name, field: one });
     }
   }
   return (reader) => {
-    const message: Record<string, unknown> = {};
-    for (const { name, field } of fields) if (!field.isOptional) message[name] = field.absent;
+    const values = new Map(fields.map(({ name, field }) => [name, field.absent]));
     while (reader.pos < reader.len) {
-      const tag = reader.uint32();
+      const tag = reader.tag();
       const found = byTag.get(tag);
-      if (found === undefined) {
-        reader.skipType(tag & 7);
-        continue;
-      }
-      const { name, field } = found;
-      const value = field.read(reader, name in message ? message[name] : field.absent);
-      if (value === undefined && field.isOptional) delete message[name];
-      else message[name] = value;
+      if (found === undefined) reader.skipType(tag & 7, 0, tag >>> 3);
+      else values.set(found.name, found.field.read(reader, values.get(found.name)));
+    }
+    const message: Record<string, unknown> = {};
+    for (const { name, field } of fields) {
+      const value = field.finish ? field.finish(values.get(name)) : values.get(name);
+      if (value !== undefined || !field.isOptional) message[name] = value;
     }
     return message as Message;
   };

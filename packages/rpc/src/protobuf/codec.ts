@@ -13,17 +13,17 @@ export interface Codec<T> {
   decode(bytes: Uint8Array): T | Malformed;
 }
 
-/** Whether a decoded value is {@link Malformed}. No message has this `type`. */
-export function isMalformed(value: object | undefined): value is Malformed {
-  return value !== undefined && 'type' in value && value.type === 'malformed';
+/**
+ * Distinguishes {@link Malformed} from a decoded value by its `type` field. This is safe because no
+ * real message has that value in a `type` field.
+ */
+export function isMalformed(value: unknown): value is Malformed {
+  return (
+    typeof value === 'object' && value !== null && 'type' in value && value.type === 'malformed'
+  );
 }
 
-/** Stops decoding because of an invalid value. */
-export function reject(reason: string): never {
-  throw new RangeError(reason);
-}
-
-/** Makes a codec from a decoder that may throw, as generated ones do if bytes are missing. */
+/** Builds a codec from an encoding and a decoding function, which may throw. */
 export function codecOf<T>(pair: {
   encode(value: T): Uint8Array;
   decode(bytes: Uint8Array): T;

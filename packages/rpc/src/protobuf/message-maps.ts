@@ -1,6 +1,7 @@
-import type { Reader, Writer } from '@konsul/rpc/protobuf';
 import type { Codec } from './codec.js';
 import { beginPart, demand, type Field, partOf, tagOf } from './message-fields.js';
+import type { Reader } from './safe-reader.js';
+import type { Writer } from './safe-writer.js';
 
 const NAME_TAG = tagOf(1, 2);
 const VALUE_TAG = tagOf(2, 2);
@@ -90,10 +91,10 @@ function mapOf<Value>(
       let name = '';
       let value = entry.absent;
       while (reader.pos < reader.len) {
-        const tag = reader.uint32();
+        const tag = reader.tag();
         if (tag === NAME_TAG) name = reader.string();
         else if (tag === VALUE_TAG) value = entry.read(reader);
-        else reader.skipType(tag & 7);
+        else reader.skipType(tag & 7, 0, tag >>> 3);
       }
       reader.len = end;
       const values: Record<string, Value> = before === none ? {} : before;

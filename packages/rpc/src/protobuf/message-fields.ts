@@ -1,9 +1,9 @@
-import type { Reader, Writer } from '@konsul/rpc/protobuf';
-import { type ByteString, byteStringOf, bytesOf } from './byte-string.js';
 import { type Codec, isMalformed, type Malformed } from './codec.js';
+import type { Reader } from './safe-reader.js';
+import type { Writer } from './safe-writer.js';
 
 /** Methods that both protobuf readers and writers have. Compiled messages call them directly. */
-export type PlainMethod = 'string' | 'uint64' | 'fixed32' | 'bool' | 'double';
+export type PlainMethod = 'string' | 'uint64' | 'uint32' | 'int32' | 'fixed32' | 'bool' | 'double';
 
 /** Writes and reads one field of a message. */
 export interface Field<Value> {
@@ -20,10 +20,17 @@ export interface Field<Value> {
    */
   readonly plain?: PlainMethod;
   /**
-   * A second protobuf field that holds another part of the same value. Reading the second field
-   * adds that part to the value. The first field's `write` writes both fields.
+   * Further protobuf fields that hold the same value, or parts of it. Each is read into this
+   * field's value, and this field's `write` writes them all.
    */
-  readonly second?: Field<Value>;
+  readonly others?: readonly Field<Value>[];
+  /**
+   * Checks or converts the value once the whole message is read, also if the field was missing.
+   * Until then, `absent` and `read` deal in the unconverted value.
+   *
+   * @throws RangeError to refuse the message.
+   */
+  finish?(value: Value): Value;
   /**
    * Writes the field with its tag. Most kinds of fields write nothing if the value is the default
    * (`absent`).
@@ -52,6 +59,16 @@ export function count(number: number): Field<number> {
   return plain(number, { wireType: 0, absent: 0, method: 'uint64' });
 }
 
+/** A whole number of 0 or more, below 2^32: protobuf's `uint32`. */
+export function small(number: number): Field<number> {
+  return plain(number, { wireType: 0, absent: 0, method: 'uint32' });
+}
+
+/** A whole number of 32 bits with a sign: protobuf's `int32`, and its enums. */
+export function signed(number: number): Field<number> {
+  return plain(number, { wireType: 0, absent: 0, method: 'int32' });
+}
+
 /**
  * A whole number below 2^32, always in four bytes. For numbers that are usually large, this is
  * shorter than a varint.
@@ -68,19 +85,6 @@ export function flag(number: number): Field<boolean> {
 /** A number with a fraction. */
 export function decimal(number: number): Field<number> {
   return plain(number, { wireType: 1, absent: 0, method: 'double' });
-}
-
-/** A number that may be missing. Zero does not count as missing. */
-export function maybeDecimal(number: number): Field<number | undefined> {
-  return {
-    number,
-    wireType: 1,
-    absent: undefined,
-    write(writer, value) {
-      if (value !== undefined) writer.uint32(tagOf(number, 1)).double(value);
-    },
-    read: (reader) => reader.double(),
-  };
 }
 
 /**
@@ -105,7 +109,7 @@ export function wide(lowNumber: number, highNumber: number): Field<bigint> {
   const high = half(highNumber, 32n);
   return {
     ...low,
-    second: high,
+    others: [high],
     write(writer, value) {
       if (value === 0n) return;
       low.write(writer, value);
@@ -134,19 +138,6 @@ export function passingBytes(number: number): Field<Uint8Array> {
       if (value.length > 0) writer.uint32(tagOf(number, 2)).bytes(value);
     },
     read: (reader) => reader.bytes(),
-  };
-}
-
-/** A byte string. */
-export function byteString(number: number): Field<ByteString> {
-  return {
-    number,
-    wireType: 2,
-    absent: '',
-    write(writer, value) {
-      if (value !== '') writer.uint32(tagOf(number, 2)).bytes(bytesOf(value));
-    },
-    read: (reader) => byteStringOf(reader.bytes()),
   };
 }
 
@@ -226,25 +217,19 @@ export function decimals(number: number): Field<readonly number[]> {
   };
 }
 
-/**
- * Makes a field optional. The decoded message has no property for the field if it has its default
- * value: false for `flag`, an empty text for `text`, an empty list for lists.
- */
-export function maybe<Value>(field: Field<Value>): Field<Value | undefined> {
-  const { number, wireType } = field;
-  return {
+/** A list of `uint32`, packed into one field. Protobuf lets a sender write them one by one, too. */
+export function smalls(number: number): Field<readonly number[]> {
+  const packed: Field<readonly number[]> = {
     number,
-    wireType,
-    isOptional: true,
-    absent: undefined,
-    write(writer, value) {
-      if (value !== undefined) field.write(writer, value);
+    wireType: 2,
+    absent: [],
+    write(writer, values) {
+      if (values.length > 0) writer.uint32(tagOf(number, 2)).uint32s(values as number[]);
     },
-    read(reader, before) {
-      const value = field.read(reader, before ?? field.absent);
-      return value === field.absent ? undefined : value;
-    },
+    read: (reader, before) => reader.uint32s(before.length === 0 ? [] : (before as number[])),
   };
+  const read: typeof packed.read = (reader, before) => appended(before, reader.uint32());
+  return { ...packed, others: [{ ...packed, wireType: 0, read }] };
 }
 
 /** The tag in front of a field. */
@@ -258,7 +243,7 @@ export function tagOf(number: number, wireType: number): number {
  * @returns the end of the whole message. Set `reader.len` to it again after the part.
  */
 export function beginPart(reader: Reader): number {
-  const end = reader.uint32() + reader.pos;
+  const end = reader.size() + reader.pos;
   const { len } = reader;
   if (end > len) throw new RangeError(`a part ends at byte ${end} of ${len}`);
   reader.len = end;
