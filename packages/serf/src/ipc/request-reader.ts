@@ -1,6 +1,5 @@
 import type { MsgpackReader } from '@konsul/swim';
 import { BYTE_MAX } from '../wire/field-bounds.js';
-import type { IpcRequest, IpcRequestHeader } from './ipc-request.js';
 import {
   bytes,
   field,
@@ -11,7 +10,8 @@ import {
   StructReader,
   text,
   uint,
-} from './msgpack-struct.js';
+} from '../wire/msgpack-struct.js';
+import type { IpcRequest, IpcRequestHeader } from './ipc-request.js';
 
 const NANOSECONDS_PER_MILLISECOND = 1e6;
 

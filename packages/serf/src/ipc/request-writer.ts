@@ -1,7 +1,7 @@
 import { unreachable } from '@konsul/runtime';
 import { MsgpackWriter } from '@konsul/swim';
+import { writeList, writeStruct, writeTags } from '../wire/msgpack-struct.js';
 import type { IpcRequest } from './ipc-request.js';
-import { writeList, writeStruct, writeTags } from './msgpack-struct.js';
 
 const NANOSECONDS_PER_MILLISECOND = 1e6;
 

@@ -2,8 +2,6 @@ import type { MsgpackReader } from '@konsul/swim';
 import { COORDINATE_DIMENSION_COUNT } from '../core/coordinate.js';
 import type { MemberEventType } from '../core/event.js';
 import { BYTE_MAX, LAMPORT_TIME_MAX, PORT_MAX } from '../wire/field-bounds.js';
-import type { IpcCommand } from './ipc-request.js';
-import type { IpcBody, IpcMember, IpcRecord, IpcResponseHeader } from './ipc-response.js';
 import {
   bytes,
   field,
@@ -18,7 +16,9 @@ import {
   text,
   uint,
   type ValueReader,
-} from './msgpack-struct.js';
+} from '../wire/msgpack-struct.js';
+import type { IpcCommand } from './ipc-request.js';
+import type { IpcBody, IpcMember, IpcRecord, IpcResponseHeader } from './ipc-response.js';
 
 const MEMBER_EVENTS: ReadonlySet<string> = new Set<MemberEventType>([
   'member-join',
@@ -77,8 +77,8 @@ const RECORD = new StructReader({
   payload: field('Payload', bytes),
   canCoalesce: field('Coalesce', flag),
   line: field('Log', {
-    read: (reader): string | undefined => reader.readString(),
-    none: undefined,
+    read: (reader: MsgpackReader): string | undefined => reader.readString(),
+    none: undefined as string | undefined,
   }),
   reply: field('Type', text),
   from: field('From', text),

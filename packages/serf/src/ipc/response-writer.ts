@@ -1,6 +1,7 @@
 import { unreachable } from '@konsul/runtime';
 import { MsgpackWriter } from '@konsul/swim';
 import type { Coordinate } from '../core/coordinate.js';
+import { writeList, writeMap, writeStruct, writeTags } from '../wire/msgpack-struct.js';
 import type {
   IpcBody,
   IpcKeyResult,
@@ -8,7 +9,6 @@ import type {
   IpcRecord,
   IpcResponseHeader,
 } from './ipc-response.js';
-import { writeList, writeMap, writeStruct, writeTags } from './msgpack-struct.js';
 
 const NO_COORDINATE: Coordinate = { vector: [], error: 0, adjustment: 0, height: 0 };
 

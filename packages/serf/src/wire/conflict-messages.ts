@@ -1,31 +1,32 @@
-import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim';
+import type { MsgpackReader, MsgpackWriter } from '@konsul/swim';
 import type { ConflictAnswer } from '../core/messages.js';
-import { BYTE_MAX, isAddress, NO_BYTES, PORT_MAX } from './field-bounds.js';
+import { BYTE_MAX, isAddress, PORT_MAX } from './field-bounds.js';
 import { MESSAGE_TYPE } from './message-types.js';
-import { readTagMap } from './tags.js';
+import {
+  bytesOrNil,
+  field,
+  int,
+  recordOf,
+  struct,
+  text,
+  uint,
+  writeTags,
+} from './msgpack-struct.js';
 
-type VersionField =
-  | 'ProtocolMin'
-  | 'ProtocolMax'
-  | 'ProtocolCur'
-  | 'DelegateMin'
-  | 'DelegateMax'
-  | 'DelegateCur';
-// The fields are listed in the order in which Serf declares them.
-const MEMBER: MsgpackFields<'Name' | 'Addr' | 'Port' | 'Tags' | 'Status' | VersionField> =
-  new MsgpackFields([
-    'Name',
-    'Addr',
-    'Port',
-    'Tags',
-    'Status',
-    'ProtocolMin',
-    'ProtocolMax',
-    'ProtocolCur',
-    'DelegateMin',
-    'DelegateMax',
-    'DelegateCur',
-  ]);
+const version = uint(BYTE_MAX);
+const members = struct({
+  name: field('Name', text),
+  address: field('Addr', bytesOrNil),
+  port: field('Port', uint(PORT_MAX)),
+  tags: field('Tags', { ...recordOf(text), write: writeTags }),
+  status: field('Status', { ...uint(), read: int.read }),
+  gossipMin: field('ProtocolMin', version),
+  gossipMax: field('ProtocolMax', version),
+  gossip: field('ProtocolCur', version),
+  serfMin: field('DelegateMin', version),
+  serfMax: field('DelegateMax', version),
+  serf: field('DelegateCur', version),
+});
 
 /** Writes the type byte and the data about the member, or nil if it is unknown. */
 export function writeConflictAnswer(
@@ -39,35 +40,9 @@ export function writeConflictAnswer(
 }
 
 function writeMember(writer: MsgpackWriter, answer: ConflictAnswer): void {
-  const { gossipVersions, serfVersions, tags } = answer;
-  writer.writeMapHeader(11);
-  writer.writeString('Addr');
-  writer.writeBytesOrNil(answer.address);
-  writer.writeString('DelegateCur');
-  writer.writeUint(serfVersions.current);
-  writer.writeString('DelegateMax');
-  writer.writeUint(serfVersions.max);
-  writer.writeString('DelegateMin');
-  writer.writeUint(serfVersions.min);
-  writer.writeString('Name');
-  writer.writeString(answer.name);
-  writer.writeString('Port');
-  writer.writeUint(answer.port);
-  writer.writeString('ProtocolCur');
-  writer.writeUint(gossipVersions.current);
-  writer.writeString('ProtocolMax');
-  writer.writeUint(gossipVersions.max);
-  writer.writeString('ProtocolMin');
-  writer.writeUint(gossipVersions.min);
-  writer.writeString('Status');
-  writer.writeUint(answer.status);
-  writer.writeString('Tags');
-  const names = Object.keys(tags).sort();
-  writer.writeMapHeader(names.length);
-  for (const name of names) {
-    writer.writeString(name);
-    writer.writeString(tags[name] ?? '');
-  }
+  const { min: gossipMin, max: gossipMax, current: gossip } = answer.gossipVersions;
+  const { min: serfMin, max: serfMax, current: serf } = answer.serfVersions;
+  members.write(writer, { gossipMin, gossipMax, gossip, serfMin, serfMax, serf, ...answer });
 }
 
 /**
@@ -86,46 +61,10 @@ export function readConflictAnswer(
 }
 
 function readMember(reader: MsgpackReader): ConflictAnswer {
-  const fields = { name: '', address: NO_BYTES, port: 0, status: 0 };
-  const versions: Record<VersionField, number> = {
-    ProtocolMin: 0,
-    ProtocolMax: 0,
-    ProtocolCur: 0,
-    DelegateMin: 0,
-    DelegateMax: 0,
-    DelegateCur: 0,
-  };
-  let tags = {};
-  const header = reader.readStructHeader();
-  for (let index = 0; reader.hasField(header, index); index += 1) {
-    const field = reader.readField(MEMBER, header, index);
-    switch (field) {
-      case 'Name':
-        fields.name = reader.readString();
-        break;
-      case 'Addr':
-        fields.address = reader.readBytes();
-        break;
-      case 'Port':
-        fields.port = reader.readUint(PORT_MAX);
-        break;
-      case 'Tags':
-        tags = readTagMap(reader);
-        break;
-      case 'Status':
-        fields.status = reader.readInt();
-        break;
-      case undefined:
-        break;
-      default:
-        versions[field] = reader.readUint(BYTE_MAX);
-    }
-  }
-  const { ProtocolMin, ProtocolMax, ProtocolCur, DelegateMin, DelegateMax, DelegateCur } = versions;
+  const { gossipMin, gossipMax, gossip, serfMin, serfMax, serf, ...member } = members.read(reader);
   return {
-    ...fields,
-    tags,
-    gossipVersions: { min: ProtocolMin, max: ProtocolMax, current: ProtocolCur },
-    serfVersions: { min: DelegateMin, max: DelegateMax, current: DelegateCur },
+    gossipVersions: { min: gossipMin, max: gossipMax, current: gossip },
+    serfVersions: { min: serfMin, max: serfMax, current: serf },
+    ...member,
   };
 }

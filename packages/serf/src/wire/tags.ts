@@ -37,7 +37,7 @@ export function readTags(reader: MsgpackReader, meta: Uint8Array): Tags {
 }
 
 /** Reads a map of names to texts. A name such as `__proto__` is a normal key. */
-export function readTagMap(reader: MsgpackReader): Tags {
+function readTagMap(reader: MsgpackReader): Tags {
   const pairs: [string, string][] = [];
   const count = reader.readMapHeader();
   for (let index = 0; index < count && reader.failure === undefined; index += 1) {

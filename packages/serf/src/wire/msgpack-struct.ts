@@ -8,6 +8,11 @@ export interface ValueReader<Value> {
   readonly none: Value;
 }
 
+/** Reads and writes one type of value. */
+export interface ValueCodec<Value> extends ValueReader<Value> {
+  write(writer: MsgpackWriter, value: Value): void;
+}
+
 /** A field of a structure: its name on the wire and the reader of its value. */
 export interface FieldReader<Value> extends ValueReader<Value> {
   readonly wireName: string;
@@ -20,18 +25,36 @@ export type StructOf<Fields extends Shape> = {
   readonly [Key in keyof Fields]: Fields[Key]['none'];
 };
 
-export const text: ValueReader<string> = { read: (reader) => reader.readString(), none: '' };
-export const flag: ValueReader<boolean> = { read: (reader) => reader.readBool(), none: false };
+export const text: ValueCodec<string> = {
+  read: (reader) => reader.readString(),
+  write: (writer, value) => writer.writeString(value),
+  none: '',
+};
+export const flag: ValueCodec<boolean> = {
+  read: (reader) => reader.readBool(),
+  write: (writer, value) => writer.writeBool(value),
+  none: false,
+};
 export const int: ValueReader<number> = { read: (reader) => reader.readInt(), none: 0 };
 export const float: ValueReader<number> = { read: (reader) => reader.readFloat64(), none: 0 };
-export const bytes: ValueReader<Uint8Array> = {
+export const bytes: ValueCodec<Uint8Array> = {
   read: (reader) => reader.readBytes(),
+  write: (writer, value) => writer.writeBytes(value),
   none: new Uint8Array(0),
+};
+/** Bytes that are written as nil if there are none, as Go does. */
+export const bytesOrNil: ValueCodec<Uint8Array> = {
+  ...bytes,
+  write: (writer, value) => writer.writeBytesOrNil(value),
 };
 
 /** An integer from 0 to `valueMax`. */
-export function uint(valueMax: number = Number.MAX_SAFE_INTEGER): ValueReader<number> {
-  return { read: (reader) => reader.readUint(valueMax), none: 0 };
+export function uint(valueMax: number = Number.MAX_SAFE_INTEGER): ValueCodec<number> {
+  return {
+    read: (reader) => reader.readUint(valueMax),
+    write: (writer, value) => writer.writeUint(value),
+    none: 0,
+  };
 }
 
 /**
@@ -48,6 +71,17 @@ export function listOf<Value>(item: ValueReader<Value>): ValueReader<readonly Va
     return values;
   };
   return { read, none: [] };
+}
+
+/** A list that is written as nil if it is empty, as Go does. */
+export function listOrNil<Value>(item: ValueCodec<Value>): ValueCodec<readonly Value[]> {
+  return {
+    ...listOf(item),
+    write(writer, values) {
+      if (values.length === 0) writer.writeNil();
+      else writeList(writer, values, (value) => item.write(writer, value));
+    },
+  };
 }
 
 /** A map from names to values. */
@@ -78,7 +112,10 @@ export function nested<Fields extends Shape>(
   return { read: (reader) => struct.read(reader), none: struct.none };
 }
 
-export function field<Value>(wireName: string, value: ValueReader<Value>): FieldReader<Value> {
+export function field<Kind extends ValueReader<unknown>>(
+  wireName: string,
+  value: Kind,
+): Kind & { readonly wireName: string } {
   return { wireName, ...value };
 }
 
@@ -92,30 +129,39 @@ export class StructReader<Fields extends Shape> {
     const entries = Object.entries(fields);
     this.#wireNames = new MsgpackFields(entries.map(([, { wireName }]) => wireName));
     this.#byWireName = new Map(entries.map((entry) => [entry[1].wireName, entry]));
-    this.none = structOf<Fields>(entries.map(([name, { none }]) => [name, none]));
+    this.none = Object.fromEntries(
+      entries.map(([name, { none }]) => [name, none]),
+    ) as StructOf<Fields>;
   }
 
   /** Reads one structure. The caller checks the reader's `failure`. */
   read(reader: MsgpackReader): StructOf<Fields> {
-    const values = new Map<string, unknown>();
+    const values: Record<string, unknown> = { ...this.none };
     const header = reader.readStructHeader();
     for (let index = 0; reader.hasField(header, index); index += 1) {
       const wireName = reader.readField(this.#wireNames, header, index);
       const known = wireName === undefined ? undefined : this.#byWireName.get(wireName);
-      if (known !== undefined) values.set(known[0], known[1].read(reader));
+      if (known !== undefined) values[known[0]] = known[1].read(reader);
     }
-    return { ...this.none, ...structOf<Fields>(values) };
+    return values as StructOf<Fields>;
   }
 }
 
-/**
- * Builds the typed object from its entries. This cast is the only place where the type checker
- * cannot verify that names and values match.
- */
-function structOf<Fields extends Shape>(
-  entries: Iterable<readonly [string, unknown]>,
-): StructOf<Fields> {
-  return Object.fromEntries(entries) as StructOf<Fields>;
+type CodecShape = Readonly<Record<string, FieldReader<unknown> & ValueCodec<unknown>>>;
+
+/** Reads like {@link StructReader}, and writes the fields in ascending order of their names, as Go does. */
+export function struct<Fields extends CodecShape>(fields: Fields): ValueCodec<StructOf<Fields>> {
+  const sorted = Object.entries(fields).sort(([, a], [, b]) => (a.wireName < b.wireName ? -1 : 1));
+  return {
+    ...nested(new StructReader(fields)),
+    write(writer, values) {
+      writer.writeMapHeader(sorted.length);
+      for (const [name, { wireName, write }] of sorted) {
+        writer.writeString(wireName);
+        write(writer, values[name]);
+      }
+    },
+  };
 }
 
 /** Writes a structure. Give its fields in ascending order of their names, as Go writes them. */
