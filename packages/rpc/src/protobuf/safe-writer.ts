@@ -19,7 +19,7 @@ export class Writer extends protobuf.BufferWriter {
    * Writes a lone surrogate as U+FFFD. In a short text, protobufjs would write it as invalid UTF-8,
    * and a strict reader would refuse the whole message.
    */
-  override string(value: string): this {
+  override string(value: string): protobuf.Writer {
     const start = this.pos;
     super.string(value);
     const isShortAscii = this.pos - start === 1 + value.length;
