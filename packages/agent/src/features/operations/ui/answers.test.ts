@@ -244,14 +244,14 @@ test('callers learn only of changes whose subject they may read', () => {
 test('a node shows its own health, and only the instances that the caller may read', () => {
   const { state } = troubledState();
   expect(allOf(uiNodes.read(state, {}, ignoredWatches).value)).toMatchObject([
-    { node: 'a', status: 'passing', instanceCount: 2 },
-    { node: 'b', status: 'passing' },
-    { node: 'c', status: 'critical' },
+    { Node: 'a', Status: 'passing', InstanceCount: 2 },
+    { Node: 'b', Status: 'passing' },
+    { Node: 'c', Status: 'critical' },
   ]);
   const { value } = uiNode.read(state, { name: 'C' }, ignoredWatches);
   expect(uiNode.rule.show(value, mayReadWeb)).toMatchObject({
     isTrimmed: true,
-    value: { checks: [{ id: 'host' }], instances: [{ service: 'web', isOfNode: true }] },
+    value: { checks: [{ CheckID: 'host' }], instances: [{ service: 'web', isOfNode: true }] },
   });
 });
 
@@ -268,8 +268,8 @@ test('expiring certificates are found in the output of their check, behind many 
     checks: [checkWith({ checkId: CERTIFICATE_CHECK_ID, ...report })],
   });
   expect(causesIn(log).flatMap(certificatesOf)).toEqual([
-    { name: late.name, expires: '1970-01-01T00:01:40.000Z', nodes: ['a'] },
-    { name: expired.name, expires: '1970-01-01T00:00:01.000Z', nodes: ['a'] },
+    { Name: late.name, Expires: '1970-01-01T00:01:40.000Z', Nodes: ['a'] },
+    { Name: expired.name, Expires: '1970-01-01T00:00:01.000Z', Nodes: ['a'] },
   ]);
 });
 
@@ -333,14 +333,14 @@ test('the details of a service sum up only what the caller may read', () => {
   const request = { name: 'web', node: 'c' };
   expect(serviceDetail(log.state, request, ({ name }) => name !== 'a')).toMatchObject({
     labels: [
-      { key: '', value: 'v1', instanceCount: 2 },
-      { key: 'rack', value: 'b' },
-      { key: 'rack', value: 'c' },
+      { Key: '', Value: 'v1', InstanceCount: 2 },
+      { Key: 'rack', Value: 'b' },
+      { Key: 'rack', Value: 'c' },
     ],
-    upstreams: [{ name: 'db', address: '127.0.0.1:9191' }],
+    upstreams: [{ Name: 'db', Address: '127.0.0.1:9191' }],
     maintenance: [
-      { node: 'c', isEnabled: false },
-      { node: 'b', isEnabled: true, reason: 'new disk' },
+      { Node: 'c', Enabled: false },
+      { Node: 'b', Enabled: true, Reason: 'new disk' },
     ],
   });
   expect(serviceDetail(log.state, request, mayReadWeb).upstreams).toEqual([]);

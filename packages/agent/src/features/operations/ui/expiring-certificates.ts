@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { CriticalCause } from './messages.js';
 
 /** The check by which every agent reports the certificates that it uses. */
@@ -5,18 +6,6 @@ export const CERTIFICATE_CHECK_ID = 'konsul-certificates';
 
 /** A line of that check's output about a certificate that should have been renewed already. */
 const LATE_LINE = /^(.+) (?:has expired on|expires soon, on) (\S+)$/gm;
-
-/** A certificate that has expired or will expire soon, and the nodes that use it. */
-export interface ExpiringCertificate {
-  /**
-   * The configuration key that names the certificate's file, or else a description of the
-   * certificate.
-   */
-  readonly name: string;
-  /** An ISO 8601 time. */
-  readonly expires: string;
-  readonly nodes: readonly string[];
-}
 
 /**
  * The lines of the check's output about certificates that have expired or expire soon. Returns the
@@ -34,9 +23,9 @@ export function certificatesOf({
   checkId,
   output,
   nodes,
-}: CriticalCause): readonly ExpiringCertificate[] {
+}: CriticalCause): readonly api.UiCertificate[] {
   if (checkId !== CERTIFICATE_CHECK_ID) return [];
   return [...output.matchAll(LATE_LINE)]
-    .map(([, name = '', expires = '']) => ({ name, expires, nodes }))
-    .filter(({ expires }) => expires.endsWith('Z'));
+    .map(([, Name = '', Expires = '']) => ({ Name, Expires, Nodes: nodes }))
+    .filter(({ Expires }) => Expires.endsWith('Z'));
 }

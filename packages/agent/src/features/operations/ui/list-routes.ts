@@ -15,7 +15,6 @@ import {
   nodeDetailView,
   serviceDetailView,
   shortInstanceView,
-  shortNodeView,
 } from './views.js';
 
 /** A search answers with at most this many keys, and with the number of all that match. */
@@ -69,7 +68,7 @@ export function listRoutes(context: RouteContext): readonly TypedRoute[] {
           answerRead(context, request, {
             endpoint: uiNodes,
             query: {},
-            answer: (nodes) => json(nodes.map(shortNodeView)),
+            answer: (nodes) => json(nodes),
           }),
       },
     },

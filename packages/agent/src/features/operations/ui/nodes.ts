@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import {
   type NameRequest,
   type NoRequest,
@@ -17,54 +18,35 @@ import { checkTable, nodeTable, serviceTable } from '../../data/catalog/table.js
 import { type ShortInstance, shortInstanceCodec } from './messages.js';
 import { decidingCheck, instanceShortener, outputOf } from './short-instances.js';
 
-/** A node as a row of a table. */
-export interface ShortNode {
-  readonly node: string;
-  readonly address: string;
-  /** The worst status of the node's own checks. */
-  readonly status: string;
-  /** The name of the check with this status; empty if all pass. */
-  readonly checkName: string;
-  readonly instanceCount: number;
-}
-
-/** A check of a node itself. */
-export interface ShortCheck {
-  readonly id: string;
-  readonly name: string;
-  readonly status: string;
-  readonly output: string;
-}
-
 /** A node with its own checks and the instances on it. */
 export interface NodeDetail {
   readonly node: string;
   readonly address: string;
-  readonly checks: readonly ShortCheck[];
+  readonly checks: readonly api.UiCheck[];
   readonly instances: readonly ShortInstance[];
 }
 
 /** Every node with its health and the number of its instances. */
-export const uiNodes: ReadEndpoint<NoRequest, readonly ShortNode[], Filtered<ShortNode>> = {
+export const uiNodes: ReadEndpoint<NoRequest, readonly api.UiNode[], Filtered<api.UiNode>> = {
   name: 'Ui.Nodes',
   kind: 'read',
-  rule: listOf(({ node }, may) => may({ resource: 'node', name: node, access: 'read' })),
+  rule: listOf(({ Node }, may) => may({ resource: 'node', name: Node, access: 'read' })),
   request: noRequestCodec,
   response: listCodec(
-    messageCodec<ShortNode>({
-      node: text(1),
-      address: text(2),
-      status: text(3),
-      checkName: text(4),
-      instanceCount: count(5),
+    messageCodec<api.UiNode>({
+      Node: text(1),
+      Address: text(2),
+      Status: text(3),
+      CheckName: text(4),
+      InstanceCount: count(5),
     }),
   ),
   read(state, _request, watch) {
     const index = watchNodes(state, '', watch);
     const value = filterMap(listValues(state, nodeTable, watch).value, ({ node, address }) => {
       const { status = 'passing', name = '' } = decidingCheck(ownChecks(state, node)) ?? {};
-      const instanceCount = treeOf(state, serviceTable).count(tableKey(node));
-      return { node, address, status, checkName: name, instanceCount };
+      const InstanceCount = treeOf(state, serviceTable).count(tableKey(node));
+      return { Node: node, Address: address, Status: status, CheckName: name, InstanceCount };
     });
     return { index, value };
   },
@@ -95,7 +77,12 @@ export const uiNode: ReadEndpoint<NameRequest, NodeDetail | undefined> = {
       address: text(2),
       checks: many(
         3,
-        messageCodec<ShortCheck>({ id: text(1), name: text(2), status: text(3), output: text(4) }),
+        messageCodec<api.UiCheck>({
+          CheckID: text(1),
+          Name: text(2),
+          Status: text(3),
+          Output: text(4),
+        }),
       ),
       instances: many(4, shortInstanceCodec),
     }),
@@ -120,10 +107,10 @@ function nodeDetail(state: State, name: string): NodeDetail | undefined {
     node: node.node,
     address: node.address,
     checks: ownChecks(state, name).map((check) => ({
-      id: check.checkId,
-      name: check.name,
-      status: check.status,
-      output: outputOf(check),
+      CheckID: check.checkId,
+      Name: check.name,
+      Status: check.status,
+      Output: outputOf(check),
     })),
     instances: Array.from(treeOf(state, serviceTable).entries(tableKey(name)), ({ value }) =>
       shorten({ node, service: value }),

@@ -15,7 +15,6 @@ import { mapPart, part, partOptions } from './part-views.js';
 import { rolloutNews } from './rollout-news.js';
 import {
   causeView,
-  certificateView,
   changeView,
   globalDataView,
   groupVerdictView,
@@ -76,7 +75,7 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
         .filter((cause) => certificatesOf(cause).length === 0)
         .map((cause) => causeView(cause, changes.Value ?? [])),
     ),
-    Certificates: (causes.Value?.value.causes ?? []).flatMap(certificatesOf).map(certificateView),
+    Certificates: (causes.Value?.value.causes ?? []).flatMap(certificatesOf),
     Reached: mapPart(reached, (all) => all.map(routeView)),
     GlobalData: globalData,
     Rollouts: mapPart(rollouts, ({ value }) => rolloutNews(value, clock.wallMs()).map(rolloutView)),

@@ -21,34 +21,13 @@ export interface DetailRequest {
   readonly node: string;
 }
 
-/** A tag, whose `key` is empty, or a value of a metadata key. */
-interface Label {
-  readonly key: string;
-  readonly value: string;
-  readonly instanceCount: number;
-}
-
-interface Upstream {
-  readonly name: string;
-  readonly isQuery: boolean;
-  readonly datacenter: string;
-  readonly address: string;
-}
-
-interface Maintenance {
-  readonly node: string;
-  readonly id: string;
-  readonly isEnabled: boolean;
-  readonly reason: string;
-}
-
 /** A summary of those instances and proxies of a service that the caller may read. */
 export interface ServiceDetail {
   readonly verdict: Verdict;
   readonly instanceCount: number;
-  readonly labels: readonly Label[];
-  readonly upstreams: readonly Upstream[];
-  readonly maintenance: readonly Maintenance[];
+  readonly labels: readonly api.UiLabel[];
+  readonly upstreams: readonly api.UiUpstream[];
+  readonly maintenance: readonly api.UiMaintenance[];
   /** Whether the caller's rights hide the service, or some of its instances or proxies. */
   readonly isTrimmed: boolean;
 }
@@ -66,23 +45,26 @@ export const uiService: ServerEndpoint<DetailRequest, ServiceDetail> = {
     verdict: nested(1, verdictCodec),
     instanceCount: count(2),
     isTrimmed: flag(6),
-    labels: many(3, messageCodec<Label>({ key: text(1), value: text(2), instanceCount: count(3) })),
+    labels: many(
+      3,
+      messageCodec<api.UiLabel>({ Key: text(1), Value: text(2), InstanceCount: count(3) }),
+    ),
     upstreams: many(
       4,
-      messageCodec<Upstream>({
-        name: text(1),
-        isQuery: flag(2),
-        datacenter: text(3),
-        address: text(4),
+      messageCodec<api.UiUpstream>({
+        Name: text(1),
+        IsQuery: flag(2),
+        Datacenter: text(3),
+        Address: text(4),
       }),
     ),
     maintenance: many(
       5,
-      messageCodec<Maintenance>({
-        node: text(1),
-        id: text(2),
-        isEnabled: flag(3),
-        reason: text(4),
+      messageCodec<api.UiMaintenance>({
+        Node: text(1),
+        ID: text(2),
+        Enabled: flag(3),
+        Reason: text(4),
       }),
     ),
   }),
@@ -113,7 +95,7 @@ export function serviceDetail(
 }
 
 /** The tags and metadata that most instances have, sorted by key and value. */
-function labelsOf(instances: readonly ServiceHealth[]): readonly Label[] {
+function labelsOf(instances: readonly ServiceHealth[]): readonly api.UiLabel[] {
   const byKey = new Map<string, Map<string, number>>();
   const note = (key: string, value: string): void => {
     const counts = byKey.get(key) ?? new Map<string, number>();
@@ -124,18 +106,18 @@ function labelsOf(instances: readonly ServiceHealth[]): readonly Label[] {
     for (const [key, value] of Object.entries(service.meta)) note(key, value);
   }
   return [...byKey]
-    .flatMap(([key, counts]) =>
-      Array.from(counts, ([value, instanceCount]) => ({ key, value, instanceCount })),
+    .flatMap(([Key, counts]) =>
+      Array.from(counts, ([Value, InstanceCount]) => ({ Key, Value, InstanceCount })),
     )
-    .sort((left, right) => right.instanceCount - left.instanceCount)
+    .sort((left, right) => right.InstanceCount - left.InstanceCount)
     .slice(0, LIST_LENGTH_MAX)
     .sort(
-      (left, right) => left.key.localeCompare(right.key) || left.value.localeCompare(right.value),
+      (left, right) => left.Key.localeCompare(right.Key) || left.Value.localeCompare(right.Value),
     );
 }
 
-function upstreamsOf(instances: readonly ServiceHealth[]): readonly Upstream[] {
-  const found = new Map<string, Upstream>();
+function upstreamsOf(instances: readonly ServiceHealth[]): readonly api.UiUpstream[] {
+  const found = new Map<string, api.UiUpstream>();
   for (const settings of new Set(instances.map(({ service }) => service.proxy?.settings))) {
     if (found.size >= LIST_LENGTH_MAX) break;
     const { Upstreams }: { Upstreams?: readonly api.Upstream[] } = JSON.parse(settings || '{}');
@@ -145,25 +127,28 @@ function upstreamsOf(instances: readonly ServiceHealth[]): readonly Upstream[] {
   return [...found.values()].slice(0, LIST_LENGTH_MAX);
 }
 
-function upstreamOf(upstream: api.Upstream): Upstream {
+function upstreamOf(upstream: api.Upstream): api.UiUpstream {
   const { LocalBindAddress, LocalBindPort, LocalBindSocketPath = '' } = upstream;
   return {
-    name: upstream.DestinationName ?? '',
-    isQuery: upstream.DestinationType === 'prepared_query',
-    datacenter: upstream.Datacenter ?? '',
-    address: LocalBindPort
+    Name: upstream.DestinationName ?? '',
+    IsQuery: upstream.DestinationType === 'prepared_query',
+    Datacenter: upstream.Datacenter ?? '',
+    Address: LocalBindPort
       ? `${LocalBindAddress || '127.0.0.1'}:${LocalBindPort}`
       : LocalBindSocketPath,
   };
 }
 
-function maintenanceOf(instances: readonly ServiceHealth[], own: string): readonly Maintenance[] {
-  const rankOf = ({ node, isEnabled }: Maintenance): number =>
-    foldCase(node) === foldCase(own) ? 0 : isEnabled ? 1 : 2;
+function maintenanceOf(
+  instances: readonly ServiceHealth[],
+  own: string,
+): readonly api.UiMaintenance[] {
+  const rankOf = ({ Node, Enabled }: api.UiMaintenance): number =>
+    foldCase(Node) === foldCase(own) ? 0 : Enabled ? 1 : 2;
   return instances
     .map(({ node: { node }, service: { id }, checks }) => {
       const check = checks.find((one) => one.serviceId !== '' && isMaintenance(one.checkId));
-      return { node, id, isEnabled: check !== undefined, reason: check?.notes ?? '' };
+      return { Node: node, ID: id, Enabled: check !== undefined, Reason: check?.notes ?? '' };
     })
     .sort((left, right) => rankOf(left) - rankOf(right))
     .slice(0, LIST_LENGTH_MAX);

@@ -10,10 +10,9 @@ import { datacenterVerdict } from '../explain/datacenter-verdict.js';
 import { nodeVerdict } from '../explain/explain-node.js';
 import { verdictView } from '../explain/explanation.js';
 import { verdictOfCounted } from './counted-services.js';
-import type { ExpiringCertificate } from './expiring-certificates.js';
 import type { FoundKey } from './key-search.js';
 import type { Change, CountedService, CriticalCause, ShortInstance } from './messages.js';
-import type { NodeDetail, ShortNode } from './nodes.js';
+import type { NodeDetail } from './nodes.js';
 import type { Opinion } from './opinions.js';
 import type { Part } from './part-views.js';
 import { firstFailureOf, suspectOf } from './recent-changes.js';
@@ -41,23 +40,9 @@ export function serviceDetailView(detail: ServiceDetail, agentNode: string): api
     Verdict: verdictView(detail.verdict),
     AgentNode: agentNode,
     InstanceCount: detail.instanceCount,
-    Labels: detail.labels.map(({ key, value, instanceCount }) => ({
-      Key: key,
-      Value: value,
-      InstanceCount: instanceCount,
-    })),
-    Upstreams: detail.upstreams.map(({ name, isQuery, datacenter, address }) => ({
-      Name: name,
-      IsQuery: isQuery,
-      Datacenter: datacenter,
-      Address: address,
-    })),
-    Maintenance: detail.maintenance.map(({ node, id, isEnabled, reason }) => ({
-      Node: node,
-      ID: id,
-      Enabled: isEnabled,
-      Reason: reason,
-    })),
+    Labels: detail.labels,
+    Upstreams: detail.upstreams,
+    Maintenance: detail.maintenance,
   };
 }
 
@@ -76,17 +61,6 @@ export function shortInstanceView(instance: ShortInstance): api.UiInstance {
   };
 }
 
-/** A node in the list of all nodes. */
-export function shortNodeView(node: ShortNode): api.UiNode {
-  return {
-    Node: node.node,
-    Address: node.address,
-    Status: node.status,
-    CheckName: node.checkName,
-    InstanceCount: node.instanceCount,
-  };
-}
-
 /** A node on its own page. */
 export function nodeDetailView(
   { node, address, checks, instances }: NodeDetail,
@@ -95,14 +69,11 @@ export function nodeDetailView(
   return {
     Node: node,
     Address: address,
-    Verdict: verdictView(nodeVerdict(checks.map(({ id, status }) => ({ checkId: id, status })))),
+    Verdict: verdictView(
+      nodeVerdict(checks.map((one) => ({ checkId: one.CheckID, status: one.Status }))),
+    ),
     AgentNode: agentNode,
-    Checks: checks.map(({ id, name, status, output }) => ({
-      CheckID: id,
-      Name: name,
-      Status: status,
-      Output: output,
-    })),
+    Checks: checks,
     Instances: instances.map(shortInstanceView),
   };
 }
@@ -110,11 +81,6 @@ export function nodeDetailView(
 /** A key that matches a search. */
 export function foundKeyView({ key, valueBytes, isLocked, excerpt }: FoundKey): api.UiKey {
   return { Key: fromByteString(key), Size: valueBytes, Locked: isLocked, Excerpt: excerpt };
-}
-
-/** A certificate that expires soon. */
-export function certificateView({ name, expires, nodes }: ExpiringCertificate): api.UiCertificate {
-  return { Name: name, Expires: expires, Nodes: nodes };
 }
 
 /** JSON of the route to another datacenter, with the time since the last answer over that route. */
