@@ -86,9 +86,10 @@ export class CommandClient extends ApiClient {
     this.#variables = agentVariables(environment.env);
   }
 
-  /** The agent's address, as it was given. */
+  /** The agent's address for messages, without a password. @throws AgentError `INVALID_USAGE`. */
   get address(): string {
-    return this.#flags.text('http-addr') ?? this.#variables.address;
+    const { origin, login } = this.#place();
+    return login === undefined ? this.#givenAddress() : origin;
   }
 
   /**
@@ -158,7 +159,7 @@ export class CommandClient extends ApiClient {
     const token = request.token === '' ? undefined : (request.token ?? (await this.#token()));
     this.#sentToken = token;
     const { origin, prefix, socketPath, login } = this.#place();
-    const auth = this.#flags.text('http-auth') ?? this.#variables.auth ?? login;
+    const auth = this.#auth() ?? login;
     const [path = '', search] = target.slice('/v1/'.length).split('?');
     const given = new URLSearchParams(search);
     const query = Object.fromEntries([...given.keys()].map((name) => [name, given.getAll(name)]));
@@ -254,6 +255,17 @@ export class CommandClient extends ApiClient {
     return url;
   }
 
+  #givenAddress(): string {
+    return this.#flags.text('http-addr') ?? this.#variables.address;
+  }
+
+  /** `user:password`. The variable is not trimmed, since a password may end with a space. */
+  #auth(): string | undefined {
+    const { env } = this.#environment;
+    const variable = readVariable(env, 'HTTP_AUTH');
+    return this.#flags.text('http-auth') ?? (variable && env[variable.name]);
+  }
+
   #place(): {
     readonly origin: string;
     /** The path before `/v1/`, for an agent behind a proxy. */
@@ -262,7 +274,7 @@ export class CommandClient extends ApiClient {
     readonly login: string | undefined;
   } {
     const { url, socketPath, login } = parseAgentAddress(
-      this.address,
+      this.#givenAddress(),
       this.#variables.usesTls,
       refuseAddress,
     );

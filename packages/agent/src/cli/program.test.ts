@@ -739,6 +739,16 @@ describe('the connection to the agent', () => {
     expect(stderr).toContain('got ftp://***@x\n');
   });
 
+  test('a password keeps the spaces at its end', async () => {
+    const request = await sent({ CONSUL_HTTP_AUTH: 'u:p ' });
+    expect(request?.headers['Authorization']).toBe(`Basic ${base64('u:p ')}`);
+  });
+
+  test('a URL in the path of an address is not taken for its scheme', async () => {
+    const request = await sent({}, '-http-addr=f:3/to/http://k:2');
+    expect(request?.url.href).toBe('http://f:3/to/http://k:2/v1/agent/leave');
+  });
+
   test('an invalid address is refused', async () => {
     const host = new FakeHost();
     expect((await host.run('leave', '-http-addr=http://')).code).toBe(1);

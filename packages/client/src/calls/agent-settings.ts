@@ -65,7 +65,8 @@ export function parseAgentAddress(
 ): AgentAddress {
   const socketPath = /^unix:(?:\/\/)?(.+)$/i.exec(address)?.[1];
   if (socketPath !== undefined) return { socketPath };
-  const text = address.includes('://') ? address : `${usesTls ? 'https' : 'http'}://${address}`;
+  const hasScheme = /^[^/]*:\/\//.test(address);
+  const text = hasScheme ? address : `${usesTls ? 'https' : 'http'}://${address}`;
   try {
     const url = new URL(text);
     const login = decodeURIComponent(`${url.username}:${url.password}`);

@@ -12,3 +12,8 @@ test('a proxy gets any answer of the agent, with its error code', async () => {
   const answer = await api.send({ path, signal: new AbortController().signal });
   expect(answer).toEqual({ status: 401, index: 7, hash: '', text: 'no', code: 'DENIED' });
 });
+
+test('the address that proxies and gateways log has no password', () => {
+  const flags = new FlagValues(new Map([['http-addr', ['http://ann:secret@127.0.0.1:8500']]]));
+  expect(new CommandClient(flags, new FakeHost()).address).toBe('http://127.0.0.1:8500');
+});
