@@ -3,7 +3,7 @@ import { runProgram } from '../../../run-program.js';
 import { type FakeAnswer, FakeHost } from '../../../testing/fake-host.js';
 
 const REGISTRATION = 'GET /v1/agent/service/web-proxy';
-const DEFAULTS = 'GET /v1/config/proxy-defaults/global?stale=';
+const DEFAULTS = 'GET /v1/config/proxy-defaults/global?stale=true';
 const SELF = 'GET /v1/agent/self';
 
 function agentWith(settings: object = {}, answers: Record<string, FakeAnswer> = {}): FakeHost {
