@@ -94,6 +94,13 @@ async function run({ cluster, directory, program, env }) {
     for (const port of [READY, STATS]) assert.equal(await statusOf(`${port}/config_dump`), 404);
     assert.equal(await statusOf(`${ADMIN}/config_dump`), 200);
   });
+  await step('SIGUSR1 reaches Envoy, and opens no debugger', async () => {
+    envoy.kill('SIGUSR1');
+    await eventually('Envoy gets it', async () => {
+      assert.match(await readFile(logPath, 'utf8'), /caught SIGUSR1/);
+    });
+    assert.doesNotMatch(await readFile(logPath, 'utf8'), /Debugger/);
+  });
   await step('a signal ends Envoy and the command', async () => {
     assert.equal(await endProgram(envoy), 0);
     await assert.rejects(fetch(`${ADMIN}/ready`));

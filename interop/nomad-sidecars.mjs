@@ -1,6 +1,6 @@
 // Nomad runs a job with two Envoy sidecars on a closed cluster, as the guide says: a call passes
 // while an intention allows it.
-//   node interop/nomad-sidecars.mjs
+//   node interop/nomad-sidecars.mjs [--full]
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -120,7 +120,7 @@ async function run(test, { envoy, cniPath }) {
     await cluster.konsul(...guideCommands('intention create')[0]);
     await untilPassed();
   });
-  await step("Prometheus reads metrics with Nomad's tags", async () => {
+  await step("the metrics have Nomad's tags", async () => {
     assert.match(await metric('envoy_server_live'), /nomad_job="shop".* 1$/);
   });
   await step('a denial stops the call', async () => {
@@ -128,14 +128,16 @@ async function run(test, { envoy, cniPath }) {
     await untilDenied();
     for (let count = 0; count < 10; count += 1) assert.equal(await callDb(), 'ECONNRESET');
   });
-  await step('the sidecars follow intentions after a restart of the client agent', async () => {
-    await cluster.client.stop('SIGKILL');
-    await cluster.client.start();
-    await eventually('the intention is written', () =>
-      cluster.konsul('intention', 'create', '-replace', '-allow', 'web', 'db'),
-    );
-    await untilPassed();
-  });
+  if (test.isFull) {
+    await step('the sidecars follow intentions after a restart of the client agent', async () => {
+      await cluster.client.stop('SIGKILL');
+      await cluster.client.start();
+      await eventually('the intention is written', () =>
+        cluster.konsul('intention', 'create', '-replace', '-allow', 'web', 'db'),
+      );
+      await untilPassed();
+    });
+  }
   await step('the stopped job leaves no sidecar', async () => {
     await nomad.call('DELETE', 'job/shop?purge=true');
     await eventually('the sidecars are gone', async () => {

@@ -21,6 +21,8 @@ export interface ProgramCall {
   readonly input?: string;
   /** The text of a file that has no name, and that the program reads as `/dev/fd/3`. */
   readonly secretFile?: string;
+  /** Pass SIGUSR1 on to the program. Otherwise that signal opens Node's debugger. */
+  readonly getsUserSignal?: boolean;
   /**
    * Run the program in a process group of its own. Then the command can send signals to all its
    * child processes, and Ctrl-C does not reach them directly. Windows has no process groups: there
@@ -51,6 +53,11 @@ export function runProgram(call: ProgramCall): RunningProgram {
     ...quotingOf(command),
   });
   for (const file of files) closeSync(file);
+  if (call.getsUserSignal) {
+    const passOn = (): boolean => child.kill('SIGUSR1');
+    process.on('SIGUSR1', passOn);
+    child.once('close', () => process.off('SIGUSR1', passOn));
+  }
   // Ignore this error: a program need not read its input.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(input);

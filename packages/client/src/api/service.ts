@@ -93,9 +93,9 @@ export interface ServiceProxy {
   readonly MeshGateway?: MeshGatewayConfig;
   readonly Expose?: ExposeConfig;
   readonly TransparentProxy?: TransparentProxyConfig;
-  /** Free-form settings for Envoy. */
+  /** Stored and shown; no proxy acts on it. */
   readonly AccessLogs?: Readonly<Record<string, unknown>>;
-  /** Free-form settings for Envoy. */
+  /** Stored and shown; no proxy acts on it. */
   readonly EnvoyExtensions?: readonly Readonly<Record<string, unknown>>[];
 }
 

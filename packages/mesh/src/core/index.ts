@@ -50,3 +50,4 @@ export type { Split, SplitterEntry } from './splits.js';
 export { splitsOf } from './splits.js';
 export type { Destination, ResolverEntry, Target } from './targets.js';
 export { isForeign, resolveTargets } from './targets.js';
+export { balancingOf } from './upstream-tuning.js';

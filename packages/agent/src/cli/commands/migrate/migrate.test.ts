@@ -71,6 +71,7 @@ test('the check calls those proxies a problem that Envoy cannot run here', async
     expect.stringMatching(/"c".*No proxy acts on its Config.envoy_public_listener_json$/),
     'ingress-gateway "d" is Envoy, which Konsul configures only as a sidecar',
   ]);
+  expect(Notes).toContainEqual(expect.stringMatching(/"a" may be Envoy.*"konsul connect proxy"/));
   expect(Notes).toContainEqual(expect.stringMatching(/"a".* its Config.handshake_timeout_ms$/));
 });
 

@@ -80,9 +80,12 @@ function proxyObstacle(instance: NodeService, servesEnvoy: boolean): Obstacle {
   }
   const ignored = ignoredByAllProxies(agentServiceView(instance, '').Proxy ?? {});
   const isEnvoy = servesEnvoy || /envoy|"transparent"/i.test(proxy?.settings ?? '');
-  const verb = isEnvoy ? 'seems to be Envoy' : 'may be Envoy';
+  const anew = 'set xds { enabled = true }, and start it anew with "konsul connect envoy"';
+  const advice = isEnvoy
+    ? `seems to be Envoy: ${anew}`
+    : `may be Envoy: then ${anew}. Otherwise "konsul connect proxy" takes its place`;
   const idle = ignored.length === 0 ? '' : `. No proxy acts on its ${ignored.join(', ')}`;
-  const text = `${subject} ${verb}: set xds { enabled = true }, and start it anew with "konsul connect envoy"${idle}`;
+  const text = `${subject} ${advice}${idle}`;
   return { isProblem: ignored.some((name) => VITAL_SETTING.test(name)), text };
 }
 

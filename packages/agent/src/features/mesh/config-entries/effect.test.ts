@@ -30,6 +30,12 @@ test.each<[string, JsonObject, string | undefined]>([
     { Config: { envoy_stats_tags: ['a=b'], bind_port: 1, 'ü\r\n': 1 } },
     'only Envoy acts on Config.envoy_stats_tags, and nothing here acts on Config.bind_port, Config.???',
   ],
+  ['service-resolver', { LoadBalancer: { Policy: 'maglev' } }, 'only Envoy acts on LoadBalancer'],
+  [
+    'service-resolver',
+    { LoadBalancer: { Policy: 'ring-hash' } },
+    'nothing here acts on a LoadBalancer without a known Policy',
+  ],
   ['service-resolver', { RequestTimeout: '5s' }, 'only Envoy acts on RequestTimeout'],
   [
     'service-splitter',

@@ -1,4 +1,4 @@
-import { isEnvoyDefault, isForeign } from '@konsul/mesh/core';
+import { balancingOf, isEnvoyDefault, isForeign } from '@konsul/mesh/core';
 import { destinationsOf } from './destinations.js';
 import { isForeignSource } from './foreign-source.js';
 import type { EntryDefinition, JsonObject } from './table.js';
@@ -12,6 +12,7 @@ const FOREIGN_DESTINATIONS =
   'destinations with a Peer, a SamenessGroup, or another Partition or Namespace have no instances';
 
 const NAMES_SHOWN_MAX = 20;
+const UNKNOWN_BALANCER = 'a LoadBalancer without a known Policy';
 const ROUTER_READERS =
   'only Envoy and gRPC clients without a proxy act on it; Envoy needs the Protocol http, http2 or grpc for the service';
 
@@ -28,7 +29,10 @@ const IGNORED_FIELDS: ReadonlyMap<string, IgnoredFields> = new Map([
   ['service-intentions', { envoyOnly: [], idle: ['JWT'] }],
   [
     'service-resolver',
-    { envoyOnly: ['LoadBalancer', 'RequestTimeout'], idle: ['Policy', 'PrioritizeByLocality'] },
+    {
+      envoyOnly: ['LoadBalancer', 'RequestTimeout'],
+      idle: [UNKNOWN_BALANCER, 'Policy', 'PrioritizeByLocality'],
+    },
   ],
   ['service-router', { envoyOnly: [], idle: [] }],
   ['service-splitter', { envoyOnly: ['RequestHeaders', 'ResponseHeaders'], idle: [] }],
@@ -147,7 +151,7 @@ function fieldsIn(value: unknown): readonly string[] {
     if (name === 'Meta' || name === 'LegacyMeta') return [];
     const inner = fieldsIn(part);
     // Its `Policy` is not that of a failover.
-    if (name === 'LoadBalancer') return inner.length > 0 ? [name] : [];
+    if (name === 'LoadBalancer') return inner.length === 0 ? [] : [balancingOf(part) ? name : UNKNOWN_BALANCER];
     const hasValue = typeof part === 'object' ? inner.length > 0 : Boolean(part) && part !== '0s';
     return hasValue ? [name, ...inner] : [];
   });

@@ -144,6 +144,8 @@ test.each([
   ['-envoy-version=1.30', {}, '-envoy-version has no effect'],
   ['-admin-bind=0.0.0.0:19000', {}, 'can read the token'],
   ['-grpc-ca-file=ca.pem -grpc-addr=127.0.0.1:8502', {}, 'without TLS'],
+  ['-http-addr=https://127.0.0.1:8501', {}, 'calls 127.0.0.1:8602 without TLS'],
+  ['-http-addr=https://127.0.0.1:8501 -grpc-addr=unix://a', {}, '-grpc-ca-file turns it on'],
   ['-prometheus-scrape-path=/m', {}, 'no effect without envoy_prometheus_bind_addr'],
   [
     '',
@@ -174,6 +176,7 @@ test('Envoy gets its options and signals, and no argument shows the token', asyn
       command: ['/opt/envoy', '--config-path', '/dev/fd/3', '--disable-hot-restart', '-l', 'debug'],
       env: {},
       secretFile: expect.stringContaining('"secret"'),
+      getsUserSignal: true,
     },
   ]);
 });

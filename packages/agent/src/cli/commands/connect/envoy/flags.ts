@@ -47,7 +47,7 @@ export const envoyFlags: readonly FlagSpec[] = [
     'prometheus-backend-port':
       "Port on 127.0.0.1 whose /stats/prometheus is served in place of Envoy's metrics.",
     'prometheus-ca-file':
-      'File of certificate authorities. A client certificate of Prometheus must come from one of them.',
+      'File of certificate authorities. A scraper needs no client certificate; one that it presents must come from them.',
     'prometheus-ca-path': 'Like -prometheus-ca-file, for a directory.',
     'prometheus-cert-file': 'Certificate with which Envoy serves its metrics over TLS.',
     'prometheus-key-file': 'Private key of that certificate.',

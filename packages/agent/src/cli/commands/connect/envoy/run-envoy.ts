@@ -35,6 +35,8 @@ export async function runEnvoy(
     ],
     env: {},
     secretFile: bootstrap,
+    // Tools that rotate logs send it, so that Envoy opens its files anew.
+    getsUserSignal: true,
   });
   const stopListening = host.onSignal((signal) => envoy.kill(signal), { hasQuit: true });
   try {

@@ -47,8 +47,10 @@ export async function findXdsPort(
     ? parseAddress(given, hasOwn)
     : await askForAddress(context, { host: agent.host, prefersTls }, warn);
   if (!isTls) {
-    const plain = `Envoy calls ${placeText(place)} without TLS; https:// in -grpc-addr turns it on`;
+    const cure = 'path' in place ? '-grpc-ca-file' : 'https:// in -grpc-addr';
+    const plain = `Envoy calls ${placeText(place)} without TLS; ${cure} turns it on`;
     if (hasOwn) warn(`the certificate authorities for xDS have no effect: ${plain}`);
+    else if (agent.isTls) warn(plain);
     return { place, tls: undefined };
   }
   const authoritiesPem = (await authoritiesOf(trust)).join('');
