@@ -53,7 +53,13 @@ async function run({ cluster, directory, program, env }) {
     const said = await cluster.konsul('acl', 'token', 'create', '-service-identity=db');
     await writeFile(join(directory, 'db.token'), /SecretID: +(\S+)/.exec(said)[1]);
     await client.put('/v1/config', { Kind: 'proxy-defaults', Name: 'global', Config: CONFIG });
-    const service = { Name: 'db', Port: 5432, Connect: { SidecarService: {} } };
+    const Upstreams = [
+      { DestinationName: 'cache', LocalBindPort: 9191 },
+      { DestinationName: 'api.v2', LocalBindPort: 9192, Config: { protocol: 'http' } },
+    ];
+    const Expose = { Paths: [{ Path: '/health', ListenerPort: 21_500 }] };
+    const SidecarService = { Proxy: { Upstreams, Expose } };
+    const service = { Name: 'db', Port: 5432, Connect: { SidecarService } };
     await client.put('/v1/agent/service/register', service);
   });
   await step('Envoy refuses an agent whose certificate lacks the expected name', async () => {
@@ -90,6 +96,22 @@ async function run({ cluster, directory, program, env }) {
     assert.match(await firstDatagram(8125), /^envoy\./);
     assert.match(await firstDatagram(8126), /team:shop/);
   });
+  await step(
+    'upstreams and ports are in the labels of metrics, and not in their names',
+    async () => {
+      const metrics = await eventually('the upstreams have metrics', async () => {
+        const all = await textOf(`${STATS}/stats/prometheus`);
+        assert.match(all, /envoy_tcp_prefix="cache_127_0_0_1_9191"/);
+        assert.match(all, /envoy_http_conn_manager_prefix="api_v2_127_0_0_1_9192"/);
+        return all;
+      });
+      for (const name of ['api_v2', 'cache//dc1', 'local_app']) {
+        const line = `^envoy_cluster_upstream_cx_total\\{.*envoy_cluster_name="${name}"`;
+        assert.match(metrics, new RegExp(line, 'm'));
+      }
+      assert.deepEqual(metrics.match(/^\w*(0_0_1|9191|9192|21500|api_v2|dc1)\w*/gm), null);
+    },
+  );
   await step('only the admin port shows the configuration', async () => {
     for (const port of [READY, STATS]) assert.equal(await statusOf(`${port}/config_dump`), 404);
     assert.equal(await statusOf(`${ADMIN}/config_dump`), 200);

@@ -35,6 +35,7 @@ export const FIELDS = {
     outlierDetection: [19, 'Outliers'],
     ringHashLbConfig: [23, 'Ring'],
     transportSocket: [24, 'Plugin'],
+    altStatName: 28,
     loadAssignment: [33, 'Endpoints'],
     typedExtensionProtocolOptions: [36, 'AnyEntry'],
     leastRequestLbConfig: [37, 'LeastRequest'],

@@ -82,7 +82,7 @@ export function httpManager(
   filters: readonly Message<'Filter'>[] = [],
 ): Message<'Http'> {
   return {
-    statPrefix: name,
+    statPrefix: statNameOf(name),
     rds: { configSource: SAME_STREAM, routeConfigName: name },
     httpFilters: [...filters, plugin('Router', {})],
     upgradeConfigs: { upgradeType: 'websocket' },
@@ -90,6 +90,11 @@ export function httpManager(
     // By default, Envoy ends a request that is silent for five minutes.
     streamIdleTimeout: 0,
   };
+}
+
+/** Envoy ends a label at the first dot, and would put the rest into the name of the metric. */
+export function statNameOf(name: string): string {
+  return name.replace(/[.:]/g, '_').replace(/\/$/, '');
 }
 
 export function virtualHostOf(routes: readonly Message<'Route'>[]): Message<'Routes'> {

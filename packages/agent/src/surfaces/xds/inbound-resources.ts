@@ -12,13 +12,14 @@ import { ACCESS_FILTER, LOCAL_APP, PUBLIC_ROUTES } from './access-resources.js';
 import type { Message } from './envoy-fields.js';
 import {
   type AddressesOf,
+  breakersOf,
   endpointsOf,
   httpManager,
   listenerAt,
   meshTls,
-  breakersOf,
   plugin,
   protocolOptionsOf,
+  statNameOf,
   virtualHostOf,
 } from './envoy-parts.js';
 import type { Resource } from './resource.js';
@@ -89,6 +90,7 @@ function localCluster(
   return resourceOf('Cluster', name, {
     ...{ connectTimeout: to.connectTimeoutMs, circuitBreakers: breakersOf() },
     ...protocolOptionsOf(to.protocol),
+    altStatName: statNameOf(name),
     loadAssignment: { clusterName: name, ...endpointsOf([to.local], addressesOf) },
   });
 }

@@ -4,14 +4,15 @@ import type { ListeningUpstream, SharePlan, TargetPlan, UpstreamPlan } from '@ko
 import type { Message } from './envoy-fields.js';
 import {
   type AddressesOf,
+  breakersOf,
   endpointsOf,
   httpManager,
   listenerAt,
   meshTls,
-  breakersOf,
   plugin,
   protocolOptionsOf,
   SAME_STREAM,
+  statNameOf,
   virtualHostOf,
 } from './envoy-parts.js';
 import type { Resource } from './resource.js';
@@ -89,7 +90,7 @@ function tcpProxyOf(upstream: string, shares: readonly SharePlan[]): Message<'Fi
   const clusters = shares.map((one) => ({ name: shareName(upstream, one), weight: weightOf(one) }));
   const isHashed = hashKeysOf(shares).some(({ type }) => type === 'source_ip');
   return plugin('Tcp', {
-    statPrefix: upstream,
+    statPrefix: statNameOf(upstream),
     maxConnectAttempts: CONNECT_ATTEMPT_COUNT,
     // Envoy's default ends a connection that is silent for an hour.
     idleTimeout: 0,
@@ -123,6 +124,7 @@ function clustersOf(
     };
     const cluster = resourceOf('Cluster', shareName(upstream, share), {
       clusterType,
+      altStatName: statNameOf(share.name),
       ...settings.ofShare,
     });
     return { ...cluster, needsClusters: true };
@@ -136,6 +138,7 @@ function clustersOf(
     return [
       resourceOf('Cluster', name, {
         type: BY_EDS,
+        altStatName: statNameOf(target?.name ?? 'none'),
         edsClusterConfig,
         ...(target && settings.ofTarget(target)),
       }),

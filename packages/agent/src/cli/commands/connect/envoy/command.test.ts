@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runProgram } from '../../../run-program.js';
 import { type FakeAnswer, FakeHost } from '../../../testing/fake-host.js';
 
@@ -187,4 +187,14 @@ test('a missing Envoy is named', async () => {
   const { code, stderr } = await run(host, '-envoy-binary=./no-such-envoy');
   expect(code).toBe(1);
   expect(stderr).toMatch(/Envoy did not start: .*no-such-envoy.*\nInstall Envoy/);
+});
+
+test('a missing folder for temporary files is not blamed on Envoy', async () => {
+  vi.stubEnv('TMPDIR', './no-such-folder');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const host = agentWith();
+  host.runProgram = runProgram;
+  const { code, stderr } = await run(host, '');
+  expect(code).toBe(1);
+  expect(stderr).toMatch(/no-such-folder.*\n.*set TMPDIR/);
 });

@@ -24,7 +24,7 @@ export async function runEnvoy(
   bootstrap: string,
 ): Promise<number> {
   host.progress?.end();
-  const envoy = host.runProgram({
+  const call = {
     command: [
       flags.text('envoy-binary') || 'envoy',
       // Not as an argument: every user of the machine could read the token there.
@@ -37,15 +37,20 @@ export async function runEnvoy(
     secretFile: bootstrap,
     // Tools that rotate logs send it, so that Envoy opens its files anew.
     getsUserSignal: true,
-  });
-  const stopListening = host.onSignal((signal) => envoy.kill(signal), { hasQuit: true });
+  };
   try {
-    return await envoy.ended;
+    const envoy = host.runProgram(call);
+    const stopListening = host.onSignal((signal) => envoy.kill(signal), { hasQuit: true });
+    return await envoy.ended.finally(stopListening);
   } catch (error) {
     complain(`Envoy did not start: ${error instanceof Error ? error.message : error}`);
-    complain('Install Envoy, or name its program with -envoy-binary.');
+    // Only the error of a program that does not start has a cause.
+    const isOfProgram = error instanceof Error && error.cause !== undefined;
+    complain(
+      isOfProgram
+        ? 'Install Envoy, or name its program with -envoy-binary.'
+        : 'The bootstrap needs a temporary file: set TMPDIR to a writable folder.',
+    );
     return 1;
-  } finally {
-    stopListening();
   }
 }
