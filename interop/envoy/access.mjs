@@ -136,6 +136,12 @@ async function apply(mesh, { api, db, markers }, { sources, region }) {
   );
 }
 
+function hasPermissions({ sources }, caller) {
+  const applies = ({ Name, Action }) =>
+    Name === '*' || Name === (Action === 'deny' ? caller.toLowerCase() : caller);
+  return sources.find(applies)?.Permissions !== undefined;
+}
+
 async function compare(mesh, scene, { seed, rounds }) {
   const table = new AccessTable(seed);
   const counts = { calls: 0, both: 0, 'only by the built-in proxy': 0 };
@@ -162,7 +168,10 @@ async function compare(mesh, scene, { seed, rounds }) {
           { request, ...call },
         );
       }
-      note(await Promise.all(scene.db.map((proxy) => isGreeted(proxy, identity))), isPlain, call);
+      // Under rules for requests, the built-in proxy waits for a request, and so greets nobody.
+      const isAwaited = (at) => at === 0 && hasPermissions(rules, name);
+      const greeted = scene.db.map((proxy, at) => !isAwaited(at) && isGreeted(proxy, identity));
+      note(await Promise.all(greeted), isPlain, call);
     }
   }
   assert(
