@@ -35,6 +35,11 @@ const KNOWN_TRAPS = [
   [onHeader('deny', { Exact: 'a' }), allowAll],
   [onHeader('deny', { Exact: 'a', Invert: true }), allowAll],
   [onHeader('deny', { Regex: 'a.*' }), allowAll],
+  [
+    { Action: 'deny', HTTP: { Header: [{ Name: 'X-Absent', Exact: 'a' }] } },
+    { Action: 'deny', HTTP: { Header: [{ Name: 'Host', Exact: 'other' }] } },
+    onHeader('allow', { Prefix: 'a' }),
+  ],
 ];
 
 export class AccessTable {

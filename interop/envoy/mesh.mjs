@@ -36,13 +36,13 @@ class Site {
   }
 
   /** Registers a service with its sidecar. @returns the sidecar's address, and its `token`. */
-  async register(service, Proxy = {}) {
+  async register(service, proxy = {}) {
     const { Name, ID = Name } = service;
     const identity = { ServiceIdentities: [{ ServiceName: Name }] };
     const token = await this.api.ok('PUT acl/token', identity);
     const place = { host: this.agent.host, port: nextPort() };
     const Check = { TCP: `${place.host}:${place.port}`, Interval: '500ms' };
-    const Connect = { SidecarService: { Port: place.port, Proxy, Check } };
+    const Connect = { SidecarService: { Port: place.port, Proxy: proxy, Check } };
     await this.api.ok('PUT agent/service/register', { ...service, Connect });
     const api = this.api.withToken(token.SecretID);
     await eventually('the token is known', () => api.get('acl/token/self'));

@@ -9,10 +9,12 @@ import { fieldsIn, urlOf } from '../src/surfaces/xds/xds-wire.js';
 import { startTestAgent } from '../src/testing/index.js';
 
 const SERVICE = '/envoy.service.discovery.v3.AggregatedDiscoveryService';
+const STREAM_COUNT_MAX = 20;
 const PORT = await freePort();
 const agent = await startTestAgent({
   acl: true,
-  config: `xds { enabled = true }  ports { grpc = ${PORT} }`,
+  config: `xds { enabled = true }  ports { grpc = ${PORT} }
+    limits { http_max_conns_per_client = ${STREAM_COUNT_MAX} }`,
 });
 afterAll(() => agent.stop());
 
@@ -152,6 +154,8 @@ test('a sidecar gets its key with service:write, and admits nobody once its toke
   await expect.poll(() => peer.textOf('Secret leaf')).toContain('PRIVATE KEY');
   await expect.poll(() => peer.textOf('Secret callers')).toContain('/svc/(?:web)');
   await api('DELETE', `acl/token/${AccessorID}`);
+  // Without a change, the agent would notice it within a minute.
+  await api('PUT', 'config', { Kind: 'service-defaults', Name: 'db' });
   expect(await peer.ended).toMatch(/^7 .*ACL not found/);
   expect(peer.isClosed()).toBe(true);
 });
@@ -172,6 +176,28 @@ test('without service:write, or without a registration, a sidecar gets only clos
   expect(peers.map((peer) => [peer.resources.size, peer.isClosed()])).toEqual(
     Array(3).fill([2, true]),
   );
+});
+
+test('a new sidecar gets no key that was read for an earlier one', async () => {
+  await register('mail');
+  await api('PUT', 'agent/token/default', { Token: (await tokenWith(mayAll('write'))).SecretID });
+  const earlier = openSidecar('', 'mail');
+  await expect.poll(() => earlier.textOf('Secret leaf')).toContain('PRIVATE KEY');
+  await api('PUT', 'agent/token/default', { Token: '' });
+  const later = openSidecar('', 'mail');
+  expect(await later.ended).toMatch(/^7 .*Permission denied/);
+  expect(later.textOf('Secret leaf')).toBe('');
+});
+
+test('an address may have as many streams as connections to the API', async () => {
+  const peers = Array.from({ length: STREAM_COUNT_MAX + 1 }, () =>
+    open('', 'a', { userAgent: 'gRPC' }),
+  );
+  for (const peer of peers) peer.ask('Listener');
+  const first = await Promise.race(peers.map(({ ended }) => ended));
+  expect(first).toMatch(/^8 .*limits.http_max_conns_per_client/);
+  for (const { stream } of peers) stream.close();
+  await expect.poll(() => peers.every(({ stream }) => stream.destroyed)).toBe(true);
 });
 
 test('a client without a proxy gets the addresses that its token may read, and no secret', async () => {

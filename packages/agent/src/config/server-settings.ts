@@ -163,7 +163,7 @@ export type GlobalDataSettings = SettingsOf<typeof globalDataFields>;
 export const limitFields = {
   httpMaxConnectionsPerClient: [
     'count',
-    'Connections to the HTTP API from one address; 0 is no limit.',
+    'Connections to the HTTP API from one address, and likewise xDS streams; 0 is no limit.',
     { key: 'http_max_conns_per_client', default: 200, max: 65_535, isReloaded: true },
   ],
   httpsHandshakeTimeoutMs: [

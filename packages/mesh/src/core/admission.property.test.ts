@@ -6,8 +6,8 @@ import {
   decideAccess,
   identityUri,
   mayRequest,
-  type Permission,
   type RequestCondition,
+  type RequestConditions,
   type RequestHead,
   requestConditionsOf,
 } from './index.js';
@@ -32,9 +32,25 @@ function accessOf(names: fc.Arbitrary<string>): fc.Arbitrary<AccessPlan> {
   });
 }
 
+/** These patterns are too long for `matchesPattern`, and JavaScript lacks `(?i:`. */
+function regExpOf(pattern: string): RegExp {
+  const folds = [false];
+  const source = pattern.replace(/\\.|\[[^\]]*\]|\(\?i?:|\)|[a-z]/gi, (token) => {
+    if (token.startsWith('(')) {
+      folds.push(token === '(?i:' || folds.at(-1) === true);
+      return '(?:';
+    }
+    if (token === ')') folds.pop();
+    if (!folds.at(-1) || !/^[[a-z]/i.test(token)) return token;
+    const letters = token.replace(/^\[|\]$/g, '');
+    return `[${letters.toLowerCase()}${letters.toUpperCase()}]`;
+  });
+  return new RegExp(`^(?:${source})$`);
+}
+
 function decisionsIn(plan: AccessPlan, uri: string): unknown[] {
   const groups = callerGroupsOf(plan, 'x.consul');
-  return groups.filter(({ pattern }) => matchesPattern(pattern, uri)).map((one) => one.decision);
+  return groups.filter(({ pattern }) => regExpOf(pattern).test(uri)).map((one) => one.decision);
 }
 
 test('the group of a caller has the decision of the plan', () => {
@@ -91,16 +107,14 @@ function holds(condition: RequestCondition, request: RequestHead, isByLine: bool
 }
 
 function isAdmitted(
-  permissions: readonly Permission[],
-  isAllowedByDefault: boolean,
+  { headers, ifSimple, otherwise }: RequestConditions,
   request: RequestHead,
   isByLine = true,
 ): boolean {
-  const { headers, ifSimple, otherwise } = requestConditionsOf({ permissions, isAllowedByDefault });
   const isSimple = headers.every((name) =>
     /^[ -+\--~]*$/.test(request.headers[name]?.join() ?? ''),
   );
-  return holds(isSimple ? ifSimple : otherwise, request, isByLine);
+  return holds(otherwise, request, isByLine) || (isSimple && holds(ifSimple, request, isByLine));
 }
 
 function casesOf(pathParts: readonly string[], lines: fc.Arbitrary<string[]>) {
@@ -145,9 +159,8 @@ test('a condition holds for no request that the rules deny', () => {
       casesOf(parts, few(made(['a', 'b', 'B', ',']), 2)),
       fc.boolean(),
       ([permissions, isAllowedByDefault, requests], isByLine) => {
-        const admitted = requests.filter((one) =>
-          isAdmitted(permissions, isAllowedByDefault, one, isByLine),
-        );
+        const conditions = requestConditionsOf({ permissions, isAllowedByDefault });
+        const admitted = requests.filter((one) => isAdmitted(conditions, one, isByLine));
         expect(
           admitted.filter((one) => !mayRequest({ permissions, isAllowedByDefault }, one)),
         ).toEqual([]);
@@ -164,8 +177,9 @@ test('conditions are exact for ordinary requests', () => {
       ([all, isAllowedByDefault, requests]) => {
         // The readings of this pattern differ, so neither proxy lets it allow anything.
         const permissions = all.filter(({ HTTP }) => !JSON.stringify(HTTP).includes('%61'));
+        const conditions = requestConditionsOf({ permissions, isAllowedByDefault });
         for (const request of requests) {
-          expect(isAdmitted(permissions, isAllowedByDefault, request)).toBe(
+          expect(isAdmitted(conditions, request)).toBe(
             mayRequest({ permissions, isAllowedByDefault }, request),
           );
         }
@@ -185,5 +199,6 @@ test.each([
     { Action: 'deny', HTTP: { PathPrefix: '/api/admin' } },
     { Action: 'allow', HTTP: { PathPrefix: '/api/' } },
   ];
-  expect(isAdmitted(permissions, false, { method: 'GET', target, headers: {} })).toBe(passes);
+  const conditions = requestConditionsOf({ permissions, isAllowedByDefault: false });
+  expect(isAdmitted(conditions, { method: 'GET', target, headers: {} })).toBe(passes);
 });

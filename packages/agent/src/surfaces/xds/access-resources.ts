@@ -30,8 +30,11 @@ const CLOSED_ROUTES = resourceOf(
   PUBLIC_ROUTES,
   virtualHostOf([{ match: { prefix: '' }, route: { cluster: LOCAL_APP } }]),
 );
-/** ASCII without a comma. The lines of a repeated header reach a route joined by commas. */
-const SIMPLE_VALUE = '[\\t -+\\--~]*';
+/** ASCII without a comma. An expression sees the lines of a repeated header joined by commas. */
+const SIMPLE_VALUE = '^[\\t -+\\--~]*$';
+const HEADERS: Message<'Expr'> = {
+  selectExpr: { operand: { identExpr: { name: 'request' } }, field: 'headers' },
+};
 
 /** The resources that admit nobody. */
 export const CLOSED_RESOURCES: readonly Resource[] = [CLOSED_SECRET, CLOSED_ROUTES];
@@ -54,10 +57,15 @@ export function accessResources(
   );
   const validationContext =
     names.length === 0 ? NOBODY : { ...trustOf(authorities), matchTypedSubjectAltNames: names };
-  const routes = routesOf(groups, { cluster: LOCAL_APP, timeout: requestTimeoutMs ?? 0 });
+  const value = anyOf('RouteRbac', { rbac: { rules: { policies: groups.flatMap(policiesOf) } } });
+  const route = {
+    match: { prefix: '' },
+    route: { cluster: LOCAL_APP, timeout: requestTimeoutMs ?? 0 },
+    typedPerFilterConfig: { key: ACCESS_FILTER.name, value },
+  };
   return [
     withFallback(resourceOf('Secret', SECRETS.callers, { validationContext }), CLOSED_SECRET),
-    withFallback(resourceOf('Routes', PUBLIC_ROUTES, virtualHostOf(routes)), CLOSED_ROUTES),
+    withFallback(resourceOf('Routes', PUBLIC_ROUTES, virtualHostOf([route])), CLOSED_ROUTES),
   ];
 }
 
@@ -65,40 +73,41 @@ function withFallback(resource: Resource, closed: Resource): Resource {
   return { ...resource, fallback: { ...closed, isFallback: true } };
 }
 
-function routesOf(
-  groups: readonly CallerGroup[],
-  route: Message<'Action'>,
-): readonly Message<'Route'>[] {
-  const ruled = groups.map(({ pattern, decision }) => ({
-    pattern,
-    ...(decision === true
-      ? { headers: [], ifSimple: true, otherwise: true }
-      : requestConditionsOf(decision)),
-  }));
-  const routeWith = (
-    field: 'ifSimple' | 'otherwise',
-    headers: readonly Message<'Header'>[],
-  ): Message<'Route'> => {
-    const policies = ruled.map((group, at) => ({
-      key: `intentions-${at}`,
-      value: {
-        principals: { authenticated: { principalName: textMatch('regex', group.pattern) } },
-        permissions: permissionOf(group[field]),
-      },
-    }));
-    const value = anyOf('RouteRbac', { rbac: { rules: { policies } } });
-    return {
-      match: { prefix: '', headers },
-      route,
-      typedPerFilterConfig: { key: ACCESS_FILTER.name, value },
-    };
-  };
-  const areSimple = [...new Set(ruled.flatMap(({ headers }) => headers))].map((name) => ({
-    ...{ name, treatMissingHeaderAsEmpty: true },
-    ...valueMatch('regex', SIMPLE_VALUE),
-  }));
-  const simple = routeWith('ifSimple', areSimple);
-  return areSimple.length === 0 ? [simple] : [simple, routeWith('otherwise', [])];
+/** A request passes if any policy allows it. */
+function policiesOf(
+  { pattern, decision }: CallerGroup,
+  at: number,
+): readonly Message<'PolicyEntry'>[] {
+  const principals = { authenticated: { principalName: textMatch('regex', pattern) } };
+  const policy = (key: string, allowed: RequestCondition, condition?: Message<'Expr'>) => ({
+    key,
+    value: { principals, permissions: permissionOf(allowed), condition },
+  });
+  const key = `intentions-${at}`;
+  if (decision === true) return [policy(key, true)];
+  const { headers, ifSimple, otherwise } = requestConditionsOf(decision);
+  if (headers.length === 0) return [policy(key, ifSimple)];
+  return [policy(key, otherwise), policy(`${key}-simple`, ifSimple, areSimple(headers))];
+}
+
+/**
+ * Tests that each header is simple or missing. Only an expression in CEL can tell, since Envoy's
+ * other matchers take the lines of a repeated header one by one.
+ */
+function areSimple(headers: readonly string[]): Message<'Expr'> {
+  const call = (name: string, ...args: Message<'Expr'>[]): Message<'Expr'> => ({
+    callExpr: { function: name, args },
+  });
+  if (headers.length > 1) {
+    // Halves keep the nesting within the limit of protobuf.
+    const half = headers.length >> 1;
+    return call('_&&_', areSimple(headers.slice(0, half)), areSimple(headers.slice(half)));
+  }
+  const name = { constExpr: { stringValue: headers[0] } };
+  const isSimple = call('matches', call('_[_]', HEADERS, name), {
+    constExpr: { stringValue: SIMPLE_VALUE },
+  });
+  return call('_||_', call('!_', call('@in', name, HEADERS)), isSimple);
 }
 
 function permissionOf(condition: RequestCondition): Message<'Permission'> {

@@ -43,7 +43,8 @@ test("the table has the numbers and the nesting of Envoy's API", () => {
     seen.add(type).add(`${type} ${real.fullName}`);
     for (const [name, entry] of Object.entries(FIELDS[type])) {
       const [number, inner] = [entry].flat() as [number, MessageType?];
-      const field = real.fields[name]?.resolve();
+      // The library's own `Any` keeps the spelling of the `.proto` file.
+      const field = (real.fields[name] ?? real.fields[name.replace('Url', '_url')])?.resolve();
       const nested = field?.resolvedType instanceof protobuf.Type ? field.resolvedType : undefined;
       if (field?.id !== number || Boolean(nested) !== Boolean(inner)) wrong.push(`${type}.${name}`);
       else if (inner && nested && field.map) {

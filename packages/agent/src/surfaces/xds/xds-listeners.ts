@@ -14,10 +14,11 @@ import {
   createOccasionalLog,
   type Endpoint,
   formatEndpoint,
-  hasDescriptorFor,
   type Logger,
   type Metrics,
   type Network,
+  plainAddress,
+  SourceLimits,
 } from '@konsul/runtime';
 import type { Rng } from '@konsul/runtime/core';
 import type { AgentConfig } from '../../config/agent-config.js';
@@ -27,6 +28,8 @@ import { listenHost, openListener } from '../../kit/open-listener.js';
 import type { Conditions } from '../../telemetry/conditions.js';
 import { loadCertificate } from '../http/http-listeners.js';
 import { listenAt, type OpenPlace, placeText } from '../http/http-place.js';
+import { OpenConnections } from '../http/open-connections.js';
+import type { Status } from './feed.js';
 import { trailersOf, XdsStream, type XdsStreamOptions } from './xds-stream.js';
 
 const SERVICE = '/envoy.service.discovery.v3.AggregatedDiscoveryService';
@@ -52,12 +55,14 @@ export interface XdsListenersOptions {
 /** The ports at which Envoy and gRPC clients get their configuration. */
 export class XdsListeners {
   readonly #options: XdsListenersOptions;
-  readonly #shared: Omit<XdsStreamOptions, 'follower' | 'sidecarRefusal'>;
+  readonly #shared: Omit<XdsStreamOptions, 'followerFor' | 'sidecarRefusal'>;
   readonly #ports: OpenPlace[] = [];
   readonly #secureServers: Http2SecureServer[] = [];
-  readonly #sockets = new Set<Socket>();
+  readonly #streamLimits = new SourceLimits(() => this.#streamCountMax);
+  /** Allows more connections than streams, so that a surplus stream learns why it is refused. */
+  readonly #connections = new OpenConnections(() => 2 * this.#streamCountMax);
   readonly #streams = new Set<XdsStream>();
-  /** The streams of one token share their reads. */
+  /** The reads that the streams of one token share. */
   readonly #followers = new Map<string, { readonly follower: PlanFollower; userCount: number }>();
 
   constructor(options: XdsListenersOptions) {
@@ -94,8 +99,13 @@ export class XdsListeners {
   async stop(): Promise<void> {
     const closed = this.#ports.splice(0).map((port) => port.close());
     for (const stream of this.#streams) stream.end('unavailable', 'the agent stops');
-    for (const socket of this.#sockets) socket.destroy();
+    this.#connections.cutAllBut([]);
     await Promise.all(closed);
+  }
+
+  /** The limit for one address. */
+  get #streamCountMax(): number {
+    return this.#options.config.limits.httpMaxConnectionsPerClient || Infinity;
   }
 
   async #listen(place: Endpoint, isSecure: boolean): Promise<void> {
@@ -106,9 +116,8 @@ export class XdsListeners {
     const server = secure ?? createServer(SETTINGS);
     if (secure !== undefined) this.#secureServers.push(secure);
     server.on('connection', (socket: Socket) => {
-      this.#sockets.add(socket.setNoDelay().setKeepAlive(true, KEEP_ALIVE_PROBE_MS));
-      socket.once('close', () => this.#sockets.delete(socket));
-      if (!hasDescriptorFor('client')) socket.destroy();
+      socket.setNoDelay().setKeepAlive(true, KEEP_ALIVE_PROBE_MS);
+      if (this.#connections.add(socket) !== undefined) socket.destroy();
     });
     const sidecarRefusal = !isSecure && config.securityFile !== undefined ? NEEDS_TLS : undefined;
     server.on('session', (session) => {
@@ -145,26 +154,45 @@ export class XdsListeners {
     // A web page cannot send this content type to another site.
     const isGrpc =
       headers[':method'] === 'POST' && headers['content-type']?.startsWith('application/grpc');
-    if (!isGrpc || headers[':path'] !== METHOD) {
-      const reason = `only ${METHOD} is served; "konsul connect envoy" writes a bootstrap for it`;
+    const refuse = (status: Status, reason: string): void => {
       const head = { ':status': isGrpc ? 200 : 415, 'content-type': 'application/grpc' };
-      stream
-        .resume()
-        .respond({ ...head, ...trailersOf('unimplemented', reason) }, { endStream: true });
-      return;
+      stream.respond({ ...head, ...trailersOf(status, reason) }, { endStream: true });
+      // A peer that never ends its half must not keep the stream.
+      stream.close();
+    };
+    const source = plainAddress(stream.session?.socket.remoteAddress ?? '');
+    if (!isGrpc || headers[':path'] !== METHOD) {
+      refuse(
+        'unimplemented',
+        `only ${METHOD} is served; "konsul connect envoy" writes a bootstrap for it`,
+      );
+    } else if (this.#streamLimits.take(source)) {
+      stream.once('close', () => this.#streamLimits.release(source));
+      this.#accept(stream, headers, sidecarRefusal);
+    } else {
+      const reason = `${source} has ${this.#streamCountMax} streams, the most that limits.http_max_conns_per_client allows`;
+      this.#shared.log.warn(`limit ${source}`, 'an xDS stream is refused', { reason });
+      refuse('exhausted', reason);
     }
-    const { transportFor, metrics } = this.#options;
+  }
+
+  #accept(
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    sidecarRefusal: string | undefined,
+  ): void {
+    const { config, transportFor, metrics } = this.#options;
     const bearer = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1];
     const token = String(headers['x-consul-token'] ?? bearer ?? '').trim();
-    const shared = this.#followers.get(token) ?? {
-      follower: new PlanFollower({ ...this.#options, transport: transportFor(token) }),
-      userCount: 0,
-    };
+    const newFollower = () =>
+      new PlanFollower({ ...this.#options, transport: transportFor(token) });
+    const shared = this.#followers.get(token) ?? { follower: newFollower(), userCount: 0 };
     shared.userCount += 1;
     this.#followers.set(token, shared);
     const served = new XdsStream(stream, {
       ...this.#shared,
-      follower: shared.follower,
+      // A key that was read for an earlier stream proves no right of this one.
+      followerFor: (isProxy) => (isProxy && config.acl.isEnabled ? newFollower() : shared.follower),
       sidecarRefusal,
     });
     metrics.gauge('xds.server.streams', this.#streams.add(served).size);

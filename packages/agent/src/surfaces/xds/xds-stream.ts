@@ -1,4 +1,5 @@
 import type { ServerHttp2Stream } from 'node:http2';
+import type { PlanFollower } from '@konsul/mesh';
 import type { Cancel, Metrics } from '@konsul/runtime';
 import { ClientFeed } from './client-feed.js';
 import { type Feed, type FeedOptions, STATUS, type Status } from './feed.js';
@@ -11,7 +12,9 @@ const FIRST_REQUEST_MS_MAX = 10_000;
 const LAST_OFFER_MS = 1000;
 const RETRY_MS = 10_000;
 
-export interface XdsStreamOptions extends Omit<FeedOptions, 'onOffer' | 'onEnd'> {
+export interface XdsStreamOptions extends Omit<FeedOptions, 'follower' | 'onOffer' | 'onEnd'> {
+  /** Gives a follower that reads with the token of the stream. */
+  readonly followerFor: (isProxy: boolean) => PlanFollower;
   readonly metrics: Metrics;
   /** Set if this port hands out no keys. */
   readonly sidecarRefusal: string | undefined;
@@ -106,6 +109,7 @@ export class XdsStream {
     const order = new StreamOrder(isProxy);
     const options: FeedOptions = {
       ...this.#options,
+      follower: this.#options.followerFor(isProxy),
       onOffer: (offer) => {
         order.offer(offer);
         this.#send();

@@ -12,7 +12,8 @@ import type { Delivery, Subscription } from './stream-order.js';
 
 const [VARINT, WITH_LENGTH] = [0, 2];
 const FRAME_HEAD_BYTES = 5;
-const REQUEST_BYTES_MAX = 4 * 1024 * 1024;
+/** The largest request is Envoy's first, which lists its extensions in about 50 KB. */
+const REQUEST_BYTES_MAX = 1024 * 1024;
 
 /** A `DiscoveryRequest`. Only the first one of a stream must describe the peer. */
 export interface DiscoveryRequest extends Omit<Subscription, 'type'> {
