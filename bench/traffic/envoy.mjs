@@ -24,10 +24,12 @@ export function envoyProgram() {
  *
  * @returns Envoy's arguments.
  */
-export async function envoyArguments({ agent, id, admin, directory }) {
-  const flags = [`-http-addr=${agent}`, `-proxy-id=${id}`, `-admin-bind=${admin}`, '-bootstrap'];
+export async function envoyArguments({ host, id, admin, directory, token = '' }) {
+  const agent = [`-http-addr=${host}:8500`, `-grpc-addr=${host}:8502`];
+  const flags = [...agent, `-proxy-id=${id}`, `-admin-bind=${admin}`, '-bootstrap'];
   const words = [KONSUL, 'connect', 'envoy', ...flags];
+  const env = { CONSUL_HTTP_TOKEN: token };
   const path = join(directory, `${id}.json`);
-  writeFileSync(path, (await promisify(execFile)(process.execPath, words)).stdout);
+  writeFileSync(path, (await promisify(execFile)(process.execPath, words, { env })).stdout);
   return ['-c', path, '--disable-hot-restart', '--concurrency', '1', '--log-level', 'error'];
 }

@@ -1,5 +1,6 @@
 // Measures what xDS costs an agent, with real Envoys; see ../README.md.
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +15,10 @@ import { envoyArguments, envoyProgram, KONSUL, XDS_FLAGS } from './envoy.mjs';
 const HOST = '127.0.27.21';
 const AGENT = `${HOST}:8500`;
 const PORTS = { admin: 25_000, inbound: 26_000, db: 27_000, next: 28_000 };
-const START_COUNT = 3;
+const START_COUNT = 5;
+const FIRST_TOKEN = randomUUID();
+/** Without access control, all sidecars would share their reads, and cost less. */
+const ACL_FLAG = `-hcl=acl { enabled = true, default_policy = "deny", tokens { initial_management = "${FIRST_TOKEN}" } }`;
 /** The time after which a new agent's memory is read. */
 const SETTLE_MS = 5000;
 
@@ -39,7 +43,8 @@ async function stopAll() {
 }
 
 async function call(url, init) {
-  const response = await fetch(`http://${url}`, init);
+  const headers = { 'X-Consul-Token': FIRST_TOKEN };
+  const response = await fetch(`http://${url}`, { ...init, headers });
   const text = await response.text();
   if (!response.ok) throw new Error(`${url}: ${response.status} ${text}`);
   return text;
@@ -110,7 +115,7 @@ async function untilAllKnow(port) {
 }
 
 async function measureSidecars(directory) {
-  const pid = await startAgent(KONSUL, XDS_FLAGS);
+  const pid = await startAgent(KONSUL, [...XDS_FLAGS, ACL_FLAG]);
   const cpuMsOf = async (work) => {
     const { cpuS } = useOf(pid);
     await work();
@@ -121,7 +126,10 @@ async function measureSidecars(directory) {
   for (const at of numbers) {
     await registerSidecar(at);
     const admin = `${HOST}:${PORTS.admin + at}`;
-    commands.push(await envoyArguments({ agent: AGENT, id: `proxy-${at}`, admin, directory }));
+    const ServiceIdentities = [{ ServiceName: `service-${at}` }];
+    const token = JSON.parse(await put('acl/token', { ServiceIdentities })).SecretID;
+    const id = `proxy-${at}`;
+    commands.push(await envoyArguments({ host: HOST, id, admin, directory, token }));
   }
   print(`${options.count} sidecars registered, none running`, memoryOf(pid));
   const startMs = await cpuMsOf(async () => {

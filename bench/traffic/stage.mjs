@@ -103,7 +103,7 @@ export class Stage {
       };
       await api('service/register', { method: 'PUT', body: JSON.stringify(registration) });
       const words = await envoyArguments({
-        agent: AGENT,
+        host: HOST,
         id,
         admin: this.#address(8 + at),
         directory,
