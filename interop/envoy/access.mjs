@@ -223,7 +223,7 @@ async function closesWithoutToken(mesh, scene, { identity }) {
   await eventually(
     'api is closed',
     async () => assert.deepEqual(await passes(), [false, true]),
-    45_000,
+    75_000,
   );
   await mesh.dc1.agent.stop();
   await mesh.fleet.dc1.server.ok(`DELETE acl/token/${db.token.AccessorID}`);

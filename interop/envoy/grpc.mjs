@@ -27,7 +27,7 @@ function clientOf(target) {
   const client = new grpc.Client(target, grpc.credentials.createInsecure());
   const send = promisify(client.makeUnaryRequest).bind(client);
   const ask = (path = METHODS[0]) =>
-    send(path, serialize, deserialize, '', { deadline: Date.now() + 10_000 });
+    send(path, serialize, deserialize, 'name', { deadline: Date.now() + 10_000 });
   const until = (name, path) =>
     eventually(`${name} answers`, async () => assert.equal(await ask(path), name), 30_000);
   return { ask, until, close: () => client.close() };

@@ -41,8 +41,11 @@ class Site {
     const identity = { ServiceIdentities: [{ ServiceName: Name }] };
     const token = await this.api.ok('PUT acl/token', identity);
     const place = { host: this.agent.host, port: nextPort() };
-    const Check = { TCP: `${place.host}:${place.port}`, Interval: '500ms' };
-    const Connect = { SidecarService: { Port: place.port, Proxy: proxy, Check } };
+    const Checks = [
+      { Name: 'listening', TCP: `${place.host}:${place.port}`, Interval: '500ms' },
+      { Name: 'alias', AliasService: ID },
+    ];
+    const Connect = { SidecarService: { Port: place.port, Proxy: proxy, Checks } };
     await this.api.ok('PUT agent/service/register', { ...service, Connect });
     const api = this.api.withToken(token.SecretID);
     await eventually('the token is known', () => api.get('acl/token/self'));
@@ -87,7 +90,7 @@ class Site {
       `the proxy of ${id} listens`,
       async () => {
         const checks = await this.api.get('agent/checks');
-        assert.equal(checks[`service:${id}-sidecar-proxy`]?.Status, 'passing');
+        assert.equal(checks[`service:${id}-sidecar-proxy:1`]?.Status, 'passing');
       },
       30_000,
     );

@@ -188,8 +188,11 @@ describe('certificates', () => {
     }
   }
 
-  test('of HTTPS are read again by a reload, although their files keep their names', async () => {
-    const hcl = `ports { https = ${HTTPS_PORT} } ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
+  test.each([
+    ['HTTPS', `ports { https = ${HTTPS_PORT} }`],
+    ['xDS', `xds { enabled = true } ports { grpc_tls = ${HTTPS_PORT} }`],
+  ])('of %s are read again by a reload, although their files keep their names', async (_, port) => {
+    const hcl = `${port} ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
       key_file = "${directory}/key.pem"`;
     const first = await issue();
     const running = await start(hcl);

@@ -83,9 +83,13 @@ export class ClientFeed implements Feed {
       return;
     }
     this.#translations.next();
-    const resources = plans.flatMap((plan) =>
-      this.#translations.of(plan.service, clientResources, plan, this.#hosts.addressesOf),
-    );
-    onOffer({ resources, isComplete: plans.length === this.#services.size });
+    try {
+      const resources = plans.flatMap((plan) =>
+        this.#translations.of(plan.service, clientResources, plan, this.#hosts.addressesOf),
+      );
+      onOffer({ resources, isComplete: plans.length === this.#services.size });
+    } catch (error) {
+      onEnd('internal', `the plan cannot be translated: ${String(error)}`);
+    }
   }
 }
