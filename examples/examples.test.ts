@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
 import {
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -36,14 +35,14 @@ async function codeOf(path: string): Promise<string> {
 // Programs that users wrote for an earlier release must keep working without a change.
 describe('the examples of earlier releases', () => {
   const place = mkdtempSync(join(tmpdir(), 'konsul-earlier-examples-'));
-  const programs: { readonly path: string; readonly name: string }[] = [];
+  const programs: string[] = [];
   for (const release of RELEASES) {
     const recording = readFileSync(join(folder, 'fixtures', release, 'programs.json.gz'));
     mkdirSync(join(place, release));
     for (const [name, text] of Object.entries(JSON.parse(String(gunzipSync(recording))))) {
       const path = join(place, release, name);
       writeFileSync(path, String(text));
-      programs.push({ path, name });
+      programs.push(path);
     }
   }
   symlinkSync(join(root, 'node_modules'), join(place, 'node_modules'), 'junction');
@@ -67,11 +66,12 @@ describe('the examples of earlier releases', () => {
 
   test('run unchanged', async (context) => {
     needsMoreAddresses(context);
-    for (const { path, name } of programs) {
-      const present = join(folder, name);
-      // An example whose code has not changed since the release was already run by the tests above.
-      const isRun = existsSync(present) && (await codeOf(path)) === (await codeOf(present));
-      if (!isRun) await import(/* @vite-ignore */ path);
+    // Each distinct program runs once: a second run would find the first one's cached instances.
+    const run = new Set(await Promise.all(examples.map((name) => codeOf(`${folder}${name}.ts`))));
+    for (const path of programs) {
+      const code = await codeOf(path);
+      if (!run.has(code)) await import(/* @vite-ignore */ path);
+      run.add(code);
     }
   });
 });
