@@ -42,6 +42,16 @@ const KNOWN_TRAPS = [
   ],
 ];
 
+/** Each denial before the wildcard lengthens the pattern of the other callers. */
+const MANY_SOURCES = [
+  ...Array.from({ length: 600 }, (_, at) => ({
+    Name: `${at.toString(36)}-service`,
+    Action: at % 2 === 0 ? 'allow' : 'deny',
+  })),
+  { Name: 'web', Action: 'deny' },
+  { Name: '*', Action: 'allow' },
+];
+
 export class AccessTable {
   #state;
 
@@ -53,6 +63,7 @@ export class AccessTable {
   rules(round) {
     const trap = KNOWN_TRAPS[round];
     if (trap !== undefined) return { sources: [{ Name: '*', Permissions: trap }] };
+    if (round === KNOWN_TRAPS.length) return { sources: MANY_SOURCES };
     const names = ['web', 'web2', 'job', '*'].filter(() => this.#pick([true, true, false]));
     const sources = names.map((Name) => {
       const Action = this.#pick(['allow', 'deny', undefined, undefined]);

@@ -261,8 +261,11 @@ async function underLoad(mesh, { ports, proxies }) {
   await load.losesNothing('the agent restarts', async () => {
     await dc1.agent.stop();
     await delay(2000);
+    const updates = () => proxies[0].stats('lds.update_success');
+    const before = await updates();
     await dc1.agent.start();
-    await delay(3000);
+    // A change before this moment counts as one that was made while the agent was down.
+    await eventually('Envoy is back', async () => assert.notEqual(await updates(), before));
     await split('v1');
   });
   await load.losesNothing('the service drains to dc2 through a gateway, and returns', async () => {

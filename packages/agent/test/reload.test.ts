@@ -109,7 +109,7 @@ test('the API, the log and konsul validate name the same settings without effect
   );
   const warnings = [
     'flag -hcl: acl.enable_token_replication has no effect here, because every datacenter of a federation has all tokens that are not local',
-    'flag -hcl: ports.grpc has no effect here, because nothing is served by gRPC',
+    'flag -hcl: ports.grpc: has no effect here, because xds.enabled is not true',
   ];
   expect(running.warnings).toEqual(warnings);
   const self = (await (await ask('/agent/self')).json()) as Record<string, object>;

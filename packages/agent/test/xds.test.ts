@@ -144,18 +144,16 @@ test('the agent tells Nomad its port and a release of Envoy', async () => {
 
 test('a sidecar gets its key with service:write, and admits nobody once its token is deleted', async () => {
   await register('db');
-  await api('PUT', 'config', {
-    Kind: 'service-intentions',
-    Name: 'db',
-    Sources: [{ Name: 'web', Action: 'allow' }],
-  });
+  const allow = (Name: string) =>
+    api('PUT', 'config', { Kind: 'service-intentions', Name: 'db', Sources: [{ Name, Action: 'allow' }] });
+  await allow('web');
   const { SecretID, AccessorID } = await tokenWith(mayAll('write'));
   const peer = openSidecar(SecretID, 'db');
   await expect.poll(() => peer.textOf('Secret leaf')).toContain('PRIVATE KEY');
   await expect.poll(() => peer.textOf('Secret callers')).toContain('/svc/(?:web)');
   await api('DELETE', `acl/token/${AccessorID}`);
   // Without a change, the agent would notice it within a minute.
-  await api('PUT', 'config', { Kind: 'service-defaults', Name: 'db' });
+  await allow('shop');
   expect(await peer.ended).toMatch(/^7 .*ACL not found/);
   expect(peer.isClosed()).toBe(true);
 });

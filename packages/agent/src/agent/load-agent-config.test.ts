@@ -123,7 +123,7 @@ describe('configuration files that start Consul', () => {
     expect(warnings).toEqual([
       'acl_ttl has no effect here, because access control does not use it',
       'version has no effect here, because an agent reports its own version',
-      'ports.proxy_min_port has no effect here, because the built-in proxy has no such setting',
+      'ports.proxy_min_port has no effect here, because neither proxy has such a setting',
       'telemetry.circonus_api_token has no effect here, because nothing is sent to Circonus; see `statsd_address` and `prometheus_retention_time`',
       'server_name has no effect here, because certificates are checked by the names that they carry',
       'snapshot_agent has no effect here, because it belongs to another product or program',
