@@ -11,8 +11,10 @@ import { startTestAgent } from '../src/testing/index.js';
 const SERVICE = '/envoy.service.discovery.v3.AggregatedDiscoveryService';
 const STREAM_COUNT_MAX = 20;
 const PORT = await freePort();
+const logLines: string[] = [];
 const agent = await startTestAgent({
   acl: true,
+  onLog: (line) => logLines.push(line),
   config: `xds { enabled = true }  ports { grpc = ${PORT} }
     limits { http_max_conns_per_client = ${STREAM_COUNT_MAX} }`,
 });
@@ -174,6 +176,15 @@ test('without service:write, or without a registration, a sidecar gets only clos
   expect(peers.map((peer) => [peer.resources.size, peer.isClosed()])).toEqual(
     Array(3).fill([2, true]),
   );
+});
+
+test('a refused sidecar that calls again and again does not fill the log', async () => {
+  await register('bank');
+  const { SecretID } = await tokenWith(mayAll('read'));
+  for (let count = 0; count < 4; count += 1) await openSidecar(SecretID, 'bank').ended;
+  const warnings = logLines.flatMap((line) => /\[WARN\].*bank.*/.exec(line) ?? []);
+  expect(warnings.join()).toContain('an xDS stream is refused');
+  expect(warnings).toEqual([...new Set(warnings)]);
 });
 
 test('a new sidecar gets no key that was read for an earlier one', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from './load-config.js';
 import { defaultSettings } from './defaults.js';
+import { loadConfig } from './load-config.js';
 import { FakeConfigHost } from './testing/fake-config-host.js';
 import { xdsPortsOf } from './xds-settings.js';
 

@@ -67,7 +67,11 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
 }
 
 /** Only warns, because any other proxy may read the registration. */
-function noteIgnoredSettings(service: ServiceDefinition, config: AgentConfig, findings: Findings): void {
+function noteIgnoredSettings(
+  service: ServiceDefinition,
+  config: AgentConfig,
+  findings: Findings,
+): void {
   if (service.kind !== CONNECT_PROXY) return;
   const plan = planOfRegistration(agentServiceView(service, '') as unknown as RegisteredProxy);
   const warn = (text: string): void =>

@@ -30,6 +30,7 @@ import { loadCertificate } from '../http/http-listeners.js';
 import { listenAt, type OpenPlace, placeText } from '../http/http-place.js';
 import { OpenConnections } from '../http/open-connections.js';
 import type { Status } from './feed.js';
+import { occasionalLogger } from './occasional-logger.js';
 import { trailersOf, XdsStream, type XdsStreamOptions } from './xds-stream.js';
 
 const SERVICE = '/envoy.service.discovery.v3.AggregatedDiscoveryService';
@@ -66,7 +67,7 @@ export class XdsListeners {
   readonly #followers = new Map<string, { readonly follower: PlanFollower; userCount: number }>();
 
   constructor(options: XdsListenersOptions) {
-    this.#options = options;
+    this.#options = { ...options, logger: occasionalLogger(options) };
     const { config, clock, metrics, conditions } = options;
     this.#shared = {
       ...{ clock, metrics, conditions, datacenter: config.datacenter },

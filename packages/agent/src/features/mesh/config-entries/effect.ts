@@ -151,7 +151,8 @@ function fieldsIn(value: unknown): readonly string[] {
     if (name === 'Meta' || name === 'LegacyMeta') return [];
     const inner = fieldsIn(part);
     // Its `Policy` is not that of a failover.
-    if (name === 'LoadBalancer') return inner.length === 0 ? [] : [balancingOf(part) ? name : UNKNOWN_BALANCER];
+    if (name === 'LoadBalancer')
+      return inner.length === 0 ? [] : [balancingOf(part) ? name : UNKNOWN_BALANCER];
     const hasValue = typeof part === 'object' ? inner.length > 0 : Boolean(part) && part !== '0s';
     return hasValue ? [name, ...inner] : [];
   });

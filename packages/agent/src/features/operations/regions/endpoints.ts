@@ -31,6 +31,7 @@ import {
   type EntryRemoval,
   setEntry,
 } from '../../mesh/config-entries/commands.js';
+import { ROUTING_KINDS } from '../../mesh/config-entries/destinations.js';
 import { entryRule } from '../../mesh/config-entries/endpoints.js';
 import { shapeProblem } from '../../mesh/config-entries/read-entry.js';
 import {
@@ -40,7 +41,6 @@ import {
   regionManager,
 } from '../../mesh/config-entries/region-entry.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
-import { ROUTING_KINDS } from '../../mesh/config-entries/destinations.js';
 import { borderOf } from './border.js';
 import { type Region, regionProblem } from './region.js';
 import { regionCodec, watchRegions } from './table.js';
