@@ -185,12 +185,7 @@ class RunningAgent implements AgentRun {
       sendCoordinates(this.#context, { member, requester, local }),
       compareClocks(this.#context, transport),
     );
-    member.lan.on('member-join', (members) => {
-      if (members.some(({ tags }) => decodeServerTags(tags) !== undefined)) local.serverAppeared();
-    });
-    member.lan.on('user-event', ({ name }) => {
-      if (name === RESTORED_EVENT) local.catalogRestored();
-    });
+    syncAtEvents(member, local);
     if (member instanceof Server) await member.group.replayed();
     await http.start();
     const dns = createDnsListeners({ config, requester, context: this.#context });
@@ -359,4 +354,14 @@ export interface Parts {
   readonly watches: Watches;
   readonly proxies: OwnProxies;
   readonly xds: XdsListeners | undefined;
+}
+
+/** Tells the agent's services of the events after which the catalogue may lack them. */
+function syncAtEvents(member: Server | Client, local: LocalServicesRuntime): void {
+  member.lan.on('member-join', (members) => {
+    if (members.some(({ tags }) => decodeServerTags(tags) !== undefined)) local.serverAppeared();
+  });
+  member.lan.on('user-event', ({ name }) => {
+    if (name === RESTORED_EVENT) local.catalogRestored();
+  });
 }
