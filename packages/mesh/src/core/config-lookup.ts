@@ -2,20 +2,8 @@ import { parseGoDurationMs } from '@konsul/runtime/core';
 import type { DefaultsEntry } from './gateway-mode.js';
 import type { Protocol } from './mesh-plan.js';
 import type { PlanSource, Reading } from './plan-source.js';
+import type { ExposeSettings } from './registered-proxy.js';
 import type { ResolverEntry } from './targets.js';
-
-/** The `Expose` of a registration or of a config entry. */
-export interface ExposeSettings {
-  readonly Checks?: boolean;
-  readonly Paths?:
-    | readonly {
-        readonly ListenerPort?: number;
-        readonly Path?: string;
-        readonly LocalPathPort?: number;
-        readonly Protocol?: string;
-      }[]
-    | null;
-}
 
 /** The settings of a service for its calls to one upstream, or to all. */
 export interface UpstreamDefaults {

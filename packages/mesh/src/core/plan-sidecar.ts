@@ -1,10 +1,4 @@
-import {
-  type ExposeSettings,
-  firstPositive,
-  firstProtocol,
-  itemsOf,
-  readDefaults,
-} from './config-lookup.js';
+import { firstPositive, firstProtocol, itemsOf, readDefaults } from './config-lookup.js';
 import type {
   AccessPlan,
   CertificatePlan,
@@ -20,7 +14,11 @@ import { upstreamDefaultsOf } from './plan-routing.js';
 import { isAnswered, type PlanSource } from './plan-source.js';
 import { planUpstream } from './plan-upstream.js';
 import { placeText } from './proxy-plan.js';
-import { planOfRegistration, type RegisteredProxy } from './registered-proxy.js';
+import {
+  type ExposeSettings,
+  planOfRegistration,
+  type RegisteredProxy,
+} from './registered-proxy.js';
 import { tuningOf } from './upstream-tuning.js';
 
 /** A proxy that is registered with an agent. */

@@ -1,4 +1,3 @@
-import type { ExposeSettings } from './config-lookup.js';
 import { firstGatewayMode, type WithGatewayMode } from './gateway-mode.js';
 import {
   type LocalPlace,
@@ -17,6 +16,19 @@ export interface RegisteredProxy {
   readonly Address?: string;
   readonly Port?: number;
   readonly Proxy?: ProxySettings;
+}
+
+/** The `Expose` of a registration or of a config entry. */
+export interface ExposeSettings {
+  readonly Checks?: boolean;
+  readonly Paths?:
+    | readonly {
+        readonly ListenerPort?: number;
+        readonly Path?: string;
+        readonly LocalPathPort?: number;
+        readonly Protocol?: string;
+      }[]
+    | null;
 }
 
 interface ProxySettings extends WithGatewayMode {
