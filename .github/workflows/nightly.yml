@@ -69,6 +69,7 @@ jobs:
       - run: npm run e2e -- long-life
       - run: npm run e2e -- publish
       - run: sudo --preserve-env=PATH npm run e2e -- runtimes
+      - run: sudo apt-get install -y containernetworking-plugins iptables
       - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
       - run: sudo --preserve-env=PATH node interop/consul-dashboard.mjs

@@ -121,6 +121,10 @@ async function measureSidecars(directory) {
     await work();
     return (useOf(pid).cpuS - cpuS) * 1000;
   };
+  const restingMs = async () => {
+    await sleep(SETTLE_MS);
+    return (await cpuMsOf(() => sleep(options.secs * 1000))) / options.secs;
+  };
   await moveDb(9000);
   const commands = [];
   for (const at of numbers) {
@@ -132,6 +136,7 @@ async function measureSidecars(directory) {
     commands.push(await envoyArguments({ host: HOST, id, admin, directory, token }));
   }
   print(`${options.count} sidecars registered, none running`, memoryOf(pid));
+  const aloneMs = await restingMs();
   const startMs = await cpuMsOf(async () => {
     for (const words of commands) start(envoy.path, words);
     await untilAllKnow(9000);
@@ -139,8 +144,7 @@ async function measureSidecars(directory) {
       await until(`Envoy ${at} is ready`, () => call(`${HOST}:${PORTS.admin + at}/ready`));
   });
   print(`${options.count} Envoys ${envoy.version} running`, memoryOf(pid));
-  await sleep(SETTLE_MS);
-  const restMs = await cpuMsOf(() => sleep(options.secs * 1000));
+  const restMs = await restingMs();
   print(`after ${options.secs} s at rest`, memoryOf(pid));
   const changesMs = await cpuMsOf(async () => {
     for (let port = 9001; port <= 9000 + options.changes; port += 1) {
@@ -150,7 +154,9 @@ async function measureSidecars(directory) {
   });
   print(`after ${options.changes} changes`, memoryOf(pid));
   console.log(`CPU for the start of all Envoys, with their certificates: ${rounded(startMs)} ms`);
-  console.log(`CPU at rest: ${rounded(restMs / options.secs)} ms a second`);
+  console.log(
+    `CPU at rest: ${rounded(restMs)} ms a second, and ${rounded(aloneMs)} without Envoys`,
+  );
   console.log(`CPU for a change that reaches all: ${rounded(changesMs / options.changes)} ms`);
 }
 
