@@ -81,7 +81,7 @@ function noteIgnoredSettings(
     return;
   }
   const { ignored = [], envoyOnly = [] } = plan;
-  const isForEnvoy = config.xds.isEnabled && !config.connect.runsProxies;
+  const isForEnvoy = config.xds.isEnabled && !config.connect.isRunningProxies;
   if (ignored.length === (isForEnvoy ? envoyOnly.length : 0)) return;
   const ofEnvoy = envoyOnly.length > 0 ? `Envoy acts on ${envoyOnly.join(', ')}` : 'so does Envoy';
   warn(`the built-in proxy ignores ${ignored.join(', ')}; ${ofEnvoy}`);

@@ -86,6 +86,8 @@ it('the settings that only Envoy acts on are named', async () => {
   expect(warnings.join()).toMatch(/ignores Config.*other.*; Envoy acts on Config.protocol$/);
   const forEnvoy = `xds { enabled = true }\n${withProxy('config { protocol = "http" }')}`;
   expect((await load(forEnvoy)).warnings.join()).not.toContain('ignores');
+  const forBoth = `connect { run_proxies = true }\n${forEnvoy}`;
+  expect((await load(forBoth)).warnings.join()).toContain('ignores Config.protocol');
 });
 
 const sidecars = (count: number): string =>

@@ -48,7 +48,7 @@ export interface XdsListenersOptions {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly conditions: Conditions;
-  readonly network: Network | undefined;
+  readonly network?: Network | undefined;
   /** The way to the agent's API with a token. An empty one stands for the agent's default token. */
   readonly transportFor: (token: string) => Transport;
 }

@@ -1,4 +1,4 @@
-import { ignoredByAllProxies } from '@konsul/mesh/core';
+import { ignoredByAllProxies, type RegisteredProxy } from '@konsul/mesh/core';
 import type { NodeService } from '../../../features/data/catalog/model.js';
 import { agentServiceView } from '../../../features/data/catalog/service-view.js';
 import { serviceTable } from '../../../features/data/catalog/table.js';
@@ -78,7 +78,8 @@ function proxyObstacle(instance: NodeService, servesEnvoy: boolean): Obstacle {
     const text = `${subject} is Envoy, which Konsul configures only as a sidecar${other}`;
     return { isProblem: true, text };
   }
-  const ignored = ignoredByAllProxies(agentServiceView(instance, '').Proxy ?? {});
+  const registered = agentServiceView(instance, '') as unknown as RegisteredProxy;
+  const ignored = ignoredByAllProxies(registered.Proxy ?? {});
   const isEnvoy = servesEnvoy || /envoy|"transparent"/i.test(proxy?.settings ?? '');
   const anew = 'set xds { enabled = true }, and start it anew with "konsul connect envoy"';
   const advice = isEnvoy
