@@ -78,7 +78,7 @@ function open(token: string, id: string, { userAgent = 'envoy', method = 'Stream
     ]);
     const head = Buffer.alloc(5);
     head.writeUInt32BE(body.length, 1);
-    stream.write(Buffer.concat([head, body]));
+    if (stream.writable) stream.write(Buffer.concat([head, body]));
   };
   let rest = Buffer.alloc(0);
   stream
@@ -147,7 +147,11 @@ test('the agent tells Nomad its port and a release of Envoy', async () => {
 test('a sidecar gets its key with service:write, and admits nobody once its token is deleted', async () => {
   await register('db');
   const allow = (Name: string) =>
-    api('PUT', 'config', { Kind: 'service-intentions', Name: 'db', Sources: [{ Name, Action: 'allow' }] });
+    api('PUT', 'config', {
+      Kind: 'service-intentions',
+      Name: 'db',
+      Sources: [{ Name, Action: 'allow' }],
+    });
   await allow('web');
   const { SecretID, AccessorID } = await tokenWith(mayAll('write'));
   const peer = openSidecar(SecretID, 'db');

@@ -1,17 +1,9 @@
-import { answerRead } from '../../../kit/http/answer-read.js';
-import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { json } from '../../../kit/http/api-response.js';
-import type { AnswerTo } from '../../../kit/http/typed-route.js';
 import { demandAll } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { residencyOf } from '../../../request/residency.js';
 import { many, messageCodec, text, texts } from '../../../store/message.js';
-import type { RouteContext } from '../../route-context.js';
-import { serviceName } from './body.js';
-import { defaultDecision } from './default-decision.js';
 import { destinationDemands, intentionCodec, intentionsTo } from './endpoints.js';
 import type { Intention } from './model.js';
-import { intentionView } from './views.js';
 
 /** A service, and the datacenter in which it is called. */
 export interface AccessQuestion {
@@ -42,20 +34,3 @@ export const intentionAccess: ReadEndpoint<AccessQuestion, AccessRules> = {
     return { index, value: { intentions, regions: lists.map((datacenters) => ({ datacenters })) } };
   },
 };
-
-export function answerAccess(
-  context: RouteContext,
-  request: ApiRequest,
-): Promise<AnswerTo<'GET /v1/connect/access/*name'>> {
-  const service = serviceName(request.requiredTail('Missing service name'));
-  return answerRead(context, request, {
-    endpoint: intentionAccess,
-    query: { service, datacenter: request.datacenter || context.config.datacenter },
-    answer: ({ intentions, regions }) =>
-      json({
-        Intentions: intentions.map(intentionView),
-        DefaultAllow: defaultDecision(context.config).isAllowed,
-        Regions: regions.map(({ datacenters }) => ({ Datacenters: datacenters })),
-      }),
-  });
-}

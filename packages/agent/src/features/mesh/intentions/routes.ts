@@ -17,7 +17,7 @@ import { filterOf } from '../../data/catalog/list-query.js';
 import type { RouteContext } from '../../route-context.js';
 import type { Condition } from '../config-entries/commands.js';
 import { conditionOf } from '../config-entries/routes.js';
-import { answerAccess } from './access.js';
+import { intentionAccess } from './access.js';
 import { readDefinition, serviceName } from './body.js';
 import { editIntention } from './change-entry.js';
 import { type Ends, type IntentionCommand, settingOf } from './commands.js';
@@ -254,4 +254,21 @@ async function authorize(
       DefaultAllow: isAllowed,
     } satisfies Partial<api.AgentAuthorize>);
   return json({ Authorized: action === 'allow', Reason: reasonOf(first), ...rules });
+}
+
+function answerAccess(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/connect/access/*name'>> {
+  const service = serviceName(request.requiredTail('Missing service name'));
+  return answerRead(context, request, {
+    endpoint: intentionAccess,
+    query: { service, datacenter: request.datacenter || context.config.datacenter },
+    answer: ({ intentions, regions }) =>
+      json({
+        Intentions: intentions.map(intentionView),
+        DefaultAllow: defaultDecision(context.config).isAllowed,
+        Regions: regions.map(({ datacenters }) => ({ Datacenters: datacenters })),
+      }),
+  });
 }
