@@ -39,6 +39,7 @@ jobs:
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
       - run: npm run e2e -- election
+      - run: npm run e2e -- envoy
       - run: npm run e2e -- fleet
       - run: npm run e2e -- failover
       - run: npm run e2e -- failover --witness
@@ -68,6 +69,7 @@ jobs:
       - run: npm run e2e -- long-life
       - run: npm run e2e -- publish
       - run: sudo --preserve-env=PATH npm run e2e -- runtimes
+      - run: sudo apt-get install -y containernetworking-plugins iptables
       - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
       - run: sudo --preserve-env=PATH node interop/consul-dashboard.mjs

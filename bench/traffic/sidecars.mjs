@@ -1,5 +1,6 @@
 // Measures what xDS costs an agent, with real Envoys; see ../README.md.
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +15,10 @@ import { envoyArguments, envoyProgram, KONSUL, XDS_FLAGS } from './envoy.mjs';
 const HOST = '127.0.27.21';
 const AGENT = `${HOST}:8500`;
 const PORTS = { admin: 25_000, inbound: 26_000, db: 27_000, next: 28_000 };
-const START_COUNT = 3;
+const START_COUNT = 5;
+const FIRST_TOKEN = randomUUID();
+/** Without access control, all sidecars would share their reads, and cost less. */
+const ACL_FLAG = `-hcl=acl { enabled = true, default_policy = "deny", tokens { initial_management = "${FIRST_TOKEN}" } }`;
 /** The time after which a new agent's memory is read. */
 const SETTLE_MS = 5000;
 
@@ -39,7 +43,8 @@ async function stopAll() {
 }
 
 async function call(url, init) {
-  const response = await fetch(`http://${url}`, init);
+  const headers = { 'X-Consul-Token': FIRST_TOKEN };
+  const response = await fetch(`http://${url}`, { ...init, headers });
   const text = await response.text();
   if (!response.ok) throw new Error(`${url}: ${response.status} ${text}`);
   return text;
@@ -110,20 +115,28 @@ async function untilAllKnow(port) {
 }
 
 async function measureSidecars(directory) {
-  const pid = await startAgent(KONSUL, XDS_FLAGS);
+  const pid = await startAgent(KONSUL, [...XDS_FLAGS, ACL_FLAG]);
   const cpuMsOf = async (work) => {
     const { cpuS } = useOf(pid);
     await work();
     return (useOf(pid).cpuS - cpuS) * 1000;
+  };
+  const restingMs = async () => {
+    await sleep(SETTLE_MS);
+    return (await cpuMsOf(() => sleep(options.secs * 1000))) / options.secs;
   };
   await moveDb(9000);
   const commands = [];
   for (const at of numbers) {
     await registerSidecar(at);
     const admin = `${HOST}:${PORTS.admin + at}`;
-    commands.push(await envoyArguments({ agent: AGENT, id: `proxy-${at}`, admin, directory }));
+    const ServiceIdentities = [{ ServiceName: `service-${at}` }];
+    const token = JSON.parse(await put('acl/token', { ServiceIdentities })).SecretID;
+    const id = `proxy-${at}`;
+    commands.push(await envoyArguments({ host: HOST, id, admin, directory, token }));
   }
   print(`${options.count} sidecars registered, none running`, memoryOf(pid));
+  const aloneMs = await restingMs();
   const startMs = await cpuMsOf(async () => {
     for (const words of commands) start(envoy.path, words);
     await untilAllKnow(9000);
@@ -131,8 +144,7 @@ async function measureSidecars(directory) {
       await until(`Envoy ${at} is ready`, () => call(`${HOST}:${PORTS.admin + at}/ready`));
   });
   print(`${options.count} Envoys ${envoy.version} running`, memoryOf(pid));
-  await sleep(SETTLE_MS);
-  const restMs = await cpuMsOf(() => sleep(options.secs * 1000));
+  const restMs = await restingMs();
   print(`after ${options.secs} s at rest`, memoryOf(pid));
   const changesMs = await cpuMsOf(async () => {
     for (let port = 9001; port <= 9000 + options.changes; port += 1) {
@@ -142,7 +154,9 @@ async function measureSidecars(directory) {
   });
   print(`after ${options.changes} changes`, memoryOf(pid));
   console.log(`CPU for the start of all Envoys, with their certificates: ${rounded(startMs)} ms`);
-  console.log(`CPU at rest: ${rounded(restMs / options.secs)} ms a second`);
+  console.log(
+    `CPU at rest: ${rounded(restMs)} ms a second, and ${rounded(aloneMs)} without Envoys`,
+  );
   console.log(`CPU for a change that reaches all: ${rounded(changesMs / options.changes)} ms`);
 }
 

@@ -109,7 +109,7 @@ test('the API, the log and konsul validate name the same settings without effect
   );
   const warnings = [
     'flag -hcl: acl.enable_token_replication has no effect here, because every datacenter of a federation has all tokens that are not local',
-    'flag -hcl: ports.grpc has no effect here, because nothing is served by gRPC',
+    'flag -hcl: ports.grpc: has no effect here, because xds.enabled is not true',
   ];
   expect(running.warnings).toEqual(warnings);
   const self = (await (await ask('/agent/self')).json()) as Record<string, object>;
@@ -188,8 +188,11 @@ describe('certificates', () => {
     }
   }
 
-  test('of HTTPS are read again by a reload, although their files keep their names', async () => {
-    const hcl = `ports { https = ${HTTPS_PORT} } ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
+  test.each([
+    ['HTTPS', `ports { https = ${HTTPS_PORT} }`],
+    ['xDS', `xds { enabled = true } ports { grpc_tls = ${HTTPS_PORT} }`],
+  ])('of %s are read again by a reload, although their files keep their names', async (_, port) => {
+    const hcl = `${port} ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"
       key_file = "${directory}/key.pem"`;
     const first = await issue();
     const running = await start(hcl);

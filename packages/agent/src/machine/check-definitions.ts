@@ -67,7 +67,11 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
 }
 
 /** Only warns, because any other proxy may read the registration. */
-function noteIgnoredSettings(service: ServiceDefinition, config: AgentConfig, findings: Findings): void {
+function noteIgnoredSettings(
+  service: ServiceDefinition,
+  config: AgentConfig,
+  findings: Findings,
+): void {
   if (service.kind !== CONNECT_PROXY) return;
   const plan = planOfRegistration(agentServiceView(service, '') as unknown as RegisteredProxy);
   const warn = (text: string): void =>
@@ -77,7 +81,7 @@ function noteIgnoredSettings(service: ServiceDefinition, config: AgentConfig, fi
     return;
   }
   const { ignored = [], envoyOnly = [] } = plan;
-  const isForEnvoy = config.xds.isEnabled && !config.connect.runsProxies;
+  const isForEnvoy = config.xds.isEnabled && !config.connect.isRunningProxies;
   if (ignored.length === (isForEnvoy ? envoyOnly.length : 0)) return;
   const ofEnvoy = envoyOnly.length > 0 ? `Envoy acts on ${envoyOnly.join(', ')}` : 'so does Envoy';
   warn(`the built-in proxy ignores ${ignored.join(', ')}; ${ofEnvoy}`);

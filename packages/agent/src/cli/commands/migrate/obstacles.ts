@@ -1,4 +1,4 @@
-import { ignoredByAllProxies } from '@konsul/mesh/core';
+import { ignoredByAllProxies, type RegisteredProxy } from '@konsul/mesh/core';
 import type { NodeService } from '../../../features/data/catalog/model.js';
 import { agentServiceView } from '../../../features/data/catalog/service-view.js';
 import { serviceTable } from '../../../features/data/catalog/table.js';
@@ -78,11 +78,15 @@ function proxyObstacle(instance: NodeService, servesEnvoy: boolean): Obstacle {
     const text = `${subject} is Envoy, which Konsul configures only as a sidecar${other}`;
     return { isProblem: true, text };
   }
-  const ignored = ignoredByAllProxies(agentServiceView(instance, '').Proxy ?? {});
+  const registered = agentServiceView(instance, '') as unknown as RegisteredProxy;
+  const ignored = ignoredByAllProxies(registered.Proxy ?? {});
   const isEnvoy = servesEnvoy || /envoy|"transparent"/i.test(proxy?.settings ?? '');
-  const verb = isEnvoy ? 'seems to be Envoy' : 'may be Envoy';
+  const anew = 'set xds { enabled = true }, and start it anew with "konsul connect envoy"';
+  const advice = isEnvoy
+    ? `seems to be Envoy: ${anew}`
+    : `may be Envoy: then ${anew}. Otherwise "konsul connect proxy" takes its place`;
   const idle = ignored.length === 0 ? '' : `. No proxy acts on its ${ignored.join(', ')}`;
-  const text = `${subject} ${verb}: set xds { enabled = true }, and start it anew with "konsul connect envoy"${idle}`;
+  const text = `${subject} ${advice}${idle}`;
   return { isProblem: ignored.some((name) => VITAL_SETTING.test(name)), text };
 }
 

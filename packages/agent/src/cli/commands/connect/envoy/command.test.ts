@@ -1,9 +1,9 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runProgram } from '../../../run-program.js';
 import { type FakeAnswer, FakeHost } from '../../../testing/fake-host.js';
 
 const REGISTRATION = 'GET /v1/agent/service/web-proxy';
-const DEFAULTS = 'GET /v1/config/proxy-defaults/global?stale=';
+const DEFAULTS = 'GET /v1/config/proxy-defaults/global?stale=true';
 const SELF = 'GET /v1/agent/self';
 
 function agentWith(settings: object = {}, answers: Record<string, FakeAnswer> = {}): FakeHost {
@@ -144,6 +144,8 @@ test.each([
   ['-envoy-version=1.30', {}, '-envoy-version has no effect'],
   ['-admin-bind=0.0.0.0:19000', {}, 'can read the token'],
   ['-grpc-ca-file=ca.pem -grpc-addr=127.0.0.1:8502', {}, 'without TLS'],
+  ['-http-addr=https://127.0.0.1:8501', {}, 'calls 127.0.0.1:8602 without TLS'],
+  ['-http-addr=https://127.0.0.1:8501 -grpc-addr=unix://a', {}, '-grpc-ca-file turns it on'],
   ['-prometheus-scrape-path=/m', {}, 'no effect without envoy_prometheus_bind_addr'],
   [
     '',
@@ -174,6 +176,7 @@ test('Envoy gets its options and signals, and no argument shows the token', asyn
       command: ['/opt/envoy', '--config-path', '/dev/fd/3', '--disable-hot-restart', '-l', 'debug'],
       env: {},
       secretFile: expect.stringContaining('"secret"'),
+      getsUserSignal: true,
     },
   ]);
 });
@@ -184,4 +187,14 @@ test('a missing Envoy is named', async () => {
   const { code, stderr } = await run(host, '-envoy-binary=./no-such-envoy');
   expect(code).toBe(1);
   expect(stderr).toMatch(/Envoy did not start: .*no-such-envoy.*\nInstall Envoy/);
+});
+
+test('a missing folder for temporary files is not blamed on Envoy', async () => {
+  vi.stubEnv('TMPDIR', './no-such-folder');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const host = agentWith();
+  host.runProgram = runProgram;
+  const { code, stderr } = await run(host, '');
+  expect(code).toBe(1);
+  expect(stderr).toMatch(/no-such-folder.*\n.*set TMPDIR/);
 });
