@@ -7,11 +7,16 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
+import {
+  endProgram,
+  eventually,
+  ownCheckout,
+  startCommand,
+} from '../test-support/processes/agent-process.mjs';
+import { findPrograms } from '../test-support/processes/programs.mjs';
+import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { ANSWERS, DEMANDS, definitions } from './consul/check-cases.mjs';
-import { ip, isInOwnNetwork } from './federation/separate-network.mjs';
 import { callApi } from './peers/peer-test.mjs';
-import { findPrograms } from './peers/programs.mjs';
-import { endProgram, eventually, ownCheckout, startCommand } from './releases/agent-process.mjs';
 
 /** The test has a network of its own, so these are free. */
 const PORTS = { open: 80, tls: 8443, closed: 81 };

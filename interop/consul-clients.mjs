@@ -9,7 +9,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { endProgram, eventually } from './releases/agent-process.mjs';
+import { endProgram, eventually } from '../test-support/processes/agent-process.mjs';
 
 const KONSUL = fileURLToPath(new URL('../packages/agent/bin/konsul.mjs', import.meta.url));
 const PRELOAD = new URL('../packages/agent/test/cluster/end-with-parent.mjs', import.meta.url).href;

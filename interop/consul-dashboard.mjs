@@ -7,9 +7,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { endProgram, eventually, startCommand } from '../test-support/processes/agent-process.mjs';
 import { askPrometheus } from './monitoring/prometheus.mjs';
 import { peerTest, step } from './peers/peer-test.mjs';
-import { endProgram, eventually, startCommand } from './releases/agent-process.mjs';
 
 const CONFIG = { telemetry: { prometheus_retention_time: '1m', disable_hostname: true } };
 const TARGETS = ['127.0.0.1', '127.0.0.11', '127.0.0.12', '127.0.0.13'];

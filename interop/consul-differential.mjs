@@ -5,6 +5,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { endProgram, ownCheckout } from '../test-support/processes/agent-process.mjs';
+import { findPrograms } from '../test-support/processes/programs.mjs';
+import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { accessOperations } from './consul/access-operations.mjs';
 import { catalogOperations } from './consul/catalog-operations.mjs';
 import { Choices } from './consul/choices.mjs';
@@ -16,9 +19,6 @@ import { knownDifferences } from './consul/known-differences.mjs';
 import { nodeIdOperations } from './consul/node-id-operations.mjs';
 import { Side } from './consul/side.mjs';
 import { unusualOperations } from './consul/unusual-operations.mjs';
-import { ip, isInOwnNetwork } from './federation/separate-network.mjs';
-import { findPrograms } from './peers/programs.mjs';
-import { endProgram, ownCheckout } from './releases/agent-process.mjs';
 
 const KINDS = {
   ...keyOperations,

@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { createClient } from '@konsul/client';
 import { discover } from '@konsul/discovery';
 import { z } from 'zod';
+import { endProgram, eventually, startCommand } from '../test-support/processes/agent-process.mjs';
+import { findPrograms } from '../test-support/processes/programs.mjs';
+import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { OWN_NODE, ROOT_TOKEN, Side, UNKNOWN_ID } from './consul/side.mjs';
-import { ip, isInOwnNetwork } from './federation/separate-network.mjs';
 import { step } from './peers/peer-test.mjs';
-import { findPrograms } from './peers/programs.mjs';
-import { endProgram, eventually, startCommand } from './releases/agent-process.mjs';
 
 const HOST = '127.0.0.20';
 const address = `${HOST}:8500`;

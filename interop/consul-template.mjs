@@ -13,7 +13,7 @@ import {
   eventually,
   ownCheckout,
   startCommand,
-} from './releases/agent-process.mjs';
+} from '../test-support/processes/agent-process.mjs';
 
 const VERSION = 'v0.41.1';
 const NEAR_HOST = '127.0.29.1';

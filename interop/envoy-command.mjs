@@ -7,8 +7,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import {
+  endProgram,
+  eventually,
+  ownCheckout,
+  startCommand,
+} from '../test-support/processes/agent-process.mjs';
 import { peerTest, step } from './peers/peer-test.mjs';
-import { endProgram, eventually, ownCheckout, startCommand } from './releases/agent-process.mjs';
 
 const KONSUL = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
 const [ADMIN, READY, STATS] = [19_000, 19_100, 9103].map((port) => `http://127.0.0.1:${port}`);

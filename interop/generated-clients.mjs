@@ -10,7 +10,7 @@ import { copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { AgentProcess, eventually, ownCheckout } from './releases/agent-process.mjs';
+import { AgentProcess, eventually, ownCheckout } from '../test-support/processes/agent-process.mjs';
 
 const GENERATOR = 'openapi-generator-cli==7.26.0';
 const TESTS = join(ownCheckout, 'interop/generated-clients');

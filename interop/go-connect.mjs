@@ -17,7 +17,7 @@ import {
   ownCheckout,
   startCommand,
   startProgram,
-} from './releases/agent-process.mjs';
+} from '../test-support/processes/agent-process.mjs';
 
 const HOST = '127.0.27.9';
 const [DB_PORT, GO_PORT, UPSTREAM_PORT] = [5432, 8181, 9191];

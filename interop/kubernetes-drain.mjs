@@ -9,9 +9,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
+import { AgentProcess, eventually, ownCheckout } from '../test-support/processes/agent-process.mjs';
 import { kubernetesTest } from './kubernetes/control-plane.mjs';
 import { Kubelet } from './kubernetes/kubelet.mjs';
-import { AgentProcess, eventually, ownCheckout } from './releases/agent-process.mjs';
 
 const IS_FULL = process.argv.includes('--full');
 /** How long each evicted server stays away. Autopilot notices a dead one within 20 s. */

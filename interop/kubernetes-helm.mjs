@@ -11,13 +11,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { eventually } from '../test-support/processes/agent-process.mjs';
+import { findPrograms } from '../test-support/processes/programs.mjs';
 import { MANIFESTS, renderManifests } from '../tools/render-manifests.mjs';
 import { CHART, ChartRelease } from './kubernetes/chart-release.mjs';
 import { kubernetesTest } from './kubernetes/control-plane.mjs';
 import { checkParentValues, checkSubchart, writeParent } from './kubernetes/subchart.mjs';
 import { step } from './peers/peer-test.mjs';
-import { findPrograms } from './peers/programs.mjs';
-import { eventually } from './releases/agent-process.mjs';
 
 const WRONG_VALUES = {
   'server.replicas=5': /'server' not allowed/,

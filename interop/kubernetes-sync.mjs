@@ -7,13 +7,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { konsul } from './gateways/closed-datacenter.mjs';
+import {
+  AgentProcess,
+  endProgram,
+  eventually,
+  startProgram,
+} from '../test-support/processes/agent-process.mjs';
+import { konsul } from '../test-support/processes/closed-datacenter.mjs';
 import { checkBesideConsul } from './kubernetes/beside-consul.mjs';
 import { kubernetesTest } from './kubernetes/control-plane.mjs';
 import { PROGRAM } from './kubernetes/pod-process.mjs';
 import { serviceObjects } from './kubernetes/services.mjs';
 import { step } from './peers/peer-test.mjs';
-import { AgentProcess, endProgram, eventually, startProgram } from './releases/agent-process.mjs';
 
 const { values } = parseArgs({ options: { services: { type: 'string' } }, strict: false });
 const SERVICE_COUNT = Number(values.services ?? 2000);

@@ -6,8 +6,9 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { openLoopback } from './explain/firewall.mjs';
-import { isInOwnNetwork } from './federation/separate-network.mjs';
+import { endProgram, eventually } from '../test-support/processes/agent-process.mjs';
+import { openLoopback } from '../test-support/processes/firewall.mjs';
+import { isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { startFleet, targets } from './monitoring/fleet.mjs';
 import {
   askPrometheus,
@@ -16,7 +17,6 @@ import {
   promtool,
   startPrometheus,
 } from './monitoring/prometheus.mjs';
-import { endProgram, eventually } from './releases/agent-process.mjs';
 
 const startedAtMs = performance.now();
 

@@ -6,12 +6,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ip } from './federation/separate-network.mjs';
+import { eventually, ownCheckout } from '../test-support/processes/agent-process.mjs';
+import { findPrograms } from '../test-support/processes/programs.mjs';
+import { ip } from '../test-support/processes/separate-network.mjs';
 import { guideCommands, guideFile } from './peers/guide.mjs';
 import { NOMAD_SERVER, NomadAgents } from './peers/nomad-agents.mjs';
 import { callApi, peerTest, step } from './peers/peer-test.mjs';
-import { findPrograms } from './peers/programs.mjs';
-import { eventually, ownCheckout } from './releases/agent-process.mjs';
 
 const HOST = '10.92.0.1';
 const WEB_PORT = 18_080;

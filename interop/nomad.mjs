@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { eventually } from '../test-support/processes/agent-process.mjs';
 import { guideCommands, guideFile } from './peers/guide.mjs';
 import { NOMAD_SERVER, NomadAgents } from './peers/nomad-agents.mjs';
 import { callApi, peerTest, step } from './peers/peer-test.mjs';
-import { eventually } from './releases/agent-process.mjs';
 
 const INSTANCE_COUNT = 2;
 

@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { access, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { endProgram, eventually, startCommand } from '../test-support/processes/agent-process.mjs';
 import { guideFile } from './peers/guide.mjs';
 import { peerTest, step } from './peers/peer-test.mjs';
-import { endProgram, eventually, startCommand } from './releases/agent-process.mjs';
 
 /**
  * Needs no provider, so nothing is downloaded. A change of `release` runs a command that waits as

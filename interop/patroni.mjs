@@ -15,7 +15,7 @@ import {
   eventually,
   leaderOf,
   startCommand,
-} from './releases/agent-process.mjs';
+} from '../test-support/processes/agent-process.mjs';
 
 const SERVER_HOSTS = ['127.0.29.11', '127.0.29.12', '127.0.29.13'];
 /** Each of these hosts has a client agent, Patroni and a database. */

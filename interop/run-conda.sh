@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the agent with programs from conda-forge, which `peers/programs.mjs` installs. A test whose
+# Tests the agent with programs from conda-forge, which it installs itself. A test whose
 # program cannot be had prints SKIPPED. By default each runs its quick part; `--full` runs the whole.
 set -euo pipefail
 cd "$(dirname "$0")/.."

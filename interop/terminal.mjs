@@ -10,7 +10,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { endProgram, eventually, ownCheckout } from './releases/agent-process.mjs';
+import { endProgram, eventually, ownCheckout } from '../test-support/processes/agent-process.mjs';
 
 const LINE_START = '\u0001';
 

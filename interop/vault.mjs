@@ -6,10 +6,10 @@ import { createHash } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { eventually } from '../test-support/processes/agent-process.mjs';
 import { guideCommands, guideFile } from './peers/guide.mjs';
 import { callApi, peerTest, step } from './peers/peer-test.mjs';
 import { VaultServer } from './peers/vault-server.mjs';
-import { eventually } from './releases/agent-process.mjs';
 
 const CALLER_COUNT = 8;
 

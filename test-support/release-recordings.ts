@@ -11,7 +11,7 @@ export const RELEASES: readonly string[] = readdirSync(
   new URL('../examples/fixtures', import.meta.url),
 ).filter((name) => name.startsWith('release-'));
 
-/** The recordings that `interop/record-release.mjs` made of one release for one package. */
+/** The recordings that `e2e/releases/record-release.mjs` made of one release for one package. */
 export class ReleaseRecordings {
   readonly #folder: URL;
 

@@ -1,4 +1,5 @@
 // Runs a long test of whole agents: npm run e2e -- NAME [ARGUMENTS]
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { prepare } from './prepare.mjs';
 
@@ -7,7 +8,7 @@ const VITEST = 'node_modules/vitest/vitest.mjs';
 
 /**
  * Each test's name, roughly its minutes on two cores, and its subject. The test is the program
- * `interop/e2e/NAME.mjs`, unless the line ends with another program and its arguments.
+ * `NAME.mjs` in `e2e/` or `interop/`, unless the line ends with another program and its arguments.
  *
  * @type {readonly [string, number, string, string[]?][]}
  */
@@ -39,12 +40,7 @@ const TESTS = [
   ['full-heap', 2, 'three servers with small heaps outlive a writer that never stops'],
   ['fleet', 3, 'three servers under a deployment, a herd and a careless application'],
   ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],
-  [
-    'generated-clients',
-    2,
-    'a Go and a Python client that are generated from the OpenAPI document',
-    ['interop/generated-clients.mjs'],
-  ],
+  ['generated-clients', 2, 'a Go and a Python client that are generated from the OpenAPI document'],
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
   ['long-life', 2, 'a service outlives ten tokens, restarts of its agent and a hanging peer'],
@@ -57,6 +53,7 @@ const TESTS = [
   ['rollout-upgrade', 1, 'rollouts while a federation is upgraded server by server'],
   ['roots', 14, 'twenty elections below a supplied root, and an upgrade with long chains'],
   ['runtimes', 6, 'the packed libraries on Node, Bun, Deno, Jest and esbuild; npm 11 and 12'],
+  ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],
   ['upgrade', 3, 'an upgrade and a downgrade of two datacenters, while clients write'],
@@ -68,7 +65,7 @@ function describeTests() {
   const lines = TESTS.map(
     ([name, minutes, subject]) => `  ${name.padEnd(width)}  ${minutes} min  ${subject}\n`,
   );
-  const more = 'interop/e2e/README.md describes the tests and their arguments.';
+  const more = 'e2e/README.md and interop/README.md describe the tests and their arguments.';
   return `Usage: npm run e2e -- NAME [ARGUMENTS]\n\n${lines.join('')}\n${more}\n`;
 }
 
@@ -80,7 +77,8 @@ if (wanted === undefined || wanted === '--help' || wanted === '-h') {
   process.stderr.write(`There is no end-to-end test "${wanted}".\n\n${describeTests()}`);
   process.exitCode = 1;
 } else {
-  const [name, , , [program, ...ownArgs] = [`interop/e2e/${name}.mjs`]] = test;
+  const folder = existsSync(new URL(`e2e/${wanted}.mjs`, root)) ? 'e2e' : 'interop';
+  const [program, ...ownArgs] = test[3] ?? [`${folder}/${wanted}.mjs`];
   await prepare({ withTools: true });
   const url = new URL(program, root);
   process.chdir(fileURLToPath(root));

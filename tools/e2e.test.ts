@@ -8,10 +8,19 @@ function runE2e(...words: string[]): { status: number | null; stdout: string; st
   return spawnSync(process.execPath, [script, ...words], { encoding: 'utf8' });
 }
 
-const programs = readdirSync(`${rootDirectory}interop/e2e`).flatMap(
+const programs = readdirSync(`${rootDirectory}e2e`).flatMap(
   (file) => /^(.+)\.mjs$/.exec(file)?.[1] ?? [],
 );
-const names = ['processes', 'federations', 'generated-clients', ...programs].sort();
+const withOtherPrograms = [
+  'backup-store',
+  'envoy',
+  'generated-clients',
+  'move-federation',
+  'move-from-consul',
+  'publish',
+  'runtimes',
+];
+const names = ['processes', 'federations', ...withOtherPrograms, ...programs].sort();
 
 test('without a name, every end-to-end test is listed with its duration', () => {
   const { status, stdout } = runE2e();
@@ -29,6 +38,6 @@ test('an unknown name fails, and leads to the list', () => {
 
 test('CI or the nightly job runs every end-to-end test', () => {
   const jobs = readText('.ci/run') + readText('.github/workflows/nightly.yml');
-  const run = jobs.match(/(?<=e2e -- |interop\/e2e\/)[\w-]+/g);
+  const run = jobs.match(/(?<=e2e -- |node e2e\/)[\w-]+/g);
   expect([...new Set(run)].sort()).toEqual(names);
 });

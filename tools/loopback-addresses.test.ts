@@ -67,7 +67,9 @@ test('the search finds an address in a test, in a template and before all tests'
 
 test('the code that tests share, and the examples, use only 127.0.0.1', () => {
   const shared = /^(packages\/[^/]+\/test|test-support|examples)\/.*(?<!\.test)\.(ts|m?js)$/;
-  const files = listFiles().filter((path) => shared.test(path) && !path.includes('/fixtures/'));
+  // Only the long tests and the benchmarks use `load/` and `processes/`.
+  const apart = /\/fixtures\/|^test-support\/(load|processes)\//;
+  const files = listFiles().filter((path) => shared.test(path) && !apart.test(path));
   expect(files.filter((path) => OTHER_ADDRESS.test(readText(path))).sort()).toEqual([
     // It takes 127.0.0.1 on other systems than Linux.
     'examples/raft-kv/faults/main.mjs',

@@ -182,6 +182,21 @@ describe('allowed imports', () => {
     expect(breaches).toEqual([]);
   });
 
+  test('bench, e2e and interop share code only through test-support', () => {
+    const placeOf = (path: string): string | undefined => /^(bench|e2e|interop)\//.exec(path)?.[1];
+    const breaches = files
+      .filter((path) => /\.m?[jt]s$/.test(path))
+      .flatMap((path) =>
+        importsOf(path)
+          .filter((target) => target.startsWith('.'))
+          .filter(
+            (target) => ![undefined, placeOf(path)].includes(placeOf(resolveImport(path, target))),
+          )
+          .map((target) => `${path} -> ${target}`),
+      );
+    expect(breaches).toEqual([]);
+  });
+
   test('a folder of the agent imports only what is below it', () => {
     const partOf = (path: string): string =>
       /^packages\/agent\/src\/([^/]+?)(?:\/|\.ts$)/.exec(path)?.[1] ?? '';

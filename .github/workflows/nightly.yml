@@ -33,7 +33,7 @@ jobs:
       - run: npm run sim:federation -- --mistakes
       - run: npm run fuzz
       - run: npm run raft-kv:faults
-      - run: npm run soak
+      - run: npm run e2e -- soak
       - run: npm run e2e -- upgrade
       - run: npm run e2e -- upgrade --from fb859ea
       - run: npm run e2e -- traffic-upgrade

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { useOf } from '../harness/machine.mjs';
-import { ownAgentCommand } from './agent-cluster.mjs';
-import { requestJson } from './http-connection.mjs';
+import { ownAgentCommand } from '../../test-support/load/agent-cluster.mjs';
+import { requestJson } from '../../test-support/load/http-connection.mjs';
+import { useOf } from '../../test-support/load/machine.mjs';
 import { Link } from './link.mjs';
 
 const SERVER_PORT = 8300;

@@ -1,12 +1,12 @@
 // Measures how many DNS queries per second one agent answers over UDP; see ../README.md.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ownAgentCommand, withCluster } from '../../test-support/load/agent-cluster.mjs';
+import { requestJson } from '../../test-support/load/http-connection.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
 import { runLoad } from '../harness/load.mjs';
-import { readOptions } from '../harness/options.mjs';
-import { withDirectory } from '../harness/paths.mjs';
 import { compare, sidesWithPeer } from '../harness/series.mjs';
-import { ownAgentCommand, withCluster } from './agent-cluster.mjs';
 import { DnsClient, encodeQuery } from './dns-client.mjs';
-import { requestJson } from './http-connection.mjs';
 
 const options = readOptions({ runs: 3, secs: 2, inflight: [1, 100], sockets: 4, port: 27_400 });
 

@@ -1,9 +1,10 @@
 // Measures how long a cluster accepts no writes after its leader is killed; see ../README.md.
-import { readOptions } from '../harness/options.mjs';
-import { withDirectory } from '../harness/paths.mjs';
+
+import { ownAgentCommand, withCluster } from '../../test-support/load/agent-cluster.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
+import { quantile, sorted } from '../../test-support/load/statistics.mjs';
 import { compare, sidesWithPeer } from '../harness/series.mjs';
-import { quantile, sorted } from '../harness/statistics.mjs';
-import { ownAgentCommand, withCluster } from './agent-cluster.mjs';
 import { killLeaders } from './leader-kills.mjs';
 
 const options = readOptions({ runs: 1, kills: 20, writers: 2, port: 27_500 });

@@ -1,10 +1,11 @@
 // Measures the key-value store of three servers over HTTP; see ../README.md.
+
+import { ownAgentCommand, withCluster } from '../../test-support/load/agent-cluster.mjs';
+import { HttpConnection } from '../../test-support/load/http-connection.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
 import { runLoad } from '../harness/load.mjs';
-import { readOptions } from '../harness/options.mjs';
-import { withDirectory } from '../harness/paths.mjs';
 import { compare, sidesWithPeer } from '../harness/series.mjs';
-import { ownAgentCommand, withCluster } from './agent-cluster.mjs';
-import { HttpConnection } from './http-connection.mjs';
 
 const options = readOptions({
   runs: 3,

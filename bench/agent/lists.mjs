@@ -1,12 +1,12 @@
 // Measures how reading long lists affects writes and leadership of three servers; see ../README.md.
 import { once } from 'node:events';
 import { get } from 'node:http';
+import { ownAgentCommand, withCluster } from '../../test-support/load/agent-cluster.mjs';
+import { HttpConnection, requestJson } from '../../test-support/load/http-connection.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
 import { runLoad } from '../harness/load.mjs';
-import { readOptions } from '../harness/options.mjs';
-import { withDirectory } from '../harness/paths.mjs';
 import { compare, sidesWithPeer } from '../harness/series.mjs';
-import { ownAgentCommand, withCluster } from './agent-cluster.mjs';
-import { HttpConnection, requestJson } from './http-connection.mjs';
 
 const options = readOptions({
   runs: 1,

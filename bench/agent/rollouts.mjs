@@ -1,10 +1,10 @@
 // Measures whether rollouts make reads of global keys more expensive; see ../README.md.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readOptions } from '../harness/options.mjs';
-import { withDirectory } from '../harness/paths.mjs';
+import { ownAgentCommand, withCluster } from '../../test-support/load/agent-cluster.mjs';
+import { HttpConnection, requestJson } from '../../test-support/load/http-connection.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
 import { compare } from '../harness/series.mjs';
-import { ownAgentCommand, withCluster } from './agent-cluster.mjs';
-import { HttpConnection, requestJson } from './http-connection.mjs';
 
 const options = readOptions({ runs: 3, reads: 20_000, connections: 16, port: 27_700 });
 const KEY_COUNT = 200;

@@ -2,11 +2,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { useOf } from '../harness/machine.mjs';
-import { withDirectory } from '../harness/paths.mjs';
-import { median } from '../harness/statistics.mjs';
-import { ownAgentCommand } from './agent-cluster.mjs';
-import { requestJson } from './http-connection.mjs';
+import { ownAgentCommand } from '../../test-support/load/agent-cluster.mjs';
+import { requestJson } from '../../test-support/load/http-connection.mjs';
+import { useOf } from '../../test-support/load/machine.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
+import { median } from '../../test-support/load/statistics.mjs';
 
 const HOST = '127.0.0.1';
 const INSTANCES_PER_NODE = 10;

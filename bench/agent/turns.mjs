@@ -5,10 +5,10 @@ import { cpSync, openSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { readOptions } from '../harness/options.mjs';
-import { withDirectory } from '../harness/paths.mjs';
+import { HttpConnection, requestJson } from '../../test-support/load/http-connection.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
 import { compare } from '../harness/series.mjs';
-import { HttpConnection, requestJson } from './http-connection.mjs';
 
 const options = readOptions({
   runs: 1,

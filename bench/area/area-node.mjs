@@ -7,7 +7,7 @@ import {
   createRpcServer,
   createTlsCredentials,
 } from '@konsul/rpc';
-import { emit, serveCommands, startArgument } from '../harness/commands.mjs';
+import { emit, serveCommands, startArgument } from '../../test-support/load/commands.mjs';
 import { runLoad } from '../harness/load.mjs';
 
 const { datacenter, peerDatacenter, isPooling, material, role } = startArgument();

@@ -1,8 +1,9 @@
 // Compares persistent connections with one connection per message, on the server port; see
 // ../README.md.
+
+import { readOptions } from '../../test-support/load/options.mjs';
+import { nodeCommand } from '../../test-support/load/paths.mjs';
 import { JsonLinesProcess } from '../harness/json-lines-process.mjs';
-import { readOptions } from '../harness/options.mjs';
-import { nodeCommand } from '../harness/paths.mjs';
 import { compare } from '../harness/series.mjs';
 import { createCertificates } from './certificates.mjs';
 

@@ -2,10 +2,10 @@
 // Each file in rows/ exports `measure(fleet)`, which resolves to `{ case: { metric: number } }`.
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { ownAgentCommand } from '../agent/agent-cluster.mjs';
-import { readOptions } from '../harness/options.mjs';
+import { ownAgentCommand } from '../../test-support/load/agent-cluster.mjs';
+import { withFleet } from '../../test-support/load/fleet.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
 import { compare, sidesWithPeer } from '../harness/series.mjs';
-import { withFleet } from './fleet.mjs';
 
 const known = readdirSync(new URL('rows', import.meta.url)).map((file) => basename(file, '.mjs'));
 const options = readOptions({

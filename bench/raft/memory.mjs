@@ -4,12 +4,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { linePlot } from '@konsul/simulation/report';
-import { machineReport, machineTimes } from '../harness/machine.mjs';
-import { readOptions } from '../harness/options.mjs';
+import { machineReport, machineTimes } from '../../test-support/load/machine.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
+import { median, rounded } from '../../test-support/load/statistics.mjs';
 import { report } from '../harness/pairs.mjs';
-import { withDirectory } from '../harness/paths.mjs';
 import { writeSpeedTable } from '../harness/speed-table.mjs';
-import { median, rounded } from '../harness/statistics.mjs';
 import { Group } from './group.mjs';
 import { presentSides, raftVersions } from './peers.mjs';
 

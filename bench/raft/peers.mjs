@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { nodeCommand } from '../../test-support/load/paths.mjs';
 import { commitOf } from '../harness/commit.mjs';
 import { goModulePeer, moduleVersion } from '../harness/go-module.mjs';
-import { nodeCommand } from '../harness/paths.mjs';
 
 /**
  * One side of the comparison: the command that starts a server, the store that the server is told

@@ -1,11 +1,11 @@
 // Measures the committed entries per second of three servers over TCP on loopback, and compares
 // them with other implementations; see ../README.md.
-import { machineReport, machineTimes } from '../harness/machine.mjs';
-import { readOptions } from '../harness/options.mjs';
+import { machineReport, machineTimes } from '../../test-support/load/machine.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
+import { rounded } from '../../test-support/load/statistics.mjs';
 import { report } from '../harness/pairs.mjs';
-import { withDirectory } from '../harness/paths.mjs';
 import { writeSpeedTable } from '../harness/speed-table.mjs';
-import { rounded } from '../harness/statistics.mjs';
 import { Group } from './group.mjs';
 import { raftSides, raftVersions } from './peers.mjs';
 import { raftSections, writeRaftPictures } from './sections.mjs';

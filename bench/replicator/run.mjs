@@ -1,7 +1,7 @@
 // Measures the time and traffic until datacenters have equal data; see ../README.md.
 
-import { machineReport, machineTimes } from '../harness/machine.mjs';
-import { readOptions } from '../harness/options.mjs';
+import { machineReport, machineTimes } from '../../test-support/load/machine.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
 import { measureFanOut } from './fan-out.mjs';
 import { measureGap } from './gap.mjs';
 

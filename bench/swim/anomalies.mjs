@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { goPeer } from '../harness/go-peer.mjs';
-import { readOptions } from '../harness/options.mjs';
+import { goPeer } from '../../test-support/load/go-peer.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
 import { report } from '../harness/pairs.mjs';
 
 /**
@@ -38,7 +38,7 @@ const file = fileURLToPath(
 
 const run = promisify(execFile);
 const { jobs } = readOptions({ jobs: 3 });
-const program = goPeer('memberlist-anomaly') ?? process.exit(1);
+const program = goPeer(new URL('../peers/memberlist-anomaly', import.meta.url)) ?? process.exit(1);
 
 if (!existsSync(file)) writeFileSync(file, `${COLUMNS.join(',')}\n`);
 const known = new Set(readFileSync(file, 'utf8').split('\n').map(settingOf));

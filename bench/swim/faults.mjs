@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { nodeCommand } from '../../test-support/load/paths.mjs';
 import { JsonLinesProcess } from '../harness/json-lines-process.mjs';
 import { takePairs } from '../harness/pairs.mjs';
-import { nodeCommand } from '../harness/paths.mjs';
 import { Cluster } from './cluster.mjs';
 import { mapSides } from './life.mjs';
 

@@ -4,12 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { goPeer } from '../../test-support/load/go-peer.mjs';
+import { machineReport, machineTimes } from '../../test-support/load/machine.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { nodeCommand } from '../../test-support/load/paths.mjs';
 import { commitOf } from '../harness/commit.mjs';
-import { goPeer } from '../harness/go-peer.mjs';
-import { machineReport, machineTimes } from '../harness/machine.mjs';
-import { readOptions } from '../harness/options.mjs';
 import { report } from '../harness/pairs.mjs';
-import { nodeCommand } from '../harness/paths.mjs';
 import {
   machineText,
   renewSections,
@@ -76,7 +76,7 @@ const settings = {
 
 const sides = {
   ours: nodeCommand('swim-node.mjs', import.meta.url),
-  peer: options.peer ?? goPeer('memberlist'),
+  peer: options.peer ?? goPeer(new URL('../peers/memberlist', import.meta.url)),
 };
 // For measuring memory, tell Node to collect garbage early. Garbage that is left over from a burst
 // of joins says nothing about the memory that a member needs.
@@ -84,7 +84,7 @@ const LEAN_FLAGS = ['--max-semi-space-size=1', '--optimize-for-size'];
 const leanSides = { ...sides, ours: nodeCommand('swim-node.mjs', import.meta.url, LEAN_FLAGS) };
 const codecs = {
   ours: nodeCommand('codec-node.mjs', import.meta.url),
-  peer: goPeer('memberlist-codec'),
+  peer: goPeer(new URL('../peers/memberlist-codec', import.meta.url)),
 };
 const ownSerf = fileURLToPath(new URL('../../packages/serf/bin/konsul-serf.mjs', import.meta.url));
 const agents = {

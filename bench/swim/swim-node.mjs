@@ -2,7 +2,12 @@
 // ../README.md.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSwim } from '@konsul/swim';
-import { emit, processUse, serveCommands, startArgument } from '../harness/commands.mjs';
+import {
+  emit,
+  processUse,
+  serveCommands,
+  startArgument,
+} from '../../test-support/load/commands.mjs';
 
 const { n, profile, basePort, advertisePort = basePort, isWarm = false } = startArgument();
 const host = '127.0.0.1';

@@ -2,12 +2,12 @@
 // CPU second; see ../README.md.
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
+import { machineReport, machineTimes } from '../../test-support/load/machine.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
 import { commitOf } from '../harness/commit.mjs';
 import { goModulePeer } from '../harness/go-module.mjs';
-import { machineReport, machineTimes } from '../harness/machine.mjs';
-import { readOptions } from '../harness/options.mjs';
 import { takePairs } from '../harness/pairs.mjs';
-import { withDirectory } from '../harness/paths.mjs';
 import { speedTableText, writeSpeedTable } from '../harness/speed-table.mjs';
 import { envoyProgram } from './envoy.mjs';
 import { Stage } from './stage.mjs';

@@ -4,12 +4,12 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { machineReport, machineTimes, memoryOf, useOf } from '../../test-support/load/machine.mjs';
+import { readOptions } from '../../test-support/load/options.mjs';
+import { withDirectory } from '../../test-support/load/paths.mjs';
+import { median, rounded } from '../../test-support/load/statistics.mjs';
 import { until } from '../agent/datacenter.mjs';
-import { machineReport, machineTimes, memoryOf, useOf } from '../harness/machine.mjs';
-import { readOptions } from '../harness/options.mjs';
-import { withDirectory } from '../harness/paths.mjs';
 import { machineText } from '../harness/speed-table.mjs';
-import { median, rounded } from '../harness/statistics.mjs';
 import { envoyArguments, envoyProgram, KONSUL, XDS_FLAGS } from './envoy.mjs';
 
 const HOST = '127.0.27.21';

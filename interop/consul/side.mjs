@@ -6,7 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
-import { eventually, startCommand } from '../releases/agent-process.mjs';
+import { eventually, startCommand } from '../../test-support/processes/agent-process.mjs';
 import { askDns } from './dns-client.mjs';
 
 export const ROOT_TOKEN = '5ec2e700-0000-4000-8000-000000000001';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { connect } from 'node:tls';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { step } from '../peers/peer-test.mjs';
-import { eventually } from '../releases/agent-process.mjs';
 import { AccessTable, CALLERS } from './access-table.mjs';
 import { listening } from './mesh.mjs';
 

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
 import { register } from '@grpc/grpc-js-xds';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { step } from '../peers/peer-test.mjs';
-import { eventually } from '../releases/agent-process.mjs';
 import { nextPort } from './mesh.mjs';
 
 const [serialize, deserialize] = [(text) => Buffer.from(text), String];

@@ -3,8 +3,12 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { Fleet } from '../production/fleet.mjs';
-import { endProgram, eventually, startCommand } from '../releases/agent-process.mjs';
+import {
+  endProgram,
+  eventually,
+  startCommand,
+} from '../../test-support/processes/agent-process.mjs';
+import { Fleet } from '../../test-support/processes/closed-federation.mjs';
 
 let portCount = 0;
 

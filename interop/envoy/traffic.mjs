@@ -5,8 +5,8 @@ import { Agent, get } from 'node:http';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { step } from '../peers/peer-test.mjs';
-import { eventually } from '../releases/agent-process.mjs';
 import { listening, nextPort, startHttp } from './mesh.mjs';
 
 const WAIT_MS = 30_000;

@@ -5,8 +5,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { consulRegistration } from '../../test-support/consul-sync.mjs';
+import {
+  endProgram,
+  eventually,
+  startProgram,
+} from '../../test-support/processes/agent-process.mjs';
 import { step } from '../peers/peer-test.mjs';
-import { endProgram, eventually, startProgram } from '../releases/agent-process.mjs';
 import { CHART } from './chart-release.mjs';
 import { PROGRAM } from './pod-process.mjs';
 import { serviceObjects } from './services.mjs';

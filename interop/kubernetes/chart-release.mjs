@@ -7,7 +7,12 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { endProgram, eventually, ownCheckout, startCommand } from '../releases/agent-process.mjs';
+import {
+  endProgram,
+  eventually,
+  ownCheckout,
+  startCommand,
+} from '../../test-support/processes/agent-process.mjs';
 import { Kubelet } from './kubelet.mjs';
 import { hostOf } from './pod-network.mjs';
 import { serviceObjects } from './services.mjs';

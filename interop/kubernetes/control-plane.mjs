@@ -5,9 +5,13 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { isInOwnNetwork } from '../federation/separate-network.mjs';
-import { findPrograms } from '../peers/programs.mjs';
-import { endProgram, eventually, startCommand } from '../releases/agent-process.mjs';
+import {
+  endProgram,
+  eventually,
+  startCommand,
+} from '../../test-support/processes/agent-process.mjs';
+import { findPrograms } from '../../test-support/processes/programs.mjs';
+import { isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { hostOf, PodNetwork } from './pod-network.mjs';
 
 const REQUEST_MS_MAX = 15_000;

@@ -7,7 +7,7 @@ import * as https from 'node:https';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { endProgram } from '../releases/agent-process.mjs';
+import { endProgram } from '../../test-support/processes/agent-process.mjs';
 import { preparePod } from './pod-process.mjs';
 
 const POLL_MS = 250;

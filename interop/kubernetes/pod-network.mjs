@@ -1,5 +1,5 @@
 // The network of the pods: a bridge in this process's network, and a namespace for each pod.
-import { emptyNetwork, ip } from '../federation/separate-network.mjs';
+import { emptyNetwork, ip } from '../../test-support/processes/separate-network.mjs';
 
 const FAMILIES = {
   4: { prefix: '10.92.0.', suffix: '/24', serviceRange: '10.96.0.0/16' },

@@ -1,7 +1,7 @@
 // Runs the containers of a pod as processes of this checkout, with their variables and volumes.
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ownCheckout, startCommand } from '../releases/agent-process.mjs';
+import { ownCheckout, startCommand } from '../../test-support/processes/agent-process.mjs';
 
 export const PROGRAM = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
 /** The folder of the image in which the manifests mount all volumes. */

@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { step } from '../peers/peer-test.mjs';
-import { eventually } from '../releases/agent-process.mjs';
 import { CHART, ChartRelease } from './chart-release.mjs';
 
 const SCOPE = '/api/v1/namespaces/prod';

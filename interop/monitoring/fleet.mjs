@@ -12,7 +12,7 @@ import {
   leaderOf,
   ownCheckout,
   startProgram,
-} from '../releases/agent-process.mjs';
+} from '../../test-support/processes/agent-process.mjs';
 
 const KONSUL = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
 const [FIRST, SECOND, FAR, WITNESS] = [1, 2, 3, 4].map((number) => `127.0.72.${number}`);

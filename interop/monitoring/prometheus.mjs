@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { ownCheckout, startCommand } from '../releases/agent-process.mjs';
+import { ownCheckout, startCommand } from '../../test-support/processes/agent-process.mjs';
 
 /** The folder with the files under test. */
 export const MONITORING = join(ownCheckout, 'deploy/monitoring');

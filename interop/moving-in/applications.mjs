@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { VaultServer } from '../peers/vault-server.mjs';
-import { eventually } from '../releases/agent-process.mjs';
 
 const SECRET_COUNT = 50;
 const DB = { port: 5432, proxyPort: 21000 };

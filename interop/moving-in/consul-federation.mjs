@@ -1,7 +1,7 @@
 // Three datacenters of Consul with access control, TLS and replicated tokens.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { eventually } from '../releases/agent-process.mjs';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { ConsulSite, READ_ALL, START_CONSUL } from './consul-site.mjs';
 import { Machine } from './machine.mjs';
 

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { copyFileSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, ownCheckout } from '../releases/agent-process.mjs';
+import { eventually, ownCheckout } from '../../test-support/processes/agent-process.mjs';
 import { Machine } from './machine.mjs';
 
 export const START_CONSUL = 'consul agent -config-dir=/etc/consul.d';

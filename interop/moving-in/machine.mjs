@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
-import { ownCheckout, startCommand } from '../releases/agent-process.mjs';
+import { ownCheckout, startCommand } from '../../test-support/processes/agent-process.mjs';
 
 const COMMAND_MS_MAX = 120_000;
 const DATACENTER_GUIDE = 'move-from-consul.md';

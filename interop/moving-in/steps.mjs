@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ip, isInOwnNetwork } from '../federation/separate-network.mjs';
+import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { step } from '../peers/peer-test.mjs';
 import { guideBlock } from './machine.mjs';
 

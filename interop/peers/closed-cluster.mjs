@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { konsul } from '../gateways/closed-datacenter.mjs';
-import { AgentProcess, eventually, leaderOf } from '../releases/agent-process.mjs';
+import { AgentProcess, eventually, leaderOf } from '../../test-support/processes/agent-process.mjs';
+import { konsul } from '../../test-support/processes/closed-datacenter.mjs';
 import { guideCommands, guideFile } from './guide.mjs';
 
 const SERVER_HOSTS = ['127.0.0.11', '127.0.0.12', '127.0.0.13'];

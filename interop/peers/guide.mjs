@@ -1,7 +1,7 @@
 // The files and commands of the guide, so that the tests run what users read.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ownCheckout } from '../releases/agent-process.mjs';
+import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
 
 const page = readFileSync(join(ownCheckout, 'docs/guides/vault-nomad-opentofu.md'), 'utf8');
 

@@ -2,7 +2,11 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { endProgram, eventually, startCommand } from '../releases/agent-process.mjs';
+import {
+  endProgram,
+  eventually,
+  startCommand,
+} from '../../test-support/processes/agent-process.mjs';
 import { callApi } from './peer-test.mjs';
 
 export const NOMAD_SERVER = '127.0.0.21:4646';

@@ -4,9 +4,9 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ip, isInOwnNetwork } from '../federation/separate-network.mjs';
+import { findPrograms } from '../../test-support/processes/programs.mjs';
+import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { ClosedCluster } from './closed-cluster.mjs';
-import { findPrograms } from './programs.mjs';
 
 const COMMAND_MS_MAX = 240_000;
 const REQUEST_MS_MAX = 60_000;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { startTestAgent } from '@konsul/agent/testing';
 import { build } from 'esbuild';
-import { ip, isInOwnNetwork } from '../federation/separate-network.mjs';
+import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { run } from '../publish/programs.mjs';
 
 const { project, nodes, modules } = JSON.parse(process.argv[2]);

@@ -1,6 +1,6 @@
 // A federation in which access control denies by default.
 import assert from 'node:assert/strict';
-import { AgentProcess, eventually } from '../releases/agent-process.mjs';
+import { AgentProcess, eventually } from '../../test-support/processes/agent-process.mjs';
 import { ROOT } from './cluster.mjs';
 
 /**

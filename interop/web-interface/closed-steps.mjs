@@ -1,7 +1,7 @@
 // Steps in a closed federation. An administrator gives a team its rights, and the team then works
 // with its own token. All changes are made through the pages, and checked through the API.
 import assert from 'node:assert/strict';
-import { eventually } from '../releases/agent-process.mjs';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { checkPage } from './page-steps.mjs';
 import { DESKTOP, PHONE } from './visitor.mjs';
 

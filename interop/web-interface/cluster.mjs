@@ -3,8 +3,12 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { shiftedClock } from '../explain/clocks.mjs';
-import { AgentProcess, eventually, ownCheckout } from '../releases/agent-process.mjs';
+import {
+  AgentProcess,
+  eventually,
+  ownCheckout,
+} from '../../test-support/processes/agent-process.mjs';
+import { shiftedClock } from '../../test-support/processes/clocks.mjs';
 
 export const ROOT = 'c0ffee00-0000-4000-8000-000000000001';
 const HOSTS = ['127.0.45.1', '127.0.45.2', '127.0.45.3'];

@@ -1,7 +1,7 @@
 // Test steps for everyday tasks in the web interface, such as editing a key of the key-value store,
 // ending a session, allowing a connection with an intention, and creating an ACL token.
 import assert from 'node:assert/strict';
-import { eventually } from '../releases/agent-process.mjs';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { ROOT } from './cluster.mjs';
 import { MARKUP } from './outage-steps.mjs';
 

@@ -1,6 +1,6 @@
 // Steps in which something fails, and the pages must say why.
 import assert from 'node:assert/strict';
-import { eventually } from '../releases/agent-process.mjs';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { ROOT } from './cluster.mjs';
 
 /** A text that would run a script if the page treated it as HTML. */

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { eventually } from '../releases/agent-process.mjs';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { DESKTOP, PHONE } from './visitor.mjs';
 
 const VIEWS = [

@@ -1,7 +1,7 @@
 // Tests how the pages of an agent in dc1 show a rollout. The rollout starts in dc3, which is the
 // primary of a federation with dc2.
 import assert from 'node:assert/strict';
-import { eventually } from '../releases/agent-process.mjs';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { checkView } from './page-steps.mjs';
 
 function start(primary, Description, value) {

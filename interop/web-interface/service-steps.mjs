@@ -1,6 +1,6 @@
 // Steps with services in a closed federation: why one is red, what it is, and where it runs.
 import assert from 'node:assert/strict';
-import { AgentProcess, eventually } from '../releases/agent-process.mjs';
+import { AgentProcess, eventually } from '../../test-support/processes/agent-process.mjs';
 import { createClosedFederation } from './closed-federation.mjs';
 import { ROOT } from './cluster.mjs';
 import { checkPage, checkView } from './page-steps.mjs';

@@ -1,6 +1,6 @@
 // A healthy federation whose datacenters each survive the loss of a server, as the README shows it.
 import assert from 'node:assert/strict';
-import { eventually } from '../releases/agent-process.mjs';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { createClosedFederation } from './closed-federation.mjs';
 
 const SIZES = { frankfurt: 3, oregon: 3, singapore: 3 };

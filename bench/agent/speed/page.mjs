@@ -1,6 +1,6 @@
 // Writes the results of a bench into `docs/measurements.md`. The text around them is not generated.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { median, rounded } from '../../harness/statistics.mjs';
+import { median, rounded } from '../../../test-support/load/statistics.mjs';
 
 const PAGE = new URL('../../../docs/measurements.md', import.meta.url);
 const LINE_LENGTH_MAX = 120;

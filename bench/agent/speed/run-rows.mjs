@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
+import { machineReport, machineTimes } from '../../../test-support/load/machine.mjs';
 import { commitOf } from '../../harness/commit.mjs';
-import { machineReport, machineTimes } from '../../harness/machine.mjs';
 import { report } from '../../harness/pairs.mjs';
 import { figuresTable, updatePage } from './page.mjs';
 

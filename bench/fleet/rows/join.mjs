@@ -1,9 +1,9 @@
 // A server learns of `--members` members at once, a client agent joins them, and more appear.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { CLIENT, SERVER } from '../../../test-support/load/fleet.mjs';
+import { requestJson } from '../../../test-support/load/http-connection.mjs';
 import { until } from '../../agent/datacenter.mjs';
-import { requestJson } from '../../agent/http-connection.mjs';
 import { Crowd } from '../crowd.mjs';
-import { CLIENT, SERVER } from '../fleet.mjs';
 import { watchTurns, withProbedFleet } from '../turns.mjs';
 
 /** The work that follows an exchange of state, such as gossip and the catalogue, ends in this time. */

@@ -7,7 +7,7 @@ import { type Contents, contentsOf, withoutEmpty } from '../support/contents.js'
 import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 // These tests use the same agent names and addresses as the recording. See
-// `interop/record-release.mjs`.
+// `e2e/releases/record-release.mjs`.
 const cluster = await clusterOfThisFile();
 
 interface Own {

@@ -1,0 +1,54 @@
+// Records the files that a release writes, as fixtures that every later release must open:
+//   node e2e/releases/record-release.mjs COMMIT NAME [PART...]
+// COMMIT is the release, which is built first. NAME is the folder in `test/fixtures` of the packages
+// that own the formats, and in `examples/fixtures`. Without parts (agent, raft, serf, port,
+// federation, failover, programs, surface) all are recorded. The present recordings are
+//   fb859ea   release-0.0, which has no federations
+//   63a8915a  release-0.1
+//   5c0f5d65  release-0.1-format-3
+//   3eae0e35  release-0.1-format-4, the first with the parts `failover` and `surface`
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
+import { builtRelease } from './build-release.mjs';
+import { recordAgents } from './record-agents.mjs';
+import { recordFailover } from './record-failover.mjs';
+import { recordFederation } from './record-federation.mjs';
+import { recordPort } from './record-port.mjs';
+import { recordPrograms } from './record-programs.mjs';
+import { recordRaft } from './record-raft.mjs';
+import { recordSerf } from './record-serf.mjs';
+import { recordSurface } from './record-surface.mjs';
+
+const recorders = {
+  agent: recordAgents,
+  raft: recordRaft,
+  serf: recordSerf,
+  port: recordPort,
+  federation: recordFederation,
+  failover: recordFailover,
+  programs: recordPrograms,
+  surface: recordSurface,
+};
+const [, , revision, name, ...parts] = process.argv.filter((word) => !word.startsWith('--'));
+
+if (revision === undefined || !/^release-[\w.-]+$/.test(name ?? '')) {
+  console.error('usage: node e2e/releases/record-release.mjs COMMIT release-NUMBER [PART...]');
+  process.exit(1);
+}
+const checkout = await builtRelease(revision, console.log);
+// The recorded checks name other machines, and their probes must not leave this one.
+if (!isInOwnNetwork()) process.exit(process.exitCode ?? 1);
+ip('link set lo up');
+const directory = await mkdtemp(join(tmpdir(), 'konsul-record-'));
+try {
+  for (const part of parts.length === 0 ? Object.keys(recorders) : parts) {
+    console.log(`recording ${part} ...`);
+    await mkdir(join(directory, part));
+    await recorders[part]({ checkout, name, directory: join(directory, part) });
+  }
+} finally {
+  await rm(directory, { recursive: true });
+}
+process.exit(0);
