@@ -15,13 +15,13 @@ const VITEST = 'node_modules/vitest/vitest.mjs';
 const TESTS = [
   [
     'processes',
-    3,
+    6,
     'the slow test files that start processes: clusters, demo, examples, guides, campaign',
     [VITEST, 'run', '--config', 'tools/suite/processes.config.ts'],
   ],
   [
     'federations',
-    3,
+    12,
     'the slow test files of whole federations: global writes, promotions, rollouts',
     [VITEST, 'run', '--config', 'tools/suite/federations.config.ts'],
   ],

@@ -38,6 +38,6 @@ test('an unknown name fails, and leads to the list', () => {
 
 test('CI or the nightly job runs every end-to-end test', () => {
   const jobs = readText('.ci/run') + readText('.github/workflows/nightly.yml');
-  const run = jobs.match(/(?<=e2e -- |node e2e\/)[\w-]+/g);
+  const run = jobs.match(/(?<=e2e -- |node e2e\/|tools\/suite\/)[\w-]+/g);
   expect([...new Set(run)].sort()).toEqual(names);
 });

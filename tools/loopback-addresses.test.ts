@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listFiles, readText } from './checkout.js';
-import { FEDERATION_TESTS, PROCESS_TESTS } from './suite/suite.js';
+import { PROCESS_TESTS } from './suite/suite.js';
 
 /** An address in recorded data. Several tests mention it, but none listens on it. */
 const RECORDED = '127.0.8.1';
@@ -45,8 +45,8 @@ function unguardedTests(text: string): string[] {
     .map((body) => body.slice(0, body.indexOf('\n')));
 }
 
-test('a test of `npm test` uses only 127.0.0.1, as a Mac has, or calls needsMoreAddresses', () => {
-  const slow = [...PROCESS_TESTS, ...FEDERATION_TESTS].map(matcherOf);
+test('a test that runs on a Mac uses only 127.0.0.1, or calls needsMoreAddresses', () => {
+  const slow = PROCESS_TESTS.map(matcherOf);
   const unguarded = listFiles()
     .filter((path) => path.endsWith('.test.ts') && !slow.some((matcher) => matcher.test(path)))
     .map((path) => ({ path, tests: unguardedTests(readText(path)) }))

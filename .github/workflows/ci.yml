@@ -16,13 +16,14 @@ jobs:
       - run: .ci/run
   macos:
     runs-on: macos-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with: { node-version: 24, cache: npm }
       - run: npm start -- -once
       - run: npm test
+      - run: npm run e2e -- federations
   windows:
     runs-on: windows-latest
     timeout-minutes: 30

@@ -26,16 +26,19 @@ export const PROCESS_TESTS = [
 
 /** The slow tests of whole federations inside one process. Each starts several agents. */
 export const FEDERATION_TESTS = [
-  'packages/agent/test/{follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
+  'packages/agent/test/{federation,follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
-  'packages/agent/test/campaign/discovery/scripts.test.ts',
+  'packages/agent/test/campaign/discovery/{discovery,scripts}.test.ts',
   'packages/agent/test/client/applications.property.test.ts',
-  'packages/agent/test/federation/{closed-areas,explain-hubs,global-rights,global-writes}.test.ts',
-  'packages/agent/test/federation/{hubs,shared-access,write-paths,writes-in-rollouts}.test.ts',
+  'packages/agent/src/cli/commands/snapshot/import*.test.ts',
+  'packages/agent/src/testing/simulated-federation.test.ts',
 ];
 
 /** Many tests wait half of their time, so two cores need four workers to stay busy. */
 const WORKERS = 4;
+
+/** Simulations make much garbage, so a larger young generation saves CPU time. */
+const YOUNG_GENERATION = '--max-semi-space-size=64';
 
 /** Test files that run with the same settings, by patterns from the root of the checkout. */
 export interface TestGroup {
@@ -60,7 +63,7 @@ export function suite(groups: readonly TestGroup[]): ViteUserConfig {
   const projects = groups.map(({ name, include, exclude = [], hasRealClock = false }) => {
     const config = packageTests(name, { hasRealClock });
     const files = { root: rootDirectory, include: [...include], exclude: [...exclude] };
-    return { ...config, test: { ...config.test, ...files } };
+    return { ...config, test: { ...config.test, ...files, execArgv: [YOUNG_GENERATION] } };
   });
   return defineConfig({
     root: rootDirectory,
