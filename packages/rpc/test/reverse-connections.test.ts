@@ -196,6 +196,24 @@ describe('a route', () => {
     expect(metrics.value('rpc.port.rejected{unexpected-peer}')).toBe(1);
   });
 
+  test.each([null, true, false, Promise.resolve()])(
+    'refuses a peer if its check returns %s, which is no text',
+    async (verdict) => {
+      const { peer, listener } = await cluster.server();
+      const route = { protocol: 'guarded', peerObjection: () => verdict as never };
+      listener.handle(route, ({ stream }) => stream.end());
+      const opened = cluster.pool().pool.open(peer, 'guarded', { dialTimeoutMs: 2000 });
+      expect(await failure(opened)).toMatchObject({ refusalCode: 'UNEXPECTED_PEER' });
+    },
+  );
+
+  test('without an area is dialled with the area null, too', async () => {
+    const { peer } = await cluster.server();
+    const opened = await cluster.pool().pool.open(peer, 'rpc', { area: null as never });
+    expect(opened.version).toBeGreaterThan(0);
+    opened.stream.destroy();
+  });
+
   test('may leave the limit of connections per address to its handler', async () => {
     const { peer, listener, metrics } = await cluster.server(
       {},

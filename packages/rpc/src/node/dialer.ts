@@ -211,7 +211,8 @@ class Dial {
   }
 
   #sayHello(socket: Socket): void {
-    const { identity, protocol, area = '' } = this.#options;
+    const { identity, protocol } = this.#options;
+    const area = this.#options.area ?? '';
     this.#phase = 'hello';
     this.#socket = socket;
     socket.on('data', this.#onData);

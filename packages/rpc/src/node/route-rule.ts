@@ -117,12 +117,14 @@ function strangerObjection(
 }
 
 /**
- * Runs a route's check, and refuses the peer with `otherwise` if the check throws. A peer can send
- * any name and any certificate, and must not be able to crash the listener.
+ * Runs a route's check, and refuses the peer with `otherwise` if the check throws, or gives a reason
+ * that is no text and so cannot be sent. A peer can send any name and any certificate, and must not
+ * be able to crash the listener.
  */
 function judged(judge: () => string | undefined, otherwise: string): string | undefined {
   try {
-    return judge();
+    const reason = judge();
+    return reason === undefined || typeof reason === 'string' ? reason : otherwise;
   } catch {
     return otherwise;
   }
