@@ -214,7 +214,14 @@ async function operatorCases(fleet, check) {
     for (const transfer of transfers) {
       const { Servers } = await client.get('operator/raft/configuration');
       const next = Servers.find(({ Leader }) => !Leader);
-      await transfer(next.ID);
+      // A new leader refuses until it has heard from the server. Any other error is final.
+      const failure = await eventually('the leader has heard from it', () =>
+        transfer(next.ID).then(
+          () => undefined,
+          (error) => (/does not answer/.test(error.message) ? Promise.reject(error) : error),
+        ),
+      );
+      assert.ifError(failure);
       await eventually('it leads', async () =>
         assert.equal(await client.get('status/leader'), next.Address),
       );
