@@ -8,6 +8,7 @@ import {
 } from '@konsul/federation-router';
 import { type ConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
 import {
+  backoffMs,
   Cancellation,
   type Clock,
   type Metrics,
@@ -40,6 +41,8 @@ export const REQUEST_METHOD = 'konsul.request';
 
 /** The timeout for the leader's answer to a request that another server could answer instead. */
 const LEADER_WAIT_MS = 1000;
+/** The pauses of a blocking query that reaches no server. */
+const LOSS_BACKOFF = { minMs: 400, maxMs: 4000 };
 
 export interface ForwarderOptions {
   readonly datacenter: string;
@@ -277,14 +280,18 @@ export class Forwarder {
   ): Promise<Answer> {
     const { clock, rng } = this.#options;
     const startedAtMs = clock.nowMs();
+    const isBlocking = call.options.minIndex > 0;
     let previousWaitMs = 0;
-    for (let attemptCount = 1; ; ) {
+    for (let attemptCount = 1, lossCount = 0; ; ) {
       try {
         return await attempt();
       } catch (error) {
+        // An overloaded server refuses early so that the caller hears of it. A blocking query has time.
+        const isOverload = isRpcError(error) && error.remote?.reason === 'OVERLOADED';
+        const failure = isOverload && !isBlocking ? 'other' : forwardFailureOf(error);
         const waitMs = retryDelayMs(
           {
-            failure: isRefusedEarly(call, error) ? 'other' : forwardFailureOf(error),
+            failure,
             access: isRepeatable(call.endpoint) ? 'read' : 'write',
             attemptCount,
             elapsedMs: clock.nowMs() - startedAtMs,
@@ -294,6 +301,12 @@ export class Forwarder {
           rng,
         );
         if (waitMs === undefined) throw fromRpcError(error);
+        // Nothing announces that a server can be reached again, so a blocking query looks often.
+        if (isBlocking && (failure === 'not-sent' || failure === 'connection-lost')) {
+          lossCount += 1;
+          await news.wait(backoffMs(lossCount, { rng, ...LOSS_BACKOFF }), clock, call.signal);
+          continue;
+        }
         const isNews = await news.wait(waitMs * this.#pauseShare(call, error), clock, call.signal);
         // An early retry after a change of the leader does not increase the backoff.
         if (isNews) continue;
@@ -383,9 +396,4 @@ export class Forwarder {
     const { minIndex, waitMs } = call.options;
     return this.#options.holdTimeoutMs + (minIndex > 0 ? longestWaitMs(waitMs) : 0);
   }
-}
-
-/** An overloaded server refuses early so that the caller hears of it in time. A blocking query has time. */
-function isRefusedEarly({ options }: Call, error: unknown): boolean {
-  return options.minIndex === 0 && isRpcError(error) && error.remote?.reason === 'OVERLOADED';
 }
