@@ -13,6 +13,7 @@ export interface NamedField {
 
 /**
  * Makes the function that writes a message, from a table of fields in the order of their numbers.
+ * It leaves out a field that is null, as protobuf's libraries do.
  *
  * @remarks The function is compiled from source text, so that the JavaScript engine can optimise it
  * for each kind of message. The fallback is a loop over the table, which takes twice as long. That
@@ -22,10 +23,10 @@ export function compileWriter<Message>(fields: readonly NamedField[]): Write<Mes
   const lines = fields.map(({ name, field }, at) => {
     const value = `value = message[${JSON.stringify(name)}]`;
     if (field.plain === undefined) {
-      return `${value}; if (value !== undefined) fields[${at}].field.write(writer, value);`;
+      return `${value}; if (value != null) fields[${at}].field.write(writer, value);`;
     }
     const tag = tagOf(field.number, field.wireType);
-    const isSaid = `value !== undefined && value !== ${JSON.stringify(field.absent)}`;
+    const isSaid = `value != null && value !== ${JSON.stringify(field.absent)}`;
     return `${value}; if (${isSaid}) writer.uint32(${tag}).${field.plain}(value);`;
   });
   const source = `return (writer, message) => { let value; ${lines.join('\n')} };`;
@@ -80,7 +81,7 @@ export function writeByTable<Message>(fields: readonly NamedField[]): Write<Mess
   return (writer, message) => {
     for (const { name, field } of fields) {
       const value = (message as Readonly<Record<string, unknown>>)[name];
-      if (value !== undefined) field.write(writer, value);
+      if (value !== undefined && value !== null) field.write(writer, value);
     }
   };
 }

@@ -105,3 +105,9 @@ test('invalid UTF-8 is read as U+FFFD, and refused only by a strict codec', () =
   expect(codec.decode(stored)).toBe('\ufffd\ufffd\ufffd');
   expect(strictCodec(codec).decode(stored)).toMatchObject({ type: 'malformed' });
 });
+
+test.each([compileWriter, writeByTable])('fields that are null are left out', (writerOf) => {
+  const writer = Writer.create();
+  writerOf(named)(writer, Object.fromEntries(named.map(({ name }) => [name, null])));
+  expect(writer.finish()).toHaveLength(0);
+});
