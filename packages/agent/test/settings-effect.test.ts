@@ -115,6 +115,8 @@ test('every setting is read by the agent, or its key says why it has no effect',
   );
   const settings = settingsOf(program);
   const unread = unreadPaths(program, settings);
+  // The agent reads these as `listeners.grpc` and `listeners.grpcTls`; see `xds-settings.test.ts`.
+  const resolved = ['ports.grpc', 'ports.grpcTls'];
   const idle = new Set(idlePaths(agentKeys).filter((path) => settings.has(path)));
-  expect(unread.sort()).toEqual([...idle].sort());
+  expect(unread.sort()).toEqual([...idle, ...resolved].sort());
 });
