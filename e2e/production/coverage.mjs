@@ -10,7 +10,8 @@ import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
 const NEEDS_CONSUL = 'It reads a real Consul; `npm run e2e -- move-from-consul` runs it.';
 /** Commands that have no case here, each with the reason. */
 const EXEMPT = {
-  'connect envoy': 'It needs a real Envoy; `interop/envoy-command.mjs` runs it in a closed cluster.',
+  'connect envoy':
+    'It needs a real Envoy; `interop/envoy-command.mjs` runs it in a closed cluster.',
   demo: 'It starts a cluster of its own; `npm run e2e -- demo` runs it.',
   'migrate check': NEEDS_CONSUL,
   'migrate record': NEEDS_CONSUL,
