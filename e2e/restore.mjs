@@ -114,7 +114,7 @@ async function run(directory, size) {
   await fill(old, clients, size);
   log(`${size.keys} keys and ${size.services} services of other machines are there`);
 
-  const writers = new SteadyWriters(clients);
+  const writers = new SteadyWriters(clients, 'dc1');
   await eventually('writes go on', () => assert(writers.acknowledged.size > 50));
   const early = [...writers.acknowledged.keys()];
   const file = join(directory, 'backup.tgz');
