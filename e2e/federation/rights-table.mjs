@@ -12,7 +12,8 @@ const MANAGEMENT = [{ Name: 'global-management' }];
 /** Each sends a request, and says whether it was allowed. `name` is unique. */
 const REQUESTS = {
   'write a global key': (send) => send('PUT kv/global/probe', 'x'),
-  'write a policy': (send, { name }) => send('PUT acl/policy', { Name: name }),
+  // The name is taken only if an earlier try was allowed, and its answer got lost.
+  'write a policy': (send, { name }) => send('PUT acl/policy', { Name: name }, /already exists/),
   'create a global management token': (send) => send('PUT acl/token', { Policies: MANAGEMENT }),
   'write an intention': (send) =>
     send('PUT connect/intentions/exact?source=web&destination=db', { Action: 'allow' }),

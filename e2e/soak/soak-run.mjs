@@ -52,7 +52,7 @@ export class SoakRun {
       this.#startedAtMs = Date.now();
       this.#isForming = false;
       const watch = this.#watch();
-      await Promise.all(this.#options.plan.disturbances.map((one) => this.#disturb(one)));
+      await Promise.all(this.#options.names.map((name) => this.#disturbInTurn(name)));
       await this.#until(this.#options.durationS);
       const agreedS = await this.#agree(AGREE_TIMEOUT_MS);
       clearInterval(watch);
@@ -84,6 +84,12 @@ export class SoakRun {
     const formedS = await this.#agree(FORM_TIMEOUT_MS);
     if (formedS === undefined) throw new Error('the cluster did not form');
     return formedS;
+  }
+
+  /** A start can be slow on a busy machine, so a disturbance waits for the end of the one before. */
+  async #disturbInTurn(name) {
+    const own = this.#options.plan.disturbances.filter((one) => one.name === name);
+    for (const one of own) await this.#disturb(one);
   }
 
   async #disturb(disturbance) {
