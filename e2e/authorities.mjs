@@ -1,6 +1,6 @@
 // Starts clusters of real agents with certificates of every kind of authority:
 //   npm run e2e -- authorities [--only consul]
-// See "The authorities test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 // Registers and deregisters instances under ever new names, and watches the live heap of all agents:
 //   npm run e2e -- churn [--count 1000000] [--servers 3] [--snapshots]
-// See "The churn test" in README.md. Ends with 1 when a heap does not level off.
+// Ends with 1 when a heap does not level off.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

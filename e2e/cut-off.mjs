@@ -1,6 +1,6 @@
 // Cuts a datacenter off from its primary, and meanwhile kills its servers twice:
 //   npm run e2e -- cut-off [--seconds 60]
-// See "The cut-off test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 // Three copies of the tutorial's service elect a leader, while servers, agents and copies are killed
 // and paused:
 //   npm run e2e -- election [--rounds 1]
-// See "The election test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';

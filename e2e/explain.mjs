@@ -1,6 +1,6 @@
 // Breaks clusters of real agents in many ways, and asks `konsul explain` for the cause each time:
 //   npm run e2e -- explain [--only NAME]
-// See "The explain test" in README.md. Ends with 1 when a cause is not named in time, or when
+// Ends with 1 when a cause is not named in time, or when
 // the web interface gives another verdict.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

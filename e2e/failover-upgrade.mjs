@@ -1,6 +1,6 @@
 // Upgrades a federation of the last release that has failed over, one datacenter at a time:
 //   npm run e2e -- failover-upgrade [--from COMMIT]
-// See "The failover upgrade test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 // Three servers with small heaps outlive a writer that never stops:
 //   npm run e2e -- full-heap [--heap 256] [--only keys|values]
-// See "The test of a full heap" in README.md. Ends with 1 when a promise does not hold.
+// Ends with 1 when a promise does not hold.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';

@@ -1,7 +1,7 @@
 // Federates two datacenters that have only port 8443 open. Under traffic, it then kills a service
 // instance, a proxy, a gateway and a leader:
 //   npm run e2e -- gateway
-// See "The gateway test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -3,7 +3,7 @@
 //   npm run e2e -- global-lock [--rounds 10] [--servers 3] [--keep]
 // Or takes turns with the last release:
 //   npm run e2e -- global-lock --mixed
-// See "The global lock test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 // Tests the history and the limits of global data beside an older release that supports neither:
 //   npm run e2e -- history
-// See "The history test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 // Replaces and kills the leader of a primary with large global values, many times:
 //   npm run e2e -- large-values [--values 500] [--bytes 524288] [--rounds 10]
-// See "The test of large values" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

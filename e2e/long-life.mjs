@@ -1,6 +1,6 @@
 // A service outlives changes of its token, restarts of its agent and a hanging peer:
 //   npm run e2e -- long-life [--rounds 10]
-// See "The long life test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

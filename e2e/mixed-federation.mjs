@@ -1,6 +1,6 @@
 // Writes global data from both sides of a closed federation of this checkout and the last release:
 //   npm run e2e -- mixed-federation [--from COMMIT]
-// See "The mixed federation test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

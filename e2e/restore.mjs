@@ -1,7 +1,7 @@
 // Restores a datacenter that has lost all its servers from a snapshot, on servers at other
 // addresses:
 //   npm run e2e -- restore [--keys 100000] [--services 5000]
-// See "The restore test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';

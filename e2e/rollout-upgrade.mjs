@@ -1,7 +1,7 @@
 // Upgrades a federation server by server while global data is written, and tries a rollout after
 // each step:
 //   npm run e2e -- rollout-upgrade [--from 63a8915a]
-// See "The rollout tests" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually, leaderOf } from '../test-support/processes/agent-process.mjs';

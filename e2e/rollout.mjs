@@ -1,6 +1,6 @@
 // Rolls bad values out to three datacenters, of which the first wave is behind a relay:
 //   npm run e2e -- rollout [--tries 20]
-// See "The rollout tests" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually, leaderOf } from '../test-support/processes/agent-process.mjs';

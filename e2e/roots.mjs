@@ -1,6 +1,6 @@
 // Moves the primary twenty times below a supplied root, and then in a federation that is upgraded:
 //   npm run e2e -- roots [--only elections,upgrade] [--rounds 20]
-// See "The roots test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';

@@ -1,6 +1,6 @@
 // Tests calls between five datacenters, some of which relay calls for others, while links fail:
 //   npm run e2e -- topology [--only hub] [--rounds 1] [--cut 8]
-// See "The topology test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 // Upgrades two datacenters of an earlier release to this checkout, agent by agent, and downgrades
 // them again:
 //   npm run e2e -- upgrade [--from COMMIT]
-// See "The upgrade test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';

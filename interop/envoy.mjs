@@ -1,6 +1,6 @@
 // Real Envoy and gRPC clients in two closed datacenters:
 //   npm run e2e -- envoy [--only access,traffic,grpc] [--seed 54] [--rounds 24]
-// See "The Envoy test" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 // Tests deploy/monitoring with promtool, and with a real Prometheus that scrapes real agents:
 //   node interop/monitoring.mjs
-// See "Monitoring" in README.md. Ends with 1 when a check fails.
+// Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
