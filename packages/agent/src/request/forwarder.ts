@@ -289,22 +289,19 @@ export class Forwarder {
         // An overloaded server refuses early so that the caller hears of it. A blocking query has time.
         const isOverload = isRpcError(error) && error.remote?.reason === 'OVERLOADED';
         const failure = isOverload && !isBlocking ? 'other' : forwardFailureOf(error);
+        const access = isRepeatable(call.endpoint) ? 'read' : 'write';
+        const elapsedMs = clock.nowMs() - startedAtMs;
+        const holdTimeoutMs = this.#holdTimeoutMs(call);
         const waitMs = retryDelayMs(
-          {
-            failure,
-            access: isRepeatable(call.endpoint) ? 'read' : 'write',
-            attemptCount,
-            elapsedMs: clock.nowMs() - startedAtMs,
-            holdTimeoutMs: this.#holdTimeoutMs(call),
-            previousWaitMs,
-          },
+          { failure, access, attemptCount, elapsedMs, holdTimeoutMs, previousWaitMs },
           rng,
         );
         if (waitMs === undefined) throw fromRpcError(error);
         // Nothing announces that a server can be reached again, so a blocking query looks often.
         if (isBlocking && (failure === 'not-sent' || failure === 'connection-lost')) {
           lossCount += 1;
-          await news.wait(backoffMs(lossCount, { rng, ...LOSS_BACKOFF }), clock, call.signal);
+          const pauseMs = backoffMs(lossCount, { rng, ...LOSS_BACKOFF });
+          await news.wait(Math.min(pauseMs, holdTimeoutMs - elapsedMs), clock, call.signal);
           continue;
         }
         const isNews = await news.wait(waitMs * this.#pauseShare(call, error), clock, call.signal);
