@@ -1,14 +1,13 @@
-import { type Rng, randomRatio } from '@konsul/runtime/core';
+import { backoffMs, type Rng, randomRatio } from '@konsul/runtime/core';
 import { type BreakerSettings, PlaceBreaker } from './place-breaker.js';
 import { weightedPick } from './weighted-pick.js';
 
 /**
- * After a failure, an instance is avoided for this long: it only gets calls if there is no other
+ * After a failure, an instance is avoided for a while: it only gets calls if there is no other
  * instance. The time doubles if the instance fails again afterwards, so that a caller with few calls
  * does not lose a large share of them.
  */
-const AVOID_MS = 5000;
-const AVOID_MS_MAX = 30_000;
+const AVOIDANCE = { minMs: 5000, maxMs: 30_000 };
 
 /**
  * Tells a balancer how to identify instances, and how to group those that tend to fail together.
@@ -24,8 +23,8 @@ export interface InstanceKeys<Instance> {
 interface Load {
   openCallCount: number;
   avoidUntilMs: number;
-  /** The length of the last avoidance; 0 after a success. */
-  avoidMs: number;
+  /** The number of avoidances since the last success. */
+  avoidCount: number;
 }
 
 /**
@@ -58,7 +57,7 @@ export class Balancer<Instance> {
       if (!places.has(place)) places.set(place, []);
       places.get(place)?.push(instance);
       const key = keyOf(instance);
-      loads.set(key, this.#loads.get(key) ?? { openCallCount: 0, avoidUntilMs: 0, avoidMs: 0 });
+      loads.set(key, this.#loads.get(key) ?? { openCallCount: 0, avoidUntilMs: 0, avoidCount: 0 });
     }
     this.#instances = places;
     this.#loads = loads;
@@ -117,11 +116,9 @@ export class Balancer<Instance> {
   onOutcome(instance: Instance, hasFailed: boolean, nowMs: number): void {
     const load = this.#loadOf(instance);
     if (load !== undefined) {
-      if (!hasFailed) load.avoidMs = 0;
-      else if (nowMs >= load.avoidUntilMs) {
-        load.avoidMs = Math.min(Math.max(AVOID_MS, 2 * load.avoidMs), AVOID_MS_MAX);
-      }
-      load.avoidUntilMs = hasFailed ? nowMs + load.avoidMs : 0;
+      if (!hasFailed) load.avoidCount = 0;
+      else if (nowMs >= load.avoidUntilMs) load.avoidCount += 1;
+      load.avoidUntilMs = hasFailed ? nowMs + backoffMs(load.avoidCount, AVOIDANCE) : 0;
     }
     const breaker = this.#breakerOf(this.#keys.placeOf(instance));
     if (hasFailed) breaker.onFailure(nowMs);

@@ -1,3 +1,5 @@
+import { backoffMs } from '@konsul/runtime/core';
+
 /** The circuit breaker's settings: when calls to a datacenter stop, and how they resume. */
 export interface BreakerSettings {
   /**
@@ -32,12 +34,10 @@ export class PlaceBreaker {
   #failureCount = 0;
   /** When the next trial call may go to the datacenter; undefined while the breaker is not open. */
   #retryAtMs: number | undefined;
-  #retryDelayMs: number;
   #returnedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(settings: BreakerSettings) {
     this.#settings = settings;
-    this.#retryDelayMs = settings.retryDelayMs;
   }
 
   get isOpen(): boolean {
@@ -72,17 +72,18 @@ export class PlaceBreaker {
     if (this.isOpen) this.#returnedAtMs = nowMs;
     this.#failureCount = 0;
     this.#retryAtMs = undefined;
-    this.#retryDelayMs = this.#settings.retryDelayMs;
   }
 
   onFailure(nowMs: number): void {
     this.#failureCount += 1;
     if (this.#failureCount < this.#settings.failureCountMax) return;
-    const delayMs = this.#retryDelayMs;
-    if (this.isOpen) {
-      this.#retryDelayMs = Math.min(2 * delayMs, DELAY_GROWTH_MAX * this.#settings.retryDelayMs);
-    }
     this.#retryAtMs = nowMs + this.#retryDelayMs;
+  }
+
+  get #retryDelayMs(): number {
+    const { failureCountMax, retryDelayMs: minMs } = this.#settings;
+    const maxMs = DELAY_GROWTH_MAX * minMs;
+    return backoffMs(this.#failureCount - failureCountMax + 1, { minMs, maxMs });
   }
 }
 

@@ -1,3 +1,5 @@
+import { backoffMs } from '@konsul/runtime/core';
+
 /** The timeout and the delays of a circuit breaker's pings, in milliseconds. */
 export interface BreakerTimings {
   /** Time limit for a server to answer a ping. After it, the server gets no more calls. */
@@ -29,12 +31,11 @@ export class Breaker {
   #askedAtMs: number | undefined;
   /** When the next ping is due; undefined when none is planned. */
   #probeAtMs: number | undefined;
-  #probeDelayMs: number;
+  #failureCount = 0;
   #isOpen = false;
 
   constructor(timings: BreakerTimings) {
     this.#timings = timings;
-    this.#probeDelayMs = timings.probeDelayMsMin;
   }
 
   /** True while the server gets no calls. */
@@ -72,7 +73,7 @@ export class Breaker {
     this.#isOpen = false;
     this.#askedAtMs = undefined;
     this.#probeAtMs = undefined;
-    this.#probeDelayMs = this.#timings.probeDelayMsMin;
+    this.#failureCount = 0;
   }
 
   /**
@@ -82,8 +83,9 @@ export class Breaker {
   onDead(nowMs: number): void {
     this.#isOpen = true;
     this.#askedAtMs = undefined;
-    this.#probeAtMs = nowMs + this.#probeDelayMs;
-    this.#probeDelayMs = Math.min(2 * this.#probeDelayMs, this.#timings.probeDelayMsMax);
+    this.#failureCount += 1;
+    const { probeDelayMsMin: minMs, probeDelayMsMax: maxMs } = this.#timings;
+    this.#probeAtMs = nowMs + backoffMs(this.#failureCount, { minMs, maxMs });
   }
 
   /** Opens the breaker when a ping has stayed unanswered for too long. A late answer still closes it. */

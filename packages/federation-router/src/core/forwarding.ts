@@ -1,4 +1,4 @@
-import { type Rng, randomBetween } from '@konsul/runtime/core';
+import { backoffMs, type Rng, randomBetween } from '@konsul/runtime/core';
 
 /** The kinds of failure of a forwarded call that matter for the decision to retry. */
 export type ForwardFailure =
@@ -36,7 +36,8 @@ const FIRST_WINDOW_DIVISOR = 16;
  */
 export function retryDelayMs(attempt: ForwardAttempt, rng: Rng): number | undefined {
   if (!isRetryable(attempt)) return undefined;
-  const windowMs = (attempt.holdTimeoutMs / FIRST_WINDOW_DIVISOR) * 2 ** (attempt.attemptCount - 1);
+  const minMs = attempt.holdTimeoutMs / FIRST_WINDOW_DIVISOR;
+  const windowMs = backoffMs(attempt.attemptCount, { minMs, maxMs: Number.POSITIVE_INFINITY });
   const waitMs = randomBetween(rng, Math.min(attempt.previousWaitMs, windowMs), windowMs);
   return attempt.elapsedMs + waitMs > attempt.holdTimeoutMs ? undefined : waitMs;
 }
