@@ -220,8 +220,10 @@ export class Puller {
     // The time of the commits counts towards the rate.
     const dueAtMs = commit.answeredAtMs + (commit.itemCount * 1_000) / config.itemsPerSecondMax;
     this.#nextAtMs = Math.max(dueAtMs, rest === undefined ? this.#nextAtMs : nowMs);
-    if (rest !== undefined || state.closed !== undefined) this.#failureCount = 0;
-    else this.#prove({ source, digest, isCompared: takeOver.isCompared }, nowMs);
+    // A merge proves nothing: its last part makes this datacenter the primary, which may hold more.
+    const isCopy = rest === undefined && state.closed === undefined && !commit.open.pull.isRecovery;
+    if (isCopy) this.#prove({ source, digest, isCompared: takeOver.isCompared }, nowMs);
+    else this.#failureCount = 0;
   }
 
   #stillUntilMs(): number {

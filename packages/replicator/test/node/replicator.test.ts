@@ -95,6 +95,31 @@ describe('datacenters of one federation', () => {
     });
   });
 
+  it('report no difference when a new primary takes a write right after its merge', async () => {
+    const [dc1, dc2, dc3] = await federated(['dc1', 'dc2', 'dc3']);
+    if (dc1 === undefined || dc2 === undefined || dc3 === undefined) throw new Error('three');
+    await dc2.replicator.whenHeld(await dc1.replicator.write([set('a', '1')]), 25_000);
+    cluster?.peers.isolate('dc2', true);
+    await dc3.replicator.whenHeld(await dc1.replicator.write([set('b', '2')]), 25_000);
+    cluster?.peers.isolate('dc1', true);
+    cluster?.peers.isolate('dc2', false);
+    const differences: string[] = [];
+    dc2.replicator.on('differs', ({ source }) => differences.push(source));
+    // The write follows in the log, before the replicator hears the result of the merge.
+    const commit = dc2.store.commit.bind(dc2.store);
+    dc2.store.commit = async (command) => {
+      const result = await commit(command);
+      if (command.action.type === 'merge') await dc2.replicator.write([set('c', '3')]);
+      return result;
+    };
+
+    await dc2.replicator.propose({ type: 'promote', epoch: 1, without: 'nobody' });
+    await watchUntil(dc2.store, () => dc2.store.state.closed?.heard.length === 1);
+    await dc2.replicator.propose({ type: 'promote', epoch: 1, without: 'silent' });
+    await watchUntil(dc3.store, () => dc3.store.values().size === 3);
+    expect(differences).toEqual([]);
+  });
+
   it('report no lag, proof or error while they are the primary', async () => {
     const gauges = new Map<string, number>();
     const metrics = {
