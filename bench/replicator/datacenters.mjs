@@ -1,6 +1,7 @@
 // Datacenters in memory, with links that delay messages and count their bytes.
 
 import { createReplicator, MemoryPeers, MemoryStore, messageCodec } from '@konsul/replicator';
+import { isMalformed, sealedCodec } from '@konsul/replicator/wire';
 import { systemClock } from '@konsul/runtime';
 
 /** Counts the traffic on the link of one datacenter: all bytes, and the calls that pull changes. */
@@ -14,6 +15,11 @@ export class Meter {
   }
 }
 
+function isPull(bytes) {
+  const sealed = sealedCodec.decode(bytes);
+  return !isMalformed(sealed) && messageCodec.decode(sealed.content)?.type === 'pull';
+}
+
 /** Peers whose messages are delayed by `delayMs` in each direction. */
 function slowPeers(peers, { clock, delayMs, meter }) {
   const pause = () =>
@@ -23,7 +29,7 @@ function slowPeers(peers, { clock, delayMs, meter }) {
   return {
     datacenters: () => peers.datacenters(),
     async call(datacenter, bytes, options) {
-      if (messageCodec.decode(bytes)?.type === 'pull') meter.pulls += 1;
+      if (isPull(bytes)) meter.pulls += 1;
       meter.bytes += bytes.length;
       await pause();
       const answer = await peers.call(datacenter, bytes, options);
