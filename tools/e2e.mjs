@@ -21,7 +21,7 @@ const TESTS = [
   ],
   [
     'federations',
-    14,
+    12,
     'the slow test files of whole federations: global writes, promotions, rollouts',
     [VITEST, 'run', '--config', 'tools/suite/federations.config.ts'],
   ],

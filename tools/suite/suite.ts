@@ -21,20 +21,15 @@ export const PROCESS_TESTS = [
   'packages/agent/test/cluster/**/*.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',
   'packages/agent/test/federation/one-sided-areas.test.ts',
-  'packages/agent/test/heap-policy.test.ts',
   'examples/*.test.ts',
 ];
 
-/** The slow tests of whole datacenters and federations inside one process. */
+/** The slow tests of whole federations inside one process. Each starts several agents. */
 export const FEDERATION_TESTS = [
   'packages/agent/test/{federation,follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
-  'packages/agent/test/{large-values,segments,servers}.test.ts',
-  'packages/agent/test/cache/*.property.test.ts',
-  'packages/agent/test/kubernetes/*.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
   'packages/agent/test/campaign/discovery/{discovery,scripts}.test.ts',
-  'packages/agent/test/client/{applications.property,recipes}.test.ts',
-  'packages/agent/src/cli/commands/migrate/migrate.test.ts',
+  'packages/agent/test/client/applications.property.test.ts',
   'packages/agent/src/cli/commands/snapshot/import*.test.ts',
   'packages/agent/src/testing/simulated-federation.test.ts',
 ];
@@ -42,11 +37,8 @@ export const FEDERATION_TESTS = [
 /** Many tests wait half of their time, so two cores need four workers to stay busy. */
 const WORKERS = 4;
 
-/**
- * Simulations make much garbage, so a larger young generation saves CPU time. The workers keep all
- * cores busy, so the collector's helper threads would only add work.
- */
-const COLLECTOR_FLAGS = ['--max-semi-space-size=64', '--single-threaded-gc'];
+/** Simulations make much garbage, so a larger young generation saves CPU time. */
+const YOUNG_GENERATION = '--max-semi-space-size=64';
 
 /** Test files that run with the same settings, by patterns from the root of the checkout. */
 export interface TestGroup {
@@ -71,7 +63,7 @@ export function suite(groups: readonly TestGroup[]): ViteUserConfig {
   const projects = groups.map(({ name, include, exclude = [], hasRealClock = false }) => {
     const config = packageTests(name, { hasRealClock });
     const files = { root: rootDirectory, include: [...include], exclude: [...exclude] };
-    return { ...config, test: { ...config.test, ...files, execArgv: COLLECTOR_FLAGS } };
+    return { ...config, test: { ...config.test, ...files, execArgv: [YOUNG_GENERATION] } };
   });
   return defineConfig({
     root: rootDirectory,
