@@ -42,6 +42,9 @@ export function packageTests(name: string, options: PackageTestsOptions = {}): V
       // Test files share loaded modules, since loading takes most of the time. No package keeps
       // state in its modules that could disturb another test.
       isolate: false,
+      // Transforming the agent's sources costs as much as a small test file, so keep the results
+      // between runs. The key of each is the content of its source.
+      experimental: { fsModuleCache: true },
       // Vitest requires a separate group for a different number of workers; groups run one after
       // the other.
       ...(options.mostlyWait && { maxWorkers: WAITING_WORKERS, sequence: { groupOrder: 1 } }),
