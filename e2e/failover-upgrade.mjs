@@ -1,4 +1,4 @@
-// Upgrades a federation of the last release that has failed over, one datacenter at a time:
+// Upgrades a federation without a home that has failed over, one datacenter at a time:
 //   npm run e2e -- failover-upgrade [--from COMMIT]
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
@@ -10,7 +10,7 @@ import { eventually, ownCheckout } from '../test-support/processes/agent-process
 import { Fleet } from '../test-support/processes/closed-federation.mjs';
 import { openLoopback } from '../test-support/processes/firewall.mjs';
 import { isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
-import { builtRelease, LAST_RELEASE } from './releases/build-release.mjs';
+import { builtRelease } from './releases/build-release.mjs';
 import { GlobalLoad } from './releases/global-load.mjs';
 
 const FEDERATION = 'operator/federation';
@@ -19,7 +19,10 @@ const WRITES_PER_STEP = 1;
 /** Two cores must serve five servers, whose leases end if they stall. */
 const PAUSE_FACTOR = 10;
 
-const options = { from: { type: 'string', default: LAST_RELEASE } };
+/** The release whose federations fail over, and know no home. */
+const RELEASE_WITHOUT_HOME = '3eae0e35';
+
+const options = { from: { type: 'string', default: RELEASE_WITHOUT_HOME } };
 const { from } = parseArgs({ options, strict: false }).values;
 const startedAtMs = performance.now();
 const log = (line) => {

@@ -20,7 +20,7 @@ import {
 import { Fleet } from '../test-support/processes/closed-federation.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { cutOff, startVoters, wholePrimary } from './federation/voting-datacenters.mjs';
-import { builtRelease, LAST_RELEASE } from './releases/build-release.mjs';
+import { builtRelease } from './releases/build-release.mjs';
 
 /** Longer than a term can last without renewals, so that every fault shows its effect. */
 const FAULT_MS = 12_000;
@@ -173,9 +173,12 @@ async function play(fleet, { roundCount, serverCount }) {
   assert.ok(longestMs <= GAP_MS_MAX, 'too slow');
 }
 
-/** dc1 runs this checkout and dc2 the last release. Copies with both libraries take turns. */
+/** The last release that locks global keys with sessions. */
+const RELEASE_WITH_SESSIONS = '3eae0e35';
+
+/** dc1 runs this checkout and dc2 that release. Copies with both libraries take turns. */
 async function playMixed(fleet) {
-  const release = await builtRelease(LAST_RELEASE, console.log);
+  const release = await builtRelease(RELEASE_WITH_SESSIONS, console.log);
   await fleet.secure();
   const [dc1, dc2] = [fleet.datacenter(1), fleet.datacenter(2)];
   await Promise.all([dc1.startServers(), dc2.servers[0].start(release)]);

@@ -35,6 +35,7 @@ jobs:
       - run: npm run raft-kv:faults
       - run: npm run e2e -- soak
       - run: npm run e2e -- upgrade
+      - run: npm run e2e -- upgrade --from 3eae0e35
       - run: npm run e2e -- upgrade --from fb859ea
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
@@ -53,6 +54,7 @@ jobs:
       - run: npm run e2e -- rollout
       - run: npm run e2e -- rollout-upgrade
       - run: npm run e2e -- mixed-federation
+      - run: npm run e2e -- mixed-federation --from 3eae0e35
       - run: npm run e2e -- mixed-federation --from 5c0f5d65
       - run: npm run e2e -- explain
       - run: sudo apt-get install -y nftables && npm run e2e -- gateway

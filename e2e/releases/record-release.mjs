@@ -7,6 +7,7 @@
 //   63a8915a  release-0.1
 //   5c0f5d65  release-0.1-format-3
 //   3eae0e35  release-0.1-format-4, the first with the parts `failover` and `surface`
+//   d55848c4  release-0.3
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
