@@ -14,6 +14,12 @@ const VITEST = 'node_modules/vitest/vitest.mjs';
  */
 const TESTS = [
   [
+    'slow',
+    3,
+    'the test files of all packages that take the most CPU time: simulations, properties, routes',
+    [VITEST, 'run', '--config', 'tools/suite/slow.config.ts'],
+  ],
+  [
     'processes',
     6,
     'the slow test files that start processes: clusters, demo, examples, guides, campaign',

@@ -34,6 +34,7 @@ const WAITING_WORKERS = 4;
 export function packageTests(name: string, options: PackageTestsOptions = {}): ViteUserConfig {
   const setupFiles = ['./property-seed.ts'];
   if (!options.hasRealClock) setupFiles.push('../test-support/ignore-stalls.ts');
+  if (process.env['TEST_COSTS']) setupFiles.push('./suite/cost-meter.ts');
   return defineConfig({
     resolve: { alias: sourceAliases },
     test: {

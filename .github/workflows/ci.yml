@@ -23,6 +23,7 @@ jobs:
         with: { node-version: 24, cache: npm }
       - run: npm start -- -once
       - run: npm test
+      - run: npm run e2e -- slow
       - run: npm run e2e -- federations
   windows:
     runs-on: windows-latest
@@ -37,4 +38,7 @@ jobs:
       # The tests of the other packages need `sh`, Unix sockets or the modes of files.
       - run: >-
           npm test -- packages/swim packages/rpc packages/raft packages/replicator
+          packages/federation-router packages/area-transport packages/discovery
+      - run: >-
+          npm run e2e -- slow packages/swim packages/rpc packages/raft packages/replicator
           packages/federation-router packages/area-transport packages/discovery

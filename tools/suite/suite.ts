@@ -1,4 +1,5 @@
-// `npm test`, `npm run e2e -- processes` and `npm run e2e -- federations` divide all test files between them.
+// `npm test` and the groups `slow`, `processes` and `federations` of `npm run e2e` divide all test
+// files between them.
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 import { rootDirectory } from '../checkout.js';
 import { packageTests } from '../package-tests.js';

@@ -1,3 +1,4 @@
+import { SLOW_TESTS } from './slow-tests.js';
 import { FEDERATION_TESTS, PROCESS_TESTS, suite, TEST_FOLDERS, testsIn } from './suite.js';
 
 const runtime = testsIn(['packages/runtime']);
@@ -8,7 +9,7 @@ export default suite([
   {
     name: 'all',
     include: testsIn(TEST_FOLDERS),
-    exclude: [...runtime, ...fuzz, ...PROCESS_TESTS, ...FEDERATION_TESTS],
+    exclude: [...runtime, ...fuzz, ...SLOW_TESTS, ...PROCESS_TESTS, ...FEDERATION_TESTS],
   },
   { name: 'fuzz', include: fuzz },
   { name: 'runtime', include: runtime, hasRealClock: true },
