@@ -308,8 +308,7 @@ export class AntiEntropy {
     let isInSync = true;
     for (const operation of operations) {
       this.#stopping.signal.throwIfAborted();
-      // A removal names no address, so the servers would not refuse that of a clone.
-      if (this.#mayBeClone && operation.type.startsWith('deregister')) {
+      if (this.#mustWait(operation)) {
         isInSync = false;
         continue;
       }
@@ -326,6 +325,17 @@ export class AntiEntropy {
     }
     this.#armOutputTimer();
     return isInSync && !this.#refusals.isHealthWrong;
+  }
+
+  /** Whether an operation would do harm, because one that it follows has not succeeded. */
+  #mustWait(operation: SyncOperation): boolean {
+    if (operation.type === 'register' || operation.type === 'register-node') return false;
+    // A removal names no address, so the servers would not refuse that of a clone.
+    if (this.#mayBeClone) return true;
+    return (
+      operation.type === 'deregister-check' &&
+      this.#refusals.hasUnwrittenFailure(operation.serviceId)
+    );
   }
 
   /** Schedules a full comparison, unless an earlier one is scheduled. */

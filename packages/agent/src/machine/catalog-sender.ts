@@ -177,6 +177,9 @@ async function tryTokens<Answer>(
 }
 
 function lostBy(error: RequestError): Omit<Refusal, 'error'> {
+  if (hasReason(error, 'HEAP_FULL')) {
+    return { health: 'lost', whyLost: `a new check is refused, because ${error.detail}` };
+  }
   const cause = hasReason(error, 'UNSUPPORTED')
     ? "the servers must be upgraded to take its status with the agent's token"
     : `so is the agent's token: ${error.detail}`;

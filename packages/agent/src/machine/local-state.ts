@@ -9,9 +9,11 @@ import { isSame } from '../store/structural-equality.js';
 import { type CheckRecord, isProbed, type ServiceRecord } from './records.js';
 import type {
   Comparison,
+  GoneCheck,
   IndexedCatalog,
   LocalCatalog,
   OutOfSync,
+  Removal,
   SyncOperation,
 } from './sync-plan.js';
 
@@ -47,7 +49,7 @@ export class LocalState implements IndexedCatalog {
   readonly #staleServices = new Set<string>();
   readonly #staleChecks = new Set<string>();
   readonly #goneServices = new Map<string, string>();
-  readonly #goneChecks = new Map<string, string>();
+  readonly #goneChecks = new Map<string, GoneCheck>();
   readonly #serviceViews = new Map<string, ServiceDefinition>();
   readonly #checkViews = new Map<string, LocalCheck>();
 
@@ -161,12 +163,15 @@ export class LocalState implements IndexedCatalog {
    * unreadable, of which this state has no record.
    */
   forgetUnread(kind: 'service' | 'check', id: string): void {
-    this.markGone(kind, id, '');
+    if (kind === 'service') this.markGone({ type: 'deregister-service', id, token: '' });
+    else this.markGone({ type: 'deregister-check', id, token: '', serviceId: undefined });
   }
 
   /** Has the next sync remove a service or check, of which this state has no record. */
-  markGone(kind: 'service' | 'check', id: string, token: string): void {
-    (kind === 'service' ? this.#goneServices : this.#goneChecks).set(id, token);
+  markGone(removal: Removal): void {
+    const { id, token } = removal;
+    if (removal.type === 'deregister-service') this.#goneServices.set(id, token);
+    else this.#goneChecks.set(id, { token, serviceId: removal.serviceId });
   }
 
   /** Has the next sync send a record, although it has not changed. */
@@ -186,7 +191,7 @@ export class LocalState implements IndexedCatalog {
     this.#criticalSinceMs.delete(id);
     this.#untested.delete(id);
     this.#staleChecks.delete(id);
-    this.#goneChecks.set(id, record.token);
+    this.#goneChecks.set(id, { token: record.token, serviceId: record.check.serviceId });
   }
 
   /**
@@ -376,12 +381,12 @@ function addKnown(target: Set<string>, ids: Iterable<string>, records: Records):
   for (const id of ids) if (records.has(id)) target.add(id);
 }
 
-function addMissing(
-  target: Map<string, string>,
-  items: ReadonlyMap<string, string>,
+function addMissing<Value>(
+  target: Map<string, Value>,
+  items: ReadonlyMap<string, Value>,
   records: Records,
 ): void {
-  for (const [id, token] of items) {
-    if (!target.has(id) && !records.has(id)) target.set(id, token);
+  for (const [id, value] of items) {
+    if (!target.has(id) && !records.has(id)) target.set(id, value);
   }
 }

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import { LocalRig, localConfig } from '../../test/local/local-rig.js';
+import { LocalRig, localConfig, registrationOf } from '../../test/local/local-rig.js';
 import { catalogRegister } from '../features/data/catalog/endpoints.js';
 import type { CheckDefinition } from '../features/data/catalog/model.js';
 import { applyReport } from '../features/data/health/server/health-server.js';
@@ -131,4 +131,25 @@ test('a repaired link is used within 4 s', async () => {
   rig.requester.failure = () => undefined;
   await rig.pass(4000);
   expect(stored()).toMatchObject([{ status: 'critical' }]);
+});
+
+test('an old check stays while the failing checks that replace it are refused, and no other does', async () => {
+  const services = [...config.services, { name: 'db', checks: [{ ...checks[0]!, id: 'd' }] }];
+  const local = await rig.start({ config: { ...config, services } });
+  await local.updateTtl('c', { status: 'critical', output: '' });
+  await rig.pass(1);
+  rig.requester.failure = (name, _request, token) =>
+    name === 'Health.NodeReport' || (name === 'Catalog.Register' && token === 'web!')
+      ? denied
+      : undefined;
+  const replacement = registrationOf({ id: 'web', service: 'web' }, [
+    { id: 'new', ttlMs: 3_600_000 },
+  ]);
+  await local.registerService({ ...replacement, token: 'web!', replaceExistingChecks: true });
+  await local.deregisterCheck('d');
+  await rig.pass(130_000);
+  expect(stored()).toMatchObject([{ checkId: 'c', status: 'critical' }]);
+  rig.requester.failure = () => undefined;
+  await rig.pass(30_000);
+  expect(stored()).toMatchObject([{ checkId: 'new', status: 'critical' }]);
 });

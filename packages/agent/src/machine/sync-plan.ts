@@ -36,6 +36,13 @@ export interface RemoteCatalog {
   readonly checks: readonly HealthCheck[];
 }
 
+/** A check that exists only in the catalogue. */
+export interface GoneCheck {
+  readonly token: string;
+  /** Empty for a check of the node; undefined if the check's file was unreadable. */
+  readonly serviceId: string | undefined;
+}
+
 /** Differences between this machine and the catalogue. */
 export interface OutOfSync {
   readonly isNodeStale: boolean;
@@ -44,7 +51,7 @@ export interface OutOfSync {
   readonly checks: ReadonlySet<string>;
   /** Ids of services that exist only in the catalogue, each with the token to remove it with. */
   readonly goneServices: ReadonlyMap<string, string>;
-  readonly goneChecks: ReadonlyMap<string, string>;
+  readonly goneChecks: ReadonlyMap<string, GoneCheck>;
 }
 
 /** The result of a comparison between this machine and the catalogue. */
@@ -56,13 +63,16 @@ export interface Comparison extends OutOfSync {
   readonly adoptedTags: ReadonlyMap<string, readonly string[]>;
 }
 
+export type Removal =
+  | { readonly type: 'deregister-service'; readonly id: string; readonly token: string }
+  | ({ readonly type: 'deregister-check'; readonly id: string } & GoneCheck);
+
 /**
  * One request to the catalogue. If its token is empty, `CatalogSender` chooses the agent's own
  * token or the default token.
  */
 export type SyncOperation =
-  | { readonly type: 'deregister-service'; readonly id: string; readonly token: string }
-  | { readonly type: 'deregister-check'; readonly id: string; readonly token: string }
+  | Removal
   | { readonly type: 'register-node'; readonly node: NodeDefinition }
   | {
       readonly type: 'register';
@@ -124,8 +134,9 @@ export function planSync(local: IndexedCatalog, outOfSync: OutOfSync): SyncOpera
   }
   // The catalogue ignores letter case, so a late removal of `C1` would remove a new `c1`.
   const writtenKeys = new Set(Array.from(outOfSync.checks, (id) => tableKey(id)));
-  for (const [id, token] of outOfSync.goneChecks) {
-    (writtenKeys.has(tableKey(id)) ? before : after).push({ type: 'deregister-check', id, token });
+  for (const [id, gone] of outOfSync.goneChecks) {
+    const steps = writtenKeys.has(tableKey(id)) ? before : after;
+    steps.push({ type: 'deregister-check', id, ...gone });
   }
   return [
     ...before,
@@ -222,7 +233,7 @@ function* compareChecks(
   goneServices: ReadonlyMap<string, string>,
 ): Generator<void, Pick<Comparison, 'checks' | 'goneChecks'>> {
   const stale = new Set(local.checks.keys());
-  const goneChecks = new Map<string, string>();
+  const goneChecks = new Map<string, GoneCheck>();
   const ids = yield* idsByKey(local.checks.keys());
   const goneKeys = new Set([...goneServices.keys()].map((id) => tableKey(id)));
   for (const found of remote.checks) {
@@ -234,7 +245,9 @@ function* compareChecks(
       const goesWithService = goneKeys.has(tableKey(found.serviceId));
       const isUnread =
         local.unread.has('check', found.checkId) || local.unread.has('service', found.serviceId);
-      if (!isGossip && !goesWithService && !isUnread) goneChecks.set(found.checkId, '');
+      if (!isGossip && !goesWithService && !isUnread) {
+        goneChecks.set(found.checkId, { token: '', serviceId: found.serviceId });
+      }
       continue;
     }
     const isHeld = local.heldOutputs.has(id);

@@ -1,4 +1,5 @@
 import type { Logger } from '@konsul/runtime';
+import { tableKey } from '../store/byte-string.js';
 import type { Failure } from '../telemetry/conditions.js';
 import type { Refusal } from './catalog-sender.js';
 import type { LocalState } from './local-state.js';
@@ -69,7 +70,7 @@ export class SyncRefusals {
       const record = (kind === 'service' ? state.services : state.checks).get(id);
       if (operation.type !== 'register') {
         if (record !== undefined) this.#entries.delete(key);
-        else if (which === 'all') state.markGone(kind, id, operation.token);
+        else if (which === 'all') state.markGone(operation);
         continue;
       }
       const isObsolete = record?.token !== operation.token || this.#goesWithService({ kind, id });
@@ -77,6 +78,26 @@ export class SyncRefusals {
       const isChanged = isObsolete || (kind === 'service' && record !== operation.service);
       if (record !== undefined && (isChanged || which === 'all')) state.markStale(kind, id);
     }
+  }
+
+  /**
+   * Whether the catalogue has refused a check that does not pass, of this service or, for an empty
+   * id, of the node. Removing an old check could then make a dead instance look healthy.
+   *
+   * @param serviceId - undefined stands for any.
+   */
+  hasUnwrittenFailure(serviceId: string | undefined): boolean {
+    const state = this.#state;
+    return [...this.#entries.values()].some(({ operation, health }) => {
+      if (operation.type !== 'register') return false;
+      return operation.checks.some(({ check: { checkId } }) => {
+        const check = state.checks.get(checkId)?.check;
+        if (check === undefined || check.status === 'passing') return false;
+        if (serviceId !== undefined && tableKey(serviceId) !== tableKey(check.serviceId))
+          return false;
+        return health === 'lost' || state.lacksResult(checkId);
+      });
+    });
   }
 
   /** Whether the catalogue is known to show a wrong health. */

@@ -1,43 +1,8 @@
 import { expect, it } from 'vitest';
 import { tombstoneTable } from '../../src/features/data/kv/table.js';
-import type { HostHeap } from '../../src/index.js';
 import { treeOf } from '../../src/store/state.js';
+import { SetHeap, setHeaps } from '../support/set-heap.js';
 import { type DatacenterCalls, inFederation, WRITE_PATHS } from './simulated-calls.js';
-
-const MIB = 1_048_576;
-
-/** A heap of 100 MiB, so that its size in MiB is also its share in percent. */
-class SetHeap implements HostHeap {
-  readonly limitBytes = 100 * MIB;
-  liveMib = 10;
-  garbageMib = 0;
-  isCollecting = true;
-  readonly #listeners = new Set<(liveBytes: number) => void>();
-
-  usedBytes(): number {
-    return (this.liveMib + this.garbageMib) * MIB;
-  }
-
-  onCollected(listener: (liveBytes: number) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  }
-
-  startCollection(): void {
-    if (this.isCollecting) this.collectTo(this.liveMib);
-  }
-
-  collectTo(liveMib: number): void {
-    this.liveMib = liveMib;
-    this.garbageMib = 0;
-    for (const listener of this.#listeners) listener(this.usedBytes());
-  }
-}
-
-function setHeaps(): (name: string) => SetHeap {
-  const heaps = new Map<string, SetHeap>();
-  return (name) => heaps.get(name) ?? (heaps.set(name, new SetHeap()).get(name) as SetHeap);
-}
 
 async function refused(
   calls: DatacenterCalls,
@@ -231,5 +196,44 @@ it('refuses a backup that a voter has no room for, and reaps tombstones early', 
     );
     heapOf('dc1-server1').collectTo(41);
     await dc1.ok('PUT snapshot', bytes);
+  });
+});
+
+it.each([41, 46])('takes bad news about health at %i percent of the heap', async (percent) => {
+  const heapOf = setHeaps();
+  const heap = ({ name }: { name: string }) => heapOf(name);
+  await inFederation({ datacenters: ['dc1'], heap }, async ({ federation, dc1 }) => {
+    const register = async (statuses: Record<string, string>): Promise<void> => {
+      const Checks = Object.entries(statuses).map(([CheckID, Status]) => ({
+        CheckID,
+        Name: CheckID,
+        Status,
+        TTL: '1h',
+      }));
+      await dc1.ok('PUT agent/service/register?replace-existing-checks', { Name: 'web', Checks });
+      await federation.sleep(2000);
+    };
+    const isListed = async (): Promise<boolean> =>
+      (await federation.agent('dc1').resolve('web.service.consul')).answers.length > 0;
+    await register({ a: 'passing' });
+    heapOf('dc1-server1').collectTo(percent);
+    await federation.sleep(2000);
+    expect(await isListed()).toBe(true);
+    for (let round = 1; round <= 10; round += 1) {
+      await register({ [`b${round}`]: 'critical', [`c${round}`]: 'critical' });
+      expect(await isListed()).toBe(false);
+      await register({ [`d${round}`]: 'critical' });
+      expect(await isListed()).toBe(false);
+      await dc1.ok(`PUT agent/check/pass/d${round}`);
+      await federation.sleep(2000);
+      expect(await isListed()).toBe(true);
+    }
+    await dc1.ok('PUT agent/maintenance?enable=true');
+    await federation.sleep(2000);
+    expect(await isListed()).toBe(false);
+    // A check that changes no health is data, so a loop that adds checks ends.
+    const Check = { CheckID: 'more', Name: 'more', Status: 'critical' };
+    const node = { Node: 'dc1-server1', Address: '10.1.0.1', SkipNodeUpdate: true };
+    await refused(dc1, 'PUT catalog/register', { ...node, Check });
   });
 });
