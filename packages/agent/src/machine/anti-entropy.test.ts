@@ -417,3 +417,23 @@ test('after the stop no request is sent', async () => {
   await rig.pass(600_000);
   expect(rig.requester.reads.length + rig.requester.writes.length).toBe(callCount);
 });
+
+test('a check that changes while its former status is being sent is sent again at once', async () => {
+  const checks = [{ id: 'c', ttlMs: 3_600_000 }];
+  const local = await rig.start({
+    config: { ...localConfig, services: [{ name: 'web', checks }] },
+  });
+  let open = (): void => undefined;
+  rig.requester.gate = new Promise((resolve) => {
+    open = resolve;
+  });
+  const writeCount = rig.requester.writes.length;
+  void local.updateTtl('c', { status: 'passing', output: '' });
+  await rig.pass(1);
+  expect(rig.requester.writes).toHaveLength(writeCount + 1);
+  void local.updateTtl('c', { status: 'critical', output: '' });
+  await rig.pass(1);
+  open();
+  await rig.pass(1);
+  expect(rig.requester.checks('n1')).toMatchObject([{ status: 'critical' }]);
+});
