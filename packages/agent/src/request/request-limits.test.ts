@@ -1,5 +1,6 @@
 import { silentLogger } from '@konsul/runtime';
 import { expect, test } from 'vitest';
+import { answerChanges } from './cache/changes-endpoint.js';
 import type { Endpoint } from './endpoint.js';
 import { createRequestLimits, type RequestRates } from './request-limits.js';
 
@@ -61,6 +62,8 @@ test('urgent endpoints have buckets of their own, at the same rates', () => {
   const { admittedOf } = rig({ mode: 'enforcing', readRate: 2, writeRate: 1 });
   const renew = { name: 'Session.Renew', kind: 'server', isUrgent: true } as Endpoint;
   const register = { name: 'Catalog.Register', kind: 'write', isUrgent: true } as Endpoint;
-  const counts = [get, put, renew, register].map((endpoint) => admittedOf(endpoint, 50));
-  expect(counts).toEqual([20, 10, 20, 10]);
+  const counts = [get, put, answerChanges as Endpoint, renew, register].map((endpoint) =>
+    admittedOf(endpoint, 50),
+  );
+  expect(counts).toEqual([20, 10, 20, 20, 10]);
 });

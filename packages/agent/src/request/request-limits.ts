@@ -33,8 +33,8 @@ const EXEMPT = /^(Status|Operator)\./;
 
 /**
  * Limits the rate of the requests that reach this server, including those that other servers
- * forward, except for the endpoints in `EXEMPT`. Urgent endpoints are counted apart, so that no
- * flood of other requests ends a session or holds back a health update.
+ * forward, except for the endpoints in `EXEMPT`. Each urgent endpoint is counted by itself, so that
+ * no flood of other requests ends a session or holds back a health update.
  *
  * @returns a function that counts one request against the limit. Above the limit, it throws
  * RequestError `RATE_LIMITED` in the mode `enforcing`; in the mode `permissive` it only increments
@@ -42,18 +42,18 @@ const EXEMPT = /^(Status|Operator)\./;
  */
 export function createRequestLimits(options: RequestLimitOptions): (endpoint: Endpoint) => void {
   const { limits, isLeader, clock, logger, metrics } = options;
-  const bucketOf = (rateOf: () => number): (() => boolean) =>
-    createLiveBucket(() => ({ perSecond: rateOf(), burst: rateOf() * BURST_FACTOR }), clock);
-  const bucketsOf = (): Readonly<Record<'read' | 'write', () => boolean>> => ({
-    read: bucketOf(() => limits().readRate),
-    write: bucketOf(() => limits().writeRate),
-  });
-  const [ordinary, urgent] = [bucketsOf(), bucketsOf()];
-  return ({ name, kind, isUrgent }) => {
+  const bucketsOf = (rateOf: () => number): ((endpoint: Endpoint) => boolean) =>
+    createBuckets(() => ({ perSecond: rateOf(), burst: rateOf() * BURST_FACTOR }), clock);
+  const take = {
+    read: bucketsOf(() => limits().readRate),
+    write: bucketsOf(() => limits().writeRate),
+  };
+  return (endpoint) => {
+    const { name, kind } = endpoint;
     const { mode } = limits();
     if (mode === 'disabled' || EXEMPT.test(name)) return;
     const access = kind === 'write' ? 'write' : 'read';
-    if ((isUrgent === true ? urgent : ordinary)[access]()) return;
+    if (take[access](endpoint)) return;
     metrics.increment('rpc.rate_limit.exceeded', 1, {
       limit_type: `global/${access}`,
       op: name,
@@ -71,6 +71,22 @@ export function createRequestLimits(options: RequestLimitOptions): (endpoint: En
 export interface Rate {
   readonly perSecond: number;
   readonly burst: number;
+}
+
+/**
+ * Makes a rate limiter with one bucket for each urgent endpoint, and one for all others.
+ *
+ * @returns a function that counts one request, and returns false if it is above the rate.
+ */
+export function createBuckets(rateOf: () => Rate, clock: Clock): (endpoint: Endpoint) => boolean {
+  const ordinary = createLiveBucket(rateOf, clock);
+  const urgent = new Map<string, () => boolean>();
+  return ({ name, isUrgent }) => {
+    if (isUrgent !== true) return ordinary();
+    const take = urgent.get(name) ?? createLiveBucket(rateOf, clock);
+    urgent.set(name, take);
+    return take();
+  };
 }
 
 /**

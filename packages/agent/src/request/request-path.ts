@@ -68,7 +68,7 @@ export interface RequestPathOptions
   /** Counts one request against this server's rate limit. Throws a RequestError to refuse it. */
   readonly limit?: (endpoint: Endpoint) => void;
   /** Counts one request against the rate limit of a client agent. Returns false to refuse it. */
-  readonly admit?: () => boolean;
+  readonly admit?: (endpoint: Endpoint) => boolean;
   /** Largest number of requests that may wait for a change at the same time. Default 131072. */
   readonly waitingCountMax?: number;
   /** The factor for the bounds of the caches. Default 1. */
@@ -283,7 +283,7 @@ export class RequestPath implements Requester {
   #admit({ endpoint }: Asked): void {
     const { limit, admit, role } = this.#options;
     limit?.(endpoint);
-    if (role === undefined && admit?.() === false) {
+    if (role === undefined && admit?.(endpoint) === false) {
       this.#options.metrics?.increment('client.rpc.exceeded');
       throw new RequestError('RATE_LIMITED', 'RPC rate limit exceeded');
     }

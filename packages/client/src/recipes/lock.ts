@@ -17,7 +17,7 @@ import {
 import { acquireGlobalLock, releaseGlobalLock, takesGlobalLock } from './global-lock.js';
 import { keyOf } from './key-value.js';
 import { Lease } from './lease.js';
-import { outlastOverload, RetryPolicy } from './retry.js';
+import { OVERLOAD_STATUSES, outlastOverload, RetryPolicy } from './retry.js';
 import { readAttempts } from './watch.js';
 
 export interface LockOptions {
@@ -314,7 +314,7 @@ function readKey(
 function giveUp(context: Context, lease: Lease, locked: LockedKey | undefined): Promise<boolean> {
   const { api, clock, logger } = context;
   const id = lease.sessionId;
-  const limits = { ...lease.limits, accepts: [429] };
+  const limits = { ...lease.limits, accepts: OVERLOAD_STATUSES };
   const untilMs = clock.nowMs() + CALL_MS_MAX;
   const release = ({ key, isGlobal }: LockedKey): Promise<Answer<unknown>> => {
     if (isGlobal) return releaseGlobalLock(context, { key, holder: id }, limits);

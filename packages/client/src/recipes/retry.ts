@@ -78,9 +78,12 @@ export class RetryPolicy {
   }
 }
 
+/** The statuses of a refusal for load. The leader refuses a write with the second. */
+export const OVERLOAD_STATUSES: readonly number[] = [429, 503];
+
 /**
- * Repeats a call that the agent refuses with 429 and `Retry-After`, unless the pause would end after
- * `untilMs`. Such a call has had no effect. `send` must accept the status 429.
+ * Repeats a call that the agent refuses with `Retry-After`, unless the pause would end after
+ * `untilMs`. Such a call has had no effect. `send` must accept {@link OVERLOAD_STATUSES}.
  *
  * @throws the error of the last call.
  */
@@ -91,7 +94,7 @@ export async function outlastOverload(
 ): Promise<void> {
   for (;;) {
     const answer = await send();
-    if (answer.status !== 429) return;
+    if (!OVERLOAD_STATUSES.includes(answer.status)) return;
     // The random part keeps refused clients from returning together.
     const pauseMs = Number(answer.header('Retry-After')) * 1000 + backoffMs(1, { rng, ...BACKOFF });
     const atMs = clock.nowMs() + pauseMs;

@@ -58,6 +58,7 @@ export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   if (!(error instanceof RequestError)) return undefined;
   const status = UNAVAILABLE.includes(error.reason) ? 503 : statuses[error.code];
-  const retry: HttpHeaders = error.reason === 'OVERLOADED' ? { 'Retry-After': '1' } : {};
+  // A request that a limit has refused had no effect, so its caller may send it again.
+  const retry: HttpHeaders = statuses[error.code] === 429 ? { 'Retry-After': '1' } : {};
   return new HttpError(status, error.detail, { ...errorHeader(error.reason), ...retry });
 }
