@@ -14,6 +14,7 @@ import { withRecovery } from '../control/agent-recovery.js';
 import { awaitingSetup, awaitSetup } from '../control/await-access-setup.js';
 import { RemoteAuthorizer } from '../control/remote-authorizer.js';
 import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authorizer.js';
+import { rightsTtlMs } from '../features/access/acl/known-tokens.js';
 import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
@@ -42,7 +43,7 @@ import { type AgentAuthorizer, type Authorizer, openAuthorizer } from '../reques
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { Endpoint } from '../request/endpoint.js';
 import { linkedCalls } from '../request/linked-calls.js';
-import { createLiveBucket, createRequestLimits } from '../request/request-limits.js';
+import { createBuckets, createRequestLimits } from '../request/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
@@ -80,9 +81,8 @@ function remoteAuthorizer(
     datacenter,
     primaryDatacenter,
     settings: () => {
-      const { downPolicy, defaultPolicy, tokenTtlMs, policyTtlMs, roleTtlMs } = config.acl;
-      const ttlMs = Math.min(tokenTtlMs, policyTtlMs, roleTtlMs);
-      return { downPolicy, defaultPolicy, ttlMs };
+      const { downPolicy, defaultPolicy } = config.acl;
+      return { downPolicy, defaultPolicy, ttlMs: rightsTtlMs(config.acl) };
     },
     clock,
     logger,
@@ -153,7 +153,7 @@ export function createRequestPath(
 ): RequestPath {
   const { config, clock, rng, turns } = context;
   // Read the limits at each request, because a reload can change them.
-  const takeOne = createLiveBucket(
+  const takeOne = createBuckets(
     () => ({ perSecond: config.limits.rpcRate, burst: config.limits.rpcMaxBurst }),
     clock,
   );

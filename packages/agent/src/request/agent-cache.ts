@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import type { Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime';
 import type { ReadEndpoint } from './endpoint.js';
 import { RequestError } from './request-error.js';
 import type { ReadAnswer, ReadOptions, Requester } from './requester.js';
@@ -13,12 +13,27 @@ const ANSWER_COUNT_MAX = 256;
 const LISTS_WEIGHT_MAX = 33_554_432;
 /** An answer that nobody asks for during this time is no longer kept up to date. */
 const UNUSED_MS_MAX = 300_000;
+/** An answer whose servers stay away for this long is kept only for `staleIfErrorMs`. */
+const INTERRUPTED_MS_MAX = 300_000;
+/** The time that a call takes to notice a silent server. The age of an answer includes it. */
+const DETECTION_MS = 2000;
+const WAIT_MS_MIN = 1000;
+
+export interface AgentCacheOptions {
+  /** The factor for the bounds of the cache. Default 1. */
+  readonly cacheShare?: number | undefined;
+  /**
+   * How long the agent may trust the rights of a token. Only servers check them, so each answer is
+   * read again within this time. Default: no limit.
+   */
+  readonly rightsTtlMs?: () => number;
+}
 
 /** Limits for the age of an answer. */
 export interface AgeBounds {
   /**
    * The maximum age of a cached answer. With 0, the servers are always asked. If absent, any answer
-   * that is being kept up to date is accepted.
+   * is accepted that the cache still tries to keep up to date.
    */
   readonly maxAgeMs?: number;
   /** Largest age of an answer if no server can be asked. */
@@ -37,9 +52,14 @@ interface Entry {
   answer: ReadAnswer<unknown>;
   usedAtMs: number;
   /** When the answer was last known to be current; undefined while it is kept up to date. */
-  endedAtMs: number | undefined;
+  currentAtMs: number | undefined;
+  /** False once the cache has stopped asking the servers for this answer. */
+  isFollowed: boolean;
   readonly abort: AbortController;
 }
+
+/** Reads an entry's answer again. */
+type Refresh = (options: ReadOptions) => Promise<ReadAnswer<unknown>>;
 
 /**
  * A cache of reads, which keeps its answers up to date with blocking queries. A long list is only
@@ -51,9 +71,12 @@ export class AgentCache {
   /** The least recently used entry comes first. */
   readonly #entries = new Map<string, Entry>();
   readonly #listsWeightMax: number;
+  readonly #rightsTtlMs: () => number;
   #isStopped = false;
 
-  constructor(requester: Requester, clock: Clock, cacheShare = 1) {
+  constructor(requester: Requester, clock: Clock, options: AgentCacheOptions = {}) {
+    const { cacheShare = 1, rightsTtlMs = () => Infinity } = options;
+    this.#rightsTtlMs = rightsTtlMs;
     this.#listsWeightMax = LISTS_WEIGHT_MAX * cacheShare;
     this.#requester = requester;
     this.#clock = clock;
@@ -75,26 +98,24 @@ export class AgentCache {
     const bytes = Buffer.from(endpoint.request.encode(request)).toString('base64');
     const key = JSON.stringify([endpoint.name, datacenter, token, bytes]);
     const known = this.#entries.get(key);
-    const ageMs = known === undefined ? Infinity : this.#ageOf(known);
-    if (known !== undefined && maxAgeMs !== 0 && ageMs <= (maxAgeMs ?? 0)) {
-      return this.#hit(key, known, { ageMs, options });
-    }
+    if (known !== undefined && this.#isFresh(known, maxAgeMs))
+      return this.#hit(key, known, options);
     try {
       const answer = await this.#requester.read(endpoint, request, options);
       if (isInMemory(answer)) {
         // Copy only these two options for the background refresh. The others belong to the request
         // that is being answered.
         const { consistency = 'default', maxStaleMs = 0 } = options;
-        this.#keep(key, answer, (entry) =>
+        const isOpen = endpoint.rule.isOpen === true;
+        this.#keep(key, answer, (given) =>
           this.#requester.read(endpoint, request, {
             datacenter,
             token,
             consistency,
             maxStaleMs,
             inParts: true,
-            minIndex: entry.answer.index,
-            waitMs: UNUSED_MS_MAX,
-            signal: entry.abort.signal,
+            waitMs: isOpen ? UNUSED_MS_MAX : this.#waitMs(),
+            ...given,
           }),
         );
       }
@@ -102,9 +123,9 @@ export class AgentCache {
     } catch (error) {
       const isRefused = isDenied(error);
       if (isRefused) this.#drop(key);
-      const isTooOld = staleIfErrorMs === 0 || ageMs > staleIfErrorMs;
-      if (known === undefined || isRefused || isTooOld) throw error;
-      return this.#hit(key, known, { ageMs, options });
+      if (known === undefined || isRefused) throw error;
+      if (staleIfErrorMs === 0 || this.#ageOf(known) > staleIfErrorMs) throw error;
+      return this.#hit(key, known, options);
     }
   }
 
@@ -114,15 +135,22 @@ export class AgentCache {
     for (const key of [...this.#entries.keys()]) this.#drop(key);
   }
 
-  #ageOf({ endedAtMs }: Entry): number {
-    return endedAtMs === undefined ? 0 : this.#clock.nowMs() - endedAtMs;
+  #ageOf({ currentAtMs }: Entry): number {
+    return currentAtMs === undefined ? 0 : this.#clock.nowMs() - currentAtMs;
   }
 
-  #hit<Response>(
-    key: string,
-    entry: Entry,
-    { ageMs, options }: { readonly ageMs: number; readonly options: ReadOptions },
-  ): CachedAnswer<Response> {
+  #isFresh(entry: Entry, maxAgeMs: number | undefined): boolean {
+    if (maxAgeMs === undefined) return entry.isFollowed;
+    return maxAgeMs > 0 && this.#ageOf(entry) <= maxAgeMs;
+  }
+
+  /** A server checks the rights at the end of each wait, which it prolongs by up to a sixteenth. */
+  #waitMs(): number {
+    return Math.min(UNUSED_MS_MAX, Math.max(WAIT_MS_MIN, 0.9 * this.#rightsTtlMs()));
+  }
+
+  #hit<Response>(key: string, entry: Entry, options: ReadOptions): CachedAnswer<Response> {
+    const ageMs = this.#ageOf(entry);
     if (entry.answer.isTrimmed === true) options.onTrimmed?.(entry.answer.isByRegion === true);
     entry.usedAtMs = this.#clock.nowMs();
     if (this.#entries.delete(key)) this.#entries.set(key, entry);
@@ -131,41 +159,67 @@ export class AgentCache {
     return { answer: entry.answer as ReadAnswer<Response>, isHit: true, ageMs };
   }
 
-  #keep(
-    key: string,
-    answer: ReadAnswer<unknown>,
-    next: (entry: Entry) => Promise<ReadAnswer<unknown>>,
-  ): void {
+  #keep(key: string, answer: ReadAnswer<unknown>, refresh: Refresh): void {
     this.#drop(key);
     if (this.#isStopped) return;
-    const usedAtMs = this.#clock.nowMs();
-    const entry: Entry = { answer, usedAtMs, endedAtMs: undefined, abort: new AbortController() };
+    const entry: Entry = {
+      answer,
+      usedAtMs: this.#clock.nowMs(),
+      currentAtMs: undefined,
+      isFollowed: true,
+      abort: new AbortController(),
+    };
     this.#entries.set(key, entry);
     this.#evict();
-    void this.#follow(key, entry, next);
+    void this.#follow(key, entry, refresh);
   }
 
-  async #follow(
-    key: string,
-    entry: Entry,
-    next: (entry: Entry) => Promise<ReadAnswer<unknown>>,
-  ): Promise<void> {
-    while (!entry.abort.signal.aborted) {
+  async #follow(key: string, entry: Entry, refresh: Refresh): Promise<void> {
+    const { signal } = entry.abort;
+    while (!signal.aborted) {
       if (this.#clock.nowMs() - entry.usedAtMs > UNUSED_MS_MAX) return this.#drop(key);
-      let answer: ReadAnswer<unknown>;
       try {
-        answer = await next(entry);
+        // A query for an index that has passed is repeated until it reaches a server, and is then
+        // answered at once. That shows that the answer is current again.
+        const answer = await (entry.currentAtMs === undefined
+          ? this.#waitForChange(entry, refresh)
+          : refresh({ minIndex: 1, waitMs: INTERRUPTED_MS_MAX, signal }));
+        if (signal.aborted) return;
+        if (answer === undefined) continue;
+        if (!isInMemory(answer)) return this.#drop(key);
+        entry.answer = answer;
+        entry.currentAtMs = undefined;
+        if (answer.sharedWeight !== undefined) this.#evict();
       } catch (error) {
+        if (signal.aborted) return;
         // Drop the cached answer if access is denied: a caller that has lost its right must not get
         // a stale copy either.
-        if (isDenied(error) && !entry.abort.signal.aborted) return this.#drop(key);
+        if (isDenied(error)) return this.#drop(key);
         // Keep the answer for callers that prefer an old one to none.
-        entry.endedAtMs = this.#clock.nowMs();
+        entry.currentAtMs ??= this.#clock.nowMs();
+        entry.isFollowed = false;
         return;
       }
-      if (!isInMemory(answer)) return this.#drop(key);
-      entry.answer = answer;
-      if (answer.sharedWeight !== undefined) this.#evict();
+    }
+  }
+
+  /** @returns undefined if the query has lost its server. The entry's age counts from then. */
+  async #waitForChange(entry: Entry, refresh: Refresh): Promise<ReadAnswer<unknown> | undefined> {
+    const startedAtMs = this.#clock.nowMs();
+    const query = new Cancellation();
+    const cancel = (): void => query.abort();
+    const onInterrupted = (): void => {
+      entry.currentAtMs ??= Math.max(startedAtMs, this.#clock.nowMs() - DETECTION_MS);
+      this.#clock.defer(cancel);
+    };
+    entry.abort.signal.addEventListener('abort', cancel);
+    try {
+      return await refresh({ minIndex: entry.answer.index, signal: query, onInterrupted });
+    } catch (error) {
+      if (query.aborted) return undefined;
+      throw error;
+    } finally {
+      entry.abort.signal.removeEventListener('abort', cancel);
     }
   }
 

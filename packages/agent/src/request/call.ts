@@ -42,6 +42,7 @@ export class Call {
   readonly longAnswerUse: LongAnswerUse;
   /** Set if a caller in this process wants to cache the answer. */
   onValidator: CacheOptions['onValidator'];
+  onInterrupted: ReadOptions['onInterrupted'];
   /** Set by the request path. Without a job, the call's work is neither queued nor counted. */
   job: Job | undefined;
   #request: unknown;
@@ -77,6 +78,7 @@ export class Call {
     );
     call.#request = request;
     call.onValidator = options.onValidator;
+    call.onInterrupted = options.onInterrupted;
     return call;
   }
 
@@ -104,6 +106,7 @@ export class Call {
     const caller = { signal: this.signal, longAnswerUse };
     const call = new Call(this.endpoint, Object.assign({}, this.options, options), caller);
     call.job = this.job;
+    call.onInterrupted = this.onInterrupted;
     call.#request = this.#request;
     call.#body = this.#body;
     return call;

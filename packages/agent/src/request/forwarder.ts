@@ -222,6 +222,7 @@ export class Forwarder {
         this.#send(call, { datacenter, useTls, ...endpoint }, attempt),
       judge: outcomeOf,
       canTake,
+      onFailover: call.onInterrupted,
       cancellation: call.signal,
       clock,
     });
@@ -297,6 +298,7 @@ export class Forwarder {
           rng,
         );
         if (waitMs === undefined) throw fromRpcError(error);
+        call.onInterrupted?.();
         // Nothing announces that a server can be reached again, so a blocking query looks often.
         if (isBlocking && (failure === 'not-sent' || failure === 'connection-lost')) {
           lossCount += 1;

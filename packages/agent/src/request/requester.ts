@@ -83,6 +83,11 @@ export interface ReadOptions extends RequestOptions, CacheOptions {
    * memory.
    */
   readonly inParts?: boolean;
+  /**
+   * Called when the read has lost its server, and goes on to look for another. A blocking query
+   * learns of no change meanwhile.
+   */
+  readonly onInterrupted?: () => void;
 }
 
 /** A result, and how fresh it is. */

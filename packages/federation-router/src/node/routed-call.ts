@@ -34,6 +34,8 @@ export interface RoutedCallOptions<Answer> {
   readonly judge: (error: unknown) => AttemptOutcome;
   /** Whether a server can take this call. Default: every server can. */
   readonly canTake?: ((server: RouterServer) => boolean) | undefined;
+  /** Called when a server fails the call or falls silent, also if there is no other to try. */
+  readonly onFailover?: (() => void) | undefined;
   /** Abort it to give up the call. */
   readonly signal?: AbortSignal | undefined;
   /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
@@ -113,6 +115,7 @@ class RoutedCall<Answer> {
   #tryNext(): void {
     const { router, datacenter, canTake = () => true } = this.#options;
     if (this.#isSettled) return;
+    if (this.#tried.size > 0) this.#options.onFailover?.();
     try {
       const isTried = (server: RouterServer): boolean =>
         this.#tried.size >= ATTEMPT_COUNT_MAX ||

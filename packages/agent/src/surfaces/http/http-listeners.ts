@@ -2,6 +2,7 @@ import { trustAnchors } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
 import { AgentError } from '../../errors.js';
+import { rightsTtlMs } from '../../features/access/acl/known-tokens.js';
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
 import type { Requester } from '../../request/requester.js';
 import { createAuditTrail } from '../../telemetry/audit-trail.js';
@@ -52,7 +53,16 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   const configVersion = (): unknown => config.settings;
   let reason: (() => string) | undefined;
   const whyUnavailable = (): string | undefined => reason?.();
-  const shared = { ...context, config, configVersion, requester, local, audit, whyUnavailable };
+  const shared = {
+    ...context,
+    config,
+    configVersion,
+    requester,
+    local,
+    audit,
+    whyUnavailable,
+    rightsTtlMs: (): number => (config.acl.isEnabled === true ? rightsTtlMs(config.acl) : Infinity),
+  };
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));
     await trail?.settled();

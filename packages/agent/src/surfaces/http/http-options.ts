@@ -69,6 +69,8 @@ export interface HttpServerOptions {
   readonly limits?: HttpLimits;
   /** The factor for the bounds of the caches. Default 1. */
   readonly cacheShare?: number | undefined;
+  /** How long `?cached` may trust the rights of a token. Default: no limit. */
+  readonly rightsTtlMs?: () => number;
   /**
    * Returns the reason why requests currently get status 503, or undefined if they are answered
    * normally.

@@ -100,7 +100,7 @@ class NodeHttpServer implements HttpServer {
     this.#metrics = metrics;
     const { requester, local, config, clock, rng, cacheShare = 1 } = options;
     this.#occasionalLog = createOccasionalLog({ logger, clock });
-    this.#agentCache = new AgentCache(requester, clock, cacheShare);
+    this.#agentCache = new AgentCache(requester, clock, options);
     const { turns = new Turns(), audit, configVersion = () => config } = options;
     const context = {
       ...{ requester, local, config, clock, rng },

@@ -97,3 +97,12 @@ export function keepsKnown({ downPolicy }: Pick<LookupSettings, 'downPolicy'>): 
 function isOver({ expirationTimeMs }: TokenRights, { wallMs }: Now): boolean {
   return expirationTimeMs !== 0 && expirationTimeMs <= wallMs;
 }
+
+/** The time for which an agent trusts the rights of a token: the shortest of the three settings. */
+export function rightsTtlMs(acl: {
+  readonly tokenTtlMs: number;
+  readonly policyTtlMs: number;
+  readonly roleTtlMs: number;
+}): number {
+  return Math.min(acl.tokenTtlMs, acl.policyTtlMs, acl.roleTtlMs);
+}

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { inFederation } from '../federation/simulated-calls.js';
+
+const PATH = '/v1/catalog/service/consul?cached';
+
+test.each([1, 3])('a cut-off agent tells the age of ?cached (%i servers)', async (serverCount) => {
+  const options = { datacenters: ['dc1'], serverCount, clientCount: 1 };
+  await inFederation(options, async ({ federation, until }) => {
+    const read = (control = '') =>
+      federation.agent('dc1').request('GET', PATH, { headers: { 'cache-control': control } });
+    const servers = federation.namesIn('dc1').filter((name) => name.includes('server'));
+    await read();
+    for (let round = 0; round < 2; round += 1) {
+      await federation.sleep(10_000);
+      expect((await read('max-age=5')).headers).toMatchObject({ 'x-cache': 'HIT', age: '0' });
+      const heal = federation.world.block(['dc1-client1'], servers);
+      await federation.sleep(8000);
+      const { status, headers } = await read();
+      expect([status, headers['x-cache']]).toEqual([200, 'HIT']);
+      expect(Number(headers['age'])).toBeOneOf([7, 8, 9]);
+      expect((await read('max-age=60')).status).toBe(200);
+      expect((await read('max-age=5')).status).toBe(500);
+      expect((await read('max-age=5, stale-if-error=600')).status).toBe(200);
+      heal();
+      await until(async () => (await read()).headers['age'] === '0');
+    }
+  });
+});
+
+test('?cached follows a lost right and a deleted token within the time of the rights', async () => {
+  await inFederation({ datacenters: ['dc1'], clientCount: 1 }, async ({ federation, dc1 }) => {
+    const { AccessorID, SecretID } = await dc1.ok<Record<string, string>>('PUT acl/token', {
+      ServiceIdentities: [{ ServiceName: 'web' }],
+    });
+    const read = () => federation.agent('dc1').request('GET', PATH, { token: SecretID ?? '' });
+    expect((await read()).json()).toHaveLength(1);
+    await dc1.ok(`PUT acl/token/${AccessorID}`, {});
+    await federation.sleep(30_000);
+    expect((await read()).json()).toEqual([]);
+    await dc1.ok(`DELETE acl/token/${AccessorID}`);
+    await federation.sleep(30_000);
+    expect((await read()).status).toBe(403);
+  });
+});
