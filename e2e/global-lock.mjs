@@ -1,7 +1,7 @@
 // Copies of a job in three datacenters share one global lock, while the primary is killed, cut off and
 // switched:
 //   npm run e2e -- global-lock [--rounds 10] [--servers 3] [--keep]
-// Or takes turns with the last release:
+// Or takes turns with a release that locks with sessions:
 //   npm run e2e -- global-lock --mixed
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
