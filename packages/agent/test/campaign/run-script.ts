@@ -3,6 +3,7 @@ import { SimulationError } from '@konsul/simulation';
 import { latencyOf } from '../../src/testing/fault-script.js';
 import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
 import { simulateFederation } from '../../src/testing/index.js';
+import { type SetHeap, setHeaps } from '../support/set-heap.js';
 import { Client } from './client.js';
 import { playDiscovery } from './discovery/discovery.js';
 import { settingsOf } from './discovery/layout.js';
@@ -37,6 +38,7 @@ export interface RunOptions {
 export async function runScript(script: Script, { onLine }: RunOptions = {}): Promise<RunResult> {
   const { delayMs, isFallback, parts, isDiscovery, ...shape } = script.shape;
   const logged: Violation[] = [];
+  const heapOf = setHeaps();
   const federation = await simulateFederation({
     seed: script.seed,
     datacenters: datacentersOf(script.shape),
@@ -45,6 +47,7 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
       if (!isServer) return isDiscovery && settingsOf(name);
       return [isFallback ? FALLBACK : '', settingOf(script.shape, datacenter)].join('\n').trim();
     },
+    heap: ({ name, isServer }) => (isDiscovery && isServer ? heapOf(name) : undefined),
     // The times of the calls and of the agents' log lines tell runs apart, and cost much less.
     world: { tracesNetwork: false },
     latency: latencyOf({ delayMs }),
@@ -58,7 +61,7 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
   const run = new Run(federation, script.shape, onLine);
   try {
     await federation.run(
-      () => (isDiscovery ? run.discover(script.steps) : run.play(script.steps)),
+      () => (isDiscovery ? run.discover(script.steps, heapOf) : run.play(script.steps)),
       RUN_MS_MAX,
     );
   } catch (error) {
@@ -102,9 +105,9 @@ class Run {
       shape.parts && new Elections(this.#contextOf('observer', 'elections', 0), shape);
   }
 
-  async discover(steps: readonly Step[]): Promise<void> {
+  async discover(steps: readonly Step[], heapOf: (server: string) => SetHeap): Promise<void> {
     const contextOf = (concern: string, heading: string) => this.#contextOf(concern, heading, 0);
-    this.violations.push(...(await playDiscovery(steps, contextOf, this.#onLine)));
+    this.violations.push(...(await playDiscovery(steps, contextOf, heapOf, this.#onLine)));
   }
 
   async play(steps: readonly Step[]): Promise<void> {

@@ -19,9 +19,10 @@ const PAUSE_MS_MAX = 800;
 export async function playDiscovery(
   steps: readonly Step[],
   contextOf: (concern: string, heading: string) => WorkloadContext,
+  heapOf: Fleet['heapOf'],
   onLine?: (line: string) => void,
 ): Promise<readonly Violation[]> {
-  const fleet = new Fleet(contextOf('fleet', 'checks'));
+  const fleet = new Fleet(contextOf('fleet', 'checks'), heapOf);
   const callers = contextOf('callers', 'instances in answers');
   const { datacenters, nowMs, sleep, client } = callers;
   await Promise.all([fleet.start(), ...datacenters.map((name) => prepareQueries(fleet, name))]);

@@ -1,3 +1,4 @@
+import type { SetHeap } from '../../support/set-heap.js';
 import { type Call, isHeld } from '../call.js';
 import type { CallOptions } from '../client.js';
 import type { Violation, WorkloadContext } from '../workload.js';
@@ -24,6 +25,7 @@ export type End = (afterMs?: number) => void;
 /** The services of a run with their tokens, and the record of all that happened to them. */
 export class Fleet {
   readonly context: WorkloadContext;
+  readonly heapOf: (server: string) => SetHeap;
   readonly facts: Fact[] = [];
   readonly violations: Violation[] = [];
   isOver = false;
@@ -31,7 +33,8 @@ export class Fleet {
   /** The name of the present token of an instance or a node, once the first has been replaced. */
   readonly #tokens = new Map<string, string>();
 
-  constructor(context: WorkloadContext) {
+  constructor(context: WorkloadContext, heapOf: Fleet['heapOf']) {
+    this.heapOf = heapOf;
     this.context = context;
     const { world } = context.federation;
     this.#services = new Map(INSTANCES.map((one) => [one.id, new Service(world, one)]));
@@ -93,26 +96,19 @@ export class Fleet {
   }
 
   /** @param odd - fields of the check that the agent may refuse. */
-  register({ id, node, kind, address, datacenter }: Instance, odd?: object): Promise<Call> {
-    const check =
-      kind === 'ttl'
-        ? { TTL: `${DETECTION_MS}ms` }
-        : {
-            HTTP: `http://${address}:${PORT}/`,
-            Interval: `${INTERVAL_MS}ms`,
-            Timeout: `${TIMEOUT_MS}ms`,
-          };
-    return this.insist(node, 'PUT /v1/agent/service/register', {
-      body: {
-        ID: id,
-        Name: SERVICE,
-        Tags: [datacenter],
-        Address: address,
-        Port: PORT,
-        Check: { ...check, ...odd },
-      },
-      token: this.secretOf(id),
+  register(instance: Instance, odd?: object): Promise<Call> {
+    return this.insist(instance.node, 'PUT /v1/agent/service/register', {
+      body: { ...serviceOf(instance), Check: { ...checkOf(instance), ...odd } },
+      token: this.secretOf(instance.id),
       accepts: odd ? [400] : [],
+    });
+  }
+
+  /** The agent numbers the ids of several checks, so another count gives other ids. */
+  replaceChecks(instance: Instance, length: number): Promise<Call> {
+    return this.insist(instance.node, 'PUT /v1/agent/service/register?replace-existing-checks', {
+      body: { ...serviceOf(instance), Checks: Array.from({ length }, () => checkOf(instance)) },
+      token: this.secretOf(instance.id),
     });
   }
 
@@ -174,6 +170,16 @@ export function datacenterOf(name: string): string {
 
 export function serverOf(name: string): string {
   return `${datacenterOf(name)}-server1`;
+}
+
+function serviceOf({ id, address, datacenter }: Instance): object {
+  return { ID: id, Name: SERVICE, Tags: [datacenter], Address: address, Port: PORT };
+}
+
+function checkOf({ kind, address }: Instance): object {
+  if (kind === 'ttl') return { TTL: `${DETECTION_MS}ms` };
+  const HTTP = `http://${address}:${PORT}/`;
+  return { HTTP, Interval: `${INTERVAL_MS}ms`, Timeout: `${TIMEOUT_MS}ms` };
 }
 
 function rightsOf(owner: string): object {

@@ -116,12 +116,35 @@ const RARE: readonly Incident[] = [
   ),
 ];
 
-export function generateDiscovery(seed: number): Script {
-  const draft = new Draft(seededRng(seed), seed % 8 === 0 ? 'large' : 'small');
-  const incidents = draft.someOf(NODES, draft.between(2, NODES.length)).flatMap((node) => {
+/**
+ * Limits of the servers. They refuse the repairs of other incidents, and the writes and reads of each
+ * other, so a script that has them has one in each datacenter and no other incident.
+ */
+const LIMITS: readonly Incident[] = [
+  oneOf(['full-heap']),
+  oneOf(['rate-limit']),
+  (draft, node, atMs) => [
+    eventStep(0, atMs + 25_000, 'long-list', node),
+    ...oneOf(['stop', 'leave'])(draft, node, atMs + 3000),
+  ],
+];
+
+function incidentsOf(draft: Draft, seed: number): readonly Step[] {
+  if (seed % 6 === 0) {
+    return ['dc1', 'dc2'].flatMap((datacenter) => {
+      const node = targetAt(draft, 'reload', datacenter);
+      return draft.oneOf(LIMITS)(draft, node, draft.between(0, WORK_MS));
+    });
+  }
+  return draft.someOf(NODES, draft.between(2, NODES.length)).flatMap((node) => {
     const incident = draft.oneOf(draft.between(1, 4) === 1 ? RARE : COMMON);
     return incident(draft, node, draft.between(0, WORK_MS));
   });
+}
+
+export function generateDiscovery(seed: number): Script {
+  const draft = new Draft(seededRng(seed), seed % 8 === 0 ? 'large' : 'small');
+  const incidents = incidentsOf(draft, seed);
   const outages = draft
     .someOf(INSTANCES, 3)
     .map(({ id }) => outage(draft, id, draft.between(0, WORK_MS)));

@@ -4,6 +4,7 @@ import { type End, type Fleet, serverOf } from './fleet.js';
 import { type Instance, type InstanceEvent, SERVICE, sha256, TIMEOUT_MS } from './layout.js';
 import { reload, whileDown } from './machine-faults.js';
 import { BOUNDS_MS, STAYS_REGISTERED } from './promises.js';
+import { fullHeap } from './server-limits.js';
 import { overlaps, type Span } from './truth.js';
 
 /** The shortest life that a token can be given. */
@@ -77,6 +78,8 @@ export const instanceEvents: Readonly<Record<InstanceEvent, Play>> = {
     await change();
     allowDefaultTimeout(fleet, instance, { fromMs, untilMs: nowMs() });
   },
+
+  'full-heap': fullHeap,
 
   'damage-service': unreadable('services', (text) => text.slice(0, text.length / 2)),
   'damage-check': unreadable('checks', (text) => text.slice(0, text.length / 2)),

@@ -46,14 +46,17 @@ export type InstanceEvent =
   | 'negative-timeout'
   | 'damage-service'
   | 'damage-check'
-  | 'forbid-check';
+  | 'forbid-check'
+  | 'full-heap';
 export type NodeEvent =
   | 'reload'
   | 'leave'
   | 'cut-port'
   | 'delete-all-tokens'
   | 'clone'
-  | 'clone-with-name';
+  | 'clone-with-name'
+  | 'long-list'
+  | 'rate-limit';
 export type Event = InstanceEvent | NodeEvent;
 
 /** The instances or nodes that each event can hit. */
@@ -68,12 +71,15 @@ export const TARGETS: Readonly<Record<Event, readonly string[]>> = {
   'damage-service': idsOf('http', 'ttl'),
   'damage-check': idsOf('http', 'ttl'),
   'forbid-check': idsOf('http'),
+  'full-heap': idsOf('http'),
   reload: NODES,
   leave: NODES,
   'cut-port': NODES,
   'delete-all-tokens': NODES,
   clone: NODES,
   'clone-with-name': NODES,
+  'long-list': NODES,
+  'rate-limit': NODES,
 };
 
 export const EVENTS = Object.keys(TARGETS) as readonly Event[];

@@ -9,6 +9,7 @@ import { instancesAt, type NodeEvent } from './layout.js';
 import { excuseLookupsAt, reload, whileDown } from './machine-faults.js';
 import { BOUNDS_MS } from './promises.js';
 import { demandReport } from './reports.js';
+import { longList, rateLimit } from './server-limits.js';
 
 const SERVER_PORT = 8300;
 
@@ -73,6 +74,9 @@ export const nodeEvents: Readonly<Record<NodeEvent, Play>> = {
     await fleet.giveAgentToken(node);
     for (const each of [end, ...ends]) each();
   },
+
+  'long-list': longList,
+  'rate-limit': rateLimit,
 
   clone: cloneNamed((node) => `${node}-copy`),
   'clone-with-name': cloneNamed((node) => node),
