@@ -19,6 +19,20 @@ const RESOLVER = {
   Failover: { '*': { Datacenters: ['dc2'] } },
 };
 
+const TEXT = '100% of %ENVIRONMENT(PATH)% %20 %NO_SUCH_VARIABLE%';
+const VARIABLES = [
+  'PROTOCOL',
+  'RESPONSE_CODE',
+  'REQ(x-none?:method)',
+  'RESP(path)',
+  'START_TIME(%s.%3f)',
+  'START_TIME(%Y-%m-%d %H:%M:%S %F %T %z)',
+  'START_TIME',
+  ...['DOWNSTREAM_REMOTE', 'DOWNSTREAM_LOCAL', 'UPSTREAM_REMOTE'].flatMap((end) =>
+    ['ADDRESS', 'ADDRESS_WITHOUT_PORT', 'PORT'].map((part) => `${end}_${part}`),
+  ),
+];
+
 async function call(port, path = '/', options = {}) {
   const signal = AbortSignal.timeout(10_000);
   const [response] = await once(
@@ -135,7 +149,11 @@ async function routes(mesh, { http, exposed }) {
   const route = (HTTP, Destination) => ({ Match: { HTTP }, Destination });
   const changes = {
     RequestHeaders: { Set: { mark: 'in' } },
-    ResponseHeaders: { Add: { extra: 'out' } },
+    ResponseHeaders: {
+      Add: { extra: 'out', text: TEXT, variables: VARIABLES.map((name) => `%${name}%`).join('|') },
+      Set: { host: 'refused', ':status': '200', broken: 'a\nb' },
+      Remove: ['host'],
+    },
   };
   const Routes = [
     route({ PathPrefix: '/new/' }, { ServiceSubset: 'v2', PrefixRewrite: '/', ...changes }),
@@ -155,6 +173,8 @@ async function routes(mesh, { http, exposed }) {
   );
   const { body, headers } = await call(http, '/new/x');
   assert.deepEqual([body, headers.path, headers.mark, headers.extra], ['v2', '/x', 'in', 'out']);
+  assert.equal(headers.text, TEXT);
+  assert.match(headers.variables, /^HTTP\/1\.1\|200\|GET\|\/x\|\d+\.\d{3}(\|[^%|]+){11}$/);
   assert.equal((await call(http, '/', { headers: { 'X-Beta': 'yes' } })).body, 'v2');
   assert.equal((await call(http, '/', { headers: { 'X-Beta': 'no' } })).body, 'v1');
   const options = { host: mesh.dc1.agent.host };

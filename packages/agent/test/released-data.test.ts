@@ -16,7 +16,9 @@ import {
 } from '../../../test-support/release-recordings.js';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
 import { defaultSettings } from '../src/config/defaults.js';
+import { plainPart } from '../src/config/plain-fields.js';
 import { aclAuthorizer } from '../src/features/access/acl/authorizer.js';
+import { probeFields } from '../src/features/data/catalog/model.js';
 import { checkView } from '../src/features/data/catalog/node-views.js';
 import { autopilotSettings } from '../src/features/operations/autopilot/endpoints.js';
 import {
@@ -25,6 +27,7 @@ import {
 } from '../src/features/operations/autopilot/settings.js';
 import { openImage } from '../src/features/operations/snapshots/archive.js';
 import { stateRules } from '../src/features/state-machine.js';
+import { createDiskStore } from '../src/machine/persistence.js';
 import { Turns } from '../src/request/turns.js';
 import { encodeSnapshot } from '../src/store/snapshot.js';
 import { defaultConfig, type HarnessOptions, HttpHarness } from './http/http-harness.js';
@@ -118,8 +121,15 @@ test.each([
     await local.start();
     // No time passes, so no probe runs and replaces a result.
     await rig.pass(0);
-    const checks = Array.from(local.checks(), ([id, check]) => [id, checkView(check)]);
     await local.stop();
+    // Releases before 0.4 showed the probe of a check. Only the agent's stored registration has it.
+    const { checks: files } = await createDiskStore({ path: directory, disk: nodeDisk }).load();
+    const checks = Array.from(local.checks(), ([id, check]) => {
+      expect(checkView(check).Definition).toEqual({});
+      const given = files.find(({ registration }) => registration.id === id)?.registration ?? {};
+      const probe = { ...plainPart(probeFields, given), header: given.header ?? {} };
+      return [id, checkView({ ...check, probe })];
+    });
     expect(checks).toHaveLength(Object.keys(recorded).length);
     // The output of an alias is not stored: it follows from the results of the probes.
     const stored = withoutEmpty({ ...recorded, alias: { ...recorded.alias, Output: '' } });

@@ -36,6 +36,11 @@ export interface Disk {
   lock(path: string): Promise<DiskLock>;
   /** The space that is left for the files of a directory. Optional, for disks that know it. */
   freeBytes?(directory: string): Promise<number>;
+  /**
+   * Gives the files below a directory the mode 0600, as far as this process may change them.
+   * Optional, for disks that have modes.
+   */
+  makeSecret?(directory: string): Promise<void>;
 }
 
 export interface OpenOptions {

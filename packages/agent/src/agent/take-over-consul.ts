@@ -148,7 +148,7 @@ class Reader {
       if (read.isForeign || folder === TTL_FOLDER) continue;
       const ownName = read.id ? fileName(read.id) : `${name}.json`;
       const bytes = new TextEncoder().encode(JSON.stringify(read));
-      await writeFileAtomically(disk, `${ownPath}/${folder}`, ownName, bytes);
+      await writeFileAtomically(disk, `${ownPath}/${folder}`, ownName, bytes, { isSecret: true });
     }
     return contents;
   }

@@ -1,5 +1,6 @@
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import type { CommandContext } from './command.js';
+import { oneLine } from './printable.js';
 
 /** The flags of commands that show a plan before they change anything. */
 export const confirmFlags: readonly FlagSpec[] = [
@@ -26,7 +27,7 @@ export async function isConfirmed(
     if (!isYes) say(JSON.stringify({ IsDone: false, Plan: plan }, undefined, 2));
     return isYes;
   }
-  say(plan.join('\n'));
+  say(plan.map(oneLine).join('\n'));
   if (isYes) return true;
   const answer = await host.ask?.(QUESTION);
   if (answer !== undefined && /^y(es)?$/i.test(answer.trim())) return true;

@@ -9,6 +9,7 @@ import { helpGroups } from './help-groups.js';
 import { CommandClient } from './http-client.js';
 import { datacenterNames } from './name-lists.js';
 import { noAgentAdvice } from './no-agent.js';
+import { printable } from './printable.js';
 import { Suggestions } from './suggestions.js';
 
 /**
@@ -30,10 +31,11 @@ export async function runCli(argv: readonly string[], host: CliHost): Promise<nu
     foreignCommands: consulCommands,
     areFlagsMixed: true,
     stdout: host.stdout,
-    stderr: host.stderr,
+    stderr: (text) => host.stderr(printable(text)),
     contextOf: (call) => {
       const client = new CommandClient(call.flags, host);
-      context = { ...call, host, client, suggestions, runCommandLine: runCli };
+      const say = (text: string): void => call.say(printable(text));
+      context = { ...call, say, host, client, suggestions, runCommandLine: runCli };
       return context;
     },
     fail: (problem) => {

@@ -12,8 +12,8 @@ import { quotingOf } from '../outgoing/shell.js';
 export interface ProgramCall {
   /** The program and its arguments. */
   readonly command: readonly string[];
-  /** Environment variables in addition to those of the command. */
-  readonly env: Readonly<Record<string, string>>;
+  /** Environment variables in addition to those of the command. `undefined` removes one. */
+  readonly env: Readonly<Record<string, string | undefined>>;
   /**
    * The text to write to the program's standard input. If absent, the program inherits the
    * command's input.

@@ -30,6 +30,7 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import { LeaderContact } from './leader-contact.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
+import { secretDisk } from './secret-disk.js';
 import { SnapshotSchedule } from './snapshot-schedule.js';
 
 const DIVERGED =
@@ -217,7 +218,7 @@ function createStores({ context, dataDirectory, onDiskFull }: RaftGroupOptions):
 
 /** Opens the log and snapshots of a server in its data directory. */
 export function createDiskStores(
-  { disk, path }: DataDirectory,
+  directory: DataDirectory,
   owner: {
     readonly datacenter: string;
     readonly nodeId: string;
@@ -227,6 +228,8 @@ export function createDiskStores(
   waiting: Pick<WalLogStoreOptions, 'onDiskFull' | 'clock'> = {},
 ): { readonly logStore: LogStore; readonly snapshotStore: SnapshotStore } {
   const { datacenter, nodeId, metrics, rng } = owner;
+  const { path } = directory;
+  const disk = secretDisk(directory.disk);
   return {
     logStore: createWalLogStore({
       directory: `${path}/raft/wal`,

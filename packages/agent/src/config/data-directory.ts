@@ -51,6 +51,9 @@ export interface DataDirectory {
   release(): Promise<void>;
 }
 
+/** The folders whose files hold tokens. Releases before 0.4 let the group read them. */
+const SECRET_FOLDERS = ['checks', 'raft', 'services'];
+
 export interface DataDirectoryOptions {
   readonly path: string;
   readonly datacenter: string;
@@ -81,6 +84,7 @@ export async function openDataDirectory(options: DataDirectoryOptions): Promise<
     const identity = known === undefined ? await found(disk, options) : checked(known, options);
     const changes = changesOf(identity, options);
     if (changes.length > 0) await writeIdentity(disk, identity, options);
+    for (const folder of SECRET_FOLDERS) await disk.makeSecret?.(`${path}/${folder}`);
     const warnings = [...changes, ...(await unreadFiles(disk, options))];
     return new OpenDirectory({ identity, options, disk, lock, warnings });
   } catch (error) {

@@ -3,6 +3,7 @@ import { HclLexer, HclSyntaxError, type HclToken } from './hcl-lexer.js';
 
 /** Greatest nesting depth. Configuration needs about six levels. */
 const DEPTH_MAX = 64;
+const SHOWN_LENGTH_MAX = 20;
 
 /**
  * Reads HCL 1, the language of Consul's configuration files. Blocks of one name are collected in a
@@ -54,7 +55,10 @@ class HclParser {
   }
 
   #fail(expected: string): never {
-    throw new HclSyntaxError(`expected ${expected}, got ${this.#token.text}`, this.#token.offset);
+    const { text, offset } = this.#token;
+    // A long text may be a secret, such as a token without its quotes.
+    const shown = text.length > SHOWN_LENGTH_MAX ? `a text of ${text.length} characters` : text;
+    throw new HclSyntaxError(`expected ${expected}, got ${shown}`, offset);
   }
 
   #braced(): HclObject {

@@ -9,6 +9,7 @@ import type { ConfigHost } from './config-host.js';
 import type { Findings } from './findings.js';
 import { isJoinQuery, parseJoinQuery } from './join-query.js';
 import type { AgentSettings } from './settings.js';
+import { shownInvalidUrl } from './shown-url.js';
 import { xdsPortsOf } from './xds-settings.js';
 
 /** All addresses where the agent listens and is reached. */
@@ -300,7 +301,7 @@ function joinAddresses(context: Context): JoinLists {
         const query = parseJoinQuery(address);
         if (typeof query === 'string') context.findings.problem(blamed, key, query);
       } else if (parseEndpoint(address, 0) === undefined) {
-        const text = `must hold addresses such as 10.0.0.1:8301, got ${JSON.stringify(address)}`;
+        const text = `must hold addresses such as 10.0.0.1:8301, got ${JSON.stringify(shownInvalidUrl(address))}`;
         context.findings.problem(blamed, key, text);
       }
     }

@@ -1,3 +1,5 @@
+import { shownInvalidUrl } from './shown-url.js';
+
 /** The types of watches, by Consul's names. */
 const WATCH_TYPES = [
   'key',
@@ -127,7 +129,7 @@ export function configuredWatchProblem(watch: ConfiguredWatch): string | undefin
   if (handlers.length > 1) return 'Only one watch handler allowed';
   if (handlers.length === 0) return 'Must define a watch handler: args, or handler_type = "http"';
   if (isHttp && !URL.canParse(http?.url ?? '')) {
-    return `Requires 'path' to be set to a URL in http_handler_config, got ${JSON.stringify(http?.url ?? '')}`;
+    return `Requires 'path' to be set to a URL in http_handler_config, got ${JSON.stringify(shownInvalidUrl(http?.url ?? ''))}`;
   }
   return watchProblem(subject);
 }

@@ -8,6 +8,8 @@ import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { agentServiceView } from '../features/data/catalog/service-view.js';
 import { configuredChecks, configuredServices, isServersOwn } from './definitions.js';
 import { RecordMaker } from './record-maker.js';
+import type { CheckRecord } from './records.js';
+import { collisionNotices } from './shared-check-ids.js';
 import { sidecarIdOf, sidecarPortNotice, sidecarPortProblem } from './sidecar.js';
 
 /**
@@ -16,6 +18,7 @@ import { sidecarIdOf, sidecarPortNotice, sidecarPortProblem } from './sidecar.js
 export function checkDefinitions(config: AgentConfig, findings: Findings): void {
   const maker = new RecordMaker(config);
   const serviceIds = new Set<string>();
+  const checks: CheckRecord[] = [];
   const portlessSidecars = new Set(
     config.services.flatMap(({ id, name, connect }) =>
       connect?.sidecar && !connect.sidecar.port && !connect.sidecar.ports?.length
@@ -36,6 +39,7 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     const records =
       sidecarPortProblem(sidecar, config.ports) ?? maker.ofService(registration, 'file');
     if (typeof records === 'string') findings.problem('services', subject, records);
+    else checks.push(...records.checks);
   }
   for (const { name } of config.services.filter(isServersOwn)) {
     const text = 'is left out, because servers register it themselves';
@@ -53,11 +57,13 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
       findings.problem('checks', subject, record);
       continue;
     }
+    checks.push(record);
     const { serviceId } = record.check;
     if (serviceId === '' || serviceIds.has(serviceId)) continue;
     const text = `waits until service ${JSON.stringify(serviceId)} is registered, which no file does`;
     findings.warning('checks', subject, text);
   }
+  for (const text of collisionNotices(checks)) findings.warning('checks', 'checks', text);
   noteUnusedValues(
     'services',
     config.services.flatMap(({ checks = [] }) => checks),

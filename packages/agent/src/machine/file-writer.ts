@@ -79,7 +79,9 @@ export class FileWriter {
     const slash = path.lastIndexOf('/');
     const directory = path.slice(0, slash);
     if (bytes !== undefined) {
-      await writeFileAtomically(this.#disk, directory, path.slice(slash + 1), bytes);
+      // Registrations hold tokens, and the passwords of checks.
+      const name = path.slice(slash + 1);
+      await writeFileAtomically(this.#disk, directory, name, bytes, { isSecret: true });
       return;
     }
     await this.#disk.remove(path);

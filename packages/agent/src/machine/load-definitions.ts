@@ -8,6 +8,7 @@ import type { PersistedCheck } from './persisted-files.js';
 import type { DefinitionStore, PersistedDefinitions } from './persistence.js';
 import type { RecordMaker, ServiceRecords } from './record-maker.js';
 import { type CheckRecord, isProbed } from './records.js';
+import { collides, renamed, renamedIdOf } from './shared-check-ids.js';
 import { serviceReason } from './unread-checks.js';
 
 /**
@@ -47,7 +48,10 @@ export async function loadDefinitions(options: LoadOptions): Promise<void> {
   const checkCount = checks.length + persisted.checks.length;
   const firstRunMs = Math.max(FIRST_RUN_MS_MIN, checkCount * FIRST_RUN_MS_PER_CHECK);
   const restore = (check: CheckRecord): void => {
-    const { record, remainingMs } = restoreTtl(check, saved.get(check.check.checkId), clock);
+    const last = [check.check.checkId, renamedIdOf(check)]
+      .map((id) => saved.get(id))
+      .find((one) => one && (one.registration.serviceId ?? '') === check.check.serviceId);
+    const { record, remainingMs } = restoreTtl(check, last, clock);
     registry.putCheck(record, isProbed(record) ? firstRunMs : remainingMs);
   };
   for (const check of checks) restore(check);
@@ -66,10 +70,10 @@ export async function reloadDefinitions(options: LoadOptions): Promise<void> {
   const configured = configuredRecords(config, maker);
   const serviceIds = new Set(configured.services.map(({ service }) => service.service.id));
   const checks = checksWithService(configured, options);
-  const checkIds = new Set(checks.map(({ check }) => check.checkId));
+  const checkKeys = new Set(checks.flatMap((one) => [keyOf(one), keyOf(renamed(one))]));
   const removals = removeSuperseded(configured, store);
-  for (const [id, { origin }] of [...registry.state.checks]) {
-    if (origin !== 'file' || checkIds.has(id)) continue;
+  for (const [id, record] of [...registry.state.checks]) {
+    if (record.origin !== 'file' || checkKeys.has(keyOf(record))) continue;
     registry.removeCheck(id);
     removals.push(store.removeCheck(id));
   }
@@ -81,7 +85,8 @@ export async function reloadDefinitions(options: LoadOptions): Promise<void> {
   for (const { service } of configured.services) {
     registry.putService(service, [], { replacesChecks: false });
   }
-  for (const check of checks) {
+  for (const given of checks) {
+    const check = registry.placed(given);
     const known = registry.state.checks.get(check.check.checkId);
     // A reload is no report, so it must not restart the TTL of an unchanged check.
     if (!isSame(known, { ...check, check: known?.check })) registry.refreshCheck(check);
@@ -89,6 +94,10 @@ export async function reloadDefinitions(options: LoadOptions): Promise<void> {
   const resumed = [...serviceIds].flatMap((id) => resumeStoredChecks(id, options));
   // The changes are in force even after a disk error, and the store repeats them.
   await Promise.allSettled([...removals, ...resumed]);
+}
+
+function keyOf({ check }: CheckRecord): string {
+  return `${check.serviceId}\0${check.checkId}`;
 }
 
 /** Removes the unusable files of the services and checks that the configuration defines. */
@@ -211,12 +220,13 @@ async function loadPersistedChecks(
     if (known !== undefined && found.origin === 'file') continue;
     const unreadService = store.unread.get('service', serviceId);
     const isOrphan = serviceId !== '' && !registry.state.services.has(serviceId) && !unreadService;
-    if (known !== undefined || found.origin === 'file' || isOrphan) {
+    const record = maker.ofStoredCheck(found);
+    const isReplaced = known && (typeof record === 'string' || !collides(record, known));
+    if (isReplaced || found.origin === 'file' || isOrphan) {
       logger.debug('removing a registered check that has no place any more', { check: id });
       await store.removeCheck(id);
       continue;
     }
-    const record = maker.ofStoredCheck(found);
     const { name } = found.registration;
     const facts = { kind: 'check', id, serviceId, name, token: found.token } as const;
     if (typeof record === 'string') store.setAside({ ...facts, reason: record });

@@ -1,12 +1,15 @@
 import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime';
 import { serviceDnsWarning } from '../config/dns-name.js';
+import { withShownUrls } from '../config/shown-url.js';
 import type { TtlReport } from '../features/data/catalog/local-services.js';
 import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
+import { tableKey } from '../store/byte-string.js';
 import type { Conditions } from '../telemetry/conditions.js';
 import type { CheckSupervisor } from './check-supervisor.js';
 import { FlappingChecks } from './flapping-checks.js';
 import type { LocalState } from './local-state.js';
 import type { CheckRecord, ServiceRecord } from './records.js';
+import { collides, renamed, renamedIdOf } from './shared-check-ids.js';
 
 /**
  * The minimum time in critical status after which a service can be removed automatically, so that a
@@ -22,6 +25,8 @@ export interface LocalRegistryOptions {
   readonly conditions: Conditions;
   /** Whether to drop the outputs of checks, and only keep their status. */
   readonly discardsOutput: boolean;
+  /** Called when a check has lost its id. It goes on under `id`, unless that is undefined. */
+  readonly onRenamed: (former: CheckRecord, id: string | undefined) => void;
 }
 
 /**
@@ -32,6 +37,8 @@ export class LocalRegistry {
   readonly #options: LocalRegistryOptions;
   readonly #events: EventHub<{ change: [] }>;
   readonly #flapping: FlappingChecks;
+  /** The ids of the checks by their keys in the catalogue, which ignores letter case. */
+  readonly #idsByKey = new Map<string, string>();
 
   constructor(options: LocalRegistryOptions) {
     this.#options = options;
@@ -70,11 +77,22 @@ export class LocalRegistry {
       : [];
     // The services of files get their warning when the configuration is read.
     if (record.origin === 'api') this.#warnOfDns(record);
+    // This comes first, so that the catalogue gets a renamed check before it loses the former one.
+    for (const check of checks) this.#freeIdOf(check);
     state.putService(record);
     for (const check of checks) this.#put(this.#withStatusSoFar(check));
     for (const checkId of gone) this.#remove(checkId);
     this.#events.emit('change');
     return gone;
+  }
+
+  /**
+   * A check with the id under which to add it. One that was renamed stays so while the other
+   * service has its id, so that repeated registrations do not swap the two.
+   */
+  placed(record: CheckRecord): CheckRecord {
+    const isRenamed = this.#renamedTwinOf(record) !== undefined;
+    return isRenamed && this.#rivalOf(record) !== undefined ? renamed(record) : record;
   }
 
   /**
@@ -110,7 +128,8 @@ export class LocalRegistry {
   report(id: string, { status, output, isNews = false }: TtlReport): void {
     const { state, clock, logger, discardsOutput } = this.#options;
     const { status: before, serviceId = '' } = state.checks.get(id)?.check ?? {};
-    const result = { status, output: discardsOutput ? '' : output, isNews };
+    // The servers hide the same, and a comparison must not find a difference.
+    const result = { status, output: discardsOutput ? '' : withShownUrls(output), isNews };
     if (!state.updateCheck(id, result, clock.nowMs())) return;
     if (before !== status) logger.info('check changed', { check: id, from: before, to: status });
     if (before !== status && status === 'critical')
@@ -164,9 +183,48 @@ export class LocalRegistry {
   }
 
   #put(record: CheckRecord, dueInMs?: number): void {
-    const { state, supervisor, clock } = this.#options;
+    const { state, supervisor, clock, onRenamed } = this.#options;
+    this.#freeIdOf(record);
+    const twin = this.#renamedTwinOf(record);
     state.putCheck(record, clock.nowMs());
+    this.#idsByKey.set(tableKey(record.check.checkId), record.check.checkId);
     supervisor.begin(record, dueInMs);
+    if (twin === undefined) return;
+    this.#remove(twin.check.checkId);
+    onRenamed(twin, undefined);
+  }
+
+  /** Renames the check of another service that has the id of `record`. */
+  #freeIdOf(record: CheckRecord): void {
+    const { state, logger, onRenamed } = this.#options;
+    const rival = this.#rivalOf(record);
+    if (rival === undefined) return;
+    const { checkId, serviceId } = rival.check;
+    const id = renamedIdOf(rival);
+    logger.warn('two services use the same check id, so one check is renamed; give each its own', {
+      check: checkId,
+      service: serviceId,
+      renamed: id,
+      taken_by: record.check.serviceId,
+    });
+    this.#remove(checkId);
+    // The new check overwrites the entry. An earlier removal would leave the service without checks.
+    state.settle({ type: 'deregister-check', id: checkId, token: rival.token });
+    this.#put(renamed(rival));
+    if (serviceId !== '') state.markStale('service', serviceId);
+    onRenamed(rival, id);
+  }
+
+  #rivalOf(record: CheckRecord): CheckRecord | undefined {
+    const id = this.#idsByKey.get(tableKey(record.check.checkId));
+    const holder = id === undefined ? undefined : this.#options.state.checks.get(id);
+    return holder !== undefined && collides(record, holder) ? holder : undefined;
+  }
+
+  /** The former version of a check, if that was renamed. */
+  #renamedTwinOf(record: CheckRecord): CheckRecord | undefined {
+    const twin = this.#options.state.checks.get(renamedIdOf(record));
+    return twin?.check.serviceId === record.check.serviceId ? twin : undefined;
   }
 
   #remove(id: string): void {
@@ -177,10 +235,13 @@ export class LocalRegistry {
   #end(id: string): void {
     this.#options.supervisor.end(id);
     this.#flapping.forget(id);
+    if (this.#idsByKey.get(tableKey(id)) === id) this.#idsByKey.delete(tableKey(id));
   }
 
   #withStatusSoFar(record: CheckRecord): CheckRecord {
-    const before = this.#options.state.checks.get(record.check.checkId)?.check;
+    const holder = this.#options.state.checks.get(record.check.checkId);
+    const isOwn = holder !== undefined && !collides(record, holder);
+    const before = (isOwn ? holder : this.#renamedTwinOf(record))?.check;
     if (before === undefined || before.type === UNREAD_CHECK_TYPE) return record;
     return { ...record, check: { ...record.check, status: before.status, output: before.output } };
   }

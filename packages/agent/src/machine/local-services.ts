@@ -1,6 +1,7 @@
 import type { Cancel } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import { agentTokenOf, defaultTokenOf } from '../config/own-tokens.js';
+import { NODE_MAINTENANCE_CHECK_ID } from '../features/data/catalog/check-ids.js';
 import type {
   LocalCheck,
   MaintenanceRequest,
@@ -38,12 +39,7 @@ import {
   forgetfulStore,
 } from './persistence.js';
 import { RecordMaker, type ServiceRecords } from './record-maker.js';
-import {
-  type CheckRecord,
-  maintenanceRecordOf,
-  NODE_MAINTENANCE_CHECK_ID,
-  serviceMaintenanceCheckId,
-} from './records.js';
+import { type CheckRecord, maintenanceRecordOf, serviceMaintenanceCheckId } from './records.js';
 import { isStatus } from './registration-rules.js';
 import { sidecarIdsOf, sidecarPortProblem, withSidecar } from './sidecar.js';
 import { createSyncTiming } from './sync-timing.js';
@@ -89,6 +85,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       logger,
       conditions: options.conditions,
       discardsOutput: config.discardCheckOutput,
+      onRenamed: (former, id) => this.#moveFile(former, id),
     });
     this.#unread = new UnreadChecks({ ...options, ...this.#parts });
     this.#loopback = new LoopbackListeners({
@@ -196,12 +193,14 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     await this.#kept(writes);
   }
 
-  #put({ service, checks }: ServiceRecords, replacesChecks: boolean): readonly Promise<void>[] {
+  #put(records: ServiceRecords, replacesChecks: boolean): readonly Promise<void>[] {
+    const { service } = records;
     const { id } = service.service;
+    const checks = records.checks.map((check) => this.#registry.placed(check));
     const resumed = resumeStoredChecks(id, this.#parts);
     const gone = this.#registry.putService(service, checks, { replacesChecks });
     const waiting = checksWaitingFor(id, this.#configured, this.#maker);
-    for (const check of waiting) this.#registry.refreshCheck(check);
+    for (const check of waiting) this.#registry.refreshCheck(this.#registry.placed(check));
     const kept = this.#state.checkIdsOf(id).map((checkId): DefinitionKey => ['check', checkId]);
     return [
       ...resumed,
@@ -233,8 +232,9 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     if (serviceId !== '' && !this.#state.services.has(serviceId)) {
       throw new RequestError('NOT_FOUND', `ServiceID "${serviceId}" does not exist`);
     }
-    this.#registry.refreshCheck(record);
-    await this.#kept([this.#saveCheck(record.check.checkId)]);
+    const placed = this.#registry.placed(record);
+    this.#registry.refreshCheck(placed);
+    await this.#kept([this.#saveCheck(placed.check.checkId)]);
   }
 
   async deregisterCheck(id: string): Promise<void> {
@@ -263,7 +263,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     serviceId: string,
     { isEnabled, reason, token }: MaintenanceRequest,
   ): Promise<void> {
-    const known = this.#state.checks.get(checkId)?.check;
+    const holder = this.#state.checks.get(checkId)?.check;
+    const known = holder?.serviceId === serviceId ? holder : undefined;
     if (isEnabled ? isRunning(known) : known === undefined) return;
     if (!isEnabled) {
       this.#registry.removeCheck(checkId);
@@ -314,6 +315,13 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     const expiresAtWallMs = this.#options.clock.wallMs() + registration.ttlMs;
     const ttlState = { status: check.status, output: check.output, expiresAtWallMs };
     return this.#store.saveCheck({ ...saved, ttlState });
+  }
+
+  /** The store repeats a failed write. The checks of the configuration need no file. */
+  #moveFile({ check, origin }: CheckRecord, id: string | undefined): void {
+    if (origin === 'file') return;
+    const saved = id === undefined ? undefined : this.#saveCheck(id);
+    void Promise.allSettled([saved, this.#store.removeCheck(check.checkId)]);
   }
 
   #demandService(id: string): void {

@@ -1,12 +1,12 @@
 import { formatGoDuration } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
-import { plainPart } from '../config/plain-fields.js';
-import { checkOf } from '../features/data/catalog/check-probe.js';
 import {
-  type CheckDefinition,
-  probeFields,
-  type ServiceDefinition,
-} from '../features/data/catalog/model.js';
+  checkIdsOfService,
+  NODE_MAINTENANCE_CHECK_ID,
+  SERVICE_MAINTENANCE_PREFIX,
+} from '../features/data/catalog/check-ids.js';
+import { checkOf } from '../features/data/catalog/check-probe.js';
+import type { CheckDefinition, ServiceDefinition } from '../features/data/catalog/model.js';
 import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 
 /**
@@ -33,6 +33,7 @@ export interface CheckRecord {
    * notes.
    */
   readonly registration: CheckRegistration;
+  /** The published part. It lacks the probe, whose request may hold passwords. */
   readonly check: CheckDefinition;
   readonly token: string;
   readonly origin: RegistrationOrigin;
@@ -45,14 +46,8 @@ export interface RecordContext {
   readonly origin: RegistrationOrigin;
 }
 
-/**
- * Id of the check that puts a node into maintenance. The check is critical, so service discovery
- * returns none of this node's services.
- */
-export const NODE_MAINTENANCE_CHECK_ID = '_node_maintenance';
 /** Id of the check that lists unreadable registration files. It exists while there are any. */
 const UNREAD_CHECK_ID = '_unread_registrations';
-const SERVICE_MAINTENANCE_PREFIX = '_service_maintenance:';
 
 /**
  * Id of the check that puts a service into maintenance. The check is critical, so service discovery
@@ -90,9 +85,6 @@ export function checkRecordOf(
       type: checkTypeOf(registration),
       interval: durationText(registration.intervalMs),
       timeout: durationText(registration.timeoutMs),
-      // These fields have the same names in the registration and in the probe, so they can be
-      // copied.
-      probe: { ...plainPart(probeFields, registration), header: registration.header ?? {} },
     }),
   };
 }
@@ -152,23 +144,17 @@ function asUnread(record: CheckRecord, output: string): CheckRecord {
   return { ...record, check };
 }
 
-/**
- * Gives the checks of a service their default ids and names, based on their position in the list.
- *
- * Source: Consul HTTP API, service registration: `service:<id>`, numbered from 1 if there are
- * several.
- */
+/** Gives the checks of a service their default ids and names. */
 export function namedServiceChecks(
   service: ServiceDefinition,
   checks: readonly CheckRegistration[],
 ): CheckRegistration[] {
+  const ids = checkIdsOfService(service.id, checks);
   return checks.map((check, at) => {
-    const suffix = checks.length > 1 ? `:${at + 1}` : '';
-    const id = check.id ?? '';
     const name = check.name ?? '';
     return {
       ...check,
-      id: id === '' ? `service:${service.id}${suffix}` : id,
+      id: ids[at] ?? '',
       name: name === '' ? `Service '${service.service}' check` : name,
       serviceId: service.id,
     };

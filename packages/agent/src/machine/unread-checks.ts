@@ -1,3 +1,4 @@
+import { NODE_MAINTENANCE_CHECK_ID } from '../features/data/catalog/check-ids.js';
 import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 import { isSame } from '../store/structural-equality.js';
 import type { Conditions } from '../telemetry/conditions.js';
@@ -6,7 +7,6 @@ import type { DefinitionStore, UnreadFile } from './persistence.js';
 import type { RecordMaker } from './record-maker.js';
 import {
   type CheckRecord,
-  NODE_MAINTENANCE_CHECK_ID,
   placeholderOf,
   serviceMaintenanceCheckId,
   unreadRecordOf,

@@ -61,8 +61,8 @@ export interface AclPermissions {
    */
   readonly globally?: () => AclPermissions;
   /**
-   * Explains a denial if the token has the right in this datacenter, but that does not count for
-   * global data. Returns undefined if the caller simply lacks the right.
+   * Explains a denial if the token seems to have the right, for example in this datacenter but not
+   * for global data. Returns undefined if the caller simply lacks the right.
    */
   reasonAgainst?(demand: AclDemand): string | undefined;
   /**

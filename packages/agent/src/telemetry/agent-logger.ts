@@ -1,4 +1,4 @@
-import type { Clock, LogFields, Logger } from '@konsul/runtime';
+import { type Clock, escapeControls, type LogFields, type Logger } from '@konsul/runtime';
 import pino from 'pino';
 import type { LogLevel } from '../config/settings.js';
 import { isAtLeast, LogBuffer } from './log-buffer.js';
@@ -117,6 +117,7 @@ function jsonLines(): Sink['json'] {
     const values = Object.entries(entry.fields).map(([key, value]) => [key, fieldValue(value)]);
     atWallMs = entry.atWallMs;
     writer[entry.level]({ '@module': entry.name, ...Object.fromEntries(values) }, entry.message);
-    return written.trimEnd();
+    // JSON leaves the control characters above 126 as they are, and terminals act on some.
+    return escapeControls(written.trimEnd());
   };
 }

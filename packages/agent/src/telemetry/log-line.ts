@@ -1,4 +1,4 @@
-import type { LogFields } from '@konsul/runtime';
+import { escapeControls, type LogFields } from '@konsul/runtime';
 import type { LogLevel } from '../config/settings.js';
 
 /** One log message with its fields. */
@@ -32,7 +32,8 @@ export function textLine(entry: LogEntry): string {
     .join(' ');
   const tail = pairs === '' ? '' : `: ${pairs}`;
   const time = new Date(entry.atWallMs).toISOString();
-  return `${time} ${LEVEL_WORDS[entry.level]} ${name}${oneLine(entry.message)}${tail}`;
+  const text = escapeControls(`${oneLine(entry.message)}${tail}`, '\t');
+  return `${time} ${LEVEL_WORDS[entry.level]} ${name}${text}`;
 }
 
 /**

@@ -25,10 +25,12 @@ export function createWatchHandler(watch: ConfiguredWatch, trust: MachineTrust):
   return createScriptHandler(handler === '' ? args : inShell(handler));
 }
 
-/** The handler's name in the log. */
+/** The handler's name in the log: its host or program, since paths and arguments may be secrets. */
 export function handlerName({ handlerType, http, handler, args }: ConfiguredWatch): string {
-  if (handlerType === 'http') return http?.url ?? '';
-  return handler || (args ?? []).join(' ');
+  if (handlerType === 'http') return new URL(http?.url ?? '').origin;
+  if (!handler) return args?.[0] ?? '';
+  // A command line may begin with variables.
+  return /^\s*([^\s=]+)(?:\s|$)/.exec(handler)?.[1] ?? 'a command line';
 }
 
 /** Runs a program with the change on its standard input and the index in `CONSUL_INDEX`. */
@@ -82,6 +84,7 @@ function createHttpHandler(handler: WatchHttpHandler, trust: MachineTrust): Watc
       },
       body: `${change.text}\n`,
       followsRedirects: true,
+      hidesPath: true,
       tls: { skipsVerification: handler.tlsSkipVerify ?? false, serverName: '', trust },
       outputBytesMax: OUTPUT_BYTES_MAX,
     });

@@ -48,7 +48,9 @@ async function expectOwn(client: AgentProcess, path: string): Promise<void> {
   const refused = { Status: 'critical', Output: expect.stringContaining('127.0.8.5') };
   const probed = Object.entries(checks).map(([id, check]) => {
     const isRefused = ['http', 'tcp', 'udp', 'grpc', 'h2ping', 'alias'].includes(check.Type);
-    return [id, { ...(withoutEmpty(check) as object), ...(isRefused ? refused : {}) }];
+    // Releases before 0.4 showed the probe of a check, which may hold passwords.
+    const shown = withoutEmpty({ ...check, Definition: {} }) as object;
+    return [id, { ...shown, ...(isRefused ? refused : {}) }];
   });
   const expected = { services: withoutEmpty(services), checks: Object.fromEntries(probed) };
   for (const [kind, things] of Object.entries(expected)) {

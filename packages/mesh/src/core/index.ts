@@ -41,7 +41,7 @@ export {
 } from './registered-proxy.js';
 export type { HeaderTest, RequestCondition, RequestConditions } from './request-condition.js';
 export { requestConditionsOf } from './request-condition.js';
-export { patternProblem } from './rule-pattern.js';
+export { patternProblem, quotePattern } from './rule-pattern.js';
 export type { MeshTarget } from './server-name.js';
 export { parseServerName, serverNameOf } from './server-name.js';
 export type { WantedServer } from './server-traffic.js';

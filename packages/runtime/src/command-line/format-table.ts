@@ -1,8 +1,12 @@
+import { escapeControls } from '../escape-controls.js';
+
 /**
  * Formats columns as Consul and Serf do: each column is as wide as its widest entry, with two spaces between
- * columns and no spaces at the end of a line. The result has no final line end.
+ * columns and no spaces at the end of a line. The result has no final line end. Control characters
+ * are escaped, so that no entry can forge a row.
  */
-export function formatTable(rows: readonly (readonly string[])[], gapWidth = 2): string {
+export function formatTable(given: readonly (readonly string[])[], gapWidth = 2): string {
+  const rows = given.map((row) => row.map((entry) => escapeControls(entry)));
   const widths: number[] = [];
   for (const row of rows) {
     for (const [column, entry] of row.entries()) {

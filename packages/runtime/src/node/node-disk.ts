@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import {
+  chmod,
   type FileHandle,
   mkdir,
   open,
@@ -10,7 +11,7 @@ import {
   stat,
   statfs,
 } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Disk, DiskFile, DiskLock, OpenOptions } from '../disk.js';
 import { disposable } from '../disposable.js';
 import { lockFile } from './lock-file.js';
@@ -41,6 +42,7 @@ const fileSystem: Omit<Disk, 'open'> = {
     const { bavail, bsize } = await statfs(directory);
     return bavail * bsize;
   },
+  makeSecret,
 };
 
 export interface NodeDiskOptions {
@@ -71,6 +73,15 @@ async function openFile(
   const handle = await open(path, constants.O_RDWR | flags, isSecret ? 0o600 : 0o640);
   const file = nodeFile(handle);
   return disposable(isThrough ? throughFile(file, handle, { waitsForSmallWrites }) : file);
+}
+
+async function makeSecret(directory: string): Promise<void> {
+  for (const entry of await readdir(directory, { withFileTypes: true }).catch(() => [])) {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) await makeSecret(path);
+    // The file may belong to another user, or lie on a file system without modes.
+    else if (entry.isFile()) await chmod(path, 0o600).catch(() => undefined);
+  }
 }
 
 /**

@@ -6,6 +6,7 @@ import { type CauseName, causeTable, causeText } from '../../request/causes.js';
 import { apiErrorOf, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
+import { oneLine } from '../printable.js';
 
 /**
  * The timeout of the request. A running agent answers sooner than this, whatever else is broken.
@@ -32,7 +33,7 @@ export const explain: CliCommand = {
       .call('GET /v1/internal/explain/*name', { params: { name }, query, signal })
       .catch((error: unknown) => withoutAgent(error, signal.aborted));
     if (flags.text('format') === 'json') say(JSON.stringify(found, undefined, 2));
-    else for (const line of linesOf(found)) say(line);
+    else for (const line of linesOf(found)) say(oneLine(line));
     return found.Causes.length === 0 ? 0 : 1;
   },
 };

@@ -5,6 +5,7 @@ import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import { formatFlag, sayJson, wantsJson } from '../json-output.js';
 import { serviceIds } from '../name-lists.js';
+import { oneLine } from '../printable.js';
 import { sortedEntries } from '../sorted-entries.js';
 
 /** Ids of the checks that put a node or service into maintenance. */
@@ -72,8 +73,10 @@ async function list({ client, flags, say }: CommandContext): Promise<number> {
     );
   for (const [id, check] of found) {
     const isNode = id === NODE_CHECK;
-    say(isNode ? `Node:\n  Name:   ${check.Node}` : `Service:\n  ID:     ${check.ServiceID}`);
-    say(`  Reason: ${check.Notes}\n`);
+    say(
+      isNode ? `Node:\n  Name:   ${check.Node}` : `Service:\n  ID:     ${oneLine(check.ServiceID)}`,
+    );
+    say(`  Reason: ${oneLine(check.Notes)}\n`);
   }
   return 0;
 }

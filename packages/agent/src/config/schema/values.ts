@@ -34,7 +34,10 @@ export function value<T>(rule: ValueRule<T>): ValueKind<T> {
 
 const SHOWN_LENGTH_MAX = 60;
 
+/** Leaves out the texts of lists and blocks: a misplaced one may hold secrets. */
 function show(input: unknown): string {
+  if (typeof input === 'object' && input !== null)
+    return Array.isArray(input) ? 'a list' : 'a block';
   const text = JSON.stringify(input) ?? String(input);
   return text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}...` : text;
 }

@@ -161,7 +161,8 @@ export class ApiRequest {
       if (rights.includes(right)) return may(demand);
       throw new TypeError(`the route does not say that it asks for ${right}`);
     };
-    return Object.assign(declared, may.bearer === undefined ? {} : { bearer: may.bearer });
+    const reasonAgainst = (demand: AclDemand): string | undefined => may.reasonAgainst?.(demand);
+    return Object.assign(declared, { reasonAgainst }, may.bearer && { bearer: may.bearer });
   }
 
   /** Checks the caller's rights. @throws RequestError DENIED if the caller lacks one of them. */

@@ -3,6 +3,7 @@ import { type ClientRequest, type IncomingMessage, request as requestHttp } from
 import { connect as connectTcp, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { type Network, systemReason } from '@konsul/runtime';
+import { shownUrl } from '../../config/shown-url.js';
 import { type HttpExpectation, resultOf } from './http-result.js';
 import { HEAD_BYTES_MAX, lenientConnection } from './lenient-answer.js';
 import type { Probe } from './probe.js';
@@ -22,6 +23,8 @@ export interface HttpTarget extends HttpExpectation {
   readonly followsRedirects: boolean;
   /** Whether to take the loose answers that Go's client takes. Default false. */
   readonly isLenient?: boolean;
+  /** Whether outputs lack the URL's path, too. The path of a webhook is its secret. Default false. */
+  readonly hidesPath?: boolean;
   readonly tls: ProbeTls;
   /** Carries requests without TLS. Default: the real machine's network. */
   readonly network?: Network | undefined;
@@ -45,18 +48,26 @@ export function createHttpProbe(target: HttpTarget): Probe {
     const { url, body, header } = target;
     const method = target.method === '' ? 'GET' : target.method.toUpperCase();
     let hop: Hop = { url: parseProbeUrl(url) ?? new URL(url), method, header, body };
+    const label = labelOf(hop, target, url);
     for (let redirectCount = 0; ; redirectCount += 1) {
       const response = await exchange(hop, target, signal);
       const isExpected = target.expectedStatuses?.includes(response.statusCode ?? 0);
       const next = target.followsRedirects && !isExpected ? redirectOf(hop, response) : undefined;
-      if (next === undefined) return await resultOf(`HTTP ${method} ${url}`, response, target);
+      if (next === undefined) return await resultOf(label, response, target);
       response.destroy();
       if (redirectCount === REDIRECT_COUNT_MAX) {
-        throw new Error(`HTTP ${method} ${url}: stopped after ${REDIRECT_COUNT_MAX} redirects`);
+        throw new Error(`${label}: stopped after ${REDIRECT_COUNT_MAX} redirects`);
       }
       hop = next;
     }
   };
+}
+
+/** Names a request in outputs, which all readers of the service see. */
+function labelOf({ method, url }: Hop, { hidesPath }: HttpTarget, spelled = url.href): string {
+  // A parser also finds a login where the slashes after the scheme are odd.
+  const text = url.username === '' && url.password === '' ? spelled : url.href;
+  return `HTTP ${method} ${hidesPath === true ? url.origin : shownUrl(text)}`;
 }
 
 async function exchange(
@@ -73,11 +84,11 @@ async function exchange(
     // Keep this listener even after the response has arrived. A later error is irrelevant, but
     // without a listener it would crash the process.
     request.on('error', (error) => {
-      reject(new Error(`HTTP ${hop.method} ${hop.url.href}: ${systemReason(error)}`));
+      reject(new Error(`${labelOf(hop, target)}: ${systemReason(error)}`));
     });
     // Also reject on `close`: if the server switches to another protocol, the request closes
     // without an error event.
-    request.once('close', () => reject(new Error(`HTTP ${hop.method} ${hop.url.href}: closed`)));
+    request.once('close', () => reject(new Error(`${labelOf(hop, target)}: closed`)));
     request.end(hop.body === '' ? undefined : Buffer.from(hop.body));
   });
 }

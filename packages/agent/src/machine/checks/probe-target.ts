@@ -1,5 +1,6 @@
 import { type Endpoint, parseEndpoint } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
+import { shownInvalidUrl } from '../../config/shown-url.js';
 
 /** The address of a gRPC server, and the service to ask about; empty: the whole server. */
 export interface GrpcAddress {
@@ -51,15 +52,15 @@ export function parseProbeUrl(text: string): URL | undefined {
 export function targetProblem(check: CheckRegistration): string | undefined {
   const { http, tcp, udp, grpc, h2ping } = check;
   if (http !== undefined && parseProbeUrl(http) === undefined) {
-    return `HTTP must be an http or https URL, got "${http}"`;
+    return `HTTP must be an http or https URL, got "${shownInvalidUrl(http)}"`;
   }
   for (const [key, address] of Object.entries({ TCP: tcp, UDP: udp, H2PING: h2ping })) {
     if (address !== undefined && parseProbeAddress(address) === undefined) {
-      return `${key} must be host:port with a port of 1 to 65535, got "${address}"`;
+      return `${key} must be host:port with a port of 1 to 65535, got "${shownInvalidUrl(address)}"`;
     }
   }
   if (grpc !== undefined && parseGrpcAddress(grpc) === undefined) {
-    return `GRPC must be host:port or host:port/service, got "${grpc}"`;
+    return `GRPC must be host:port or host:port/service, got "${shownInvalidUrl(grpc)}"`;
   }
   return undefined;
 }

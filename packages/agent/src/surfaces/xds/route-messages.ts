@@ -1,10 +1,12 @@
-import type {
-  HeaderChanges,
-  RequestMatch,
-  RetryPlan,
-  RoutePlan,
-  SharePlan,
+import {
+  type HeaderChanges,
+  quotePattern,
+  type RequestMatch,
+  type RetryPlan,
+  type RoutePlan,
+  type SharePlan,
 } from '@konsul/mesh/core';
+import { envoyFormatOf, isChangeable } from '../../features/mesh/config-entries/envoy-headers.js';
 import type { Message } from './envoy-fields.js';
 import { plugin, valueMatch } from './envoy-parts.js';
 import { hashKeysOf, hashPolicyOf } from './tuning-messages.js';
@@ -24,7 +26,8 @@ export function weightOf({ share }: SharePlan): number {
 
 export function envoyRouteOf(route: RoutePlan, clusterOf: ClusterOf): Message<'Route'> {
   const { match, retry } = route;
-  const methods = { name: ':method', ...valueMatch('regex', match.methods.join('|')) };
+  const pattern = match.methods.map(quotePattern).join('|');
+  const methods = { name: ':method', ...valueMatch('regex', pattern) };
   const isAfterAnswer =
     retry !== undefined && retry.onStatusCodes.length + retry.onConditions.length > 0;
   return {
@@ -112,19 +115,24 @@ function headerChangesOf({
   responseHeaders,
 }: RoutePlan | SharePlan): Omit<Message<'Share'>, 'name' | 'weight'> {
   const added = ({ add, set }: HeaderChanges): readonly Message<'NewHeader'>[] => [
-    ...Object.entries(set).map(([key, value]) => ({
-      header: { key, value },
-      appendAction: OVERWRITE,
-    })),
-    ...Object.entries(add).map(([key, value]) => ({
-      header: { key, value },
-      appendAction: APPEND,
-    })),
+    ...newHeadersOf(set, OVERWRITE),
+    ...newHeadersOf(add, APPEND),
   ];
+  const removed = ({ remove }: HeaderChanges): readonly string[] =>
+    remove.filter((name) => isChangeable(name));
   return {
     requestHeadersToAdd: added(requestHeaders),
-    requestHeadersToRemove: requestHeaders.remove,
+    requestHeadersToRemove: removed(requestHeaders),
     responseHeadersToAdd: added(responseHeaders),
-    responseHeadersToRemove: responseHeaders.remove,
+    responseHeadersToRemove: removed(responseHeaders),
   };
+}
+
+function newHeadersOf(
+  values: HeaderChanges['add'],
+  appendAction: number,
+): readonly Message<'NewHeader'>[] {
+  return Object.entries(values)
+    .filter(([key, value]) => isChangeable(key, value))
+    .map(([key, value]) => ({ header: { key, value: envoyFormatOf(value) }, appendAction }));
 }

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type * as api from '@konsul/client/api';
 import { jsonText } from '../../json-output.js';
+import { oneLine } from '../../printable.js';
 import type { Render } from './output.js';
 
 /** A name and its value. A row with an undefined value is left out. */
@@ -9,7 +10,7 @@ type Row = readonly [name: string, value: string | undefined];
 function rows(width: number, all: readonly Row[]): string {
   return all
     .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `${`${name}:`.padEnd(width)}${value}\n`)
+    .map(([name, value]) => `${`${name}:`.padEnd(width)}${oneLine(value ?? '')}\n`)
     .join('');
 }
 
@@ -101,7 +102,9 @@ export const renderExpandedToken: Render<api.AclTokenExpanded> = (view, hasMeta)
   const roles = view.ExpandedRoles ?? [];
   const ruled = policies.map((policy) => {
     const rules = indented(policy.Rules, '\t\t\t');
-    const own = (['ID', 'Description'] as const).map((name) => `\t\t${name}: ${policy[name]}\n`);
+    const own = (['ID', 'Description'] as const).map(
+      (name) => `\t\t${name}: ${oneLine(policy[name])}\n`,
+    );
     return `\tPolicy Name: ${policy.Name}\n${own.join('')}\t\tRules:\n${rules}\n\n`;
   });
   return [

@@ -10,6 +10,7 @@ import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
+import { oneLine } from '../../printable.js';
 import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
 import { type ApiKvPair, pairsOf } from '../kv/pair.js';
 import { restorableState } from '../snapshot/read-image.js';
@@ -52,7 +53,8 @@ export async function restoreKeys(
   if (flags.text('format') === 'json') say(JSON.stringify({ Restored: doneCount, Missed: missed }));
   else {
     say(`Restored keys: ${doneCount}`);
-    if (missed.length > 0) say(`Changed meanwhile, and left as they are: ${missed.join(', ')}`);
+    if (missed.length > 0)
+      say(`Changed meanwhile, and left as they are: ${oneLine(missed.join(', '))}`);
   }
   return missed.length === 0 ? 0 : 1;
 }

@@ -5,6 +5,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { nodeNames } from '../../name-lists.js';
+import { oneLine } from '../../printable.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import { nodeMetaQuery } from './node-meta.js';
 
@@ -39,7 +40,7 @@ export const catalogServices: CliCommand = {
       say('No services match the given query - try expanding your search.');
       return 0;
     }
-    if (!flags.isOn('tags')) for (const [name] of services) say(name);
+    if (!flags.isOn('tags')) for (const [name] of services) say(oneLine(name));
     else say(formatTable(tagged.map(([name, tags]) => [name, tags.join(',')])));
     return 0;
   },

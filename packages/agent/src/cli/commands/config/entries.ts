@@ -7,6 +7,7 @@ import { serverFlags, writeFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { formatFlag, jsonText, sayJson, wantsJson } from '../../json-output.js';
 import { entryNames } from '../../name-lists.js';
+import { oneLine } from '../../printable.js';
 import type { NameList } from '../../suggestions.js';
 import { readEntryFile } from './entry-text.js';
 
@@ -55,7 +56,7 @@ export const configList: CliCommand = {
     const call = client.call('GET /v1/config/:kind', { params: { kind } });
     const entries = await attempt(`Error listing config entries for kind "${kind}"`, call);
     if (isJson) return sayJson(say, entries);
-    for (const entry of entries) say(entry.Name);
+    for (const entry of entries) say(oneLine(entry.Name));
     return 0;
   },
 };

@@ -4,6 +4,7 @@ import { AgentError } from '../../../errors.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { jsonText } from '../../json-output.js';
+import { dataFor } from '../../printable.js';
 import {
   entryArgument,
   findRevision,
@@ -67,5 +68,5 @@ function printValue(
   const entry = revision.Entry;
   if (context.flags.text('format') === 'json') context.say(jsonText(revision, 2));
   else if (entry !== undefined) context.say(jsonText(entry, 2));
-  else context.host.stdout(Buffer.from(revision.Value ?? '', 'base64'));
+  else context.host.stdout(dataFor(context.host, Buffer.from(revision.Value ?? '', 'base64')));
 }

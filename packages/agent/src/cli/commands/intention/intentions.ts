@@ -12,6 +12,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { intentionEnds } from '../../name-lists.js';
+import { oneLine } from '../../printable.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import { readEntryFile } from '../config/entry-text.js';
 
@@ -236,7 +237,7 @@ export const intentionMatch: CliCommand = {
     const matches = Object.values(found).flatMap((list) => list ?? []);
     if (matches.length === 0) suggestions.notFound(intentionEnds, name);
     if (isJson) return sayJson(say, matches);
-    for (const one of matches) say(lineOf(one));
+    for (const one of matches) say(oneLine(lineOf(one)));
     return 0;
   },
 };

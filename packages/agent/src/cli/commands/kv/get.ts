@@ -6,6 +6,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { type CommandClient, unexpected } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { keysBeside } from '../../name-lists.js';
+import { dataFor, oneLine } from '../../printable.js';
 import { type ApiKvPair, encoded, globalKey, pairsOf, readKey, requireKey } from './pair.js';
 
 const WORDS = 'Error querying Konsul agent';
@@ -59,11 +60,10 @@ async function getPair(
     complain(`Warning: ${key} of this datacenter may not be read; this is the global key`);
   }
   if (isJson) return sayJson(say, encoded(pair));
-  if (flags.isOn('detailed')) say(detailed(pair, flags.isOn('base64')));
+  if (flags.isOn('detailed')) host.stdout(dataFor(host, detailed(pair, flags.isOn('base64'))));
   else if (flags.isOn('base64')) say(pair.value.toString('base64'));
   else {
-    // Write the bytes of the value unchanged, since the output may go to another program or a file.
-    host.stdout(pair.value);
+    host.stdout(dataFor(host, pair.value));
     say('');
   }
   return 0;
@@ -90,11 +90,12 @@ async function listKeys({ client, flags, say }: CommandContext, prefix: string):
   const call = client.find('GET /v1/kv/*key?keys', { params: { key: prefix }, query });
   const keys = (await attempt(WORDS, call)) ?? [];
   if (isJson) return sayJson(say, keys);
-  for (const key of keys) say(key);
+  for (const key of keys) say(oneLine(key));
   return 0;
 }
 
-async function listPairs({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
+async function listPairs(context: CommandContext, prefix: string): Promise<number> {
+  const { client, flags, host, say } = context;
   const isJson = wantsJson(flags);
   const call = client.request('GET /v1/kv/*key', {
     params: { key: prefix },
@@ -105,10 +106,13 @@ async function listPairs({ client, flags, say }: CommandContext, prefix: string)
   if (isJson) return sayJson(say, pairs.map(encoded));
   const isBase64 = flags.isOn('base64');
   if (flags.isOn('detailed')) {
-    if (pairs.length > 0) say(pairs.map((pair) => detailed(pair, isBase64)).join('\n\n'));
+    host.stdout(dataFor(host, pairs.map((pair) => detailed(pair, isBase64)).join('\n')));
     return 0;
   }
-  for (const { key, value } of pairs) say(`${key}:${value.toString(isBase64 ? 'base64' : 'utf8')}`);
+  for (const { key, value } of pairs) {
+    const line = `${oneLine(key)}:${value.toString(isBase64 ? 'base64' : 'utf8')}\n`;
+    host.stdout(dataFor(host, line));
+  }
   return 0;
 }
 
@@ -120,10 +124,11 @@ function detailed(pair: ApiKvPair, isBase64: boolean): string {
     ['LockIndex', pair.lockIndex],
     ['ModifyIndex', pair.modifyIndex],
     ['Session', pair.session === '' ? '-' : pair.session],
-    ['Value', pair.value.toString(isBase64 ? 'base64' : 'utf8')],
+    ['Value', ''],
   ];
-  return formatTable(
+  const table = formatTable(
     rows.map((row) => row.map(String)),
     DETAIL_GAP_WIDTH,
   );
+  return `${table}${pair.value.toString(isBase64 ? 'base64' : 'utf8')}\n`;
 }

@@ -5,6 +5,7 @@ import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { oneLine } from '../../printable.js';
 import { type Source, sourceOf } from '../snapshot/import-plan.js';
 import { agentTokenObstacles, GlobalKeys } from './federation-obstacles.js';
 import { checkFiles } from './file-obstacles.js';
@@ -58,8 +59,8 @@ export const migrateCheck: CliCommand = {
       const paths = positionals.length === 0 ? 'no configuration files' : positionals.join(', ');
       const where = order.length > 1 ? ` in ${checked.join(', ')}` : '';
       say(`Checked the data of Consul ${consul.version}${where}, and ${paths}.`);
-      for (const problem of problems) say(`Problem: ${problem}`);
-      for (const note of notes) say(`Note: ${note}`);
+      for (const problem of problems) say(`Problem: ${oneLine(problem)}`);
+      for (const note of notes) say(`Note: ${oneLine(note)}`);
       if (order.length > 1) say(`Move the datacenters in this order: ${order.join(', ')}`);
       say(problems.length === 0 ? 'No problem was found.' : `Problems: ${problems.length}`);
     }

@@ -7,6 +7,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { CommandClient } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { oneLine } from '../../printable.js';
 import { readBytes } from '../snapshot/read-image.js';
 import {
   CANNOT_RUN,
@@ -73,7 +74,7 @@ export const migrateVerify: CliCommand = {
     if (isJson) {
       sayJson(say, results);
     } else {
-      for (const line of results.flatMap(linesOf)) say(line);
+      for (const line of results.flatMap(linesOf)) say(oneLine(line));
       const total = results.reduce((sum, { Equal }) => sum + Equal, 0);
       const hasOthers = results.some(({ OfPrimary = [] }) => OfPrimary.length > 0);
       const objects = hasOthers ? 'other objects' : 'objects';

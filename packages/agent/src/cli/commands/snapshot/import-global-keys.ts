@@ -16,6 +16,7 @@ import {
 } from '../../../features/operations/snapshots/import/batch.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
+import { oneLine } from '../../printable.js';
 import type { Source, Target } from './import-plan.js';
 
 const SHOWN_COUNT_MAX = 50;
@@ -112,7 +113,7 @@ function conflictError(conflicts: ReadonlyMap<ConvertedRow, string>): AgentError
     'INVALID_USAGE',
     [
       `Nothing was imported. Keys below ${GLOBAL_PREFIX} are the same in all datacenters of a federation, and these cannot be merged:`,
-      ...lines.slice(0, SHOWN_COUNT_MAX),
+      ...lines.slice(0, SHOWN_COUNT_MAX).map(oneLine),
       ...(hiddenCount > 0
         ? [`  and ${hiddenCount} more; -dry-run -global-keys=keep lists all`]
         : []),

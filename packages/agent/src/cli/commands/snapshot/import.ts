@@ -13,6 +13,7 @@ import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
+import { oneLine } from '../../printable.js';
 import { findingsOf, findingText, sourceOf } from './import-plan.js';
 import { endWait, type Part, planImport } from './import-target.js';
 import { onlyFile, readConsulImage } from './read-image.js';
@@ -71,7 +72,7 @@ export const snapshotImport: CliCommand = {
       );
     } else if (flags.isOn('dry-run')) {
       summarise(context, 'Would import', stored(plan.rows, plan.remarks));
-      if (report.denials.length > 0) say(denialLines(report.denials).join('\n'));
+      if (report.denials.length > 0) say(denialLines(report.denials).map(oneLine).join('\n'));
     } else {
       const { denials } = report;
       if (denials.length > 0 && !(await isConfirmed(context, denialLines(denials)))) return 1;
@@ -159,7 +160,7 @@ class Report {
 
   add(findings: readonly Finding[]): void {
     for (const finding of findings) {
-      const line = findingText(finding);
+      const line = oneLine(findingText(finding));
       if (this.#printed.has(line)) continue;
       this.#printed.add(line);
       if (finding.denies === true) this.denials.push(finding);

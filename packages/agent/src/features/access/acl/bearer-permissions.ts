@@ -18,7 +18,11 @@ export function permissionsFrom(parts: {
     if (rules === undefined) return false;
     return rules.decide(demand) ?? (defaultPolicy === 'allow' && demand.resource !== 'acl');
   };
-  return Object.assign(may, { bearer });
+  const reasonAgainst: AclPermissions['reasonAgainst'] = (demand) => {
+    const spelling = rules?.guardedSpellingOf(demand);
+    return spelling && `Lookups ignore letter case, and a rule forbids writing "${spelling}"`;
+  };
+  return Object.assign(may, { bearer, reasonAgainst });
 }
 
 /** The parts of a caller's token that may be shown to others: never its secret. */

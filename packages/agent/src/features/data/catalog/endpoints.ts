@@ -25,6 +25,7 @@ import type { Codec } from '../../../store/codec.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
 import { type Filtered, type filteredOut, filterMap, keep } from '../../../store/filtered.js';
+import { onlyAddsSecrets, publishedChecks } from './check-secrets.js';
 import {
   type DeregisterCommand,
   deregisterCommand,
@@ -232,8 +233,9 @@ export const catalogRegister: WriteEndpoint<RegisterCommand, boolean> = {
     (state && claimFailure(state, request.node)) ??
     registerCodec.encode({
       ...(state === undefined ? request : withKnownName(request, state)),
-      checks: request.checks.map(withoutLoweringNote),
+      checks: (state ? publishedChecks(state, request) : request.checks).map(withoutLoweringNote),
     }),
+  answerWithoutChange: (request, state) => onlyAddsSecrets(state, request) || undefined,
   answer: outcomeOf,
 };
 

@@ -5,6 +5,7 @@ import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { many, messageCodec, nested } from '../../../store/message.js';
 import { type State, treeOf } from '../../../store/state.js';
+import { withoutCheckSecrets } from '../catalog/check-secrets.js';
 import { loweredCheck } from '../catalog/lowered-checks.js';
 import type {
   CheckDefinition,
@@ -56,7 +57,7 @@ export function planReport(state: State, { node: { node }, checks }: NodeReport)
       differingIds.push(checkId);
       continue;
     }
-    const check = loweredCheck(stored, { ...reported, node: service.node });
+    const check = loweredCheck(stored, { ...withoutCheckSecrets(reported), node: service.node });
     if ((check?.status ?? 'passing') !== status) differingIds.push(checkId);
     if (check === undefined || check === stored) continue;
     const modifyIndex = stored?.modifyIndex ?? 0;

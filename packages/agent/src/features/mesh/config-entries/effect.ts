@@ -1,6 +1,8 @@
 import { balancingOf, isEnvoyDefault, isForeign } from '@konsul/mesh/core';
 import { destinationsOf } from './destinations.js';
+import { headerNotices } from './envoy-headers.js';
 import { isForeignSource } from './foreign-source.js';
+import { demandsJwt } from './jwt-requirement.js';
 import type { EntryDefinition, JsonObject } from './table.js';
 
 /** The notice about a config entry that Konsul stores but does not use. */
@@ -10,6 +12,9 @@ const FOREIGN_SOURCES =
   'sources with a Peer, a SamenessGroup, or another Partition or Namespace match no caller';
 const FOREIGN_DESTINATIONS =
   'destinations with a Peer, a SamenessGroup, or another Partition or Namespace have no instances';
+
+const JWT_OF_ENTRY = 'it denies all its sources, since no proxy verifies a JWT';
+const JWT_OF_PERMISSION = 'a permission with JWT denies, since no proxy verifies one';
 
 const NAMES_SHOWN_MAX = 20;
 const UNKNOWN_BALANCER = 'a LoadBalancer without a known Policy';
@@ -82,11 +87,16 @@ export function noEffectNotice(entry: EntryDefinition, further?: string): string
   const { kind, content } = entry;
   const ignored = ignoredFieldsOf(entry);
   if (ignored === undefined) return NO_EFFECT;
-  const { envoyOnly, idle } = ignored;
+  const { envoyOnly } = ignored;
+  const idle = ignored.idle.filter((name) => name !== 'JWT');
+  const hasJwt = idle.length < ignored.idle.length;
+  const changesHeaders = kind === 'service-router' || kind === 'service-splitter';
   const notices = [
     ...(kind === 'service-router' ? [ROUTER_READERS] : []),
     ...(envoyOnly.length === 0 ? [] : [`only Envoy acts on ${envoyOnly.join(', ')}`]),
     ...(idle.length === 0 ? [] : [`nothing here acts on ${shortList(idle)}`]),
+    ...(hasJwt ? [demandsJwt(content) ? JWT_OF_ENTRY : JWT_OF_PERMISSION] : []),
+    ...(changesHeaders ? headerNotices(content) : []),
     ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
     ...(destinationsOf(entry).some(isForeign) ? [FOREIGN_DESTINATIONS] : []),
     ...(kind === 'region' ? regionSlips(content) : []),

@@ -43,6 +43,7 @@ import {
 } from './commands.js';
 import { type EditOutcome, editedEntry, type IntentionEdit } from './edit.js';
 import {
+  actingIntentionsOf,
   concerns,
   INTENTIONS_KIND,
   type Intention,
@@ -102,10 +103,11 @@ const matchCodec: Codec<MatchRequest> = messageCodec({ by: text(1), names: texts
 function allIntentions(
   state: State,
   watch: WatchSet,
+  intentionsIn: typeof intentionsOf,
   isWanted: (intention: Intention) => boolean = () => true,
 ): QueryAnswer<Filtered<Intention>> {
   const { index, value } = listValues(state, configTable, watch, entryKey(INTENTIONS_KIND));
-  return { index, value: inOrderOfEntries(value, isWanted) };
+  return { index, value: inOrderOfEntries(value, intentionsIn, isWanted) };
 }
 
 function intentionsWithIds(
@@ -130,6 +132,7 @@ export function intentionsTo(
   state: State,
   names: readonly string[],
   watch: WatchSet,
+  intentionsIn: typeof intentionsOf = actingIntentionsOf,
 ): { readonly index: number; readonly value: readonly Intention[] } {
   const keys = new Set([...names, WILDCARD].map((name) => entryKey(INTENTIONS_KIND, name)));
   const entries = [...keys].flatMap(
@@ -138,11 +141,11 @@ export function intentionsTo(
   // A proxy authorises its callers again when this index rises, which a region must cause, too.
   const regionsIndex = state.hooks.only(watchRegionsHook)?.(state, watch) ?? 0;
   const index = Math.max(tablesIndex(state, configTable), regionsIndex);
-  return { index, value: inOrder(entries.flatMap(intentionsOf)) };
+  return { index, value: inOrder(entries.flatMap((entry) => intentionsIn(entry))) };
 }
 
 /**
- * The intentions that the caller may see, in order of precedence. The request only saves work: the
+ * The stored intentions that the caller may see, by precedence. The request only saves work: the
  * answer may have further intentions, and older servers list all.
  */
 export const intentionList: ReadEndpoint<
@@ -161,7 +164,8 @@ export const intentionList: ReadEndpoint<
   response: intentionsCodec,
   read(state, { by, names }, watch) {
     if (by === 'id') return intentionsWithIds(state, names, watch);
-    return by === 'destination' ? intentionsTo(state, names, watch) : allIntentions(state, watch);
+    if (by === 'destination') return intentionsTo(state, names, watch, intentionsOf);
+    return allIntentions(state, watch, intentionsOf);
   },
 };
 
@@ -188,7 +192,9 @@ export const intentionMatch: ReadEndpoint<
   response: intentionsCodec,
   read(state, { by, names }, watch) {
     if (by !== 'source') return intentionsTo(state, names, watch);
-    return allIntentions(state, watch, (one) => names.some((name) => concerns(one, by, name)));
+    return allIntentions(state, watch, actingIntentionsOf, (one) =>
+      names.some((name) => concerns(one, by, name)),
+    );
   },
 };
 

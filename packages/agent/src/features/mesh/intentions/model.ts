@@ -5,6 +5,7 @@ import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { emptyTree } from '../../../store/radix-tree.js';
 import { isForeignSource } from '../config-entries/foreign-source.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
+import { demandsJwt } from '../config-entries/jwt-requirement.js';
 import type { ConfigEntry, EntryDefinition, JsonObject } from '../config-entries/table.js';
 
 /** The kind of the config entries that hold intentions: one entry for each destination. */
@@ -72,6 +73,20 @@ export function intentionsOf({
   });
 }
 
+/** The description of an intention that denies because of its entry's `JWT`. */
+export const JWT_REFUSAL = 'The intentions of this service demand a JWT, which cannot be verified';
+
+/** The intentions of an entry as they act. Nothing verifies a JWT, so an entry with one denies. */
+export function actingIntentionsOf(entry: ConfigEntry): readonly Intention[] {
+  const stored = intentionsOf(entry);
+  if (!demandsJwt(entry.content)) return stored;
+  return stored.map((one) =>
+    one.action === 'deny'
+      ? one
+      : { ...one, action: 'deny', permissions: [], description: JWT_REFUSAL },
+  );
+}
+
 /**
  * Sorts intentions by precedence. The first one that matches decides. An entry may contain one
  * source in several spellings, such as `Web` and `web`; the strictest of them comes first.
@@ -93,11 +108,12 @@ export function inOrder(intentions: readonly Intention[]): readonly Intention[] 
  */
 export function* inOrderOfEntries(
   entries: Filtered<ConfigEntry>,
+  intentionsIn: (entry: ConfigEntry) => readonly Intention[],
   isWanted: (intention: Intention) => boolean,
 ): Generator<Intention | typeof filteredOut> {
   const groups = emptyTree<Intention[]>('intentions').begin();
   for (const entry of entries) {
-    for (const one of entry === filteredOut ? [] : intentionsOf(entry)) {
+    for (const one of entry === filteredOut ? [] : intentionsIn(entry)) {
       yield filteredOut;
       if (!isWanted(one)) continue;
       // The tree compares UTF-16 code units as `<` does, so the key needs no conversion to bytes.

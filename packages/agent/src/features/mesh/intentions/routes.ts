@@ -36,7 +36,7 @@ import {
   missing,
   readIntention,
 } from './id-routes.js';
-import { concerns, type Intention } from './model.js';
+import { concerns, type Intention, JWT_REFUSAL } from './model.js';
 import { intentionSchema, intentionView, permissionsView, reasonOf } from './views.js';
 
 const authorizeBody = record({
@@ -242,7 +242,10 @@ async function authorize(
   const { isAllowed, reason } = defaultDecision(context.config);
   if (first === undefined) return json({ Authorized: isAllowed, Reason: reason });
   const { action, permissions, description } = first;
-  if (action === 'deny' && description.startsWith(REGION_REFUSAL)) {
+  if (
+    action === 'deny' &&
+    (description.startsWith(REGION_REFUSAL) || description === JWT_REFUSAL)
+  ) {
     return json({ Authorized: false, Reason: description });
   }
   // If the intention has per-request rules, include them, so that an HTTP-aware proxy can apply

@@ -9,7 +9,14 @@ import { filterOf } from '../../data/catalog/list-query.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
 import { checkView } from '../../data/catalog/node-views.js';
 import type { AgentRouteContext } from './local-agent.js';
-import { demandOwn, listOwn, onCheck, toRegisterCheck, unknownCheck } from './local-rights.js';
+import {
+  changeOwn,
+  demandOwn,
+  listOwn,
+  onCheck,
+  toRegisterCheck,
+  unknownCheck,
+} from './local-rights.js';
 
 /** The rights to change a check: on its service, or on the node if the check has no service. */
 const changing: readonly AclRight[] = ['service:write', 'node:write'];
@@ -45,8 +52,11 @@ export function agentCheckRoutes(context: AgentRouteContext): readonly TypedRout
       methods: {
         PUT: async (request) => {
           const check = await request.json(checkRegistrationBody);
-          await request.demand(...toRegisterCheck(check, services, config.nodeName));
-          await services.registerCheck(check, check.token ?? request.ownToken);
+          await changeOwn(
+            request,
+            () => toRegisterCheck(check, services, config.nodeName),
+            () => services.registerCheck(check, check.token ?? request.ownToken),
+          );
           return done();
         },
       },

@@ -1,8 +1,14 @@
 import type { CheckRegistration } from '../../../config/definitions.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, asMap, jsonList } from '../../../kit/http/api-response.js';
-import type { AclDemand } from '../../../request/access-rule.js';
+import { type AclDemand, denial, refusalFor } from '../../../request/access-rule.js';
 import { RequestError } from '../../../request/request-error.js';
+import { foldCase } from '../../../store/byte-string.js';
+import {
+  checkIdsOfService,
+  NODE_MAINTENANCE_CHECK_ID,
+  SERVICE_MAINTENANCE_PREFIX,
+} from '../../data/catalog/check-ids.js';
 import type { ListFilter } from '../../data/catalog/list-query.js';
 import type {
   LocalCheck,
@@ -100,45 +106,99 @@ export async function listOwn<Thing, View>(
 }
 
 /**
- * The rights needed to register a service: write access to the service's name, to any existing
- * service with the same id, and, for a proxy, to the service behind it.
+ * Makes a change if the caller has the rights that it needs. They are found in the same turn of the
+ * event loop as the change is made, so that no other registration comes between.
  */
-export function toRegister(
-  { service, sidecar }: ServiceRegistration,
-  local: Services,
-): readonly AclDemand[] {
-  const id = service.id || service.service;
-  const names = namesTouched({ ...service, id }, local);
-  if (sidecar !== undefined) {
-    const beside = sidecar.service;
-    const proxy = {
-      ...beside,
-      id: `${id}-sidecar-proxy`,
-      service: beside.service || `${service.service}-sidecar-proxy`,
-    };
-    names.push(...namesTouched(proxy, local));
-  }
-  return Array.from(new Set(names), (name) => onService(name, 'write'));
+export async function changeOwn(
+  request: ApiRequest,
+  demands: () => readonly AclDemand[],
+  change: () => Promise<void>,
+): Promise<void> {
+  const may = await request.permissions();
+  const refusal = refusalFor(demands(), may);
+  if (refusal !== undefined) throw denial(refusal, may);
+  await change();
 }
 
-function namesTouched(service: ServiceDefinition, local: Services): string[] {
-  const former = local.services().get(service.id)?.service;
-  const spokenFor = service.proxy?.destinationServiceName || connectNameOf(service);
-  return [service.service, former, spokenFor].filter((name) => name !== undefined);
-}
+/** Stands for the default checks of a sidecar proxy, which have no ids of their own. */
+const SIDECAR_CHECKS = [{}, {}];
 
 /**
- * The rights needed to register a check: write access to its service or node, and to that of any
- * existing check with the same id.
+ * The rights needed to register a service: write access to the service's name, to any existing
+ * service with the same id, to the owners of the ids of its checks, and, for a proxy, to the service
+ * behind it.
  */
+export function toRegister(
+  { service, checks, sidecar }: ServiceRegistration,
+  local: Services,
+  node: string,
+): readonly AclDemand[] {
+  const id = service.id || service.service;
+  const demands = serviceDemands({ ...service, id }, checks, local, node);
+  if (sidecar === undefined) return demands;
+  const proxy = {
+    ...sidecar.service,
+    id: `${id}-sidecar-proxy`,
+    service: sidecar.service.service || `${service.service}-sidecar-proxy`,
+  };
+  const ofProxy = sidecar.checks.length > 0 ? sidecar.checks : SIDECAR_CHECKS;
+  return [...demands, ...serviceDemands(proxy, ofProxy, local, node)];
+}
+
+function serviceDemands(
+  service: ServiceDefinition,
+  checks: readonly CheckRegistration[],
+  local: Services,
+  node: string,
+): readonly AclDemand[] {
+  const former = withId(local.services(), service.id).map((one) => one.service);
+  const spokenFor = service.proxy?.destinationServiceName || connectNameOf(service);
+  const names = [service.service, ...former, spokenFor].filter((name) => name !== undefined);
+  return [
+    ...Array.from(new Set(names), (name) => onService(name, 'write')),
+    ...checkIdsOfService(service.id, checks).flatMap((checkId) =>
+      toTakeId({ node, checkId, serviceId: service.id }, local),
+    ),
+  ];
+}
+
+/** The rights needed to register a check: write access to its service or node, and to its id. */
 export function toRegisterCheck(
   { id = '', name = '', serviceId = '' }: CheckRegistration,
   local: Services,
   node: string,
 ): readonly AclDemand[] {
   const serviceName = local.services().get(serviceId)?.service ?? '';
-  const former = local.checks().get(id || name);
-  return [{ node, serviceId, serviceName }, ...(former === undefined ? [] : [former])].map(
-    (check) => onCheck(check, 'write'),
-  );
+  return [
+    onCheck({ node, serviceId, serviceName }, 'write'),
+    ...toTakeId({ node, checkId: id || name, serviceId }, local),
+  ];
+}
+
+/** The rights on the other services, or the node, that have a check's id or need it for maintenance. */
+function toTakeId(
+  { node, checkId, serviceId }: Pick<LocalCheck, 'node' | 'checkId' | 'serviceId'>,
+  local: Services,
+): readonly AclDemand[] {
+  const key = foldCase(checkId);
+  const inMaintenance = key.startsWith(SERVICE_MAINTENANCE_PREFIX)
+    ? withId(local.services(), key.slice(SERVICE_MAINTENANCE_PREFIX.length))
+    : [];
+  return [
+    ...withId(local.checks(), checkId),
+    ...inMaintenance.map(({ id, service }) => ({ node, serviceId: id, serviceName: service })),
+    ...(key === NODE_MAINTENANCE_CHECK_ID ? [{ node, serviceId: '', serviceName: '' }] : []),
+  ]
+    .filter((owner) => owner.serviceId !== serviceId)
+    .map((owner) => onCheck(owner, 'write'));
+}
+
+/** The services or checks with an id in any letter case. The catalogue has one entry for them all. */
+function withId<Thing>(things: ReadonlyMap<string, Thing>, id: string): readonly Thing[] {
+  const wanted = foldCase(id);
+  const found: Thing[] = [];
+  for (const [other, thing] of things) {
+    if (other.length === id.length && foldCase(other) === wanted) found.push(thing);
+  }
+  return found;
 }

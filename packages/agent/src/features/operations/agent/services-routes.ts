@@ -11,7 +11,14 @@ import type { MaintenanceRequest, ServiceRegistration } from '../../data/catalog
 import { serviceRegistrationBody } from '../../data/catalog/service-body.js';
 import { agentServiceView } from '../../data/catalog/service-view.js';
 import type { AgentRouteContext } from './local-agent.js';
-import { demandOwn, listOwn, onService, toRegister, unknownService } from './local-rights.js';
+import {
+  changeOwn,
+  demandOwn,
+  listOwn,
+  onService,
+  toRegister,
+  unknownService,
+} from './local-rights.js';
 
 /** The routes of this agent's services. */
 export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRoute[] {
@@ -33,7 +40,7 @@ export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRo
     {
       path: '/v1/agent/service/register',
       summary: 'Adds a service with its checks to this agent, or replaces it.',
-      rights: { PUT: ['service:write'] },
+      rights: { PUT: ['service:write', 'node:write'] },
       methods: { PUT: (request) => registerService(context, request) },
     },
     {
@@ -147,7 +154,7 @@ function contentHash(view: object): string {
 }
 
 async function registerService(
-  { local }: AgentRouteContext,
+  { local, config }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/agent/service/register'>> {
   const body = await request.json(serviceRegistrationBody);
@@ -160,8 +167,11 @@ async function registerService(
     replaceExistingChecks: request.isOn('replace-existing-checks'),
     ...(body.sidecar === undefined ? {} : { sidecar: body.sidecar }),
   };
-  await request.demand(...toRegister(registration, local.services));
-  await local.services.registerService(registration);
+  await changeOwn(
+    request,
+    () => toRegister(registration, local.services, config.nodeName),
+    () => local.services.registerService(registration),
+  );
   return done();
 }
 

@@ -156,6 +156,14 @@ describe('reads through a link', () => {
     expect((await watch).text).toBe('2');
   });
 
+  test('send no name with dot segments, which would lead to another route', async () => {
+    const name = encodeURIComponent('app/../../acl/tokens');
+    for (const path of [`kv/${name}?`, `kv/${name}?keys&`, `health/service/${name}?`]) {
+      expect((await ask(own, `GET ${path}dc=dc2`, undefined, SHARED)).status).toBe(400);
+    }
+    expect(seen.filter(({ line }) => line.includes('acl'))).toEqual([]);
+  });
+
   test('obey the rights here first, and those there, too', async () => {
     const secret = SHARED.replace(/1$/, '2');
     await tokenAt(far, 'wide', READ_ALL, secret);

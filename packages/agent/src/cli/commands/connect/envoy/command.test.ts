@@ -181,6 +181,19 @@ test('Envoy gets its options and signals, and no argument shows the token', asyn
   ]);
 });
 
+test('Envoy gets no variable with the token', async () => {
+  const host = agentWith();
+  host.env = { CONSUL_HTTP_TOKEN: 'secret', KONSUL_HTTP_AUTH: 'a:b', COPY: 'secret', HOME: '/' };
+  await run(host, '');
+  const removed = ['CONSUL_HTTP_TOKEN', 'KONSUL_HTTP_AUTH', 'COPY'];
+  const env = host.programs[0]?.env ?? {};
+  expect(Object.entries(env)).toEqual(removed.map((name) => [name, undefined]));
+  vi.stubEnv('COPY', 'secret');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const command = [process.execPath, '-e', 'process.exit("COPY" in process.env ? 1 : 0)'];
+  expect(await runProgram({ command, env }).ended).toBe(0);
+});
+
 test('a missing Envoy is named', async () => {
   const host = agentWith();
   host.runProgram = runProgram;

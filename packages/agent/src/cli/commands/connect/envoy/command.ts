@@ -31,7 +31,8 @@ export const connectEnvoy: CliCommand = {
     checkForeignFlags(flags).forEach(warn);
     checkEnvoyArguments(positionals);
     const bootstrap = JSON.stringify(await readBootstrap(context, warn), undefined, 2);
-    if (!flags.isOn('bootstrap')) return await runEnvoy(context, bootstrap);
+    const agent = await context.client.connection();
+    if (!flags.isOn('bootstrap')) return await runEnvoy(context, bootstrap, agent.token);
     if (positionals.length > 0) warn("Envoy's options have no effect with -bootstrap");
     say(bootstrap);
     return 0;

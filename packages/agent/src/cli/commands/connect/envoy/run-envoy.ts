@@ -2,6 +2,8 @@ import type { CommandContext } from '../../../command.js';
 import { refuse } from '../proxy-flags.js';
 
 const NO_HOT_RESTART = '--disable-hot-restart';
+/** The address of the agent may have a password, too. */
+const SECRET_VARIABLE = /^[CK]ONSUL_(?:\w*TOKEN|HTTP_AUTH|HTTP_ADDR)$/;
 
 /** Refuses the options of Envoy that the command cannot honour. */
 export function checkEnvoyArguments(words: readonly string[]): void {
@@ -18,10 +20,22 @@ export function checkEnvoyArguments(words: readonly string[]): void {
   }
 }
 
+/** Removes the variables with secrets, since Envoy's configuration can put a variable into a header. */
+function withoutSecrets(
+  env: CommandContext['host']['env'],
+  token: string | undefined,
+): Readonly<Record<string, undefined>> {
+  const secrets = Object.entries(env).filter(
+    ([name, value]) => SECRET_VARIABLE.test(name) || (token && value?.trim() === token),
+  );
+  return Object.fromEntries(secrets.map(([name]) => [name, undefined]));
+}
+
 /** Runs Envoy until it ends. @returns its exit code. */
 export async function runEnvoy(
   { flags, positionals, host, complain }: CommandContext,
   bootstrap: string,
+  token: string | undefined,
 ): Promise<number> {
   host.progress?.end();
   const call = {
@@ -33,7 +47,7 @@ export async function runEnvoy(
       ...(positionals.includes(NO_HOT_RESTART) ? [] : [NO_HOT_RESTART]),
       ...positionals,
     ],
-    env: {},
+    env: withoutSecrets(host.env, token),
     secretFile: bootstrap,
     // Tools that rotate logs send it, so that Envoy opens its files anew.
     getsUserSignal: true,

@@ -1,5 +1,5 @@
 import type { AclDemand, AclResource } from '../../../../request/access-rule.js';
-import { toByteString } from '../../../../store/byte-string.js';
+import { foldCase, toByteString } from '../../../../store/byte-string.js';
 import { type AccessLevel, type AclRule, allows, strongerLevel } from './rule.js';
 
 /** The rules of one resource. */
@@ -8,7 +8,14 @@ interface Ruled {
   readonly prefixes: Map<string, AccessLevel>;
   /** The distinct lengths of the prefixes, longest first. */
   lengths: readonly number[];
+  /** The names in the rules that allow no write, by their lower-case form. */
+  readonly unwritable: { readonly exact: Spellings; readonly prefixes: Spellings };
 }
+
+type Spellings = Map<string, string[]>;
+
+/** The resources whose names lookups take in any letter case. A session has the name of its node. */
+const CASELESS: readonly AclResource[] = ['intention', 'node', 'query', 'service', 'session'];
 
 /** The joined rules of any number of policies, indexed for fast decisions. */
 export class RuleSet {
@@ -40,20 +47,42 @@ export class RuleSet {
     }
     if (isPrefix) return decideTree(ruled, name, access);
     if (isAny) return decideAny(ruled, access);
-    const level = ruled.exact.get(name) ?? coveringLevel(ruled, name);
+    if (this.guardedSpellingOf(demand) !== undefined) return false;
+    const level = levelOf(ruled, name);
     return level === undefined ? undefined : allows(level, access);
+  }
+
+  /**
+   * The name of a write in another letter case, if a rule for that spelling denies it or only reads.
+   * Lookups ignore the case, so a writer of `DB` would get the calls for `db`.
+   */
+  guardedSpellingOf({ resource, name, access }: AclDemand): string | undefined {
+    const ruled = this.#ruled.get(resource);
+    if (ruled === undefined || access !== 'write' || !CASELESS.includes(resource)) return undefined;
+    const { exact, prefixes } = ruled.unwritable;
+    const folded = foldCase(name);
+    const starts = ruled.lengths.flatMap((length) =>
+      length > name.length ? [] : (prefixes.get(folded.slice(0, length)) ?? []),
+    );
+    return [...(exact.get(folded) ?? []), ...starts]
+      .map((start) => start + name.slice(start.length))
+      .find((spelling) => spelling !== name && levelOf(ruled, spelling) !== 'write');
   }
 
   #add(resource: AclResource, { name, isPrefix }: AclRule, level: AccessLevel): void {
     let ruled = this.#ruled.get(resource);
     if (ruled === undefined) {
-      ruled = { exact: new Map(), prefixes: new Map(), lengths: [] };
+      const unwritable = { exact: new Map(), prefixes: new Map() };
+      ruled = { exact: new Map(), prefixes: new Map(), lengths: [], unwritable };
       this.#ruled.set(resource, ruled);
     }
     // Store the name of a key as a byte string, because `decide` gets the names of keys in that
     // form.
     const asked = resource === 'key' ? toByteString(name) : name;
     (isPrefix ? ruled.prefixes : ruled.exact).set(asked, level);
+    if (level === 'write' || !CASELESS.includes(resource)) return;
+    const spellings = isPrefix ? ruled.unwritable.prefixes : ruled.unwritable.exact;
+    spellings.set(foldCase(name), [...(spellings.get(foldCase(name)) ?? []), name]);
   }
 }
 
@@ -83,6 +112,10 @@ function mergeTwo(one: AclRule, other: AclRule): AclRule {
 /** A right to read or write a service includes reading its intentions, unless the rule says otherwise. */
 function intentionsOf({ level, intentions }: AclRule): AccessLevel {
   return intentions ?? (level === 'deny' ? 'deny' : 'read');
+}
+
+function levelOf(ruled: Ruled, name: string): AccessLevel | undefined {
+  return ruled.exact.get(name) ?? coveringLevel(ruled, name);
 }
 
 function coveringLevel({ prefixes, lengths }: Ruled, name: string): AccessLevel | undefined {

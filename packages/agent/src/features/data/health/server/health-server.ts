@@ -9,6 +9,7 @@ import { txnCommand } from '../../transactions/commands.js';
 import { txnApply } from '../../transactions/endpoints.js';
 import { noRecord } from '../../transactions/messages.js';
 import { healthNodeReport, type NodeReport, planReport } from '../node-report.js';
+import { SecretSweeper } from './secret-sweeper.js';
 
 const ATTEMPT_COUNT_MAX = 3;
 
@@ -19,7 +20,13 @@ interface ReportParts {
 
 /** The part of health that runs only on servers: takes the results that nodes report. */
 export function healthServer(server: ServerParts): ServerModule {
-  return { answers: [bind(healthNodeReport, (report) => applyReport(server, report))] };
+  const sweeper = new SecretSweeper(server);
+  return {
+    answers: [bind(healthNodeReport, (report) => applyReport(server, report))],
+    begin: () => sweeper.begin(),
+    end: () => sweeper.end(),
+    stop: () => sweeper.stop(),
+  };
 }
 
 /**

@@ -9,6 +9,8 @@ const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
 /** The time that an agent may be silent, beyond the wait of a blocking query. */
 const SILENCE_MS_MAX = 5000;
 const ERROR_LENGTH_MAX = 300;
+/** Consul and the proxies before it resolve such a segment, which leads to another route. */
+const DOT_SEGMENT = /(?:\/|%2f|%5c)\.{1,2}(?:\/|%2f|%5c|$)/i;
 
 /** A request to Consul. */
 export interface ConsulRequest {
@@ -44,9 +46,14 @@ export class ConsulApi {
    * Sends a request to one agent after the other, until one gives an answer below 500. Consul
    * refuses an invalid write with 500, so a write gets that answer if there is no better one.
    *
-   * @throws RequestError `DATACENTER_UNREACHABLE` if none does, `CANCELLED` after the signal.
+   * @throws RequestError `DATACENTER_UNREACHABLE` if none does, `CANCELLED` after the signal,
+   * `INVALID` for a path with a dot segment.
    */
   async send(request: ConsulRequest): Promise<HttpResponse> {
+    if (DOT_SEGMENT.test(request.path)) {
+      const text = `a name with . or .. between slashes cannot be sent to "${this.datacenter}" (Consul)`;
+      throw new RequestError('INVALID', text);
+    }
     const { addresses } = this.settings;
     const start = this.#first;
     const reasons: string[] = [];

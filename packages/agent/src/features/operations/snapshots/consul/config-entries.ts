@@ -54,7 +54,7 @@ function addEntry(into: Conversion, subject: Subject, entry: EntryDefinition & I
   const counts = isIntentions ? { intentions: sources.length } : { 'config entries': 1 };
   into.add(subject, [configTable, entry], { counts });
   if (isIntentions && hasField(entry.content, (name) => name === 'JWT')) {
-    into.note({ ...subject, denies: true }, 'Konsul does not refuse callers without a JWT');
+    into.note(subject, 'Konsul verifies no JWT, and denies the calls that need one');
   }
 }
 
