@@ -1,6 +1,9 @@
 import { Buffer } from 'node:buffer';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { Duplex } from 'node:stream';
 import { expect, test } from 'vitest';
-import { HEAD_BYTES_MAX, HeadRewriter } from './lenient-answer.js';
+import { HEAD_BYTES_MAX, HeadRewriter, lenientConnection } from './lenient-answer.js';
 
 function rewritten(parts: readonly string[]): string {
   const rewriter = new HeadRewriter();
@@ -30,4 +33,19 @@ test.each([
   ['exceed', 'HTTP/1.1 100 C\n\n'.repeat(HEAD_BYTES_MAX / 16 + 1)],
 ])('an answer is refused with %s', (text, answer) => {
   expect(() => rewritten([answer])).toThrow(text);
+});
+
+test('a request with a body is one write, so that a quick server breaks no later one', async () => {
+  const writes: string[] = [];
+  const socket = new Duplex({
+    read: () => undefined,
+    write(chunk, _, done) {
+      writes.push(String(chunk));
+      done();
+    },
+  });
+  const sent = request({ method: 'POST', createConnection: () => lenientConnection(socket) });
+  await once(sent.end(Buffer.from('ping')), 'finish');
+  sent.on('error', () => undefined).destroy();
+  expect(writes).toEqual([expect.stringMatching(/^POST .*ping$/s)]);
 });

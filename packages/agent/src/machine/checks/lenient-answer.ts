@@ -17,7 +17,10 @@ export function lenientConnection(socket: Duplex): Duplex {
   const rewriter = new HeadRewriter();
   const connection = new Duplex({
     read: () => void socket.resume(),
-    write: (chunk, _, done) => void socket.write(chunk, () => done()),
+    // Node ends a request with an empty part. Written by itself, it could meet a server that has
+    // already answered and closed.
+    writev: (parts, done) =>
+      void socket.write(Buffer.concat(parts.map(({ chunk }) => chunk)), () => done()),
     destroy(error, done) {
       socket.destroy();
       done(error);
