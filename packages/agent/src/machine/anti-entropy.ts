@@ -197,6 +197,7 @@ export class AntiEntropy {
     let isInSync = false;
     try {
       if (isFull) await this.#compare();
+      state.dropOverwrittenRemovals();
       const operations = planSync(state, state.outOfSync);
       isInSync = await this.#push(operations);
       this.#isReachable = true;

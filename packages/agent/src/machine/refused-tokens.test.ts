@@ -153,3 +153,21 @@ test('an old check stays while the failing checks that replace it are refused, a
   await rig.pass(30_000);
   expect(stored()).toMatchObject([{ checkId: 'new', status: 'critical' }]);
 });
+
+test('a check whose id changes its letter case stays while its new spelling is refused, and after', async () => {
+  const local = await rig.start({ config });
+  await local.updateTtl('c', { status: 'critical', output: '' });
+  await rig.pass(1);
+  rig.requester.failure = (name) =>
+    name === 'Health.NodeReport' || name === 'Catalog.Register' ? denied : undefined;
+  const replacement = registrationOf({ id: 'web', service: 'web' }, [
+    { id: 'C', ttlMs: 3_600_000 },
+  ]);
+  await local.registerService({ ...replacement, replaceExistingChecks: true });
+  await rig.pass(1);
+  expect(stored()).toMatchObject([{ checkId: 'c', status: 'critical' }]);
+  rig.requester.failure = () => undefined;
+  await rig.pass(130_000);
+  expect(stored()).toMatchObject([{ checkId: 'C', status: 'critical' }]);
+  expect(JSON.stringify(rig.requester.writes)).not.toContain('"deregister"');
+});

@@ -132,11 +132,8 @@ export function planSync(local: IndexedCatalog, outOfSync: OutOfSync): SyncOpera
   for (const [id, token] of outOfSync.goneServices) {
     before.push({ type: 'deregister-service', id, token });
   }
-  // The catalogue ignores letter case, so a late removal of `C1` would remove a new `c1`.
-  const writtenKeys = new Set(Array.from(outOfSync.checks, (id) => tableKey(id)));
   for (const [id, gone] of outOfSync.goneChecks) {
-    const steps = writtenKeys.has(tableKey(id)) ? before : after;
-    steps.push({ type: 'deregister-check', id, ...gone });
+    after.push({ type: 'deregister-check', id, ...gone });
   }
   return [
     ...before,
