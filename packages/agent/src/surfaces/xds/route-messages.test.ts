@@ -1,7 +1,7 @@
 import type { RoutePlan } from '@konsul/mesh/core';
 import { expect, test } from 'vitest';
 import { noEffectNotice } from '../../features/mesh/config-entries/effect.js';
-import { envoyRouteOf } from './route-messages.js';
+import { envoyRouteOf, isSendable } from './route-messages.js';
 
 const NONE = { add: {}, set: {}, remove: [] };
 
@@ -58,4 +58,26 @@ test('the writer of an entry is told', () => {
   expect(notice({ Set: { a: '%ENVIRONMENT(HOME)%' } })).toContain('are sent as text');
   expect(notice({ Remove: ['Host'] })).toContain('are left out');
   expect(notice({ Add: { a: '100% %PROTOCOL%' } })).toBe(notice({}));
+});
+
+test.each([
+  ['/a/(', false],
+  ['/(?!admin).*', false],
+  ['*.png', false],
+  [String.raw`(a)\1`, false],
+  [String.raw`/a/\d+`, true],
+  [String.raw`/\pL+`, true],
+  ['(?U)/a+', true],
+  ['/[a-z]{1,1000}/[a-z]{1,1000}', true],
+  ['/a'.repeat(300), true],
+  [`${'('.repeat(40)}a${')'.repeat(40)}`, true],
+])('a route with the pattern %s is sent: %s', (text, isSent) => {
+  const condition = { type: 'regex', text };
+  const plain = { path: { type: 'prefix', text }, headers: [], queryParameters: [] };
+  const parts = [{ path: condition }, { headers: [condition] }, { queryParameters: [condition] }];
+  const routes = parts.map((part) => ({ match: { ...plain, ...part } }) as unknown as RoutePlan);
+  expect(routes.map(isSendable)).toEqual([isSent, isSent, isSent]);
+  const content = { Routes: [{ Match: { HTTP: { Header: [{ Name: 'a', Regex: text }] } } }] };
+  const notice = noEffectNotice({ kind: 'service-router', name: 'api', content });
+  expect(notice?.includes('not valid RE2')).toBe(!isSent);
 });

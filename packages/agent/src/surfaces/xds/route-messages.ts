@@ -7,6 +7,7 @@ import {
   type SharePlan,
 } from '@konsul/mesh/core';
 import { envoyFormatOf, isChangeable } from '../../features/mesh/config-entries/envoy-headers.js';
+import { isInvalidPattern } from '../../features/mesh/config-entries/route-patterns.js';
 import type { Message } from './envoy-fields.js';
 import { plugin, valueMatch } from './envoy-parts.js';
 import { hashKeysOf, hashPolicyOf } from './tuning-messages.js';
@@ -22,6 +23,13 @@ type ClusterOf = (share: SharePlan) => string;
 
 export function weightOf({ share }: SharePlan): number {
   return Math.max(1, Math.round(share * WEIGHT_TOTAL));
+}
+
+/** Whether a route may be sent. For an invalid pattern, its reader would refuse all routes. */
+export function isSendable({ match }: RoutePlan): boolean {
+  return ![match.path, ...match.headers, ...match.queryParameters].some(
+    ({ type, text }) => type === 'regex' && isInvalidPattern(text),
+  );
 }
 
 export function envoyRouteOf(route: RoutePlan, clusterOf: ClusterOf): Message<'Route'> {

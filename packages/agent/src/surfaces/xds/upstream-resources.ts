@@ -16,7 +16,13 @@ import {
   virtualHostOf,
 } from './envoy-parts.js';
 import type { Resource } from './resource.js';
-import { CONNECT_ATTEMPT_COUNT, clientRoutesOf, envoyRouteOf, weightOf } from './route-messages.js';
+import {
+  CONNECT_ATTEMPT_COUNT,
+  clientRoutesOf,
+  envoyRouteOf,
+  isSendable,
+  weightOf,
+} from './route-messages.js';
 import { hashKeysOf, tunedCluster } from './tuning-messages.js';
 import { anyOf, resourceOf } from './xds-wire.js';
 
@@ -56,7 +62,9 @@ export function upstreamResources(
   if (protocol === 'tcp') {
     return [...clusters, listener(tcpProxyOf(name, routes[0]?.shares ?? []))];
   }
-  const table = virtualHostOf(routes.map((route) => envoyRouteOf(route, clusterOf)));
+  const table = virtualHostOf(
+    routes.filter(isSendable).map((route) => envoyRouteOf(route, clusterOf)),
+  );
   return [
     ...clusters,
     listener(plugin('Http', httpManager(name))),
@@ -70,7 +78,9 @@ export function clientResources(
   addressesOf: AddressesOf,
 ): readonly Resource[] {
   const { service: name, routes } = upstream;
-  const table = routes.flatMap((route) => clientRoutesOf(route, (share) => shareName(name, share)));
+  const table = routes
+    .filter(isSendable)
+    .flatMap((route) => clientRoutesOf(route, (share) => shareName(name, share)));
   return [
     ...clustersOf(name, upstream, addressesOf, { ofTarget: () => ({}), ofShare: {} }),
     resourceOf('Listener', name, {

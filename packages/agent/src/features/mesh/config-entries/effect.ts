@@ -3,6 +3,7 @@ import { destinationsOf } from './destinations.js';
 import { headerNotices } from './envoy-headers.js';
 import { isForeignSource } from './foreign-source.js';
 import { demandsJwt } from './jwt-requirement.js';
+import { hasInvalidPattern } from './route-patterns.js';
 import type { EntryDefinition, JsonObject } from './table.js';
 
 /** The notice about a config entry that Konsul stores but does not use. */
@@ -15,6 +16,8 @@ const FOREIGN_DESTINATIONS =
 
 const JWT_OF_ENTRY = 'it denies all its sources, since no proxy verifies a JWT';
 const JWT_OF_PERMISSION = 'a permission with JWT denies, since no proxy verifies one';
+
+const INVALID_PATTERN = 'routes with a regular expression that is not valid RE2 are left out';
 
 const NAMES_SHOWN_MAX = 20;
 const UNKNOWN_BALANCER = 'a LoadBalancer without a known Policy';
@@ -97,6 +100,7 @@ export function noEffectNotice(entry: EntryDefinition, further?: string): string
     ...(idle.length === 0 ? [] : [`nothing here acts on ${shortList(idle)}`]),
     ...(hasJwt ? [demandsJwt(content) ? JWT_OF_ENTRY : JWT_OF_PERMISSION] : []),
     ...(changesHeaders ? headerNotices(content) : []),
+    ...(kind === 'service-router' && hasInvalidPattern(content['Routes']) ? [INVALID_PATTERN] : []),
     ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
     ...(destinationsOf(entry).some(isForeign) ? [FOREIGN_DESTINATIONS] : []),
     ...(kind === 'region' ? regionSlips(content) : []),
