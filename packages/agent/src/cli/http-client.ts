@@ -17,6 +17,7 @@ import { AgentError } from '../errors.js';
 import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';
 import type { HttpRequest, HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
 import { NoAgentError } from './no-agent.js';
+import { withIndentedLines } from './printable.js';
 import { bareToken, PASTED_ALONG, readToken } from './token-text.js';
 
 /** The path of a request after `/v1/`, percent-encoded, and its query parameters. */
@@ -50,7 +51,7 @@ const DOTS = /(?:^|\/)\.{1,2}(?:\/|$)/;
 export function unexpected({ status, headers, body }: HttpResponse): AgentError {
   const text = Buffer.from(body).toString().trim();
   const code = errorCodeOf({ status, text, code: headers['x-konsul-error']?.toString() });
-  const detail = `Unexpected response code: ${status} (${text})`;
+  const detail = `Unexpected response code: ${status} (${withIndentedLines(text)})`;
   const cause = new ApiError(code, text, { status });
   return new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
 }
@@ -111,7 +112,7 @@ export class CommandClient extends ApiClient {
       }
       const isPasted = cause.status === 403 && PASTED_ALONG.test(this.#sentToken ?? '');
       const hint = isPasted ? '; the token has quotes or spaces in it' : '';
-      const detail = `Unexpected response code: ${cause.status} (${cause.detail})${hint}`;
+      const detail = `Unexpected response code: ${cause.status} (${withIndentedLines(cause.detail)})${hint}`;
       throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
     }
   }

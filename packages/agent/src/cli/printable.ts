@@ -15,6 +15,11 @@ export function oneLine(text: string): string {
   return escapeControls(text.replace(/\r?\n/g, '\\n'), '\t');
 }
 
+/** An agent's error, which may list several causes. Only the command may begin a line. */
+export function withIndentedLines(text: string): string {
+  return text.replace(/\n(?=[^\t\n])/g, '\n\t');
+}
+
 /** Stored data as it is, for files and other programs; for a terminal, {@link printable}. */
 export function dataFor(
   { isOutputTerminal }: { readonly isOutputTerminal?: boolean },

@@ -1,6 +1,7 @@
 // Stores a text with a terminal's escapes and a line end wherever users can write one, and reads it
 // with every command.
 import { expect, test } from 'vitest';
+import { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
 import { inFederation } from '../federation/simulated-calls.js';
 import { hostAt } from '../support/agent-commands.js';
@@ -47,6 +48,15 @@ test("no command lets users' text control the terminal, or pass for a line of it
     const { stdout } = await piped.run('kv', 'get', '-recurse', 'web');
     expect(stdout, 'other programs get a value as it is').toBe(`web:${ESCAPES}\n`);
   }));
+
+test("nor does an agent's error, which keeps its list of causes", async () => {
+  const text = `2 errors occurred:\n\t* first\n\t* ${TEXT}`;
+  const { stderr } = await new FakeHost({ 'PUT /v1/agent/reload': { status: 500, text } }).run(
+    'reload',
+  );
+  expect(stderr).toMatch(/occurred:\n\t\* first\n\t\* .*\n\tCure: forged\)\n$/);
+  expect(stderr).not.toMatch(CONTROL);
+});
 
 test.each([false, true])('nor does the log, with JSON %s', (isJson) => {
   const lines: string[] = [];

@@ -118,6 +118,11 @@ async function ask(line: string, token: string, body?: object) {
   return await fetch(address + path, { method, headers, body: JSON.stringify(body) ?? null });
 }
 
+const http: FakeHost['http'] = (request) => {
+  const url = new URL(request.url.pathname + request.url.search, address);
+  return nodeHttpTransport({ ...request, url });
+};
+
 const marked = (texts: Iterable<readonly [unknown, string]>) =>
   [...texts].filter(([, text]) => text.includes(MARK));
 
@@ -200,14 +205,36 @@ test('no route shows a secret', async () => {
 });
 
 test('no command shows a secret', async () => {
-  const http: FakeHost['http'] = (request) => {
-    const url = new URL(request.url.pathname + request.url.search, address);
-    return nodeHttpTransport({ ...request, url });
-  };
   const outputs = await outputsOfReadingCommands(http, { name: 'db', token: READER });
   expect(outputs.get('explain NAME')).toContain('key=hidden');
   expect(marked(outputs)).toEqual([]);
 });
+
+test.each(['monitor -log-level=trace', 'monitor -log-json', 'debug -archive=false -duration=10s'])(
+  '%s shows no secret',
+  async (line) => {
+    const failure = 'a watch handler failed';
+    const host = new FakeHost();
+    let streamed = '';
+    const hasFailure = () => eventually(async () => expect(streamed).toContain(failure));
+    const listening: FakeHost['http'] = (request) => {
+      const onData = (bytes: Uint8Array) => {
+        streamed += new TextDecoder().decode(bytes);
+        request.onData?.(bytes);
+      };
+      return http(request.onData === undefined ? request : { ...request, onData });
+    };
+    Object.assign(host, { http: listening, pause: hasFailure, env: { KONSUL_HTTP_TOKEN: READER } });
+    const running = host.run(...line.split(' '));
+    await hasFailure();
+    host.signal('SIGINT');
+    const { stdout, stderr } = await running;
+    const text = stdout + JSON.stringify(host.files);
+    expect(stderr).toBe('');
+    expect(text).toContain(failure);
+    expect(text).not.toContain(MARK);
+  },
+);
 
 test('no refusal of a setting shows a secret', async () => {
   const outputs: [string, string][] = [];
