@@ -6,7 +6,13 @@ import type { Conditions } from '../telemetry/conditions.js';
 import { CatalogSender, type CatalogSenderOptions } from './catalog-sender.js';
 import { probeLeader } from './leader-probe.js';
 import { readCatalog } from './read-catalog.js';
-import { compareInSteps, planSync, type RemoteCatalog, type SyncOperation } from './sync-plan.js';
+import {
+  compareInSteps,
+  overwrittenRemovals,
+  planSync,
+  type RemoteCatalog,
+  type SyncOperation,
+} from './sync-plan.js';
 import { SyncRefusals } from './sync-refusals.js';
 import type { SyncTiming } from './sync-timing.js';
 
@@ -197,7 +203,7 @@ export class AntiEntropy {
     let isInSync = false;
     try {
       if (isFull) await this.#compare();
-      state.dropOverwrittenRemovals();
+      for (const removal of overwrittenRemovals(state.outOfSync)) state.settle(removal);
       const operations = planSync(state, state.outOfSync);
       isInSync = await this.#push(operations);
       this.#isReachable = true;

@@ -5,7 +5,6 @@ import type {
   NodeDefinition,
   ServiceDefinition,
 } from '../features/data/catalog/model.js';
-import { tableKey } from '../store/byte-string.js';
 import { isSame } from '../store/structural-equality.js';
 import { type CheckRecord, isProbed, type ServiceRecord } from './records.js';
 import type {
@@ -173,18 +172,6 @@ export class LocalState implements IndexedCatalog {
     const { id, token } = removal;
     if (removal.type === 'deregister-service') this.#goneServices.set(id, token);
     else this.#goneChecks.set(id, { token, serviceId: removal.serviceId });
-  }
-
-  /**
-   * Drops the removals of checks that a new one overwrites. The catalogue ignores letter case, so the
-   * removal of `C1` would remove a new `c1`, or leave its service without checks until that arrives.
-   */
-  dropOverwrittenRemovals(): void {
-    if (this.#goneChecks.size === 0) return;
-    const writtenKeys = new Set(Array.from(this.#staleChecks, (id) => tableKey(id)));
-    for (const id of this.#goneChecks.keys()) {
-      if (writtenKeys.has(tableKey(id))) this.#goneChecks.delete(id);
-    }
   }
 
   /** Has the next sync send a record, although it has not changed. */

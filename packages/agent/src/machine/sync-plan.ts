@@ -119,6 +119,17 @@ function* idsByKey(ids: Iterable<string>): Generator<void, ReadonlyMap<string, s
 }
 
 /**
+ * The removals that must be dropped before a plan is made, because a new check overwrites the entry.
+ * The catalogue ignores letter case, so the removal of `C1` would remove a new `c1`.
+ */
+export function overwrittenRemovals({ checks, goneChecks }: OutOfSync): readonly Removal[] {
+  const writtenKeys = new Set(Array.from(checks, (id) => tableKey(id)));
+  return [...goneChecks]
+    .filter(([id]) => writtenKeys.has(tableKey(id)))
+    .map(([id, gone]) => ({ type: 'deregister-check', id, ...gone }));
+}
+
+/**
  * Plans the requests that bring the catalogue in sync, in the order in which to send them. The node
  * comes first, because nothing else may be sent if its name belongs to another machine.
  *
