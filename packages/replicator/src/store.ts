@@ -1,5 +1,11 @@
 import type { Cancel } from '@konsul/runtime';
-import type { CommitResult, ItemReader, RoleCommand, RoleState } from './core/index.js';
+import type {
+  CommitResult,
+  DifferenceSize,
+  ItemReader,
+  RoleCommand,
+  RoleState,
+} from './core/index.js';
 
 /** The data that other datacenters copy: any set of keys whose items have versions. */
 export interface ReplicationSource extends ItemReader {
@@ -25,6 +31,17 @@ export interface ReplicationTarget extends ReplicationSource {
    * `RoleContext`.
    */
   readonly namedMax?: number | undefined;
+  /**
+   * The largest difference to another datacenter that is applied in one command, whatever `namedMax`
+   * says, so that readers see each write whole. See `defaultWholeMax`. Default: each answer is
+   * applied by itself.
+   */
+  readonly wholeMax?: DifferenceSize | undefined;
+  /**
+   * Returns a reader that keeps the present items with these keys, whatever is committed later. With
+   * it, a primary's fast writers cannot drive a secondary's transfer over `wholeMax`.
+   */
+  snapshot?(keys: readonly string[]): Pick<ItemReader, 'get'>;
   /**
    * Writes a command to the log of this datacenter. The host then applies the outcome of
    * `reduceRole`: it changes the role, the items, the tombstones and the list of set-aside items in

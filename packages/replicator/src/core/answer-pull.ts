@@ -1,6 +1,14 @@
+import type { ChangeEntry } from './change-order.js';
 import { claimOf } from './claim.js';
 import { BUCKETS_PER_NODE, DIGEST_BYTES, NODE_COUNT } from './digest.js';
-import { compareVersions, covers, placeOf, type Run, syncedVersionOf } from './history.js';
+import {
+  compareVersions,
+  covers,
+  placeOf,
+  type Run,
+  type RunHistory,
+  syncedVersionOf,
+} from './history.js';
 import type { Item, ItemReader } from './item.js';
 import { headIn } from './item-head.js';
 import { type ItemIndex, isEmptyDigest, isSameDigest } from './item-index.js';
@@ -76,6 +84,41 @@ export function answerPull(
     ...body,
     items: [...parts.parcel.items.values()],
     digest: body.isDone ? view.index.rootDigest() : undefined,
+  };
+}
+
+/** An earlier state of the primary, with the changes that a requester still lacks to reach it. */
+export interface PinnedState {
+  readonly line: RunHistory;
+  readonly digest: Uint8Array;
+  readonly changes: readonly ChangeEntry[];
+  readonly items: Pick<ItemReader, 'get'>;
+}
+
+/** Answers a request for changes from a pinned state. Only the members are the present ones. */
+export function answerFromPin(
+  { state: { record, revision } }: CommittedData,
+  { number, position }: Pull,
+  { line, digest, changes, items }: PinnedState,
+  { bytesMax }: AnswerTerms,
+): Answer | undefined {
+  const top = syncedVersionOf(line);
+  if (record === undefined || top === undefined || position === undefined) return undefined;
+  const parcel = new Parcel(bytesMax);
+  const stopped = addListed(changes, items, position, parcel);
+  return {
+    type: 'answer',
+    number,
+    revision,
+    claim: claimOf(record),
+    members: record.members,
+    gone: record.gone,
+    line,
+    content: { type: 'changes' },
+    upTo: stopped ?? top,
+    isDone: stopped === undefined,
+    items: [...parcel.items.values()],
+    digest: stopped === undefined ? digest : undefined,
   };
 }
 
@@ -176,9 +219,19 @@ const NO_DIGESTS: Uint8Array = new Uint8Array(BUCKETS_PER_NODE * DIGEST_BYTES);
  */
 function addChanges(view: CommittedData, position: Position, parcel: Parcel): Position | undefined {
   if (!isWriter(view)) return undefined;
+  const changes = view.index.changesAfter(view.state.line, position);
+  return addListed(changes, view.items, position, parcel);
+}
+
+function addListed(
+  changes: Iterable<ChangeEntry>,
+  items: Pick<ItemReader, 'get'>,
+  position: Position,
+  parcel: Parcel,
+): Position | undefined {
   let reached: Position = position;
-  for (const { key, run, index } of view.index.changesAfter(view.state.line, position)) {
-    const item = view.items.get(key);
+  for (const { key, run, index } of changes) {
+    const item = items.get(key);
     if (item === undefined) continue;
     if (!parcel.add(item)) return reached;
     reached = { run, index, key };

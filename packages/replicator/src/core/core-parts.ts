@@ -14,6 +14,7 @@ import { mustSettle } from './role/settling.js';
 import type { RoleOutcome } from './role-change.js';
 import type { RoleAction, RoleCommand } from './role-command.js';
 import type { RoleState } from './role-state.js';
+import type { DifferenceSize } from './whole-limit.js';
 
 /**
  * The host's data. Reading it is synchronous, and always gives the state after the last commit that
@@ -26,6 +27,17 @@ export interface ReplicatorStore extends ItemReader {
    * host's reducer.
    */
   readonly namedMax?: number | undefined;
+  /**
+   * The largest difference to another datacenter that is applied in one command, whatever `namedMax`
+   * says, so that readers see each write whole. See `defaultWholeMax`. Default: each answer is
+   * applied by itself.
+   */
+  readonly wholeMax?: DifferenceSize | undefined;
+  /**
+   * Returns a reader that keeps the present items with these keys, whatever is committed later. With
+   * it, a primary's fast writers cannot drive a secondary's transfer over `wholeMax`.
+   */
+  snapshot?(keys: readonly string[]): Pick<ItemReader, 'get'>;
 }
 
 export interface ReplicatorCoreOptions {

@@ -152,15 +152,22 @@ export class Durability {
     return nowMs - (this.#steps[0]?.atMs ?? nowMs);
   }
 
+  /** The newest version that a majority holds; undefined if too few have reported one. */
+  heldByMajority(): Version | undefined {
+    const { line } = this.#parts.state;
+    const holders = this.#holders();
+    return holders
+      .flatMap((holder) => this.heldBy(holder) ?? [])
+      .sort((one, other) => compareVersions(line, other, one))
+      .at(Math.floor(holders.length / 2));
+  }
+
   unheld(nowMs: number): UnheldWrites | undefined {
     const { state, index } = this.#parts;
     const upTo = this.#steps.at(-1)?.version;
     if (upTo === undefined) return undefined;
     const holders = this.#holders();
-    const after = holders
-      .flatMap((holder) => this.heldBy(holder) ?? [])
-      .sort((one, other) => compareVersions(state.line, other, one))
-      .at(Math.floor(holders.length / 2));
+    const after = this.heldByMajority();
     let itemCount = 0;
     for (const _ of after === undefined ? [] : index.changesAfter(state.line, after)) {
       itemCount += 1;

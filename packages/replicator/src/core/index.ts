@@ -38,6 +38,7 @@ export type { Item, ItemHead, ItemKind, ItemReader } from './item.js';
 export { isSameItem, isSameValue, itemKinds } from './item.js';
 export { headIn, headOf, headsIn } from './item-head.js';
 export { ItemIndex } from './item-index.js';
+export { isKeptVersion } from './kept-items.js';
 export { hasForeignCopy, newestLostWrite } from './lost-deletions.js';
 export type { PullStep } from './make-pull.js';
 export { makePull } from './make-pull.js';
@@ -125,3 +126,5 @@ export {
 } from './secrecy.js';
 export type { Position, RunId, Version } from './version.js';
 export { isSameVersion } from './version.js';
+export type { DifferenceSize } from './whole-limit.js';
+export { defaultWholeMax } from './whole-limit.js';

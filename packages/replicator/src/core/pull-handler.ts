@@ -1,8 +1,8 @@
-import { answerPull } from './answer-pull.js';
 import { isSameClaim } from './claim.js';
 import type { CoreParts } from './core-parts.js';
 import { covers } from './history.js';
 import type { Pull } from './messages.js';
+import { Pins } from './pins.js';
 import { beatOf } from './role/hearing.js';
 import { isPrimary, type RoleState, seenBy } from './role-state.js';
 
@@ -10,6 +10,7 @@ import { isPrimary, type RoleState, seenBy } from './role-state.js';
 const WAIT_MS_MAX = 600_000;
 
 interface WaitingPull {
+  readonly from: string;
   readonly requestId: number;
   readonly pull: Pull;
   readonly untilMs: number;
@@ -22,15 +23,17 @@ export class PullHandler {
   readonly #parts: CoreParts;
   /** The waiting requests, at most one for each datacenter: a new one replaces the old one. */
   readonly #waiting: Map<string, WaitingPull> = new Map();
+  readonly #pins: Pins;
   #isStale = false;
 
   constructor(parts: CoreParts) {
     this.#parts = parts;
+    this.#pins = new Pins(parts);
   }
 
   nextDeadlineMs(): number | undefined {
-    if (!this.#parts.isSettled) return undefined;
-    let earliestMs: number | undefined;
+    let earliestMs = this.#pins.nextDeadlineMs();
+    if (!this.#parts.isSettled) return earliestMs;
     for (const { untilMs } of this.#waiting.values()) {
       if (earliestMs === undefined || untilMs < earliestMs) earliestMs = untilMs;
     }
@@ -47,6 +50,7 @@ export class PullHandler {
     if (former !== undefined) this.#parts.respond(former.requestId, undefined);
     this.#waiting.delete(from);
     const waiting: WaitingPull = {
+      from,
       requestId,
       pull,
       untilMs: nowMs + Math.min(pull.waitMs, WAIT_MS_MAX),
@@ -68,6 +72,7 @@ export class PullHandler {
 
   /** Answers the waiting requests for which there are changes, or whose time is over. */
   go(nowMs: number): void {
+    this.#pins.expire(nowMs);
     for (const [from, waiting] of this.#waiting) {
       if (!this.#isStale && waiting.untilMs > nowMs) continue;
       if (this.#answer(waiting, nowMs)) this.#waiting.delete(from);
@@ -75,7 +80,7 @@ export class PullHandler {
     this.#isStale = false;
   }
 
-  #answer({ requestId, pull, untilMs }: WaitingPull, nowMs: number): boolean {
+  #answer({ from, requestId, pull, untilMs }: WaitingPull, nowMs: number): boolean {
     const { state, config, datacenter } = this.#parts;
     if (state.record === undefined || !isSameClaim(state.record, pull.claim)) {
       // The primary has changed: answer with the current claim, so that the requester turns to the
@@ -87,9 +92,8 @@ export class PullHandler {
     const mayAnswer = pull.isRecovery
       ? hasSeen(state, pull)
       : isPrimary(state, datacenter) && state.closed === undefined;
-    const answer = mayAnswer
-      ? answerPull(this.#parts, pull, { bytesMax: config.answerBytesMax, isLate: untilMs <= nowMs })
-      : undefined;
+    const terms = { bytesMax: config.answerBytesMax, isLate: untilMs <= nowMs };
+    const answer = mayAnswer ? this.#pins.answer(from, pull, terms, nowMs) : undefined;
     if (mayAnswer && answer === undefined) return false;
     this.#parts.respond(requestId, answer);
     return true;

@@ -8,35 +8,29 @@ import type { Answer, ResponseMessage } from './messages.js';
 import { readAnswer, type SentPull } from './read-answer.js';
 import type { CommitResult } from './replicator-io.js';
 import type { TakeOver } from './role-command.js';
-import { type CatchUp, isPrimary, nextToMerge } from './role-state.js';
+import { isPrimary, nextToMerge } from './role-state.js';
 import { splitTakeOver } from './split-take-over.js';
+import { type Batch, Transfer } from './transfer.js';
 import type { Version } from './version.js';
 
 /** How long an elected primary waits for one part of a voter's data. It may not need that voter. */
 const MERGE_TIMEOUT_MS = 4_000;
+/** Time without pulls, such as that of a commit, counts towards the rate up to this length. */
+const RATE_CREDIT_MS = 250;
 
 interface OpenPull extends SentPull {
   readonly callId: number;
   readonly source: string;
+  readonly transfer: Transfer;
   readonly revision: number;
   readonly sentAtMs: number;
   readonly lostAtMs: number;
 }
 
-interface Begun {
-  readonly revision: number;
-  readonly progress: CatchUp;
-  /** The revision of the source's state when it sent the first part. */
-  readonly sourceRevision: number;
-}
-
-/** The changes in an answer, and the request that it belongs to. */
-interface Taking {
-  readonly sourceRevision: number;
-  readonly open: OpenPull;
-  readonly takeOver: TakeOver;
-  readonly itemCount: number;
-  readonly answeredAtMs: number;
+/** Changes on their way to the log, and the last answer that they came in. */
+interface Taking extends Batch {
+  readonly transfer: Transfer;
+  readonly isRecovery: boolean;
   readonly digest: Uint8Array | undefined;
 }
 
@@ -45,8 +39,10 @@ interface OpenCommit extends Taking {
   readonly later: TakeOver | undefined;
 }
 
+/** The end of a transfer, which the digests must confirm. */
 interface Outcome {
-  readonly source: string;
+  readonly transfer: Transfer;
+  readonly revision: number;
   readonly digest: Uint8Array | undefined;
   readonly isCompared: boolean;
 }
@@ -73,11 +69,11 @@ export class Puller {
   readonly #parts: CoreParts;
   #pull: OpenPull | undefined;
   #commit: OpenCommit | undefined;
-  /**
-   * The progress of a transfer, as long as it is not recorded in the replicated state. The progress
-   * of a merge is never recorded there, so it is always kept in this field.
-   */
-  #begun: Begun | undefined;
+  #transfer: Transfer | undefined;
+  /** Waits while the index takes in a large commit. */
+  #unproven: Outcome | undefined;
+  /** The items received so far are within `itemsPerSecondMax` from this time on. */
+  #pacedUntilMs = Number.NEGATIVE_INFINITY;
   #mustCompare = false;
   /**
    * True at the start and after a failure. The source may then be unable to list the changes since
@@ -143,7 +139,12 @@ export class Puller {
       this.#isLinkLost = true;
     }
     if (this.#pull !== undefined || this.#commit !== undefined) return;
+    this.#prove(nowMs);
     const source = this.#source();
+    const transfer = this.#transfer;
+    if (transfer?.source !== source || transfer?.revision !== state.revision) {
+      this.#transfer = undefined;
+    }
     if (source === undefined && state.closed === undefined) this.#forgetSource();
     if (this.#nextAtMs > nowMs || this.#stillUntilMs() > nowMs) return;
     if (source !== undefined && this.#parts.isSettled) this.#send(source, nowMs);
@@ -196,34 +197,32 @@ export class Puller {
     const commit = this.#commit;
     if (commit?.commandId !== commandId) return;
     this.#commit = undefined;
+    this.#transfer = undefined;
+    const { takeOver, transfer, digest, later } = commit;
     const refusal = typeof result === 'string' ? result : result.refusal;
     if (refusal !== undefined) {
-      this.#begun = undefined;
       // An outdated answer is no failure of the source, so ask again without a pause.
       if (refusal === 'outdated') this.#nextAtMs = nowMs;
-      else this.#fail(commit.open, `not committed: ${refusal}`, nowMs);
+      else this.#fail(transfer, `not committed: ${refusal}`, nowMs);
       return;
     }
-    const { takeOver, digest, sourceRevision, later } = commit;
-    const { source } = commit.open;
-    const { rest, items, absent } = takeOver;
+    const { source } = transfer;
+    const { rest, items, absent, isCompared } = takeOver;
     this.#parts.report({ type: 'taken-over', source, itemCount: items.length + absent.length });
-    this.#begun = undefined;
-    const { state, config } = this.#parts;
-    if (later !== undefined && state.revision === takeOver.revision + 1) {
-      this.#take({ ...commit, takeOver: { ...later, revision: state.revision } });
+    const { revision, closed } = this.#parts.state;
+    if (later !== undefined && revision === takeOver.revision + 1) {
+      this.#take({ ...commit, takeOver: { ...later, revision } });
       return;
     }
-    if (rest !== undefined && state.closed !== undefined) {
-      this.#begun = { revision: state.revision, progress: rest, sourceRevision };
+    if (rest !== undefined && later === undefined) {
+      transfer.resume(rest);
+      this.#transfer = transfer;
     }
-    // The time of the commits counts towards the rate.
-    const dueAtMs = commit.answeredAtMs + (commit.itemCount * 1_000) / config.itemsPerSecondMax;
-    this.#nextAtMs = Math.max(dueAtMs, rest === undefined ? this.#nextAtMs : nowMs);
     // A merge proves nothing: its last part makes this datacenter the primary, which may hold more.
-    const isCopy = rest === undefined && state.closed === undefined && !commit.open.pull.isRecovery;
-    if (isCopy) this.#prove({ source, digest, isCompared: takeOver.isCompared }, nowMs);
+    const isCopy = rest === undefined && closed === undefined && !commit.isRecovery;
+    if (isCopy) this.#unproven = { transfer, revision, digest, isCompared };
     else this.#failureCount = 0;
+    this.#prove(nowMs);
   }
 
   #stillUntilMs(): number {
@@ -246,22 +245,24 @@ export class Puller {
   #send(source: string, nowMs: number): void {
     const { state, config, rng } = this.#parts;
     const { closed } = state;
-    if (this.#begun?.revision !== state.revision) this.#begun = undefined;
+    this.#transfer ??= new Transfer(this.#parts, source);
+    const transfer = this.#transfer;
     const heard = closed?.heard.find(({ datacenter }) => datacenter === source);
     const sent = makePull(this.#parts, {
       number: rng.uint32(),
       // At the start or after a failure, ask for an answer at once, even if there are no changes.
       waitMs: this.#isDoubtful ? 0 : config.waitMs,
-      progress: this.#begun?.progress ?? (closed === undefined ? state.catchUp : undefined),
+      progress: transfer.progress ?? (closed === undefined ? state.catchUp : undefined),
       mustCompare: this.#mustCompare,
       isDoubtful: this.#isDoubtful,
-      merge: heard && { seen: heard.seen, revision: this.#begun?.sourceRevision },
+      merge: heard && { seen: heard.seen, revision: transfer.sourceRevision },
     });
     if (sent === undefined) return;
     this.#pull = {
       ...sent,
       callId: this.#parts.call(source, sent.pull),
       source,
+      transfer,
       revision: state.revision,
       sentAtMs: nowMs,
       lostAtMs:
@@ -271,9 +272,10 @@ export class Puller {
   }
 
   #onAnswer(open: OpenPull, answer: Answer, nowMs: number): void {
-    if (!this.#parts.isSettled) {
-      // Drop the answer: it cannot be checked without a complete index. The next request asks for
-      // the same data again.
+    const { isSettled, state, config } = this.#parts;
+    if (!isSettled || open.revision !== state.revision) {
+      // Drop the answer: it fits only the state for which it was requested, and cannot be checked
+      // without a complete index. The next request asks for the same data again.
       this.#pull = undefined;
       this.#nextAtMs = nowMs;
       return;
@@ -285,38 +287,35 @@ export class Puller {
     }
     this.#pull = undefined;
     this.#isDoubtful = false;
-    this.#nextAtMs = nowMs;
     this.#mustCompare = reading.type === 'compare';
-    const { source, revision } = open;
-    if (reading.type === 'go-on') {
-      this.#begun = { revision, progress: reading.progress, sourceRevision: answer.revision };
-    }
-    if (reading.type === 'level') {
-      this.#nextAtMs = open.sentAtMs + this.#parts.config.pullIntervalMs;
-      this.#prove({ source, digest: answer.digest, isCompared: false }, nowMs);
-    }
-    if (reading.type !== 'take-over') return;
-    const { takeOver } = reading;
-    if (takeOver.rest === undefined) {
-      this.#nextAtMs = open.sentAtMs + this.#parts.config.pullIntervalMs;
-    }
-    const sourceRevision = this.#begun?.sourceRevision ?? answer.revision;
-    const itemCount = takeOver.items.length + takeOver.absent.length;
+    const { transfer, revision, pull } = open;
     const { digest } = answer;
-    this.#take({ open, takeOver, itemCount, answeredAtMs: nowMs, digest, sourceRevision });
+    const next = transfer.read(open, answer, reading, nowMs);
+    const isLast = next === 'level' || (next !== 'more' && next.takeOver.rest === undefined);
+    const changes = reading.type === 'take-over' ? reading.takeOver : { items: [], absent: [] };
+    this.#pacedUntilMs =
+      Math.max(this.#pacedUntilMs, nowMs - RATE_CREDIT_MS) +
+      ((changes.items.length + changes.absent.length) * 1_000) / config.itemsPerSecondMax;
+    const dueAtMs = isLast ? open.sentAtMs + config.pullIntervalMs : nowMs;
+    this.#nextAtMs = Math.max(dueAtMs, this.#pacedUntilMs);
+    if (next === 'level') {
+      this.#transfer = undefined;
+      this.#unproven = { transfer, revision, digest, isCompared: false };
+      this.#prove(nowMs);
+    } else if (next !== 'more')
+      this.#take({ ...next, transfer, isRecovery: pull.isRecovery, digest });
   }
 
-  /** Commits the changes in an answer, or as many of them as one log entry may contain. */
+  /** Commits a whole batch, or else as many of its changes as one log entry may list. */
   #take(taking: Taking): void {
-    const { open, takeOver } = taking;
+    const { takeOver, first, isWhole, transfer, isRecovery } = taking;
     const { items } = this.#parts;
     const keys = [...takeOver.items.map(({ key }) => key), ...takeOver.absent];
-    const countMax = items.namedMax && countForEntry(items, keys, items.namedMax);
-    const { part, later } = splitTakeOver(takeOver, open, countMax);
+    const namedMax = isWhole ? undefined : items.namedMax;
+    const countMax = namedMax && countForEntry(items, keys, namedMax);
+    const { part, later } = splitTakeOver(takeOver, first, countMax);
     const command = this.#parts.commandOf(
-      open.pull.isRecovery
-        ? { type: 'merge', from: open.source, ...part }
-        : { type: 'apply', ...part },
+      isRecovery ? { type: 'merge', from: transfer.source, ...part } : { type: 'apply', ...part },
     );
     const commandId = this.#parts.commit(command);
     this.#commit = { ...taking, takeOver: part, later, commandId };
@@ -327,10 +326,15 @@ export class Puller {
    * the next request compares all data. An answer without a digest counts as a match, because it
    * ends a full comparison.
    */
-  #prove({ source, digest, isCompared }: Outcome, nowMs: number): void {
-    if (!this.#parts.index.isComplete) return;
-    if (digest === undefined || isSameDigest(digest, this.#parts.index.rootDigest())) {
-      this.#levelAtMs = nowMs;
+  #prove(nowMs: number): void {
+    const { index, state } = this.#parts;
+    if (this.#unproven === undefined || !index.isComplete) return;
+    const { transfer, revision, digest, isCompared } = this.#unproven;
+    const { source, currentAtMs = nowMs } = transfer;
+    this.#unproven = undefined;
+    if (revision !== state.revision) return;
+    if (digest === undefined || isSameDigest(digest, index.rootDigest())) {
+      this.#levelAtMs = Math.max(this.#levelAtMs ?? currentAtMs, currentAtMs);
       this.#provenAtMs = nowMs;
       this.#failureCount = 0;
       this.#lastError = undefined;

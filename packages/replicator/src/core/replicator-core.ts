@@ -1,4 +1,5 @@
 import { InvariantError, type ProtocolCore, unreachable } from '@konsul/runtime/core';
+import { BRAKE_LEASE_MS, Brake } from './brake.js';
 import { CoreParts, type ReplicatorCoreOptions } from './core-parts.js';
 import { Durability, type UnheldWrites } from './durability.js';
 import { Election } from './election/election.js';
@@ -84,6 +85,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   readonly #neighbours: Neighbours;
   readonly #followers: Followers;
   readonly #durability: Durability;
+  readonly #brake: Brake;
   readonly #election: Election;
   #checked: RoleState;
 
@@ -96,6 +98,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#puller = new Puller(this.#parts);
     this.#settler = new Settler(this.#parts);
     this.#durability = new Durability(this.#parts);
+    this.#brake = new Brake(this.#parts, this.#durability);
     this.#election = new Election(this.#parts, this.#durability);
     this.#checked = this.#parts.state;
   }
@@ -111,6 +114,16 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   /** Whether no other datacenter can be elected at this moment. Always true without elections. */
   hasLease(nowMs: number): boolean {
     return this.#election.hasLease(nowMs);
+  }
+
+  /** Whether a majority of the voters lacks so much that it may soon have to copy in pieces. */
+  isMajorityFarBehind(nowMs: number): boolean {
+    return this.#brake.isMajorityFarBehind(nowMs);
+  }
+
+  /** Whether a write should wait for that majority, and can do so without outlasting the lease. */
+  shouldDelayWrite(nowMs: number): boolean {
+    return this.isMajorityFarBehind(nowMs) && this.hasLease(nowMs + BRAKE_LEASE_MS);
   }
 
   status(nowMs: number): ReplicatorStatus {

@@ -29,6 +29,7 @@ import {
 } from '../core/index.js';
 import type { ReplicatorEvents } from '../events.js';
 import type { ElectionHost, ElectionPart, Peers, ReplicationTarget } from '../store.js';
+import { BrakedWrites } from './braked-writes.js';
 import { IndexUpdater } from './index-updater.js';
 import { NOTHING, readLetter, writeLetter } from './letters.js';
 import { publishReport } from './publish-report.js';
@@ -64,6 +65,7 @@ interface OpenRequest {
  * commits.
  */
 export class LeaderDriver {
+  readonly brakedWrites: BrakedWrites;
   readonly #options: LeaderDriverOptions;
   readonly #log: OccasionalLog;
   readonly #statusReport: StatusReport;
@@ -98,6 +100,7 @@ export class LeaderDriver {
     });
     const { index } = this.#indexUpdater;
     this.#core = new ReplicatorCore({ datacenter, store, index, config, rng });
+    this.brakedWrites = new BrakedWrites(this.#core, clock);
     this.#driver = new Driver<ReplicatorInput, ReplicatorEffect>({
       core: this.#core,
       clock,
@@ -187,6 +190,7 @@ export class LeaderDriver {
     this.#requests.clear();
     for (const resolve of this.#waits.values()) resolve(false);
     this.#waits.clear();
+    this.brakedWrites.releaseAll();
   }
 
   #onCommit(keys: readonly string[], many: Iterable<string> | undefined): void {
@@ -328,6 +332,7 @@ export class LeaderDriver {
       events.emit('record-changed', record);
     }
     const nowMs = clock.nowMs();
+    this.brakedWrites.releaseIfNear(nowMs);
     if (nowMs < this.#reportAtMs) return;
     this.#reportAtMs = nowMs + config.beatIntervalMs;
     this.#lookAround();

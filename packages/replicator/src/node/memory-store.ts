@@ -1,8 +1,11 @@
 import type { Cancel } from '@konsul/runtime';
 import {
   type CommitResult,
+  type DifferenceSize,
+  defaultWholeMax,
   emptyRoleState,
   type Item,
+  type ItemReader,
   type RoleCommand,
   type RoleState,
   reduceRole,
@@ -18,6 +21,7 @@ const WRITE_COUNT_MAX = 100_000;
  */
 export class MemoryStore implements ReplicationTarget {
   readonly datacenter: string;
+  readonly wholeMax: DifferenceSize = defaultWholeMax;
   /**
    * Items that replication has removed although no record shows that anybody deleted them, oldest
    * first.
@@ -43,6 +47,10 @@ export class MemoryStore implements ReplicationTarget {
 
   items(): Iterable<Item> {
     return this.#items.values();
+  }
+
+  snapshot(keys: readonly string[]): Pick<ItemReader, 'get'> {
+    return new Map(keys.map((key) => [key, this.#items.get(key)]));
   }
 
   /** The keys and values, without deleted items. */

@@ -121,6 +121,12 @@ export interface Replicator extends EventSource<ReplicatorEvents>, AsyncDisposab
    */
   refusalOf(action: RoleAction): RoleRefusal | undefined;
   /**
+   * Returns a wait of at most a second while a majority of the voters lacks 1,000 items or 1 MiB,
+   * and otherwise undefined. A host that awaits it before each write that is not urgent keeps that
+   * majority within `wholeMax`, so that the next primary opens with whole writes. Never rejects.
+   */
+  writeDelay(): Promise<void> | undefined;
+  /**
    * Whether no other datacenter can have been elected. A host asks this before it answers a write.
    * Always true without elections.
    */
@@ -281,6 +287,10 @@ class RunningReplicator extends HubSource<ReplicatorEvents> implements Replicato
 
   refusalOf(action: RoleAction): RoleRefusal | undefined {
     return this.#driver.refusalOf(action);
+  }
+
+  writeDelay(): Promise<void> | undefined {
+    return this.#isStopped ? undefined : this.#driver.brakedWrites.delay()?.finally(this.#keepAlive());
   }
 
   hasLease(): boolean {

@@ -1,6 +1,7 @@
 import type { Rng } from '@konsul/runtime';
 import {
   type CommitResult,
+  type DifferenceSize,
   drawId,
   emptyRoleState,
   type Item,
@@ -16,6 +17,7 @@ import {
   type RoleCommand,
   type RoleOutcome,
   type RoleState,
+  type RunHistory,
   type reduceRole,
 } from '../../src/core/index.js';
 
@@ -81,6 +83,7 @@ export interface DatacenterOptions {
   readonly reduce: typeof reduceRole;
   /** The maximum number of items that one command may name; see `RoleContext.namedMax`. */
   readonly namedMax: number | undefined;
+  readonly wholeMax: DifferenceSize | undefined;
   readonly execute: (effect: ReplicatorEffect, truth: Truth | undefined) => void;
 }
 
@@ -110,6 +113,8 @@ export class Datacenter {
   backup: Data | undefined;
   lastRead: Read | undefined;
   readonly #options: DatacenterOptions;
+  /** The states that a leader has pinned. Each write makes a new history. */
+  readonly #pinned = new WeakMap<RunHistory, Data>();
 
   constructor(options: DatacenterOptions) {
     this.name = options.name;
@@ -146,6 +151,12 @@ export class Datacenter {
     const effects = core.step({ type: 'request', requestId: 1, from, message }, nowMs);
     const answer = effects.find((effect) => effect.type === 'respond');
     return answer && { message: answer.message, truth: { from: this.name, data } };
+  }
+
+  /** The state that an answer comes from: the present one, or a pinned one. */
+  sourceOf(message: ResponseMessage | undefined): Data {
+    if (message?.type !== 'answer' || message.line === this.data.role.line) return this.data;
+    return this.#pinned.get(message.line) ?? this.data;
   }
 
   propose(
@@ -188,6 +199,12 @@ export class Datacenter {
         return data().role;
       },
       namedMax: this.#options.namedMax,
+      wholeMax: this.#options.wholeMax,
+      snapshot: () => {
+        const pinned = data();
+        this.#pinned.set(pinned.role.line, pinned);
+        return pinned.items;
+      },
     };
     const { name, rng, config } = this.#options;
     return new ReplicatorCore({ datacenter: name, store, index, config, rng });

@@ -10,6 +10,7 @@ import {
 import { assertRole } from '../../src/core/role-invariants.js';
 import { type Committed, type Data, type Datacenter, numberOf, type Truth } from './datacenter.js';
 import { textOf } from './letters.js';
+import { findMixture } from './wholeness.js';
 
 export class Violation extends Error {
   override readonly name = 'Violation';
@@ -42,6 +43,8 @@ export class Judge {
   isForced = false;
   /** True once any datacenter has been reset to an older state. */
   isHurt = false;
+  /** True if no difference of the run can exceed the stores' `wholeMax`. */
+  isAlwaysWhole = false;
   datacenters: readonly Datacenter[] = [];
   readonly #keyOf = new Map<number, string>();
   /** The writes that ended each value, by overwriting or deleting it. */
@@ -98,6 +101,8 @@ export class Judge {
     }
     const isDone = action.rest === undefined;
     this.#checkChanges(datacenter, committed, truth);
+    const mixture = this.isAlwaysWhole ? findMixture(committed, truth, this.isHurt) : undefined;
+    if (mixture !== undefined) fail(`${datacenter.name} shows ${mixture}`);
     if (action.type === 'apply' && isDone) {
       this.#checkInSync(datacenter, after, truth);
       return truth.data;

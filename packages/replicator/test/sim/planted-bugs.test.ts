@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type PlantedBug, plantedBugs } from './planted-bugs.js';
 import { draw, play } from './run.js';
+import { soundParts } from './world.js';
 
 const STEP_COUNT = 100;
 /**
@@ -24,4 +25,10 @@ describe('the simulation', () => {
     (bug) => expect(find(bug)).toBeDefined(),
     300_000,
   );
+});
+
+it('the simulation reveals that a store without `wholeMax` shows mixtures', () => {
+  const parts = { ...soundParts, isAlwaysWhole: true };
+  const violations = [3, 6, 9, 15].map((seed) => play(seed, draw(seed, STEP_COUNT), { parts }).violation);
+  expect(violations).toContainEqual(expect.stringContaining('a mixture'));
 });

@@ -1,5 +1,6 @@
 import { type Rng, seededRng } from '@konsul/runtime';
 import {
+  type DifferenceSize,
   defaultReplicatorConfig,
   isPrimary,
   type Message,
@@ -35,6 +36,10 @@ export interface Parts {
   readonly isJoinExplicit?: boolean;
   /** The most items that one command may list; see `RoleContext.namedMax`. */
   readonly namedMax?: number;
+  /** The largest difference that is applied in one command. Absent: answers are not gathered. */
+  readonly wholeMax?: DifferenceSize;
+  /** If true, the judge excuses no state in which a copy is unfinished. */
+  readonly isAlwaysWhole?: boolean;
 }
 
 export const soundParts: Parts = {
@@ -86,11 +91,13 @@ export class World {
           config,
           reduce: parts.reduce,
           namedMax: parts.namedMax,
+          wholeMax: parts.wholeMax,
           execute: (effect, truth) => this.#execute(name, effect, truth),
         }),
     );
     for (const datacenter of this.datacenters) datacenter.elect(NAMES);
     this.judge.datacenters = this.datacenters;
+    this.judge.isAlwaysWhole = parts.isAlwaysWhole === true;
   }
 
   /** Ends an operation. */
@@ -357,6 +364,7 @@ export class World {
     if (request === undefined) return;
     const { to, callId } = request;
     const letter = writeLetter(message, { ...this.#parts, record: data.role.record });
-    this.send(name, to, { type: 'response', callId, ...letter, truth: { from: name, data } });
+    const truth = { from: name, data: at.sourceOf(message) };
+    this.send(name, to, { type: 'response', callId, ...letter, truth });
   }
 }

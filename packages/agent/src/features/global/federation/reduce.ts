@@ -5,6 +5,7 @@ import {
   type RoleCommand,
   type RoleOutcome,
   type RoleRefusal,
+  type RoleState,
   reduceRole,
   type Version,
 } from '@konsul/replicator/core';
@@ -32,7 +33,7 @@ import {
 
 /**
  * The maximum number of items that one log entry may list individually, since all servers are
- * blocked while they apply the entry.
+ * blocked while they apply the entry. Only a whole copy from another datacenter may list more.
  */
 export const NAMED_MAX = 500;
 
@@ -103,8 +104,38 @@ export function reduceFederation(
   if (setAside.length > 0 && setAsideCount > setAsideMax) return refused('list-full');
   const companions =
     command.action.type === 'write' ? companionsOf(transaction, rules, outcome) : [];
-  for (const prefix of outcome.cleared) clearBelow(transaction, kinds, prefix);
-  for (const [key, item] of outcome.changes) replaceItem(transaction, rules, { key, item });
+  const accepted = { wanted, rules, before, outcome, companions, setAside };
+  const steps = storing(transaction, accepted);
+  // A copy may list thousands of items, and nothing else in its entry reads them.
+  if (command.action.type === 'apply' || command.action.type === 'merge') transaction.later(steps);
+  else for (const _ of steps);
+  const { refusal, reply, version } = outcome;
+  return { refusal, reply, version, setAside, atIndex: transaction.index };
+}
+
+interface AcceptedChange {
+  readonly wanted: FederationChange;
+  readonly rules: ItemRules;
+  readonly before: RoleState;
+  readonly outcome: RoleOutcome;
+  readonly companions: readonly Item[];
+  /** The items of the outcome's list that are users' data. */
+  readonly setAside: RoleOutcome['setAside'];
+}
+
+/** Stores the outcome of a command, one item in each step, and then runs the hooks. */
+function* storing(
+  transaction: StateTransaction,
+  { wanted, rules, before, outcome, companions, setAside }: AcceptedChange,
+): Generator<undefined> {
+  const { datacenter, command, readKeys = [] } = wanted;
+  const { kinds } = rules;
+  const { cleared } = outcome;
+  for (const prefix of cleared) clearBelow(transaction, kinds, prefix);
+  for (const [key, item] of outcome.changes) {
+    replaceItem(transaction, rules, { key, item });
+    yield;
+  }
   for (const item of companions) replaceItem(transaction, rules, { key: item.key, item });
   const shared = setAside.length === 0 ? undefined : sharedBefore(before, command, rules.format);
   keepRest(transaction, { setAside, writeId: outcome.writeId }, shared);
@@ -120,11 +151,9 @@ export function reduceFederation(
     transaction.table(versionTable).deletePrefix('');
     forgetAllWrites(transaction);
   }
-  const { refusal, reply, version, cleared } = outcome;
   const keys = [...readKeys, ...outcome.changes.keys()];
   const change = { datacenter, kinds, action: command.action, before, keys, cleared };
   for (const react of transaction.hooks.of(globalChangeHook)) react(transaction, change);
-  return { refusal, reply, version, setAside, atIndex: transaction.index };
 }
 
 function refused(refusal: RoleRefusal): FederationResult {

@@ -2,6 +2,7 @@ import {
   covers,
   hasForeignCopy,
   type Item,
+  isKeptVersion,
   newestLostWrite,
   type TakeOver,
   type Version,
@@ -10,6 +11,7 @@ import type { ByteString } from '../../../store/byte-string.js';
 import type { State } from '../../../store/state.js';
 import { GLOBAL_POLICIES, GLOBAL_ROLES, GLOBAL_TOKENS } from '../../access/acl/table.js';
 import { globalItemsOf, stateReader } from '../../global/federation/global-items.js';
+import { NAMED_MAX } from '../../global/federation/reduce.js';
 import { roleOf } from '../../global/federation/table.js';
 import type { ReportedItem, RevocationReport } from './messages.js';
 import { setAsideIn } from './set-aside.js';
@@ -36,7 +38,9 @@ export function reportsBefore(state: State, answer: TakeOver): readonly Revocati
   const hasLostWrites = newestLostWrite(line, answer.line) !== undefined;
   // A version of another run is older than the membership, or comes from an unfinished copy.
   const isLost = (version: Version): boolean =>
-    !covers(answer.line, version) && applied.some(({ run }) => run === version.run);
+    !covers(answer.line, version) &&
+    applied.some(({ run }) => run === version.run) &&
+    !isKeptVersion(line, answer.line, version);
   const isSetAside = setAsideIn(state);
   const isReported = (key: ByteString, theirs: Item | undefined): boolean => {
     if (!ACCESS_PREFIXES.some((prefix) => key.startsWith(prefix))) return false;
@@ -70,11 +74,12 @@ export function reportsBefore(state: State, answer: TakeOver): readonly Revocati
   return inParts(reported).map((part) => ({ applied, items: part }));
 }
 
+/** A primary refuses a report of more than `NAMED_MAX` items. */
 function inParts(items: readonly ReportedItem[]): readonly (readonly ReportedItem[])[] {
   const parts: ReportedItem[][] = [];
   let bytes = Number.POSITIVE_INFINITY;
   for (const item of items) {
-    if (bytes >= REPORT_BYTES) {
+    if (bytes >= REPORT_BYTES || parts.at(-1)?.length === NAMED_MAX) {
       parts.push([]);
       bytes = 0;
     }

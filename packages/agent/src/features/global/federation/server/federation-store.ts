@@ -1,12 +1,14 @@
-import type {
-  CommitResult,
-  Item,
-  ItemHead,
-  ReplicationTarget,
-  RoleAction,
-  RoleCommand,
-  RoleState,
-  Version,
+import {
+  type CommitResult,
+  type DifferenceSize,
+  defaultWholeMax,
+  type Item,
+  type ItemHead,
+  type ReplicationTarget,
+  type RoleAction,
+  type RoleCommand,
+  type RoleState,
+  type Version,
 } from '@konsul/replicator';
 import type { Cancel, Clock } from '@konsul/runtime';
 import type { GlobalKind } from '../../../../request/global-kind.js';
@@ -38,6 +40,7 @@ type ApplyGuard = (answer: Extract<RoleAction, { type: 'apply' | 'merge' }>) => 
 /** Gives the replicator access to the replicated state of this datacenter. */
 export class FederationStore implements ReplicationTarget {
   readonly namedMax: number = NAMED_MAX;
+  readonly wholeMax: DifferenceSize = defaultWholeMax;
   readonly #options: FederationStoreOptions;
   #guard: ApplyGuard | undefined;
 
@@ -67,6 +70,11 @@ export class FederationStore implements ReplicationTarget {
 
   heads(prefix?: string): Iterable<ItemHead> {
     return this.#items().heads(prefix);
+  }
+
+  /** A state never changes, so keeping it costs only the rows that later commits replace. */
+  snapshot(): GlobalItems {
+    return this.#items();
   }
 
   watch(listener: (keys: readonly string[], many?: Iterable<string>) => void): Cancel {

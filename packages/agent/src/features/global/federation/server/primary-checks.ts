@@ -60,6 +60,10 @@ export class PrimaryChecks {
     const blocker = hasElections(store.state.record) ? logBlocker?.() : undefined;
     const cause = blocker ?? replicator.refusalOf(ANY_WRITE);
     if (cause !== undefined) return { refusal: 'closed', cause, ...NO_VERSION };
+    // Durable writes wait for the majority anyway, and a revocation must not wait. With an older
+    // writer it is unknown whether the write is one.
+    const delay = durability === 'never' ? replicator.writeDelay() : undefined;
+    if (delay !== undefined) await delay;
     const result = await write();
     if (!ANSWERED.includes(result.refusal)) return result;
     const confirmation = await this.#confirm(
