@@ -67,6 +67,22 @@ export const mistakes = [
     workloads: ['local-keys'],
     breaks: 'local keys, sessions and locks are linearizable',
   },
+  {
+    name: 'a secondary commits each answer by itself',
+    file: 'features/global/federation/server/federation-store.ts',
+    text: '= defaultWholeMax;',
+    replacement: '= { itemCount: 0, bytes: 0 };',
+    workloads: ['transactions'],
+    breaks: 'every datacenter shows a global write whole',
+  },
+  {
+    name: 'a merge ignores the deletion of an item that a primary has kept from pieces',
+    file: '../../replicator/src/core/transfer.ts',
+    text: 'withKeptItems(this.#parts, gathered)',
+    replacement: 'gathered',
+    scene: 'a key from the pieces of a copy is deleted',
+    breaks: 'no durable write is lost',
+  },
   ...rolloutMistakes,
   ...electionMistakes,
 ];

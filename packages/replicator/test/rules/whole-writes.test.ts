@@ -272,7 +272,8 @@ describe('a pin', () => {
     setAll(dc1, 'abc', '1');
     leader.ask(source);
     setAll(dc1, 'bc', '2');
-    const nextValue = () => new TextDecoder().decode(source.serve('dc2', leader.pull).items[0]?.value);
+    const nextValue = () =>
+      new TextDecoder().decode(source.serve('dc2', leader.pull).items[0]?.value);
     return { source, leader, nextValue };
   }
 

@@ -29,6 +29,8 @@ describe('the simulation', () => {
 
 it('the simulation reveals that a store without `wholeMax` shows mixtures', () => {
   const parts = { ...soundParts, isAlwaysWhole: true };
-  const violations = [3, 6, 9, 15].map((seed) => play(seed, draw(seed, STEP_COUNT), { parts }).violation);
+  const violations = [3, 6, 9, 15].map(
+    (seed) => play(seed, draw(seed, STEP_COUNT), { parts }).violation,
+  );
   expect(violations).toContainEqual(expect.stringContaining('a mixture'));
 });

@@ -28,8 +28,14 @@ describe('three datacenters under faults', () => {
   it.each([
     ['each item is named', soundParts],
     ['whole ranges are kept', { ...soundParts, namedMax: 1 }],
-    ['every write is whole', { ...soundParts, namedMax: 1, wholeMax: defaultWholeMax, isAlwaysWhole: true }],
-    ['large differences come in pieces', { ...soundParts, namedMax: 1, wholeMax: { itemCount: 1, bytes: 100 } }],
+    [
+      'every write is whole',
+      { ...soundParts, namedMax: 1, wholeMax: defaultWholeMax, isAlwaysWhole: true },
+    ],
+    [
+      'large differences come in pieces',
+      { ...soundParts, namedMax: 1, wholeMax: { itemCount: 1, bytes: 100 } },
+    ],
   ])(
     'keeps every invariant where %s',
     (_, mode) => {

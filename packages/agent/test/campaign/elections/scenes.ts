@@ -157,7 +157,7 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
   async 'the winner has half of a large copy'(stage) {
     await stage.start(['voter', 'witness', 'voter']);
     stage.allowOnly('dc1-dc2');
-    const value = new Uint8Array(20_000);
+    const value = new Uint8Array(120_000);
     for (let count = 0; count < 60; count += 1) {
       const key = `global/before/${count}`;
       await stage.site('dc1').replicator.write([{ type: 'set', key, kind: 0, value }]);
@@ -169,6 +169,38 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
     if (stage.site('dc3').store.values().has(KEY)) throw new Error('one part has brought all');
     await stage.until(() => stage.isOpen('dc3'));
     return await stage.verdict(isDurable);
+  },
+
+  /**
+   * A primary opens with the first pieces of a write of 7 MB. One of those keys is deleted durably,
+   * and the next election is won by the voter that has missed the deletion.
+   */
+  async 'a key from the pieces of a copy is deleted'(stage) {
+    await stage.start(['voter', 'voter', 'voter']);
+    stage.allowOnly('dc1-dc3');
+    const value = new Uint8Array(120_000);
+    const keys = Array.from({ length: 60 }, (_, at) => `global/large/${at}`);
+    await stage
+      .site('dc1')
+      .replicator.write(keys.map((key) => ({ type: 'set', key, kind: 0, value })));
+    await stage.until(() => stage.site('dc3').store.values().size > 0);
+    stage.allowOnly('dc2-dc3');
+    stage.parts.set('dc1', 'witness');
+    await stage.until(() => stage.isOpen('dc2') || stage.isOpen('dc3'));
+    const [second, third] = stage.isOpen('dc2') ? ['dc2', 'dc3'] : ['dc3', 'dc2'];
+    const { store, replicator } = stage.site(second);
+    const [key, ...others] = store.values().keys();
+    if (key === undefined || others.length === keys.length - 1)
+      throw new Error('no pieces are kept');
+    stage.heal();
+    await stage.sleep(10_000);
+    stage.allowOnly(`dc1-${second}`);
+    const version = await replicator.write([{ type: 'delete', key }]);
+    if (!(await replicator.whenDurable(version, WAIT_MS))) throw new Error('dc1 does not follow');
+    stage.allowOnly(`dc1-${third}`);
+    await stage.until(() => stage.isOpen(third));
+    if (!stage.site(third).store.values().has(key)) return [];
+    return [{ promise: STAYS_DURABLE, detail: `the deleted ${key} is back`, calls: [] }];
   },
 
   /** The group begins with the primary as its only voter, which is cut off at that moment. */

@@ -13,6 +13,7 @@ import { revocations } from './revocations.js';
 import { rights } from './rights.js';
 import { rollouts } from './rollouts.js';
 import { sessions } from './sessions.js';
+import { transactions } from './transactions.js';
 import { undo } from './undo.js';
 import { watches } from './watches.js';
 
@@ -27,6 +28,7 @@ export const workloads: readonly Workload[] = [
   undo,
   watches,
   rollouts,
+  transactions,
 ];
 
 /** The workloads for datacenters that elect their primary, beside those of `elections/writes.ts`. */

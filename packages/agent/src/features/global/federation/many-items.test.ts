@@ -1,6 +1,7 @@
 import type { RoleAction } from '@konsul/replicator/core';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../../../test/support/commands.js';
+import { applyInSteps } from '../../../store/apply-entry.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import type { TouchedKeys } from '../../../store/watch-set.js';
 import { globalValue } from '../../data/kv/global-keys.js';
@@ -62,6 +63,34 @@ describe('with many global keys', () => {
     expect(act({ type: 'cold-start' })).toBeLessThan(5);
     expect(item('global/b')).toMatchObject({ version: origin });
     expect(versionAt(state, 'global/b', COUNT + 1)).toEqual(origin);
+  });
+
+  it('a copy of many items is stored in steps, between which the server does other work', () => {
+    act({ type: 'found', secret: 'f' });
+    const { record, line } = roleOf(state);
+    if (record === undefined) throw new Error('no federation');
+    const claim = { ...record, primary: 'dc2', epoch: 2, members: ['dc1', 'dc2'] };
+    const beat = {
+      type: 'beat',
+      record: claim,
+      last: undefined,
+      seen: [],
+      question: undefined,
+    } as const;
+    act({ type: 'hear', from: 'dc2', message: beat });
+    const absent = Array.from({ length: COUNT / 2 }, (_, at) => `global/a/${2 * at}`);
+    const { revision } = roleOf(state);
+    const copy = { revision, claim, line, members: claim.members, gone: [], items: [], absent };
+    const action = { type: 'apply', ...copy, isCompared: true, rest: undefined } as const;
+    const command = { action, random: '', pool: [] };
+    const bytes = encodeCommand({ type: 'federation', datacenter: 'dc1', command });
+    const steps = applyInSteps(stateSchema, { state, bytes, raftIndex: index + 1 });
+    let step = steps.next();
+    let stepCount = 0;
+    for (; step.done !== true; step = steps.next()) stepCount += 1;
+    expect(stepCount).toBeGreaterThanOrEqual(absent.length);
+    expect(treeOf(step.value.state, kvTable).count('global/')).toBe(1);
+    expect(roleOf(step.value.state).revision).toBe(revision + 1);
   });
 
   it('deleting many keys writes no tombstones, and datacenters that missed the deletion compare all keys', () => {
