@@ -14,7 +14,9 @@ import type { Version } from './version.js';
 
 /** The newest run of which both datacenters have had a complete copy. */
 function lastCommonRun(own: RunHistory, other: RunHistory): Run | undefined {
-  return own.findLast(({ run, start, end }) => end > 0 && covers(other, { run, index: start }));
+  return own
+    .filter(({ run, start, end }) => end > 0 && covers(other, { run, index: start }))
+    .at(-1);
 }
 
 function isKeptBefore(common: Run, own: RunHistory, version: Version): boolean {

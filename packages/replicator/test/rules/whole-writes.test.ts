@@ -152,6 +152,17 @@ describe('a transfer of several answers', () => {
     expect(leader.shown).toEqual(['c=2']);
   });
 
+  it('begins anew when the state for which it was gathered is replaced', () => {
+    const [dc1, dc2] = federate('dc2');
+    const [source, leader] = [new Leader(dc1), new Leader(dc2)];
+    setAll(dc1, 'ab', '1');
+    leader.ask(source);
+    dc2.do({ type: 'restore', record: dc2.state.record, revision: dc2.state.revision });
+    expect(leader.pull.position).toEqual(syncedVersionOf(dc2.state.line));
+    leader.finish(source);
+    expect(leader.shown).toEqual(['a=1 b=1']);
+  });
+
   it('resumes at its first pull if the leader is lost between two pieces', () => {
     const [dc1, dc2] = federate('dc2');
     const [source, leader] = [new Leader(dc1), new Leader(dc2, TWO_ITEMS)];
