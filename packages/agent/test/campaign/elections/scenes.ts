@@ -7,6 +7,7 @@ import {
   type Replicator,
 } from '@konsul/replicator';
 import { World } from '@konsul/simulation';
+import { SHOWS_WHOLE } from '../checks/promises.js';
 import type { Violation } from '../workload.js';
 import { ONE_PRIMARY, STAYS_DURABLE } from './promises.js';
 
@@ -169,6 +170,23 @@ export const scenes: Readonly<Record<string, (stage: Stage) => Promise<readonly 
     if (stage.site('dc3').store.values().has(KEY)) throw new Error('one part has brought all');
     await stage.until(() => stage.isOpen('dc3'));
     return await stage.verdict(isDurable);
+  },
+
+  /** The voters have the first of two answers when the primary is lost. */
+  async 'the primary is lost inside a transfer'(stage) {
+    await stage.start(['voter', 'witness', 'voter']);
+    const value = new Uint8Array(700_000);
+    const keys = ['global/a', 'global/b'];
+    await stage
+      .site('dc1')
+      .replicator.write(keys.map((key) => ({ type: 'set', key, kind: 0, value })));
+    await stage.sleep(1.5 * LINK_MS);
+    stage.allowOnly('dc2-dc3');
+    await stage.until(() => stage.isOpen('dc3'));
+    const kept = [...stage.site('dc3').store.values().keys()];
+    return kept.length === 1
+      ? [{ promise: SHOWS_WHOLE, detail: `dc3 keeps ${kept}`, calls: [] }]
+      : [];
   },
 
   /**

@@ -6,8 +6,11 @@ import type { Workload, WorkloadContext } from '../workload.js';
 const PAIR_COUNT = 8;
 /** Two of these values exceed one answer to a pull. Their keys lie between those of each pair. */
 const MASS = toBase64('x'.repeat(140_000));
-/** All writes use these few keys, so that no difference comes near the 5 MiB of the guide. */
-const MASS_KEY_COUNT = 4;
+/**
+ * No difference may come near the 5 MiB of the guide, even if it is sent twice. So large transactions
+ * are few, and use new keys: the history would also hold each value that they replace.
+ */
+const LARGE_COUNT_MAX = 6;
 
 /**
  * Each datacenter writes large and overlapping transactions, and reads every state that it shows
@@ -19,7 +22,14 @@ export const transactions: Workload = {
   async run(context) {
     const written = new Map<string, Transaction>();
     let isEnded = false;
-    const writers = context.datacenters.map((name) => writeFrom(context, name, written));
+    const large = { count: 0, dueAtMs: 0 };
+    const takeLarge = (): boolean => {
+      if (large.count === LARGE_COUNT_MAX || context.nowMs() < large.dueAtMs) return false;
+      large.count += 1;
+      large.dueAtMs = context.nowMs() + randomBelow(context.rng, 2500);
+      return true;
+    };
+    const writers = context.datacenters.map((name) => writeFrom(context, name, written, takeLarge));
     const readers = context.datacenters.map((name) => readIn(context, name, () => isEnded));
     await Promise.all([...writers, context.recovered]);
     isEnded = true;
@@ -34,22 +44,19 @@ async function writeFrom(
   context: WorkloadContext,
   datacenter: string,
   written: Map<string, Transaction>,
+  takeLarge: () => boolean,
 ): Promise<void> {
   const { rng } = context;
   const writes: Promise<void>[] = [];
   const write = async (name: string): Promise<void> => {
     const chosen = [...new Set([0, 1, 2, 3].map(() => randomBelow(rng, PAIR_COUNT)))];
     const [deleted, ...pairs] = chosen;
-    const isLarge = randomBelow(rng, 3) === 0;
-    const first = randomBelow(rng, MASS_KEY_COUNT - 1);
+    const isLarge = takeLarge();
+    const masses = isLarge ? [1, 2].map((at) => `${PREFIX}mass/${name}/${at}`) : [];
     const operations = [
       ...sidesOf(deleted ?? 0).map((Key) => ({ Verb: 'delete', Key })),
       ...pairs.flatMap(sidesOf).map((Key) => ({ Verb: 'set', Key, Value: toBase64(name) })),
-      ...(isLarge ? [first, first + 1] : []).map((at) => {
-        // The name at the start makes the value differ from the last one.
-        const Value = toBase64(name.padEnd(12).slice(0, 12)) + MASS;
-        return { Verb: 'set', Key: `${PREFIX}mass/${at}`, Value };
-      }),
+      ...masses.map((Key) => ({ Verb: 'set', Key, Value: MASS })),
     ];
     const body = operations.map((KV) => ({ KV }));
     const call = await context.client('teller', datacenter).put('/v1/txn', body);
