@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
-import { BOX, layOut, roundTripOf } from './map-layout';
+import { BOX, GAP_MARGIN, gapsOf, layOut, roundTripOf } from './map-layout';
 
 function reached(name: string, route: readonly string[]): api.UiReachedDatacenter {
   const RTT = route.length === 0 ? -1 : 25_000_000;
@@ -24,6 +24,23 @@ test('a datacenter behind a hub stands behind it, and a lost one has a lost link
     ['hub', 'dc3', false],
     ['dc1', 'dc4', true],
   ]);
+});
+
+test('a missing link between voters is drawn from box to box, and inside the picture', () => {
+  const { places, width, height } = layOut('dc1', [reached('dc2', ['dc2']), reached('dc3', [])]);
+  const pairs = ['dc2 dc3', 'dc1 dc3', 'dc2 unknown'].map((pair) => ({ Between: pair.split(' ') }));
+  const gaps = gapsOf(places, pairs);
+  expect(gaps.map(({ key }) => key)).toEqual(['dc2 dc3', 'dc1 dc3']);
+  const boxAt = ([x = 0, y = 0]: readonly number[]) =>
+    places.find(
+      (one) => x >= one.x && x <= one.x + BOX.width && y >= one.y && y <= one.y + BOX.height,
+    )?.name;
+  for (const { key, path, x, y } of gaps) {
+    const numbers = path.match(/[\d.]+/g)?.map(Number) ?? [];
+    expect(`${boxAt(numbers)} ${boxAt(numbers.slice(-2))}`).toBe(key);
+    expect(boxAt([x, y])).toBeUndefined();
+    expect(x < width + GAP_MARGIN.x && y < height + GAP_MARGIN.y).toBe(true);
+  }
 });
 
 test('round trips are told in milliseconds', () => {

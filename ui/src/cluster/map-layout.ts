@@ -64,6 +64,39 @@ export function layOut(own: string, reached: readonly api.UiReachedDatacenter[])
   return { width, height, places: [...places.values()], links };
 }
 
+/** A missing link between two voters, as a curve between their boxes. */
+export interface Gap {
+  readonly key: string;
+  readonly path: string;
+  /** The middle of the curve, where its label stands. */
+  readonly x: number;
+  readonly y: number;
+}
+
+/** The room that the curves of gaps need to the right of the boxes, and below them. */
+export const GAP_MARGIN: { readonly x: number; readonly y: number } = { x: 80, y: 44 };
+
+/** Boxes of one column are joined at their right, and others from below, to keep clear of routes. */
+export function gapsOf(places: readonly Place[], links: readonly api.VoterLink[]): readonly Gap[] {
+  return links.flatMap(({ Between }): Gap[] => {
+    const [one, other] = places.filter(({ name }) => Between.includes(name));
+    if (one === undefined || other === undefined) return [];
+    const key = Between.join(' ');
+    if (one.x === other.x) {
+      const side = one.x + BOX.width;
+      const [y1, y2] = [one.y + BOX.height * 0.75, other.y + BOX.height * 0.25];
+      const bend = side + GAP_MARGIN.x * 0.6;
+      const path = `M ${side} ${y1} C ${bend} ${y1}, ${bend} ${y2}, ${side} ${y2}`;
+      return [{ key, path, x: side + GAP_MARGIN.x * 0.6, y: (y1 + y2) / 2 }];
+    }
+    const [x1, x2] = [one.x + BOX.width / 2, other.x + BOX.width / 2];
+    const [y1, y2] = [one.y + BOX.height, other.y + BOX.height];
+    const bend = Math.max(y1, y2) + GAP_MARGIN.y;
+    const path = `M ${x1} ${y1} C ${x1} ${bend}, ${x2} ${bend}, ${x2} ${y2}`;
+    return [{ key, path, x: (x1 + x2) / 2, y: (y1 + y2 + 6 * bend) / 8 }];
+  });
+}
+
 /**
  * The network round-trip time of a call to the datacenter as text, or `broken` if there is no
  * route.

@@ -1,7 +1,7 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { badgeOf, lagText, toleranceText } from './datacenter-facts';
-import { BOX, type Link, layOut, type Place } from './map-layout';
+import { BOX, GAP_MARGIN, gapsOf, type Link, layOut, type Place } from './map-layout';
 
 const LABEL_WIDTH = 64;
 const PADDING = 14;
@@ -18,7 +18,11 @@ interface PictureProps {
 
 /** The datacenters as boxes, and the routes to them as lines. */
 export function Picture({ own, others, states }: PictureProps): JSX.Element {
-  const { width, height, places, links } = layOut(own, others);
+  const { places, links, ...size } = layOut(own, others);
+  const missing = states.flatMap(({ GlobalData }) => GlobalData.Value?.MissingLinks ?? []);
+  const gaps = gapsOf(places, missing);
+  const width = size.width + (gaps.length === 0 ? 0 : GAP_MARGIN.x);
+  const height = size.height + (gaps.length === 0 ? 0 : GAP_MARGIN.y);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must be able to scroll a wide picture
     <section class="map" aria-label="Map" tabIndex={0}>
@@ -32,6 +36,14 @@ export function Picture({ own, others, states }: PictureProps): JSX.Element {
       >
         {links.map((link) => (
           <Line key={link.to.name} link={link} />
+        ))}
+        {gaps.map(({ key, path, x, y }) => (
+          <g key={key} class="lost">
+            <path d={path} />
+            <text x={x} y={y + 4} text-anchor="middle">
+              no link
+            </text>
+          </g>
         ))}
         {places.map((place) => (
           <Box

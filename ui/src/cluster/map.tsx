@@ -161,7 +161,7 @@ function Global({
           {data.FailureTolerance === undefined ? (
             data.Failover.join(' ')
           ) : (
-            <Mark tone={data.FailureTolerance > 0 ? 'good' : 'warning'}>
+            <Mark tone={data.FailureTolerance > 0 && !data.MissingLinks ? 'good' : 'warning'}>
               {data.Failover.join(' ')}
             </Mark>
           )}

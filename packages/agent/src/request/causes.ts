@@ -55,6 +55,7 @@ export type CauseName =
   | 'no-elected-primary'
   | 'majority-behind'
   | 'no-spare-datacenter'
+  | 'voters-unlinked'
   | 'server-unhealthy'
   | 'no-spare-server'
   | 'frequent-elections'
@@ -264,6 +265,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'no-spare-datacenter': {
     text: 'may stop global writes if one more voting datacenter is lost',
     cure: 'Repair the silent voters. Remove one that is lost for good, and let another datacenter vote: konsul datacenter remove.',
+  },
+  'voters-unlinked': {
+    text: 'has voters that do not reach each other, so they cannot elect each other',
+    cure: 'Run konsul explain in one of the two, with the name of the other. If they have no link, create an area in both: konsul operator area create.',
   },
   'server-unhealthy': {
     text: 'does not keep up with the leader',

@@ -136,6 +136,7 @@ class Run {
       this.violations.push({ promise: 'only a promotion sets writes aside', detail, calls: [] });
     }
     for (const check of checks) this.violations.push(...((await check?.(end)) ?? []));
+    await elections?.end();
   }
 
   async #play(step: Step): Promise<Check | undefined> {

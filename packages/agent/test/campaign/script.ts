@@ -4,7 +4,16 @@ import { EVENTS, type Event, isTargetOf } from './discovery/layout.js';
 
 export const DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
 const PARTS = ['voter', 'witness', 'member'] as const;
-const OPERATIONS = ['switch', 'promote', 'restore', 'force', 'remove', 'empty', 'disable'] as const;
+const OPERATIONS = [
+  'switch',
+  'promote',
+  'restore',
+  'force',
+  'remove',
+  'empty',
+  'disable',
+  'lose',
+] as const;
 const TRIGGERS = ['durable', 'write', 'revocation', 'operation'] as const;
 
 /** A datacenter's part in the elections of the primary. A `member` does not vote. */
@@ -42,6 +51,8 @@ export interface Step {
 
 export type Action =
   | { readonly type: 'workload'; readonly name: string }
+  /** Needs elections and the topology `areas`: see `elections/topology.ts`. */
+  | { readonly type: 'topology'; readonly layout: string }
   /** Needs a shape for discovery. */
   | { readonly type: 'event'; readonly event: Event; readonly target: string }
   /** A datacenter's name stands for all its agents. `elections/names.ts` has further names. */
@@ -86,6 +97,7 @@ export function formatStep({ trigger, ...step }: Step): string {
   }
   const times = `at ${atMs}ms for ${durationMs}ms`;
   if (action.type === 'event') return `${times} ${action.event} ${action.target}`;
+  if (action.type === 'topology') return `${times} topology ${action.layout}`;
   const subject = action.type === 'workload' ? action.name : action.datacenter;
   return `${times} ${action.type} ${subject}`;
 }
@@ -114,6 +126,7 @@ function parseStep(line: string, shape: Shape): readonly Step[] {
   const [, at, duration, type, subject = ''] = ACTION_LINE.exec(line) ?? [];
   const times = { atMs: Number(at), durationMs: Number(duration) };
   if (type === 'workload') return [{ ...times, action: { type, name: subject } }];
+  if (type === 'topology') return [{ ...times, action: { type, layout: subject } }];
   const event = shape.isDiscovery && EVENTS.find((one) => one === type);
   if (event !== undefined) {
     if (!isTargetOf(event, subject)) throw new Error(`${event} cannot hit ${subject} in "${line}"`);

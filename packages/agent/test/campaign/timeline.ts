@@ -14,7 +14,7 @@ export const LOSSES = ['restore', 'empty'] as const;
 
 /** A fault, an operator's action or an election, as it really ran, on the world's clock. */
 export interface Disturbance {
-  readonly type: FaultType | Operation | 'leave' | 'election';
+  readonly type: FaultType | Operation | 'leave' | 'election' | 'topology';
   /** The agent of a fault of one machine, the datacenter of an operator's action, or the winner. */
   readonly targets: readonly string[];
   /** A fault as the script has it: a datacenter's name stands for all its agents. */

@@ -26,6 +26,18 @@ export interface FederationElection {
   readonly FailureTolerance?: number;
   /** The hubs that lower `FailureTolerance`, because voters reach each other only through them. */
   readonly Hubs?: readonly string[];
+  /** The pairs of voters that follow the leader, but do not reach each other. */
+  readonly MissingLinks?: readonly VoterLink[];
+  /** The links that `FailureTolerance` takes for granted, because of a voter of an older release. */
+  readonly UncheckedLinks?: readonly VoterLink[];
+  /** The voters that `FailureTolerance` leaves out, because they lack the present members or voters. */
+  readonly Outdated?: readonly string[];
+}
+
+/** The connection between two voters, direct or through hubs. */
+export interface VoterLink {
+  /** The two datacenters, sorted. */
+  readonly Between: readonly string[];
 }
 
 /** The primary's writes that a majority of the datacenters lacks. They would be lost with it. */

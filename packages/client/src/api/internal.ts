@@ -1,4 +1,5 @@
 import type { ReachedDatacenter } from './areas.js';
+import type { VoterLink } from './federation.js';
 import type { Rollout } from './rollouts.js';
 import type { Float64, HashQuery, ReadQuery, Timestamp } from './shared.js';
 
@@ -243,6 +244,8 @@ export interface UiGlobalData {
   readonly Failover?: readonly string[];
   /** How many more datacenters may be lost. Only an elected primary reports it. */
   readonly FailureTolerance?: number;
+  /** The pairs of voters that do not reach each other. Only an elected primary reports them. */
+  readonly MissingLinks?: readonly VoterLink[];
 }
 
 /** A datacenter, and how it reaches the others. */

@@ -3,6 +3,7 @@ import type { CommittedData } from './answer-pull.js';
 import type { Claim } from './claim.js';
 import type { ReplicatorConfig } from './config.js';
 import type { RelayedRoute } from './election/failure-tolerance.js';
+import { OwnLinks } from './election/own-links.js';
 import { ProgressMarks } from './election/voter-progress.js';
 import type { ItemReader } from './item.js';
 import type { ItemIndex } from './item-index.js';
@@ -55,6 +56,7 @@ export class CoreParts implements CommittedData {
   /** This datacenter's routes to the voters with which it has no direct link. */
   relayed: readonly RelayedRoute[] = [];
   readonly progress: ProgressMarks = new ProgressMarks();
+  readonly links: OwnLinks = new OwnLinks(this);
   /**
    * Set while another datacenter copies all data from this one to become the primary. Meanwhile
    * this datacenter copies nothing itself, since its data must stay the same.

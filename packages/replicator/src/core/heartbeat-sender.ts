@@ -1,6 +1,6 @@
 import type { CoreParts } from './core-parts.js';
 import { voterNames } from './election/voter-state.js';
-import type { RequestMessage } from './messages.js';
+import type { LinkReport, RequestMessage } from './messages.js';
 import { hasElections, uniteNames } from './record.js';
 import { beatOf } from './role/hearing.js';
 import type { Freeze, RoleState } from './role-state.js';
@@ -11,6 +11,12 @@ const ELECTION_CALL_TIMEOUT_MS = 2_000;
 interface OpenCall {
   readonly callId: number;
   readonly lostAtMs: number;
+}
+
+/** The facts that all calls of one round share. */
+interface Round {
+  readonly isNews: boolean;
+  readonly links: LinkReport | undefined;
 }
 
 /**
@@ -64,8 +70,9 @@ export class HeartbeatSender {
     if (!isNews && this.#nextAtMs > nowMs) return;
     this.#announced = state;
     this.#nextAtMs = nowMs + config.beatIntervalMs;
+    const links = hasElections(record) ? this.#parts.links.report(nowMs) : undefined;
     for (const datacenter of uniteNames(this.#parts.pool, record.members)) {
-      if (datacenter !== this.#parts.datacenter) this.#send(datacenter, nowMs, isNews);
+      if (datacenter !== this.#parts.datacenter) this.#send(datacenter, { isNews, links }, nowMs);
     }
   }
 
@@ -73,13 +80,13 @@ export class HeartbeatSender {
    * Calls a datacenter. A call that reports a changed state replaces one that is still running; an
    * ordinary heartbeat does so only after `callTimeoutMs`.
    */
-  #send(datacenter: string, nowMs: number, isNews: boolean): void {
+  #send(datacenter: string, { isNews, links }: Round, nowMs: number): void {
     const open = this.#calls.get(datacenter);
     if (open !== undefined) {
       if (!isNews && open.lostAtMs > nowMs) return;
       this.#parts.forgetCall(open.callId);
     }
-    const message = this.#messageTo(datacenter);
+    const message = this.#messageTo(datacenter, links);
     if (message === undefined) return;
     const callId = this.#parts.call(datacenter, message);
     const isUrgent = message.type !== 'beat' && hasElections(this.#parts.state.record);
@@ -87,7 +94,7 @@ export class HeartbeatSender {
     this.#calls.set(datacenter, { callId, lostAtMs: nowMs + timeoutMs });
   }
 
-  #messageTo(datacenter: string): RequestMessage | undefined {
+  #messageTo(datacenter: string, links: LinkReport | undefined): RequestMessage | undefined {
     const { state, announced, progress, relayed } = this.#parts;
     const { record, closed, freeze, voter } = state;
     if (record === undefined) return undefined;
@@ -100,7 +107,7 @@ export class HeartbeatSender {
       return { type: 'ask', record, question: closed.question };
     }
     const beat = beatOf(state);
-    const ofVoters = hasElections(record) && { progress: progress.list(state), relayed };
+    const ofVoters = hasElections(record) && { progress: progress.list(state), relayed, links };
     if (freeze?.to !== datacenter) return beat && { ...beat, ...announced, ...ofVoters };
     const { id: federation, cuts, epoch, primary } = record;
     return { type: 'prove', federation, claim: { cuts, epoch, primary }, token: freeze.token };

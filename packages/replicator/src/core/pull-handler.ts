@@ -66,6 +66,12 @@ export class PullHandler {
     this.#isStale = true;
   }
 
+  /** Ends the wait of a datacenter's request, so that it is answered even without changes. */
+  hurry(from: string, nowMs: number): void {
+    const waiting = this.#waiting.get(from);
+    if (waiting !== undefined) this.#waiting.set(from, { ...waiting, untilMs: nowMs });
+  }
+
   /** Answers the waiting requests for which there are changes, or whose time is over. */
   go(nowMs: number): void {
     for (const [from, waiting] of this.#waiting) {

@@ -186,6 +186,14 @@ export class Puller {
     return pull.source;
   }
 
+  /** Replaces a request that waits at `source`, since an older release does not end that wait. */
+  hurry(source: string): void {
+    if (this.#pull?.source !== source || this.#pull.pull.waitMs === 0) return;
+    this.#parts.forgetCall(this.#pull.callId);
+    this.#pull = undefined;
+    this.#isDoubtful = true;
+  }
+
   onFailure(callId: number, reason: string, nowMs: number): void {
     if (this.#pull?.callId !== callId) return;
     this.#fail(this.#pull, reason, nowMs);

@@ -98,6 +98,11 @@ export function isOneFederation(one: FederationRecord, other: FederationRecord):
   return one.id === other.id && (knows(one, other.secrets) || knows(other, one.secrets));
 }
 
+/** Whether a heard record lists the same members as this datacenter's own. */
+export function knowsMembers(heard: FederationRecord, own: FederationRecord | undefined): boolean {
+  return heard.members.join('\n') === own?.members.join('\n');
+}
+
 /** Adds these datacenters to the members, even if they were removed before. */
 export function enlist(record: FederationRecord, names: readonly string[]): FederationRecord {
   const { members, gone } = record;

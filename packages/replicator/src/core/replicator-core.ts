@@ -9,7 +9,7 @@ import type { Ask, Beat, Pull, RequestMessage, ResponseMessage, Stranger } from 
 import { Neighbours } from './neighbours.js';
 import { PullHandler } from './pull-handler.js';
 import { Puller } from './puller.js';
-import { type FederationRecord, hasElections } from './record.js';
+import { type FederationRecord, hasElections, knowsMembers } from './record.js';
 import type { CommitResult, ReplicatorEffect, ReplicatorInput } from './replicator-io.js';
 import { prove } from './role/switching.js';
 import type { RoleAction, RoleRefusal } from './role-command.js';
@@ -240,7 +240,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     switch (message.type) {
       case 'beat':
         this.#neighbours.noteRecord(from, message.record);
-        if (this.#isOurs(message.record)) this.#election.onBeat(from, message, nowMs);
+        if (this.#isOurs(message.record)) this.#onBeat(from, message, nowMs);
         this.#hear({ from, message, requestId }, nowMs);
         return;
       case 'pull':
@@ -268,6 +268,15 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       default:
         unreachable(message);
     }
+  }
+
+  #onBeat(from: string, beat: Beat, nowMs: number): void {
+    this.#parts.links.noteCall(from, nowMs);
+    this.#election.onBeat(from, beat, nowMs);
+    // Only the answer to a pull brings a secondary the members, and it must know them to vote.
+    if (knowsMembers(beat.record, this.#parts.state.record)) return;
+    this.#pullHandler.hurry(from, nowMs);
+    this.#puller.hurry(from);
   }
 
   #onJoin(from: string, requestId: number, isPreview: boolean): void {
@@ -308,6 +317,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#election.onAnswer(callId, message, nowMs);
     const from = this.#heartbeats.finish(callId) ?? this.#puller.onResponse(callId, message, nowMs);
     if (from === undefined) return;
+    this.#parts.links.noteAnswer(from, nowMs);
     this.#noteSign(from, message, nowMs);
     if (message === undefined) return;
     if (message.type === 'beat' || message.type === 'stranger') {

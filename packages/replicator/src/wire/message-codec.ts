@@ -26,6 +26,7 @@ type Body = Omit<Beat, 'type'>;
 type SentBeat = Omit<Body, 'voter'> & { readonly voterId: string; readonly voterTerm: number };
 
 const progress = tableCodec({ id: name(1), revision: count(2), saveCount: count(3) });
+const links = tableCodec({ reached: names(1), unreached: names(2) });
 
 const beats = mappedCodec(
   tableCodec<SentBeat>({
@@ -48,6 +49,7 @@ const beats = mappedCodec(
     groupMembers: maybe(names(8)),
     progress: maybe(atMost(COUNT_MAX, many(12, progress))),
     relayed: maybe(atMost(COUNT_MAX, many(13, fieldCodec(names(1))))),
+    links: maybe(maybeNested(16, links)),
   }),
   {
     toInner: (beat: Body) => ({

@@ -83,6 +83,8 @@ const samples: readonly [string, Codec<unknown>, readonly unknown[]][] = [
     [
       ...Object.values(messages),
       { ...messages['beat'], ...relaying },
+      { ...messages['beat'], links: { reached: ['dc1'], unreached: ['dc3'] } },
+      { ...messages['beat'], links: { reached: [], unreached: [] } },
       { type: 'join', isPreview: true },
       { type: 'joined', record: { ...record, home } },
     ],

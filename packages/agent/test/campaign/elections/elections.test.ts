@@ -46,6 +46,6 @@ test('the seeds use all kinds of faults and operations, and are read back from t
     steps.map(({ action }) => (action.type === 'fault' ? action.fault.type : action.type)),
   );
   expect([...new Set(kinds)].sort().join(' ')).toBe(
-    'block clock-rate crash disable disk-error empty force links partition pause promote remove restore slow-disk switch workload',
+    'block clock-rate crash disable disk-error empty force links lose partition pause promote remove restore slow-disk switch topology workload',
   );
 });

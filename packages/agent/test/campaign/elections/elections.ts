@@ -3,15 +3,17 @@ import type { Fault } from '@konsul/simulation';
 import { type Call, jsonOf } from '../call.js';
 import { inflict } from '../faults.js';
 import { backUpAndRestore, FEDERATION, switchTo, within } from '../operator.js';
-import { datacentersOf, type Operation, type Shape, type Trigger } from '../script.js';
+import { type Action, datacentersOf, type Operation, type Shape, type Trigger } from '../script.js';
 import type { Violation, Workload, WorkloadContext } from '../workload.js';
 import { workloadNamed } from '../workloads/all.js';
 import { Disks } from './disks.js';
 import { Names } from './names.js';
 import { Observer } from './observer.js';
 import { disable, empty, promote, rejoin, remove } from './operations.js';
+import { loseAsPromised } from './promised-loss.js';
 import { ALL_VOTE } from './promises.js';
 import { checkTimes } from './times.js';
+import { holdTopology } from './topology.js';
 import { Triggers } from './triggers.js';
 import { bulkWrites, mixedWrites } from './writes.js';
 
@@ -81,6 +83,13 @@ export class Elections {
     return violation;
   }
 
+  /** Tests the last promise of failover. It follows all other checks, so it excuses none of them. */
+  async end(): Promise<void> {
+    const result = await loseAsPromised(this.#context, this.#observer, 0);
+    if (typeof result !== 'boolean') this.#late.push(result);
+    else this.#context.count(`runs that end ${result ? 'with a' : 'without a'} promised loss`);
+  }
+
   workloadNamed(name: string): Workload {
     const all = [mixedWrites(this.#observer), bulkWrites(this.#observer)];
     return all.find((one) => one.name === name) ?? workloadNamed(name);
@@ -96,11 +105,14 @@ export class Elections {
   /** @returns whether the operation took effect, or the broken promise. */
   async operate(
     context: WorkloadContext,
-    { type, datacenter: name }: { readonly type: Operation; readonly datacenter: string },
+    action: Extract<Action, { readonly type: Operation | 'topology' }>,
     durationMs: number,
   ): Promise<boolean | Violation> {
-    const datacenter = this.#names.datacenter(name);
+    if (action.type === 'topology') return await holdTopology(context, action.layout, durationMs);
+    const { type } = action;
+    const datacenter = this.#names.datacenter(action.datacenter);
     const observer = this.#observer;
+    if (type === 'lose') return await loseAsPromised(context, observer, durationMs);
     // A primary without the setting rightly leaves the elections off for good.
     if ((type === 'switch' || type === 'force') && !this.#voters.includes(datacenter)) return false;
     if (type === 'switch') return await switchTo(context, datacenter);

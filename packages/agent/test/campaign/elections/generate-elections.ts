@@ -28,6 +28,11 @@ const LAYOUTS: readonly (readonly [parts: readonly Part[], serverCount: number])
   [THREE, 3],
   [WITNESSED, 3],
 ];
+/** Three datacenters survive no loss once a link is missing, so most of these have more. */
+const SPARSE_LAYOUTS: typeof LAYOUTS = [
+  [WITNESSED, 1],
+  ...LAYOUTS.filter(([parts]) => parts.length > 3),
+];
 
 /** The choices of one incident, which begins at `atMs`. */
 interface Choices {
@@ -190,6 +195,32 @@ const longLoss: Incident = ({ draft, atMs, all }) => {
   return [faultStep(atMs, FILLING_MS + FAILOVER_MS, fault)];
 };
 
+/** The links last until a loss has been promised, and has had the time to be survived. */
+const TOPOLOGY_MS = 42_000;
+
+/** Any pairs of datacenters lack an area, or have a firewall between them, and any may relay. */
+const anyTopology: Incident = ({ draft, atMs, all }) => {
+  const pairs = all.flatMap((one, place) => all.slice(place + 1).map((other) => [one, other]));
+  const missing = draft.someOf(pairs, draft.between(1, Math.ceil(pairs.length / 3)));
+  const hasAreas = draft.shape.topology === 'areas';
+  const walled = missing.filter(() => !hasAreas || draft.between(0, 2) === 0);
+  const areas = pairs.filter((pair) => walled.includes(pair) || !missing.includes(pair));
+  const relays = draft.someOf(all, draft.between(0, 2)).map((name) => `${name}*`);
+  const layout = [...areas.map((pair) => pair.join('-')), ...relays].join() || 'none';
+  const topology: Step = { atMs, durationMs: TOPOLOGY_MS, action: { type: 'topology', layout } };
+  const firewalls = walled.map((pair) =>
+    faultStep(atMs, TOPOLOGY_MS, { type: 'partition', groups: pair.map((name) => [name]) }),
+  );
+  const lose = operation('lose', 'primary', atMs + 100, 11_000);
+  return [...(hasAreas ? [topology] : []), ...firewalls, lose];
+};
+
+/** The primary is lost as soon as it counts a voter that has just joined. */
+const newVoter: Incident = ({ draft, atMs, secondary }) => [
+  operation('remove', secondary, atMs, draft.between(1000, 9000)),
+  operation('lose', 'primary', atMs + 500, 30_000),
+];
+
 const force: Incident = ({ atMs, all }) => [
   faultStep(atMs, 22_000, isolation('secondary1', all)),
   operation('force', 'secondary1', atMs + 500),
@@ -201,7 +232,9 @@ export function generateElections(
   workloads: readonly Pick<Workload, 'name'>[],
 ): Script {
   const draft = new Draft(seededRng(seed), 'small');
-  const [parts, serverCount] = draft.oneOf(LAYOUTS);
+  // These are judged only while nothing else goes wrong.
+  const single = [longLoss, anyTopology, anyTopology, newVoter][draft.between(0, 10)];
+  const [parts, serverCount] = draft.oneOf(single === anyTopology ? SPARSE_LAYOUTS : LAYOUTS);
   const all = datacentersOf({ parts });
   const kinds = [
     ...draft.someOf(Object.values(faults), 3),
@@ -209,8 +242,8 @@ export function generateElections(
     ...draft.someOf(atAnswers, 2),
   ];
   const incidents =
-    draft.between(0, 7) === 0
-      ? [longLoss]
+    single !== undefined
+      ? [single]
       : Array.from({ length: draft.between(2, 5) }, () => draft.oneOf(kinds));
   // A promotion without a majority voids most promises, so few runs have one.
   if (draft.between(0, 29) === 0) incidents.push(force);

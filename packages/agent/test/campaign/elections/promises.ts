@@ -10,3 +10,4 @@ export const LOSES_LITTLE = 'a lost primary takes about five seconds of writes a
 export const STAYS_PRIMARY = 'the primary does not move without a cause';
 export const STAYS_HOME = 'only an operator moves the home';
 export const STAYS_COPIED = 'only a change of the primary loses writes, and only its last ones';
+export const SURVIVES_AS_PROMISED = 'global writes survive the losses that the primary promises';

@@ -1,11 +1,10 @@
 import type { CoreParts } from '../core-parts.js';
 import type { Beat } from '../messages.js';
-import { failureTolerance, type Tolerance } from './failure-tolerance.js';
+import { knowsMembers } from '../record.js';
+import { failureTolerance, type LinkedVoter, type Tolerance } from './failure-tolerance.js';
+import { RECENT_BEATS } from './own-links.js';
 import type { Candidate } from './plan-voters.js';
 import { datacenterOf } from './voter-state.js';
-
-/** A datacenter's offer counts for this many heartbeat intervals. */
-const RECENT_BEATS = 4;
 
 /** Remembers from the other members' heartbeats which of them offer to vote. */
 export class Candidates {
@@ -72,13 +71,27 @@ export class Candidates {
     return last?.beat.voter?.id === id && last.atMs >= this.#recentSinceMs(nowMs);
   }
 
+  /** Whether a datacenter's last heartbeat listed other members than this datacenter knows. */
+  hasOtherMembers(datacenter: string): boolean {
+    const heard = this.#beats.get(datacenter)?.beat.record;
+    return heard !== undefined && !knowsMembers(heard, this.#parts.state.record);
+  }
+
+  /** A voter's links, as it has reported them. Without a recent report, none counts as measured. */
+  linked(id: string, nowMs: number): LinkedVoter {
+    const datacenter = datacenterOf(id);
+    const isWitness = this.isWitness(datacenter);
+    if (datacenter === this.#parts.datacenter) {
+      const { relayed, links } = this.#parts;
+      return { datacenter, isWitness, relayed, links: links.report(nowMs) };
+    }
+    const beat = this.isHeard(id, nowMs) ? this.#beats.get(datacenter)?.beat : undefined;
+    const links = beat === undefined ? { reached: [], unreached: [] } : beat.links;
+    return { datacenter, isWitness, relayed: beat?.relayed ?? [], links };
+  }
+
   /** How many datacenters may be lost. The result is cached, since the search can take milliseconds. */
-  tolerance(reachable: readonly string[], voterCount: number): Tolerance {
-    const voters = reachable.map((datacenter) => {
-      const isOwn = datacenter === this.#parts.datacenter;
-      const { relayed = [] } = (isOwn ? this.#parts : this.#beats.get(datacenter)?.beat) ?? {};
-      return { datacenter, isWitness: this.isWitness(datacenter), relayed };
-    });
+  tolerance(voters: readonly LinkedVoter[], voterCount: number): Tolerance {
     const key = JSON.stringify([voters, voterCount]);
     if (this.#tolerance?.key !== key) {
       this.#tolerance = { key, found: failureTolerance(voters, voterCount) };

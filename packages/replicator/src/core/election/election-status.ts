@@ -1,6 +1,7 @@
 import type { RaftStatus } from '@konsul/raft/core';
 import type { Candidates } from './candidates.js';
 import { GROUP_CONFIG } from './group-member.js';
+import { pairsIn, type VoterPair } from './voter-links.js';
 import { datacenterOf, isMajority } from './voter-state.js';
 
 /** A datacenter that votes in the elections of the primary. */
@@ -33,6 +34,12 @@ export interface ElectionStatus {
   readonly isHomeDurable?: boolean | undefined;
   /** The hubs that lower `failureTolerance`, because voters reach each other only through them. */
   readonly hubs?: readonly string[];
+  /** The pairs of reachable voters that do not reach each other. Only the leader knows them. */
+  readonly missingLinks?: readonly VoterPair[];
+  /** The links that `failureTolerance` takes for granted, because of a voter of an older release. */
+  readonly uncheckedLinks?: readonly VoterPair[];
+  /** The reachable voters that do not count, because they lack the present members or voters. */
+  readonly outdated?: readonly string[];
 }
 
 interface StatusFacts {
@@ -54,17 +61,50 @@ export function electionStatusOf({
     const isWitness = candidates.isWitness(datacenter);
     return { id, datacenter, isWitness, isReachable, isHeard: candidates.isHeard(id, nowMs) };
   });
-  const reachable = voters.flatMap((voter) => (voter.isReachable ? [voter.datacenter] : []));
-  const tolerance =
-    raft?.role === 'leader' ? candidates.tolerance(reachable, voters.length) : undefined;
+  voters.sort((one, other) => (one.datacenter < other.datacenter ? -1 : 1));
   return {
-    voters: voters.sort((one, other) => (one.datacenter < other.datacenter ? -1 : 1)),
+    voters,
     leader: raft?.leader === undefined ? undefined : datacenterOf(raft.leader),
     term: raft?.term ?? 0,
     hasLease,
     isHomeDurable: isMajority(voters, ({ datacenter }) => candidates.knowsHome(datacenter)),
-    failureTolerance: tolerance?.count,
-    ...(tolerance?.hubs.length ? { hubs: tolerance.hubs } : {}),
+    failureTolerance: undefined,
+    ...(raft?.role === 'leader' && toleranceOf(voters, { raft, candidates, nowMs })),
+  };
+}
+
+type ToleranceStatus = Pick<
+  ElectionStatus,
+  'failureTolerance' | 'hubs' | 'missingLinks' | 'uncheckedLinks' | 'outdated'
+>;
+
+interface LeaderFacts extends Pick<StatusFacts, 'candidates' | 'nowMs'> {
+  readonly raft: RaftStatus;
+}
+
+function toleranceOf(
+  voters: readonly VoterStatus[],
+  { raft, candidates, nowMs }: LeaderFacts,
+): ToleranceStatus {
+  // A voter sends no votes to a datacenter that it does not know as a member. With a shorter log it
+  // gets none, and may not know that it is a voter.
+  const isOutdated = ({ id, datacenter }: VoterStatus): boolean =>
+    candidates.hasOtherMembers(datacenter) ||
+    raft.peers.some((peer) => peer.id === id && peer.matchIndex < raft.lastIndex);
+  const reachable = voters.filter(({ isReachable }) => isReachable);
+  const outdated = reachable.filter(isOutdated).map(({ datacenter }) => datacenter);
+  const counted = reachable
+    .filter(({ datacenter }) => !outdated.includes(datacenter))
+    .map(({ id }) => candidates.linked(id, nowMs));
+  const { count, hubs } = candidates.tolerance(counted, voters.length);
+  const missingLinks = pairsIn('missing', counted);
+  const uncheckedLinks = pairsIn('unchecked', counted);
+  return {
+    failureTolerance: count,
+    ...(hubs.length > 0 && { hubs }),
+    ...(missingLinks.length > 0 && { missingLinks }),
+    ...(uncheckedLinks.length > 0 && { uncheckedLinks }),
+    ...(outdated.length > 0 && { outdated }),
   };
 }
 

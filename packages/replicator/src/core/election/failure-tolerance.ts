@@ -1,9 +1,10 @@
+import { linkState, type ReportingVoter } from './voter-links.js';
+
 /** The datacenters that a call passes through, ending with its target. */
 export type RelayedRoute = readonly string[];
 
-/** A voter that answers. */
-export interface LinkedVoter {
-  readonly datacenter: string;
+/** A voter that answers, and knows the present members and voters. */
+export interface LinkedVoter extends ReportingVoter {
   readonly isWitness: boolean;
   /** All its routes to the voters with which it has no direct link. */
   readonly relayed: readonly RelayedRoute[];
@@ -21,7 +22,7 @@ const HUBS_MAX = 8;
 
 /**
  * Finds how many datacenters may be lost, hubs included, while some voter that can be the primary
- * still reaches a majority.
+ * still has links with a majority.
  *
  * @param voterCount the number of all voters, also of the silent ones.
  */
@@ -31,20 +32,35 @@ export function failureTolerance(voters: readonly LinkedVoter[], voterCount: num
   const countMax = Math.max(0, Math.min(voters.length - majority, successorCount));
   const relays = voters.flatMap(({ relayed }) => relayed.flatMap((route) => route.slice(0, -1)));
   const hubs = [...new Set(relays)].slice(0, HUBS_MAX);
-  if (hubs.length === 0) return { count: countMax, hubs };
   const names = [...new Set([...hubs, ...voters.map(({ datacenter }) => datacenter)])];
   for (let count = 0; count < countMax; count += 1) {
     for (const lost of subsets(names, count + 1)) {
       const left = voters.filter(({ datacenter }) => !lost.includes(datacenter));
-      const canLead = (one: LinkedVoter): boolean =>
-        !one.isWitness && left.filter((other) => reaches(one, other, lost)).length >= majority;
-      if (!left.some(canLead)) return { count, hubs: lost.filter((name) => hubs.includes(name)) };
+      if (canElect(left, lost, majority)) continue;
+      const isByHubs = canElect(left, [], majority);
+      return { count, hubs: isByHubs ? lost.filter((name) => hubs.includes(name)) : [] };
     }
   }
   return { count: countMax, hubs: [] };
 }
 
-function reaches(from: LinkedVoter, to: LinkedVoter, lost: readonly string[]): boolean {
+function canElect(
+  left: readonly LinkedVoter[],
+  lost: readonly string[],
+  majority: number,
+): boolean {
+  const votesFor = (one: LinkedVoter): number =>
+    left.filter((other) => other === one || areLinked(one, other, lost)).length;
+  return left.some((one) => !one.isWitness && votesFor(one) >= majority);
+}
+
+function areLinked(one: LinkedVoter, other: LinkedVoter, lost: readonly string[]): boolean {
+  const state = linkState(one, other);
+  if (state === 'missing' || state === 'pending') return false;
+  return keepsRoute(one, other, lost) && keepsRoute(other, one, lost);
+}
+
+function keepsRoute(from: LinkedVoter, to: LinkedVoter, lost: readonly string[]): boolean {
   const routes = from.relayed.filter((route) => route.at(-1) === to.datacenter);
   return routes.length === 0 || routes.some((route) => !route.some((one) => lost.includes(one)));
 }

@@ -21,7 +21,19 @@ export interface ElectionReport {
   readonly failureTolerance: number;
   /** The hubs that lower `failureTolerance`. */
   readonly hubs: readonly string[];
+  readonly missingLinks: readonly VoterLinkReport[];
+  /** The links of voters of older releases, which `failureTolerance` takes for granted. */
+  readonly uncheckedLinks: readonly VoterLinkReport[];
+  /** The voters that do not count, because they lack the present members or voters. */
+  readonly outdated: readonly string[];
 }
+
+/** The link between two voters. */
+export interface VoterLinkReport {
+  readonly between: readonly string[];
+}
+
+const linkCodec = messageCodec<VoterLinkReport>({ between: texts(1) });
 
 /** Codec of {@link ElectionReport}. */
 export const electionReportCodec: Codec<ElectionReport> = messageCodec({
@@ -33,6 +45,9 @@ export const electionReportCodec: Codec<ElectionReport> = messageCodec({
   term: count(3),
   failureTolerance: count(4),
   hubs: texts(9),
+  missingLinks: many(10, linkCodec),
+  uncheckedLinks: many(11, linkCodec),
+  outdated: texts(12),
 });
 
 /** `status` is undefined on a server that does not lead its datacenter. */
@@ -47,6 +62,9 @@ export function electionReportOf(status: ElectionStatus | undefined): ElectionRe
     term: status?.term ?? 0,
     failureTolerance: status?.failureTolerance ?? 0,
     hubs: status?.hubs ?? [],
+    missingLinks: (status?.missingLinks ?? []).map((between) => ({ between })),
+    uncheckedLinks: (status?.uncheckedLinks ?? []).map((between) => ({ between })),
+    outdated: status?.outdated ?? [],
   };
 }
 

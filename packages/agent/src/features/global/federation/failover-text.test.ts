@@ -31,3 +31,19 @@ test('takes the home from the elected primary, not from a former one that is cut
     'The primary is dc1; rights on global data stay those of the home, dc3.',
   );
 });
+
+test('gives the reasons for the failure tolerance, and marks the links that nobody checks', () => {
+  const measured = {
+    ...Election,
+    FailureTolerance: 0,
+    MissingLinks: [{ Between: ['dc2', 'dc3'] }],
+    UncheckedLinks: [{ Between: ['dc1', 'dc2'] }],
+    Outdated: ['dc4'],
+  };
+  expect(failoverSentences([{ Datacenter: 'dc1', Election: measured }]).slice(1)).toEqual([
+    'The loss of one more datacenter can stop global writes.',
+    'The voters dc2 and dc3 do not reach each other: link them, or repair their link.',
+    'These voters do not count until they know the present members and voters: dc4.',
+    'Links of voters of an older release are unchecked, and count as working: dc1 and dc2.',
+  ]);
+});

@@ -69,10 +69,26 @@ export function unheldSentence({ Datacenter, Unheld }: FailoverStatus): string |
   return `A majority has lacked the writes of ${Datacenter}${after} up to index ${UpToIndex}${count} for ${Age}. They are missing in ${Lacking.join(', ')}.`;
 }
 
-/** Names the hubs that lower the failure tolerance. */
-export function hubSentences({ Hubs = [] }: api.FederationElection): readonly string[] {
-  if (Hubs.length === 0) return [];
-  return [`Voters reach each other only through ${Hubs.join(' or ')}: link them directly.`];
+/** Names the hubs, links and voters that can lower the failure tolerance. */
+export function weaknessSentences(election: api.FederationElection): readonly string[] {
+  const { Hubs = [], MissingLinks = [], Outdated = [] } = election;
+  const hubs = `Voters reach each other only through ${Hubs.join(' or ')}: link them directly.`;
+  const outdated = `These voters do not count until they know the present members and voters: ${Outdated.join(', ')}.`;
+  return [
+    ...(Hubs.length === 0 ? [] : [hubs]),
+    ...MissingLinks.map(missingLinkSentence),
+    ...(Outdated.length === 0 ? [] : [outdated]),
+  ];
+}
+
+export function missingLinkSentence({ Between }: api.VoterLink): string {
+  return `The voters ${Between.join(' and ')} do not reach each other: link them, or repair their link.`;
+}
+
+function uncheckedSentences({ UncheckedLinks = [] }: api.FederationElection): readonly string[] {
+  if (UncheckedLinks.length === 0) return [];
+  const pairs = UncheckedLinks.map(({ Between }) => Between.join(' and ')).join('; ');
+  return [`Links of voters of an older release are unchecked, and count as working: ${pairs}.`];
 }
 
 function electionSentences(election: api.FederationElection): readonly string[] {
@@ -87,9 +103,9 @@ function electionSentences(election: api.FederationElection): readonly string[] 
     return [voters, 'No primary is elected: an election is running, or most voters are missing.'];
   }
   if (FailureTolerance === undefined) return [voters];
-  const hubs = hubSentences(election);
+  const notes = [...weaknessSentences(election), ...uncheckedSentences(election)];
   if (FailureTolerance === 0)
-    return [voters, 'The loss of one more datacenter can stop global writes.', ...hubs];
+    return [voters, 'The loss of one more datacenter can stop global writes.', ...notes];
   const noun = FailureTolerance === 1 ? 'datacenter' : 'datacenters';
-  return [voters, `Global writes survive the loss of ${FailureTolerance} ${noun}.`, ...hubs];
+  return [voters, `Global writes survive the loss of ${FailureTolerance} ${noun}.`, ...notes];
 }

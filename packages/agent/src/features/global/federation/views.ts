@@ -3,7 +3,7 @@ import { formatGoDuration } from '@konsul/runtime';
 import { flagsView } from '../../../kit/plain-views.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { fromByteString } from '../../../store/byte-string.js';
-import type { ElectionReport, UnheldReport } from './election-report.js';
+import type { ElectionReport, UnheldReport, VoterLinkReport } from './election-report.js';
 import type { FederationReport, JoinForecast } from './messages.js';
 import type { SetAsideItem } from './table.js';
 
@@ -60,6 +60,9 @@ function electionView({
   term,
   failureTolerance,
   hubs,
+  missingLinks,
+  uncheckedLinks,
+  outdated,
 }: ElectionReport): api.FederationElection {
   const isLeading = voters.some(({ isReachable }) => isReachable);
   return {
@@ -72,7 +75,14 @@ function electionView({
     Term: term,
     ...(isLeading ? { FailureTolerance: failureTolerance } : {}),
     ...(hubs.length === 0 ? {} : { Hubs: hubs }),
+    ...(missingLinks.length === 0 ? {} : { MissingLinks: missingLinks.map(linkView) }),
+    ...(uncheckedLinks.length === 0 ? {} : { UncheckedLinks: uncheckedLinks.map(linkView) }),
+    ...(outdated.length === 0 ? {} : { Outdated: outdated }),
   };
+}
+
+function linkView({ between }: VoterLinkReport): api.VoterLink {
+  return { Between: between };
 }
 
 function unheldView({

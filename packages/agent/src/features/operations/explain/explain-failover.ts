@@ -3,8 +3,9 @@ import {
   electionOf,
   type FailoverStatus,
   failoverSentences,
-  hubSentences,
+  missingLinkSentence,
   unheldSentence,
+  weaknessSentences,
 } from '../../global/federation/failover-text.js';
 
 /** The state of the elections of the primary: in sentences for a verdict, and as causes. */
@@ -19,16 +20,20 @@ const SUBJECT = 'the federation';
 export function explainFailover(statuses: readonly FailoverStatus[]): FailoverDiagnosis {
   const election = electionOf(statuses);
   if (election === undefined) return { sentences: [], causes: [] };
-  const { Voters, Leader, FailureTolerance } = election;
+  const { Voters, Leader, FailureTolerance, MissingLinks = [] } = election;
   const silent = Voters.filter(({ Reachable }) => Reachable === false).map((one) => one.Datacenter);
   const voters = `the voters are ${Voters.map(({ Datacenter }) => Datacenter).join(', ')}`;
   const causes: Cause[] = [];
   if (Voters.length > 0 && Leader === '') {
     causes.push({ cause: 'no-elected-primary', subject: SUBJECT, evidence: [voters] });
   }
+  if (MissingLinks.length > 0) {
+    const evidence = MissingLinks.map(missingLinkSentence);
+    causes.push({ cause: 'voters-unlinked', subject: SUBJECT, evidence });
+  }
   if (FailureTolerance === 0) {
     const evidence = [voters, ...(silent.length === 0 ? [] : [`silent: ${silent.join(', ')}`])];
-    evidence.push(...hubSentences(election));
+    evidence.push(...weaknessSentences(election));
     causes.push({ cause: 'no-spare-datacenter', subject: SUBJECT, evidence });
   }
   const evidence = statuses.flatMap((status) => unheldSentence(status) ?? []);

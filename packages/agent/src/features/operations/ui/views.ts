@@ -111,7 +111,7 @@ export function globalDataView(report: FederationReport): api.UiGlobalData {
   // The primary speaks for all datacenters, unless this one knows of no elected primary.
   const sentences =
     status.Role === 'primary' || status.Election?.Leader === '' ? failoverSentences([status]) : [];
-  const tolerance = status.Election?.FailureTolerance;
+  const { FailureTolerance: tolerance, MissingLinks } = status.Election ?? {};
   return {
     Primary: report.primary,
     ...(report.home === undefined ? {} : { Home: report.home }),
@@ -120,6 +120,7 @@ export function globalDataView(report: FederationReport): api.UiGlobalData {
     LagSeconds: report.lagSeconds ?? null,
     ...(sentences.length === 0 ? {} : { Failover: sentences }),
     ...(tolerance === undefined ? {} : { FailureTolerance: tolerance }),
+    ...(MissingLinks === undefined ? {} : { MissingLinks }),
   };
 }
 
