@@ -51,6 +51,8 @@ export type CauseName =
   | 'route-lost'
   | 'no-leader'
   | 'no-tokens'
+  | 'not-federated'
+  | 'own-global-data'
   | 'primary-unreachable'
   | 'no-elected-primary'
   | 'majority-behind'
@@ -249,6 +251,14 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'no-tokens': {
     text: 'has no tokens yet, and serves no request that needs one',
     cure: 'Link it with the primary datacenter, by konsul operator area create and area join or by konsul join -wan, or restore its backup. The management token of its security file may do that.',
+  },
+  'not-federated': {
+    text: 'has yet to join the federation that primary_datacenter names, so its global locks wait and, if it has a link, its global writes are refused',
+    cure: 'Link it with the primary datacenter, by konsul operator area create or konsul join -wan, and give the primary the same primary_datacenter. If it is meant to stand alone, remove the setting.',
+  },
+  'own-global-data': {
+    text: 'does not join the federation that primary_datacenter names, because it has global data of its own',
+    cure: 'Join with konsul datacenter federate, which first lists the items that it sets aside. If it is meant to stand alone, remove the setting.',
   },
   'primary-unreachable': {
     text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',

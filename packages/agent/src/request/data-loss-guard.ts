@@ -10,9 +10,10 @@ export interface DataLossGuard {
    * Call it on the leader before a caller's write of global data.
    *
    * @param entry - the log entry that would execute the write outside a federation, if there is one.
+   * @param isLock - whether the request concerns a lock, which must have one holder in all datacenters.
    * @throws RequestError `NOT_READY` if the data may belong to a federation that would never see it.
    */
-  requireOwnData(entry: Uint8Array | undefined, isDurable: boolean): void;
+  requireOwnData(entry: Uint8Array | undefined, isDurable: boolean, isLock?: boolean): void;
   /** @throws RequestError `NOT_READY` if this datacenter is known to have lost its federation's tokens. */
   requireTokens(): void;
   /** Why this datacenter may belong to regions that it does not know; undefined if it knows them. */

@@ -6,6 +6,7 @@ import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { AgentError } from '../../src/errors.js';
 import { inFederation } from '../federation/simulated-calls.js';
 import { type Elected, electedOf, withElections } from './elected-federation.js';
+import { withoutFederation } from './emptied-datacenters.js';
 
 /** A command whose program ignores SIGTERM. */
 interface Command {
@@ -66,6 +67,23 @@ test('kills its program before a command in another datacenter starts one', () =
     expect(await second.result).toMatchObject({ code: 0, stderr: '' });
     await until(async () => (await dc3.key('global/job/.lock')) === undefined);
     expect((await first.result).stderr).toContain('Lock lost');
+  }));
+
+test('waits in a datacenter that has yet to join, and says why', () =>
+  withoutFederation({}, async (elected) => {
+    const { federation, dc1, until, status } = elected;
+    const [first, second] = [begin(elected, 'dc1'), begin(elected, 'dc2')];
+    await until(async () => (await status('dc2'))?.State === 'level');
+    await federation.sleep(5000);
+    expect([first.isRunning, second.isRunning]).toEqual([true, false]);
+    first.finish();
+    await until(async () => second.isRunning);
+    expect(await dc1.ok('GET global/lock/global/job/.lock')).toMatchObject({ Datacenter: 'dc2' });
+    await dc1.ok('DELETE kv/global/job/.lock');
+    await until(async () => !second.isRunning);
+    expect((await second.result).stderr).toMatch(
+      /^The lock waits: .*yet to join "dc1".*\nLock lost/,
+    );
   }));
 
 test('lets -n commands run in the whole federation, through an election', () =>

@@ -1,23 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { AgentPlace, FederationOptions } from '../../src/testing/index.js';
+import type { AgentPlace } from '../../src/testing/index.js';
 import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
-import { eraseDisk } from '../support/erase-disk.js';
-import { type Elected, electedOf, VOTER, withElections } from './elected-federation.js';
+import { electedOf, VOTER, withElections } from './elected-federation.js';
+import { destroy, withoutFederation } from './emptied-datacenters.js';
 
 const ONCE = 'PUT kv/global/once?cas=0';
 const REGION = { Kind: 'region', Name: 'eu', Datacenters: ['dc1'], KeyPrefixes: ['eu/'] };
-
-/** Destroys the data of a datacenter. @returns a function that starts it, and waits for its leader. */
-async function destroy(scenario: Elected, name: string): Promise<() => Promise<void>> {
-  const { federation, crash, until, at } = scenario;
-  const restart = crash(name);
-  for (const server of federation.namesIn(name)) await eraseDisk(federation.world.disk(server));
-  return async () => {
-    restart();
-    await federation.sleep(1000);
-    await until(async () => (await at(name).ask('GET status/leader')).text.includes(':'));
-  };
-}
 
 async function expectRefusal(asking: Promise<{ status: number; text: string }>, cause: RegExp) {
   expect(await asking).toMatchObject({ status: 500, text: expect.stringMatching(cause) });
@@ -121,20 +109,6 @@ test('an emptied voter whose areas were lost with its data calls no write durabl
   });
 });
 
-/** Runs a test in linked datacenters that start without data, and that no operator federates. */
-function withoutFederation(
-  options: Partial<FederationOptions>,
-  play: (scenario: Elected) => Promise<void>,
-): Promise<void> {
-  return inFederation({ acl: false, ...options }, async (plain) => {
-    const scenario = electedOf(plain);
-    const starts = [];
-    for (const name of plain.federation.datacenters) starts.push(await destroy(scenario, name));
-    await Promise.all(starts.map((start) => start()));
-    await play(scenario);
-  });
-}
-
 async function expectDurable(calls: DatacenterCalls): Promise<void> {
   const { text, headers } = await calls.ask(`${ONCE}&durable`, 'mine');
   expect([text.trim(), headers['x-konsul-durable']]).toEqual(['true', 'true']);
@@ -199,15 +173,11 @@ describe('a datacenter that really stands alone', () => {
     });
   });
 
-  test('takes global writes although primary_datacenter names one without a federation', () => {
-    const config = ({ datacenter }: AgentPlace): string =>
-      datacenter === 'dc1' ? 'primary_datacenter = ""' : '';
-    return withoutFederation({ config }, async ({ dc2 }) => {
-      await dc2.ok('PUT kv/global/a', 'x');
-      await dc2.ok('DELETE kv/global/a');
-      await expectDurable(dc2);
-    });
-  });
+  test('is the primary before it has founded its federation, but no other one', () =>
+    withoutFederation({}, async ({ dc1, dc2 }) => {
+      const refusal = expectRefusal(dc2.ask('PUT kv/global/a', 'x'), /it has yet to join "dc1"/);
+      await Promise.all([refusal, expectDurable(dc1)]);
+    }));
 });
 
 test('a datacenter that was removed stands alone', async () => {

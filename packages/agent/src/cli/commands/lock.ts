@@ -7,7 +7,7 @@ import {
 } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { inShell } from '../../outgoing/shell.js';
-import { attempt } from '../attempt.js';
+import { apiErrorOf, attempt } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import type { ProgramCall, RunningProgram } from '../run-program.js';
@@ -160,7 +160,7 @@ async function acquire(
   const tooLate = timeoutMs === undefined ? [] : [host.pause(timeoutMs, world.signal)];
   const givenUp = Promise.race([interrupted, session.ended, ...tooLate]);
   const lock = await Promise.race([
-    waitForLock(options, limit),
+    waitForLock(options, limit, complain),
     givenUp.then(() => undefined),
   ]).catch(async (error: unknown) => {
     await session.destroy().catch(() => undefined);
@@ -190,8 +190,18 @@ async function acquire(
 }
 
 /** @returns the held lock, or undefined if the command has lost its place among those that wait. */
-async function waitForLock(options: MutexOptions, limit: number): Promise<Lock | undefined> {
-  const isGlobal = (await isLockedGlobally(options.world, options.key)) !== undefined;
+async function waitForLock(
+  options: MutexOptions,
+  limit: number,
+  complain: CommandContext['complain'],
+): Promise<Lock | undefined> {
+  let isTold = false;
+  const tellOnce = (error: unknown): void => {
+    if (isTold || !(error instanceof AgentError) || apiErrorOf(error)?.code !== 'NOT_READY') return;
+    isTold = true;
+    complain(`The lock waits: ${error.detail}`);
+  };
+  const isGlobal = (await isLockedGlobally(options.world, options.key, tellOnce)) !== undefined;
   const [mutex, semaphore] = isGlobal
     ? [createGlobalMutex, createGlobalSemaphore]
     : [createMutex, createSemaphore];

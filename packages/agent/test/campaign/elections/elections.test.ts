@@ -4,6 +4,7 @@ import { describeViolations } from '../report.js';
 import { runScript } from '../run-script.js';
 import { formatScript, parseScript } from '../script.js';
 import { electionWorkloads } from '../workloads/all.js';
+import { playFirstStart } from './first-start.js';
 import { generateElections } from './generate-elections.js';
 import { playScene, scenes } from './scenes.js';
 
@@ -16,6 +17,10 @@ test.each(readdirSync(SCRIPTS))('the script %s keeps all promises', async (name)
 
 test.each(Object.keys(scenes))('the scene "%s" keeps all promises', async (name) => {
   expect(describeViolations(await playScene(name))).toBe('');
+});
+
+test('jobs that start with their datacenters share one lock, and keep none from joining', async () => {
+  expect(describeViolations(await playFirstStart(1))).toBe('');
 });
 
 test('a primary whose clock stands still loses default writes, but no durable ones', async () => {

@@ -11,3 +11,5 @@ export const STAYS_PRIMARY = 'the primary does not move without a cause';
 export const STAYS_HOME = 'only an operator moves the home';
 export const STAYS_COPIED = 'only a change of the primary loses writes, and only its last ones';
 export const SURVIVES_AS_PROMISED = 'global writes survive the losses that the primary promises';
+export const ONE_HOLDER = 'a global lock has one holder, also while the federation forms';
+export const ALL_JOIN = 'new datacenters join the primary that their files name';

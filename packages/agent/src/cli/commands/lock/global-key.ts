@@ -1,7 +1,7 @@
 import type { ApiErrorCode, QueryOf } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
 import { apiErrorOf } from '../../attempt.js';
-import type { LockWorld } from './lock-session.js';
+import { type LockWorld, WRITE_TIMEOUT_MS } from './lock-session.js';
 
 /** The time that the program has to exit after SIGTERM, before it is killed. */
 export const KILL_AFTER_MS = 5000;
@@ -27,12 +27,14 @@ const WITHOUT_GLOBAL_LOCKS: readonly (ApiErrorCode | undefined)[] = [
 export async function outlasting<Result>(
   { host, signal }: LockWorld,
   call: () => Promise<Result>,
+  onRetry?: (error: unknown) => void,
 ): Promise<Result> {
   for (;;) {
     try {
       return await call();
     } catch (error) {
       if (signal.aborted || !isPassing(error)) throw error;
+      onRetry?.(error);
     }
     await host.pause(RETRY_MS, signal);
   }
@@ -49,12 +51,14 @@ function isPassing(error: unknown): boolean {
 export async function isLockedGlobally(
   world: LockWorld,
   key: string,
+  onRetry?: (error: unknown) => void,
 ): Promise<boolean | undefined> {
   if (!key.startsWith('global/')) return undefined;
-  const options = { params: { key }, timeoutMs: CALL_TIMEOUT_MS, signal: world.signal };
+  // The agent holds a request for some seconds before it says why it cannot answer.
+  const options = { params: { key }, timeoutMs: WRITE_TIMEOUT_MS, signal: world.signal };
   try {
     const read = () => world.client.call('GET /v1/global/lock/*key', options);
-    return (await outlasting(world, read)).Held;
+    return (await outlasting(world, read, onRetry)).Held;
   } catch (error) {
     if (WITHOUT_GLOBAL_LOCKS.includes(apiErrorOf(error)?.code)) return undefined;
     throw error;

@@ -81,10 +81,10 @@ async function deliver(
   const untilMs = clock.nowMs() + HOLD_MS;
   let code: RequestErrorCode = 'NOT_READY';
   for (;;) {
-    // A member that has lost its data must neither grant locks, nor send its callers to sessions.
+    // A datacenter that has lost its data, or has yet to join, must not send its callers to sessions.
     const { automaticFailover, witness } = config.globalData;
     const isDurable = automaticFailover === true || witness === true;
-    server.use(dataLossServer).dataLossGuard.requireOwnData(undefined, isDurable);
+    server.use(dataLossServer).dataLossGuard.requireOwnData(undefined, isDurable, true);
     const primary = primaryOf(server);
     if (primary === undefined) {
       const text = `"${config.datacenter}" belongs to no federation, so its keys are locked with sessions`;

@@ -1,3 +1,4 @@
+import type { JoinState } from './join-state.js';
 import type { Answers } from './membership-inquiry.js';
 
 /**
@@ -11,9 +12,11 @@ export interface LoneFacts extends Answers {
   readonly isFounder: boolean;
   /** Whether it was removed from a federation. It then stands alone, whatever its settings say. */
   readonly isRemoved: boolean;
-  readonly own: string;
   /** The datacenter that `primary_datacenter` names. */
   readonly configured: string | undefined;
+  readonly joinState: JoinState;
+  /** Whether it has `retry_join_wan`, `start_join_wan` or a network area, even if none works. */
+  readonly isLinkConfigured: boolean;
   /** Whether `automatic_failover` or `witness` is set, which makes sense only beside others. */
   readonly wantsElections: boolean;
   /** Whether its leader is so new that the other datacenters may not have called it yet. */
@@ -29,11 +32,12 @@ export interface LoneFacts extends Answers {
 export interface LoneWrite {
   readonly isDurable: boolean;
   readonly isDeletion: boolean;
+  readonly isLock: boolean;
 }
 
 /**
- * Why a datacenter must not take a global write for its own; undefined if it may. Its settings only
- * raise a doubt, which the answers of the other datacenters end.
+ * Why a datacenter must not take a global write for its own; undefined if it may. The settings for
+ * failover only raise a doubt, which the answers of the other datacenters end.
  */
 export function loneWriteBlocker(facts: LoneFacts, write: LoneWrite): string | undefined {
   const { listedBy, isFounder, configured, wantsElections, hasOwnItems } = facts;
@@ -48,19 +52,22 @@ export function loneWriteBlocker(facts: LoneFacts, write: LoneWrite): string | u
   if (isFounder) return undefined;
   if (write.isDurable && wantsElections && facts.isNew && facts.answered.length === 0)
     return JUST_STARTED;
-  if (configured !== undefined && configured !== facts.own) {
-    const isAwaited = !facts.answered.includes(configured);
-    const isLinked = doubt !== undefined || facts.answered.length > 0;
-    // With items of its own, it does not join until an operator says so.
-    const isJoining = write.isDurable
-      ? isAwaited || doubt !== undefined
-      : isAwaited && isLinked && !hasOwnItems;
-    return isJoining
-      ? `it has yet to join "${configured}", which primary_datacenter names`
-      : undefined;
+  if (facts.joinState !== 'settled') {
+    const text = `it has yet to join "${configured}", which primary_datacenter names; "konsul explain" says why`;
+    return mustJoinFirst(facts, write) ? text : undefined;
   }
   const expectsOthers = wantsElections || (write.isDurable && configured !== undefined);
   return expectsOthers && doubt !== undefined && facts.isListening ? JUST_STARTED : undefined;
+}
+
+function mustJoinFirst(facts: LoneFacts, { isDurable, isLock }: LoneWrite): boolean {
+  const isDoubted = doubtOf(facts) !== undefined;
+  // With items of its own, it does not join until an operator says so.
+  if (facts.joinState === 'holding-data') {
+    return isDurable && (isDoubted || !facts.answered.includes(facts.configured ?? ''));
+  }
+  // Without any link, the setting may be left over. Only a lock or a durable write needs the others.
+  return isDurable || isLock || facts.isLinkConfigured || isDoubted || facts.answered.length > 0;
 }
 
 /** Why a datacenter may belong to regions that it does not know; undefined if nothing suggests so. */

@@ -1,21 +1,27 @@
 import { syncedVersionOf } from '@konsul/replicator';
+import { createOccasionalLog } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import type { DataLossGuard } from '../../../../request/data-loss-guard.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { growthOfEntry } from '../../../../store/command-set.js';
+import { treeOf } from '../../../../store/state.js';
+import { areaTable } from '../../../links/areas/table.js';
 import { roleOf } from '../table.js';
 import { listedText, loneRegionsBlocker, loneWriteBlocker } from './data-loss-rule.js';
 import { DataLossTags } from './data-loss-tags.js';
 import { ownItemCount } from './federation-report.js';
 import { LISTEN_MS } from './federation-rule.js';
 import { federationServer } from './federation-server.js';
+import { joinStateOf } from './join-state.js';
 import { type Answers, MembershipInquiry } from './membership-inquiry.js';
 
 const INQUIRY_INTERVAL_MS = 1000;
 /** Members that have not given a datacenter up call it within this time. Requests wait longer. */
 const FIRST_CALL_MS = 5000;
 const NO_ANSWERS: Answers = { answered: [], unanswered: [], isSearching: false };
+const UNLINKED =
+  'global data is written here, although primary_datacenter names another datacenter, to which no link is configured: this datacenter will not join by itself; link it and run "datacenter federate", or remove the setting';
 
 export interface DataLossModule extends ServerModule {
   readonly dataLossGuard: DataLossGuard;
@@ -27,6 +33,7 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   const { federation, onCalled } = server.use(federationServer);
   const inquiry = new MembershipInquiry(server);
   const tags = new DataLossTags(lan);
+  const log = createOccasionalLog(context);
   let leadingSinceMs = 0;
 
   const commonFacts = (needsAnswers = wantsElections(server)) => {
@@ -61,16 +68,23 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   });
 
   const dataLossGuard: DataLossGuard = {
-    requireOwnData(entry, isDurable) {
+    requireOwnData(entry, isDurable, isLock = false) {
       if (!isLone(server)) return;
       const facts = { ...commonFacts(isDoubtful(server)), ...writeFacts(server, leadingSinceMs) };
       const { commands } = server.group.replicated.schema;
       const isDeletion =
         entry !== undefined && growthOfEntry(commands, entry, holder.state) === 'none';
-      const blocker = loneWriteBlocker(facts, { isDurable, isDeletion });
-      if (blocker === undefined) return;
-      const what = isDurable ? 'durable writes' : 'global writes';
-      throw new RequestError('NOT_READY', `"${facts.own}" accepts no ${what}: ${blocker}`);
+      const blocker = loneWriteBlocker(facts, { isDurable, isDeletion, isLock });
+      if (blocker === undefined) {
+        if (facts.joinState === 'joining')
+          log.warn('unlinked', UNLINKED, { primary: facts.configured });
+        return;
+      }
+      const what = isLock ? 'global locks' : isDurable ? 'durable writes' : 'global writes';
+      throw new RequestError(
+        'NOT_READY',
+        `"${context.config.datacenter}" accepts no ${what}: ${blocker}`,
+      );
     },
     requireTokens() {
       const listedBy = isLone(server) ? commonFacts(false).listedBy : undefined;
@@ -119,11 +133,12 @@ function copyBlocker({ holder }: ServerParts): string | undefined {
 }
 
 function writeFacts({ context, holder: { state } }: ServerParts, leadingSinceMs: number) {
-  const { datacenter, settings, acl } = context.config;
+  const { settings, acl, retryJoinWan, startJoinWan } = context.config;
   const leadingMs = context.clock.nowMs() - leadingSinceMs;
   return {
     isFounder: roleOf(state).record !== undefined,
-    own: datacenter,
+    joinState: joinStateOf(state, context.config),
+    isLinkConfigured: retryJoinWan.length + startJoinWan.length + treeOf(state, areaTable).size > 0,
     configured: settings.primaryDatacenter?.toLowerCase(),
     isListening: leadingMs < LISTEN_MS,
     isNew: leadingMs < FIRST_CALL_MS,

@@ -5,6 +5,7 @@ import type { AclPermissions } from '../../../../request/access-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { conditionOf, type PartCondition } from '../../../../telemetry/conditions.js';
+import { joinStateOf } from '../../../global/federation/server/join-state.js';
 import { otherPrimary, roleOf } from '../../../global/federation/table.js';
 import { configureAuthority, replaceSigner } from '../commands.js';
 import { caFound, caSignIntermediate } from '../endpoints.js';
@@ -175,9 +176,9 @@ export class Authority {
    */
   #awaitedPrimary(): string | undefined {
     const { state, config } = this.#options;
-    const isSettled = roleOf(state()).record !== undefined || activeRoot(state()) !== undefined;
-    const { datacenter, primaryDatacenter } = config;
-    return isSettled || primaryDatacenter === datacenter ? undefined : primaryDatacenter;
+    const isSettled =
+      activeRoot(state()) !== undefined || joinStateOf(state(), config) === 'settled';
+    return isSettled ? undefined : config.primaryDatacenter;
   }
 
   /** Waits up to 5 s until a condition is true. @returns whether it is true. */

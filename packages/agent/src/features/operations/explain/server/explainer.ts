@@ -21,6 +21,7 @@ import { explanationOf } from '../explanation.js';
 import type { DatacenterFindings, ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
 import { askAboutFailover } from './failover-inquiry.js';
+import { joinCauses } from './join-inquiry.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
 import { linkFailure } from './link-cause.js';
 import { nearestName } from './nearest-name.js';
@@ -103,13 +104,14 @@ export class Explainer {
     const datacenter = name.toLowerCase();
     const local = explainService(holder.state, name, asker.may);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
-    const [service, node, known, ofPrimary, ofLeader, failover] = await Promise.all([
+    const [service, node, known, ofPrimary, ofLeader, failover, ofJoin] = await Promise.all([
       local && withFailover(this.#server, name, asker, local),
       this.#nodes.explain(name, asker),
       this.#mayLearn(asker, datacenter) ? this.#knownOrMoved(datacenter, asker) : undefined,
       needsPrimary ? this.#primaryCauses(asker) : [],
       local === undefined ? [] : this.#leaderCauses(asker),
       needsPrimary ? askAboutFailover(this.#server, asker) : undefined,
+      needsPrimary ? joinCauses(this.#server, asker) : [],
     ]);
     const place = known && withSentences(known, failover?.sentences ?? []);
     const found = { datacenter: place, service, node };
@@ -124,7 +126,7 @@ export class Explainer {
       [
         ...diagnoses,
         primary,
-        { isWorking: true, causes: [...ofLeader, ...(failover?.causes ?? [])] },
+        { isWorking: true, causes: [...ofLeader, ...ofJoin, ...(failover?.causes ?? [])] },
       ],
     );
   }
