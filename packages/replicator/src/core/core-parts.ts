@@ -53,7 +53,7 @@ export class CoreParts implements CommittedData {
   logBlocker: string | undefined;
   /** The fields about elections that this datacenter's heartbeats carry. */
   announced: Pick<Beat, 'offer' | 'groupMembers'> = {};
-  /** This datacenter's routes to the voters with which it has no direct link. */
+  /** This datacenter's routes to the others with which it has no direct link. */
   relayed: readonly RelayedRoute[] = [];
   readonly progress: ProgressMarks = new ProgressMarks();
   readonly links: OwnLinks = new OwnLinks(this);

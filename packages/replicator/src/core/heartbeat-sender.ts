@@ -1,6 +1,7 @@
 import type { CoreParts } from './core-parts.js';
+import type { VoterReach } from './election/own-links.js';
 import { voterNames } from './election/voter-state.js';
-import type { LinkReport, RequestMessage } from './messages.js';
+import type { RequestMessage } from './messages.js';
 import { hasElections, uniteNames } from './record.js';
 import { beatOf } from './role/hearing.js';
 import type { Freeze, RoleState } from './role-state.js';
@@ -16,7 +17,7 @@ interface OpenCall {
 /** The facts that all calls of one round share. */
 interface Round {
   readonly isNews: boolean;
-  readonly links: LinkReport | undefined;
+  readonly reach: VoterReach | undefined;
 }
 
 /**
@@ -66,13 +67,14 @@ export class HeartbeatSender {
       announced?.record !== record ||
       announced.closed?.question !== closed?.question ||
       announced.freeze !== freeze ||
-      announced.voter?.id !== state.voter?.id;
+      announced.voter?.id !== state.voter?.id ||
+      hasOtherVoters(announced, state);
     if (!isNews && this.#nextAtMs > nowMs) return;
     this.#announced = state;
     this.#nextAtMs = nowMs + config.beatIntervalMs;
-    const links = hasElections(record) ? this.#parts.links.report(nowMs) : undefined;
+    const reach = hasElections(record) ? this.#parts.links.report(nowMs) : undefined;
     for (const datacenter of uniteNames(this.#parts.pool, record.members)) {
-      if (datacenter !== this.#parts.datacenter) this.#send(datacenter, { isNews, links }, nowMs);
+      if (datacenter !== this.#parts.datacenter) this.#send(datacenter, { isNews, reach }, nowMs);
     }
   }
 
@@ -80,13 +82,13 @@ export class HeartbeatSender {
    * Calls a datacenter. A call that reports a changed state replaces one that is still running; an
    * ordinary heartbeat does so only after `callTimeoutMs`.
    */
-  #send(datacenter: string, { isNews, links }: Round, nowMs: number): void {
+  #send(datacenter: string, { isNews, reach }: Round, nowMs: number): void {
     const open = this.#calls.get(datacenter);
     if (open !== undefined) {
       if (!isNews && open.lostAtMs > nowMs) return;
       this.#parts.forgetCall(open.callId);
     }
-    const message = this.#messageTo(datacenter, links);
+    const message = this.#messageTo(datacenter, reach);
     if (message === undefined) return;
     const callId = this.#parts.call(datacenter, message);
     const isUrgent = message.type !== 'beat' && hasElections(this.#parts.state.record);
@@ -94,8 +96,8 @@ export class HeartbeatSender {
     this.#calls.set(datacenter, { callId, lostAtMs: nowMs + timeoutMs });
   }
 
-  #messageTo(datacenter: string, links: LinkReport | undefined): RequestMessage | undefined {
-    const { state, announced, progress, relayed } = this.#parts;
+  #messageTo(datacenter: string, reach: VoterReach | undefined): RequestMessage | undefined {
+    const { state, announced, progress } = this.#parts;
     const { record, closed, freeze, voter } = state;
     if (record === undefined) return undefined;
     const isAsked =
@@ -107,7 +109,7 @@ export class HeartbeatSender {
       return { type: 'ask', record, question: closed.question };
     }
     const beat = beatOf(state);
-    const ofVoters = hasElections(record) && { progress: progress.list(state), relayed, links };
+    const ofVoters = hasElections(record) && { progress: progress.list(state), ...reach };
     if (freeze?.to !== datacenter) return beat && { ...beat, ...announced, ...ofVoters };
     const { id: federation, cuts, epoch, primary } = record;
     return { type: 'prove', federation, claim: { cuts, epoch, primary }, token: freeze.token };
@@ -123,4 +125,8 @@ export class HeartbeatSender {
       this.#frozen = { freeze, untilMs: nowMs + this.#parts.config.beatIntervalMs };
     }
   }
+}
+
+function hasOtherVoters({ voter: before }: RoleState, { voter }: RoleState): boolean {
+  return before !== voter && voterNames(before).join() !== voterNames(voter).join();
 }

@@ -29,13 +29,13 @@ export interface Beat {
   readonly progress?: readonly VoterProgress[] | undefined;
   /** The sender's routes to the voters with which it has no direct link. */
   readonly relayed?: readonly RelayedRoute[] | undefined;
-  /** The sender's links with the other members. Absent without elections, and in older releases. */
+  /** The sender's links with the voters. Absent without elections, and in older releases. */
   readonly links?: LinkReport | undefined;
 }
 
-/** A datacenter's links with the other members. One that is in neither list is not measured yet. */
+/** A datacenter's links with the voters. One that is in neither list is not measured yet. */
 export interface LinkReport {
-  /** The members that have recently called this datacenter, and also answered its calls. */
+  /** The voters that have recently called this datacenter, and also answered its calls. */
   readonly reached: readonly string[];
   readonly unreached: readonly string[];
 }

@@ -344,12 +344,13 @@ export class LeaderDriver {
     const blocker = this.#options.elections?.logBlocker?.();
     if (blocker !== this.#logBlocker) this.#driver.input({ type: 'log-blocker', blocker });
     this.#logBlocker = blocker;
-    const routes = relayedRoutes(this.#options.store.state, this.#options.elections);
+    const datacenters = this.#options.peers.datacenters();
+    // Any of them can become a voter before the next look.
+    const routes = relayedRoutes(datacenters, this.#options.elections);
     if (routes.join('\n') !== this.#routes) {
       this.#routes = routes.join('\n');
       this.#driver.input({ type: 'relayed', routes });
     }
-    const datacenters = this.#options.peers.datacenters();
     if (datacenters.join('\n') === this.#pool.join('\n')) return;
     this.#pool = datacenters;
     this.#driver.input({ type: 'pool', datacenters });

@@ -82,8 +82,7 @@ export class Candidates {
     const datacenter = datacenterOf(id);
     const isWitness = this.isWitness(datacenter);
     if (datacenter === this.#parts.datacenter) {
-      const { relayed, links } = this.#parts;
-      return { datacenter, isWitness, relayed, links: links.report(nowMs) };
+      return { datacenter, isWitness, ...this.#parts.links.report(nowMs) };
     }
     const beat = this.isHeard(id, nowMs) ? this.#beats.get(datacenter)?.beat : undefined;
     const links = beat === undefined ? { reached: [], unreached: [] } : beat.links;

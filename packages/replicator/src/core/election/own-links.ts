@@ -1,6 +1,8 @@
 import type { ReplicatorConfig } from '../config.js';
 import type { LinkReport } from '../messages.js';
 import type { RoleState } from '../role-state.js';
+import type { RelayedRoute } from './failure-tolerance.js';
+import { voterNames } from './voter-state.js';
 
 /** A heartbeat or an answer counts for this many heartbeat intervals. */
 export const RECENT_BEATS = 4;
@@ -9,6 +11,13 @@ interface OwnDatacenter {
   readonly datacenter: string;
   readonly state: RoleState;
   readonly config: ReplicatorConfig;
+  readonly relayed: readonly RelayedRoute[];
+}
+
+/** The links and routes to the voters. They travel together, since a link without routes is direct. */
+export interface VoterReach {
+  readonly links: LinkReport;
+  readonly relayed: readonly RelayedRoute[];
 }
 
 /** The last signs that calls to and from one datacenter arrive. */
@@ -39,7 +48,9 @@ export class OwnLinks {
     if (this.#others().includes(from)) this.#signsOf(from, nowMs).answeredAtMs = nowMs;
   }
 
-  report(nowMs: number): LinkReport {
+  /** All members are measured, so that a new voter needs no wait, but only voters are reported. */
+  report(nowMs: number): VoterReach {
+    const voters = voterNames(this.#own.state.voter);
     const others = this.#others();
     for (const name of this.#signs.keys()) if (!others.includes(name)) this.#signs.delete(name);
     const recentSinceMs = nowMs - RECENT_BEATS * this.#own.config.beatIntervalMs;
@@ -47,10 +58,12 @@ export class OwnLinks {
     const unreached: string[] = [];
     for (const name of others) {
       const { sinceMs, calledAtMs, answeredAtMs } = this.#signsOf(name, nowMs);
+      if (!voters.includes(name)) continue;
       if (Math.min(calledAtMs, answeredAtMs) >= recentSinceMs) reached.push(name);
       else if (sinceMs < recentSinceMs) unreached.push(name);
     }
-    return { reached, unreached };
+    const relayed = this.#own.relayed.filter((route) => voters.includes(route.at(-1) ?? ''));
+    return { links: { reached, unreached }, relayed };
   }
 
   #others(): readonly string[] {
