@@ -4,6 +4,8 @@ import { DatacenterCalls, inFederation, type Scenario } from '../federation/simu
 
 export const VOTER = 'global_data { automatic_failover = true }';
 export const WITNESS = 'global_data { witness = true }';
+/** A voter that learns of another reports their link at once. The report needs this long to arrive. */
+const REPORT_MS = 200;
 
 /** A federation that elects its primary. */
 export interface Elected extends Scenario {
@@ -59,15 +61,17 @@ export function electedOf(scenario: Scenario): Elected {
       });
       return primary;
     },
-    untilVoters: (...names) =>
-      until(async () => {
+    async untilVoters(...names) {
+      await until(async () => {
         const voters = (await findOpen(all))?.Election?.Voters ?? [];
         const isSame = voters.map(({ Datacenter }) => Datacenter).join() === names.join();
         if (!isSame || !voters.every(({ Reachable }) => Reachable)) return false;
         // The primary lists a voter from the moment of its proposal, before the others have that.
         const views = await Promise.all(names.map(status));
         return views.every((view) => view?.Election?.Voters.length === names.length);
-      }),
+      });
+      await federation.sleep(REPORT_MS);
+    },
     crash(...names) {
       for (const name of federation.namesIn(...names)) world.crash(name);
       return () => {

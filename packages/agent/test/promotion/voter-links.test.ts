@@ -20,7 +20,7 @@ test.each(['wan', 'areas'] as const)(
         federation.namesIn('dc2'),
         federation.namesIn('dc3'),
       ]);
-      await federation.sleep(6000);
+      await federation.sleep(6500);
       expect((await status('dc1'))?.Election).toMatchObject({
         FailureTolerance: 0,
         MissingLinks: MISSING,

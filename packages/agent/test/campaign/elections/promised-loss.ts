@@ -8,7 +8,7 @@ import type { Observer } from './observer.js';
 import { SURVIVES_AS_PROMISED } from './promises.js';
 
 /** "The number follows a broken link within about six seconds." */
-const MEASURE_MS = 6000;
+const MEASURE_MS = 6500;
 /** Voters with few links may need several rounds of elections. */
 const SURVIVAL_MS = 30_000;
 /** The promise takes these into account. It cannot foresee a slow link or an operator's next step. */

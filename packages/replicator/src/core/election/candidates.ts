@@ -2,9 +2,12 @@ import type { CoreParts } from '../core-parts.js';
 import type { Beat } from '../messages.js';
 import { knowsMembers } from '../record.js';
 import { failureTolerance, type LinkedVoter, type Tolerance } from './failure-tolerance.js';
-import { RECENT_BEATS } from './own-links.js';
+import { LINK_BEATS } from './own-links.js';
 import type { Candidate } from './plan-voters.js';
 import { datacenterOf } from './voter-state.js';
+
+/** A datacenter's offer counts for this many heartbeat intervals. */
+const RECENT_BEATS = 4;
 
 /** Remembers from the other members' heartbeats which of them offer to vote. */
 export class Candidates {
@@ -84,7 +87,9 @@ export class Candidates {
     if (datacenter === this.#parts.datacenter) {
       return { datacenter, isWitness, ...this.#parts.links.report(nowMs) };
     }
-    const beat = this.isHeard(id, nowMs) ? this.#beats.get(datacenter)?.beat : undefined;
+    const last = this.#beats.get(datacenter);
+    const sinceMs = nowMs - LINK_BEATS * this.#parts.config.beatIntervalMs;
+    const beat = last?.beat.voter?.id === id && last.atMs >= sinceMs ? last.beat : undefined;
     const links = beat === undefined ? { reached: [], unreached: [] } : beat.links;
     return { datacenter, isWitness, relayed: beat?.relayed ?? [], links };
   }

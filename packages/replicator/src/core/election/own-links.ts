@@ -4,8 +4,11 @@ import type { RoleState } from '../role-state.js';
 import type { RelayedRoute } from './failure-tolerance.js';
 import { voterNames } from './voter-state.js';
 
-/** A heartbeat or an answer counts for this many heartbeat intervals. */
-export const RECENT_BEATS = 4;
+/**
+ * A call, an answer or a report counts for this many heartbeat intervals. A lost voter is known as
+ * silent before that, so its links are not named as the cause.
+ */
+export const LINK_BEATS = 5;
 
 interface OwnDatacenter {
   readonly datacenter: string;
@@ -53,7 +56,7 @@ export class OwnLinks {
     const voters = voterNames(this.#own.state.voter);
     const others = this.#others();
     for (const name of this.#signs.keys()) if (!others.includes(name)) this.#signs.delete(name);
-    const recentSinceMs = nowMs - RECENT_BEATS * this.#own.config.beatIntervalMs;
+    const recentSinceMs = nowMs - LINK_BEATS * this.#own.config.beatIntervalMs;
     const reached: string[] = [];
     const unreached: string[] = [];
     for (const name of others) {
