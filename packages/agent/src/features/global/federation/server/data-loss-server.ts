@@ -75,11 +75,9 @@ export function dataLossServer(server: ServerParts): DataLossModule {
       const isDeletion =
         entry !== undefined && growthOfEntry(commands, entry, holder.state) === 'none';
       const blocker = loneWriteBlocker(facts, { isDurable, isDeletion, isLock });
-      if (blocker === undefined) {
-        if (facts.joinState === 'joining')
-          log.warn('unlinked', UNLINKED, { primary: facts.configured });
-        return;
-      }
+      const isUnlinked = blocker === undefined && facts.joinState === 'joining';
+      if (isUnlinked) log.warn('unlinked', UNLINKED, { primary: facts.configured });
+      if (blocker === undefined) return;
       const what = isLock ? 'global locks' : isDurable ? 'durable writes' : 'global writes';
       throw new RequestError(
         'NOT_READY',
