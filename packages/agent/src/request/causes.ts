@@ -51,10 +51,13 @@ export type CauseName =
   | 'route-lost'
   | 'no-leader'
   | 'no-tokens'
+  | 'not-federated'
+  | 'own-global-data'
   | 'primary-unreachable'
   | 'no-elected-primary'
   | 'majority-behind'
   | 'no-spare-datacenter'
+  | 'voters-unlinked'
   | 'server-unhealthy'
   | 'no-spare-server'
   | 'frequent-elections'
@@ -249,6 +252,14 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'has no tokens yet, and serves no request that needs one',
     cure: 'Link it with the primary datacenter, by konsul operator area create and area join or by konsul join -wan, or restore its backup. The management token of its security file may do that.',
   },
+  'not-federated': {
+    text: 'has yet to join the federation that primary_datacenter names, so its global locks wait and, if it has a link, its global writes are refused',
+    cure: 'Link it with the primary datacenter, by konsul operator area create or konsul join -wan, and give the primary the same primary_datacenter. If it is meant to stand alone, remove the setting.',
+  },
+  'own-global-data': {
+    text: 'does not join the federation that primary_datacenter names, because it has global data of its own',
+    cure: 'Join with konsul datacenter federate, which first lists the items that it sets aside. If it is meant to stand alone, remove the setting.',
+  },
   'primary-unreachable': {
     text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',
     cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, and automatic failover is off, make another datacenter the primary: konsul datacenter promote.',
@@ -264,6 +275,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'no-spare-datacenter': {
     text: 'may stop global writes if one more voting datacenter is lost',
     cure: 'Repair the silent voters. Remove one that is lost for good, and let another datacenter vote: konsul datacenter remove.',
+  },
+  'voters-unlinked': {
+    text: 'has voters that do not reach each other, so they cannot elect each other',
+    cure: 'Run konsul explain in one of the two, with the name of the other. If they have no link, create an area in both: konsul operator area create.',
   },
   'server-unhealthy': {
     text: 'does not keep up with the leader',

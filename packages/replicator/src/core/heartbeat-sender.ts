@@ -1,4 +1,5 @@
 import type { CoreParts } from './core-parts.js';
+import type { VoterReach } from './election/own-links.js';
 import { voterNames } from './election/voter-state.js';
 import type { RequestMessage } from './messages.js';
 import { hasElections, uniteNames } from './record.js';
@@ -11,6 +12,12 @@ const ELECTION_CALL_TIMEOUT_MS = 2_000;
 interface OpenCall {
   readonly callId: number;
   readonly lostAtMs: number;
+}
+
+/** The facts that all calls of one round share. */
+interface Round {
+  readonly isNews: boolean;
+  readonly reach: VoterReach | undefined;
 }
 
 /**
@@ -60,12 +67,14 @@ export class HeartbeatSender {
       announced?.record !== record ||
       announced.closed?.question !== closed?.question ||
       announced.freeze !== freeze ||
-      announced.voter?.id !== state.voter?.id;
+      announced.voter?.id !== state.voter?.id ||
+      hasOtherVoters(announced, state);
     if (!isNews && this.#nextAtMs > nowMs) return;
     this.#announced = state;
     this.#nextAtMs = nowMs + config.beatIntervalMs;
+    const reach = hasElections(record) ? this.#parts.links.report(nowMs) : undefined;
     for (const datacenter of uniteNames(this.#parts.pool, record.members)) {
-      if (datacenter !== this.#parts.datacenter) this.#send(datacenter, nowMs, isNews);
+      if (datacenter !== this.#parts.datacenter) this.#send(datacenter, { isNews, reach }, nowMs);
     }
   }
 
@@ -73,13 +82,13 @@ export class HeartbeatSender {
    * Calls a datacenter. A call that reports a changed state replaces one that is still running; an
    * ordinary heartbeat does so only after `callTimeoutMs`.
    */
-  #send(datacenter: string, nowMs: number, isNews: boolean): void {
+  #send(datacenter: string, { isNews, reach }: Round, nowMs: number): void {
     const open = this.#calls.get(datacenter);
     if (open !== undefined) {
       if (!isNews && open.lostAtMs > nowMs) return;
       this.#parts.forgetCall(open.callId);
     }
-    const message = this.#messageTo(datacenter);
+    const message = this.#messageTo(datacenter, reach);
     if (message === undefined) return;
     const callId = this.#parts.call(datacenter, message);
     const isUrgent = message.type !== 'beat' && hasElections(this.#parts.state.record);
@@ -87,8 +96,8 @@ export class HeartbeatSender {
     this.#calls.set(datacenter, { callId, lostAtMs: nowMs + timeoutMs });
   }
 
-  #messageTo(datacenter: string): RequestMessage | undefined {
-    const { state, announced, progress, relayed } = this.#parts;
+  #messageTo(datacenter: string, reach: VoterReach | undefined): RequestMessage | undefined {
+    const { state, announced, progress } = this.#parts;
     const { record, closed, freeze, voter } = state;
     if (record === undefined) return undefined;
     const isAsked =
@@ -100,7 +109,7 @@ export class HeartbeatSender {
       return { type: 'ask', record, question: closed.question };
     }
     const beat = beatOf(state);
-    const ofVoters = hasElections(record) && { progress: progress.list(state), relayed };
+    const ofVoters = hasElections(record) && { progress: progress.list(state), ...reach };
     if (freeze?.to !== datacenter) return beat && { ...beat, ...announced, ...ofVoters };
     const { id: federation, cuts, epoch, primary } = record;
     return { type: 'prove', federation, claim: { cuts, epoch, primary }, token: freeze.token };
@@ -116,4 +125,8 @@ export class HeartbeatSender {
       this.#frozen = { freeze, untilMs: nowMs + this.#parts.config.beatIntervalMs };
     }
   }
+}
+
+function hasOtherVoters({ voter: before }: RoleState, { voter }: RoleState): boolean {
+  return before !== voter && voterNames(before).join() !== voterNames(voter).join();
 }

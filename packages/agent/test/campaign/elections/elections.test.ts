@@ -4,6 +4,7 @@ import { describeViolations } from '../report.js';
 import { runScript } from '../run-script.js';
 import { formatScript, parseScript } from '../script.js';
 import { electionWorkloads } from '../workloads/all.js';
+import { playFirstStart } from './first-start.js';
 import { generateElections } from './generate-elections.js';
 import { playScene, scenes } from './scenes.js';
 
@@ -16,6 +17,10 @@ test.each(readdirSync(SCRIPTS))('the script %s keeps all promises', async (name)
 
 test.each(Object.keys(scenes))('the scene "%s" keeps all promises', async (name) => {
   expect(describeViolations(await playScene(name))).toBe('');
+});
+
+test('jobs that start with their datacenters share one lock, and keep none from joining', async () => {
+  expect(describeViolations(await playFirstStart(1))).toBe('');
 });
 
 test('a primary whose clock stands still loses default writes, but no durable ones', async () => {
@@ -46,6 +51,6 @@ test('the seeds use all kinds of faults and operations, and are read back from t
     steps.map(({ action }) => (action.type === 'fault' ? action.fault.type : action.type)),
   );
   expect([...new Set(kinds)].sort().join(' ')).toBe(
-    'block clock-rate crash disable disk-error empty force links partition pause promote remove restore slow-disk switch workload',
+    'block clock-rate crash disable disk-error empty force links lose partition pause promote remove restore slow-disk switch topology workload',
   );
 });

@@ -1,6 +1,8 @@
 import type { CoreParts } from '../core-parts.js';
 import type { Beat } from '../messages.js';
-import { failureTolerance, type Tolerance } from './failure-tolerance.js';
+import { knowsMembers } from '../record.js';
+import { failureTolerance, type LinkedVoter, type Tolerance } from './failure-tolerance.js';
+import { LINK_BEATS } from './own-links.js';
 import type { Candidate } from './plan-voters.js';
 import { datacenterOf } from './voter-state.js';
 
@@ -72,13 +74,28 @@ export class Candidates {
     return last?.beat.voter?.id === id && last.atMs >= this.#recentSinceMs(nowMs);
   }
 
+  /** Whether a datacenter's last heartbeat listed other members than this datacenter knows. */
+  hasOtherMembers(datacenter: string): boolean {
+    const heard = this.#beats.get(datacenter)?.beat.record;
+    return heard !== undefined && !knowsMembers(heard, this.#parts.state.record);
+  }
+
+  /** A voter's links, as it has reported them. Without a recent report, none counts as measured. */
+  linked(id: string, nowMs: number): LinkedVoter {
+    const datacenter = datacenterOf(id);
+    const isWitness = this.isWitness(datacenter);
+    if (datacenter === this.#parts.datacenter) {
+      return { datacenter, isWitness, ...this.#parts.links.report(nowMs) };
+    }
+    const last = this.#beats.get(datacenter);
+    const sinceMs = nowMs - LINK_BEATS * this.#parts.config.beatIntervalMs;
+    const beat = last?.beat.voter?.id === id && last.atMs >= sinceMs ? last.beat : undefined;
+    const links = beat === undefined ? { reached: [], unreached: [] } : beat.links;
+    return { datacenter, isWitness, relayed: beat?.relayed ?? [], links };
+  }
+
   /** How many datacenters may be lost. The result is cached, since the search can take milliseconds. */
-  tolerance(reachable: readonly string[], voterCount: number): Tolerance {
-    const voters = reachable.map((datacenter) => {
-      const isOwn = datacenter === this.#parts.datacenter;
-      const { relayed = [] } = (isOwn ? this.#parts : this.#beats.get(datacenter)?.beat) ?? {};
-      return { datacenter, isWitness: this.isWitness(datacenter), relayed };
-    });
+  tolerance(voters: readonly LinkedVoter[], voterCount: number): Tolerance {
     const key = JSON.stringify([voters, voterCount]);
     if (this.#tolerance?.key !== key) {
       this.#tolerance = { key, found: failureTolerance(voters, voterCount) };
