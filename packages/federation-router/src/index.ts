@@ -20,7 +20,14 @@ export { createFederationRouter } from './node/federation-router.js';
 export type { CallPool, DatacenterCallOptions } from './node/pooled-calls.js';
 export type { Reach, ReachEvents, ReachOptions } from './node/reach.js';
 export { createReach, REACH_METHOD } from './node/reach.js';
-export type { Ping, Route, RouteFinder, RouteOptions } from './node/route.js';
+export type {
+  Ping,
+  PingResult,
+  Route,
+  RouteFinder,
+  RouteOptions,
+  ServingPing,
+} from './node/route.js';
 export type {
   Attempt,
   AttemptOutcome,
@@ -29,5 +36,6 @@ export type {
   RoutedCallOptions,
 } from './node/routed-call.js';
 export { callDatacenter } from './node/routed-call.js';
+export { isNotServingError, notServingError, servingMethods } from './node/serving-methods.js';
 export type { MalformedAdverts } from './wire/adverts.js';
 export { decodeAdverts, encodeAdverts } from './wire/adverts.js';

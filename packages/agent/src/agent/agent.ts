@@ -133,7 +133,7 @@ class RunningAgent implements AgentRun {
     const connections = createAgentConnections(this.#context, tls, () => this.#parts.member);
     const usesTls = dialsWithTls(config);
     const router = createRouter(this.#context, (server) =>
-      pingServer(connections, server, { usesTls }),
+      pingServer(connections, server, { usesTls, config }),
     );
     this.#parts = { connections, router };
     const member = config.isServer

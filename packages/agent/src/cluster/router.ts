@@ -1,18 +1,15 @@
 import {
   createFederationRouter,
   type FederationRouter,
-  type RouterServer,
+  type ServingPing,
 } from '@konsul/federation-router';
 import type { AgentContext } from './agent-context.js';
 
 /**
- * Makes the router of an agent, which chooses the server for each request. It regards a server as
- * alive if the server answers a ping.
+ * Makes the router of an agent, which chooses the server for each request. A ping tells it whether a
+ * server is alive, and whether it can serve.
  */
-export function createRouter(
-  context: AgentContext,
-  ping: (server: RouterServer) => Promise<boolean>,
-): FederationRouter {
+export function createRouter(context: AgentContext, ping: ServingPing): FederationRouter {
   const { config, clock, rng, logger, metrics } = context;
   return createFederationRouter({
     localDatacenter: config.datacenter,

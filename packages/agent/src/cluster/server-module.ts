@@ -13,6 +13,7 @@ import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { HeapGuard } from './heap/heap-guard.js';
 import type { RaftGroup } from './raft-group.js';
+import type { Serving } from './serving.js';
 
 /** The parts of a server that its features use. */
 export interface ServerParts {
@@ -26,6 +27,7 @@ export interface ServerParts {
   readonly router: FederationRouter;
   readonly group: RaftGroup;
   readonly consensus: Consensus;
+  readonly serving: Serving;
   readonly holder: StateHolder;
   readonly lan: Serf;
   readonly wan: Serf | undefined;

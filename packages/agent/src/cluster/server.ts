@@ -36,6 +36,7 @@ import type { StateRules } from './replicated-state.js';
 import type { CreateModule, FeatureServices, ServerModule, ServerParts } from './server-module.js';
 import { answerCalls, createServerPort } from './server-port.js';
 import { askingServers } from './server-proofs.js';
+import { Serving } from './serving.js';
 
 const FLOOD_INTERVAL_MS = 60_000;
 const FOUND_INTERVAL_MS = 1000;
@@ -155,6 +156,7 @@ export class Server {
       router,
       group: this.group,
       consensus: this.#consensus,
+      serving: new Serving({ context, router, group: this.group, consensus: this.#consensus }),
       holder: this.group.replicated.holder,
       lan: this.lan,
       wan: this.wan,
@@ -259,6 +261,7 @@ export class Server {
     await this.#pools.start(router);
     for (const module of modules) await module.start?.();
     this.#fullDisks.start();
+    this.#parts.serving.start();
     this.#watchPools();
   }
 
@@ -327,6 +330,7 @@ export class Server {
     for (const repeater of this.#repeaters) repeater.stop();
     this.#members.stop();
     this.#fullDisks.stop();
+    this.#parts.serving.stop();
     this.#heaps?.stop();
     const modules = [...this.#modules.values()];
     for (const module of modules) module.end?.();

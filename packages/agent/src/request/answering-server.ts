@@ -1,5 +1,6 @@
 import type { Answer, Call } from './call.js';
 import type { LeaderSource } from './forwarder.js';
+import { isForOtherServer } from './not-serving.js';
 import type { ServerRole } from './server-role.js';
 
 export type Asked = Pick<Call, 'endpoint' | 'options'>;
@@ -27,13 +28,19 @@ export function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerR
  * tracks its changes on behalf of this agent.
  */
 export function isTrackedElsewhere({ options }: Asked, role: ServerRole | undefined): boolean {
-  return role === undefined || (!role.isReadyLeader && options.consistency === 'default');
+  if (role === undefined || role.isPeerServing === true) return true;
+  return !role.isReadyLeader && options.consistency === 'default';
 }
 
 /** Finds the leader for one call. @param answer - answers the call if this server leads. */
-export function leaderOf(role: ServerRole, answer: () => Promise<Answer>): LeaderSource {
+export function leaderOf(
+  role: ServerRole,
+  call: Call,
+  answer: () => Promise<Answer>,
+): LeaderSource {
   return {
     find: () => (role.isReadyLeader ? { answer: answer() } : { leader: role.leaderEndpoint }),
+    isForOtherServer: () => isForOtherServer(call, role),
     address: () => role.leaderEndpoint,
     onChanged: (listener) => role.onLeaderChanged(listener),
   };

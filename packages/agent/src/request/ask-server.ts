@@ -1,8 +1,15 @@
 import type { ConnectionPool, Peer } from '@konsul/rpc';
 import { isMalformed } from '../store/codec.js';
 import type { ServerEndpoint } from './endpoint.js';
+import type { AnswerMetadata } from './envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { REQUEST_METHOD } from './forwarder.js';
+
+interface Question<Request> {
+  readonly request: Request;
+  readonly deadlineMs: number;
+  readonly token?: string;
+}
 
 /**
  * Sends a request to one specific server. The endpoint must be one that any server answers, without
@@ -12,8 +19,18 @@ export async function askServer<Request, Response>(
   connections: ConnectionPool,
   peer: Peer,
   endpoint: ServerEndpoint<Request, Response>,
-  options: { readonly request: Request; readonly deadlineMs: number; readonly token?: string },
+  options: Question<Request>,
 ): Promise<Response> {
+  return (await askServerInFull(connections, peer, endpoint, options)).answer;
+}
+
+/** Like {@link askServer}, with the answer's metadata. */
+export async function askServerInFull<Request, Response>(
+  connections: ConnectionPool,
+  peer: Peer,
+  endpoint: ServerEndpoint<Request, Response>,
+  options: Question<Request>,
+): Promise<{ readonly answer: Response; readonly metadata: AnswerMetadata }> {
   const { request, deadlineMs, token = '' } = options;
   const question = requestEnvelopeCodec.encode({
     endpoint: endpoint.name,
@@ -27,7 +44,8 @@ export async function askServer<Request, Response>(
   });
   const bytes = await connections.call(peer, REQUEST_METHOD, question, { deadlineMs });
   const envelope = answerEnvelopeCodec.decode(bytes);
-  const answer = isMalformed(envelope) ? envelope : endpoint.response.decode(envelope.body);
+  if (isMalformed(envelope)) throw new RangeError(envelope.reason);
+  const answer = endpoint.response.decode(envelope.body);
   if (isMalformed(answer)) throw new RangeError(answer.reason);
-  return answer;
+  return { answer, metadata: envelope };
 }

@@ -7,10 +7,17 @@ import { cutLongAnswer, type LongAnswer, wholeMessage, wholeValue } from './long
 import { RequestError } from './request-error.js';
 import type { CacheOptions, ReadOptions } from './requester.js';
 import type { TurnSource } from './turns.js';
+import { askedWaitMs } from './wait-time.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
 /** The options of a request that are forwarded with it to other agents. */
-export type CallOptions = Omit<RequestEnvelope, 'endpoint' | 'body' | 'takesLong'>;
+export type CallOptions = Omit<RequestEnvelope, 'endpoint' | 'body' | 'takesLong' | 'mayRefuse'>;
+
+/**
+ * The sender of a call: this process, an agent that tries another server if this one cannot serve,
+ * or any other agent.
+ */
+export type CallOrigin = 'here' | 'choosing-peer' | 'peer';
 
 /** How a caller treats an answer that is too long for one message. */
 export type LongAnswerUse =
@@ -40,6 +47,7 @@ export class Call {
   readonly options: CallOptions;
   readonly signal: CancelSignal | undefined;
   readonly longAnswerUse: LongAnswerUse;
+  origin: CallOrigin = 'here';
   /** Set if a caller in this process wants to cache the answer. */
   onValidator: CacheOptions['onValidator'];
   /** Set by the request path. Without a job, the call's work is neither queued nor counted. */
@@ -85,8 +93,9 @@ export class Call {
     envelope: RequestEnvelope,
     caller: Pick<Call, 'signal' | 'longAnswerUse'>,
   ): Call {
-    const { endpoint: _, body, takesLong: __, ...options } = envelope;
+    const { endpoint: _, body, takesLong: __, mayRefuse, ...options } = envelope;
     const call = new Call(endpoint, options, caller);
+    call.origin = mayRefuse === true ? 'choosing-peer' : 'peer';
     call.#body = body;
     return call;
   }
@@ -102,7 +111,26 @@ export class Call {
   /** The same call with other options, to be sent to another agent. */
   with(options: Partial<CallOptions>, longAnswerUse: LongAnswerUse = this.longAnswerUse): Call {
     const caller = { signal: this.signal, longAnswerUse };
-    const call = new Call(this.endpoint, Object.assign({}, this.options, options), caller);
+    return this.#copy(Object.assign({}, this.options, options), caller);
+  }
+
+  /** The same call, which another signal cancels. */
+  withSignal(signal: CancelSignal): Call {
+    const call = this.#copy(this.options, { signal, longAnswerUse: this.longAnswerUse });
+    call.onValidator = this.onValidator;
+    return call;
+  }
+
+  /** A blocking query with the rest of its waiting time; any other call unchanged. */
+  withTimeLeft(elapsedMs: number): Call {
+    if (this.options.minIndex === 0 || elapsedMs <= 0) return this;
+    const waitMs = Math.ceil(askedWaitMs(this.options.waitMs) - elapsedMs);
+    return this.with(waitMs > 0 ? { waitMs } : { minIndex: 0 });
+  }
+
+  #copy(options: CallOptions, caller: Pick<Call, 'signal' | 'longAnswerUse'>): Call {
+    const call = new Call(this.endpoint, options, caller);
+    call.origin = this.origin;
     call.job = this.job;
     call.#request = this.#request;
     call.#body = this.#body;
@@ -131,13 +159,14 @@ export class Call {
   }
 
   /** The request in the form in which it is sent to another agent. */
-  envelope(): RequestEnvelope {
+  envelope(mayRefuse: boolean = false): RequestEnvelope {
     const takesLong = this.longAnswerUse !== 'whole';
     return {
       endpoint: this.endpoint.name,
       ...this.options,
       body: this.body,
       ...(takesLong ? { takesLong } : {}),
+      ...(mayRefuse ? { mayRefuse } : {}),
     };
   }
 }

@@ -7,7 +7,6 @@ import { waitForFire } from './local-read.js';
 import { ReadIndex } from './read-index.js';
 import { RequestError } from './request-error.js';
 import type { ServerLog, ServerRole } from './server-role.js';
-import { askedWaitMs } from './wait-time.js';
 
 /** While queries wait, a follower checks this often that it keeps up with the leader. */
 const CHECK_INTERVAL_MS = 500;
@@ -56,7 +55,7 @@ export class DefaultReads {
     const { role, forwarder, metrics, clock } = this.#options;
     const startedAtMs = clock.nowMs();
     for (let asked = call, isPassed = false; ; isPassed = true) {
-      const source = leaderOf(role, () => this.#answerAtLeader(asked));
+      const source = leaderOf(role, call, () => this.#answerAtLeader(asked));
       const find = (): LeaderOrAnswer =>
         isPassed || role.leaderEndpoint === undefined
           ? source.find()
@@ -67,7 +66,7 @@ export class DefaultReads {
         if (error !== PASS_ON) throw error;
       }
       metrics?.increment('rpc.reads.passed_on');
-      asked = withTimeLeft(call, clock.nowMs() - startedAtMs);
+      asked = call.withTimeLeft(clock.nowMs() - startedAtMs);
     }
   }
 
@@ -131,15 +130,9 @@ export class DefaultReads {
     });
   }
 
-  /** Without a leader the queries stay, since no other server could tell them more. */
+  /** Without a leader the queries stay, until their senders find a server that can serve. */
   async #checkForWaiters(): Promise<void> {
     this.#behindCount = (await this.#index.check()) === 'behind' ? this.#behindCount + 1 : 0;
     if (this.#behindCount >= BEHIND_COUNT_MAX) for (const move of [...this.#waiters]) move();
   }
-}
-
-function withTimeLeft(call: Call, elapsedMs: number): Call {
-  if (call.options.minIndex === 0) return call;
-  const waitMs = Math.ceil(askedWaitMs(call.options.waitMs) - elapsedMs);
-  return call.with(waitMs > 0 ? { waitMs } : { minIndex: 0 });
 }

@@ -45,6 +45,7 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   takesParts: maybe(flag(22)),
   heldParts: maybe(passingBytes(23)),
   node: maybe(text(30)),
+  mayRefuse: maybe(flag(40)),
 });
 
 /** Codec of answers between agents. */

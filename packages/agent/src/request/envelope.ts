@@ -37,6 +37,8 @@ export interface RequestEnvelope {
   readonly answerId?: number;
   /** Whether a global write must be held by a majority of the datacenters before it is answered. */
   readonly isDurable?: boolean;
+  /** Whether a server that cannot serve should refuse the request, so that the sender tries another. */
+  readonly mayRefuse?: boolean;
 }
 
 /**

@@ -1,12 +1,12 @@
 import {
-  type Attempt,
   callDatacenter,
   type FederationRouter,
+  isNotServingError,
   isRouterError,
   type RouterServer,
   retryDelayMs,
 } from '@konsul/federation-router';
-import { type ConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
+import { isRpcError } from '@konsul/rpc';
 import {
   backoffMs,
   Cancellation,
@@ -15,49 +15,32 @@ import {
   type Endpoint as NetworkEndpoint,
   type Rng,
 } from '@konsul/runtime';
-import { isMalformed } from '../store/codec.js';
 import type { Admission } from './admission.js';
-import { Answer, type Call, isRepeatable } from './call.js';
+import { type Answer, type Call, isRepeatable } from './call.js';
 import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
-import { isShared } from './endpoint.js';
-import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { FarCallMetrics } from './far-call-metrics.js';
 import { FarCalls, type FarCallsOptions } from './far-calls.js';
-import type { ListCalls } from './lists/list-calls.js';
 import { cancelled } from './local-read.js';
-import { askForParts } from './long-call.js';
+import { NOT_SERVING } from './not-serving.js';
+import { PeerCalls, type PeerCallsOptions } from './peer-calls.js';
 import type { Relays } from './relays.js';
 import { forwardFailureOf, fromRpcError } from './remote-failure.js';
 import { RepeatedWrites } from './repeated-writes.js';
 import { RequestError } from './request-error.js';
 import { RetryNews } from './retry-news.js';
-import type { Tracer } from './tracer.js';
-import type { Turns } from './turns.js';
 import { longestWaitMs } from './wait-time.js';
 import { type LeaderWatch, whileLeading } from './while-leading.js';
 
-/** The method by which agents pass requests on to each other. */
-export const REQUEST_METHOD = 'konsul.request';
+export { REQUEST_METHOD } from './peer-calls.js';
 
 /** The timeout for the leader's answer to a request that another server could answer instead. */
 const LEADER_WAIT_MS = 1000;
 /** The pauses of a blocking query that reaches no server. */
 const LOSS_BACKOFF = { minMs: 400, maxMs: 4000 };
 
-export interface ForwarderOptions {
+export interface ForwarderOptions extends Omit<PeerCallsOptions, 'writes'> {
   readonly datacenter: string;
   readonly router: FederationRouter;
-  readonly connections: ConnectionPool;
-  /** How long a request may wait for a leader. Default 7 s. */
-  readonly holdTimeoutMs: number;
-  /**
-   * The time limit of a call that does not wait for a change. It is read for each call, since a
-   * reload may change it.
-   */
-  readonly callTimeoutMs: () => number;
-  readonly usesTls: boolean;
-  readonly turns: Turns;
-  readonly lists: ListCalls;
   /**
    * Tracks whether the servers accept this agent's calls. Only set on a client agent that gets its
    * certificate from the servers.
@@ -80,7 +63,6 @@ export interface ForwarderOptions {
   readonly exitRefusal?: FarCallsOptions['exitRefusal'];
   /** Counts the requests to other datacenters. If absent, they are not counted. */
   readonly metrics?: Metrics;
-  readonly tracer?: Tracer | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
 }
@@ -96,6 +78,8 @@ export type LeaderOrAnswer =
 /** Finds the leader of a server. */
 export interface LeaderSource extends LeaderWatch {
   readonly find: () => LeaderOrAnswer;
+  /** Whether the call should stop waiting for a leader here, and go to another server. */
+  readonly isForOtherServer: () => boolean;
 }
 
 /** Passes calls on to the agent that can answer them. */
@@ -108,10 +92,12 @@ export class Forwarder {
   #unreachableBecause: string | undefined;
   readonly #farCalls: FarCalls;
   readonly #writes = new RepeatedWrites();
+  readonly #peers: PeerCalls;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
     const { metrics } = options;
+    this.#peers = new PeerCalls({ ...options, writes: this.#writes });
     this.#farCalls = new FarCalls({
       ...options,
       metrics: metrics && new FarCallMetrics({ ...options, metrics }),
@@ -214,30 +200,45 @@ export class Forwarder {
     canTake?: (server: RouterServer) => boolean,
   ): Promise<Answer> {
     const { router, clock } = this.#options;
+    let startedAtMs: number | undefined;
+    // A blocking query that moves to another server still ends at the time that its caller expects.
+    const rest = (): Call => {
+      const nowMs = clock.nowMs();
+      startedAtMs ??= nowMs;
+      return call.withTimeLeft(nowMs - startedAtMs);
+    };
     return callDatacenter({
       router,
       datacenter,
       isRepeatable: isRepeatable(call.endpoint),
       send: ({ endpoint, useTls }, attempt) =>
-        this.#send(call, { datacenter, useTls, ...endpoint }, attempt),
+        this.#peers.send(rest(), { datacenter, useTls, ...endpoint }, attempt),
       judge: outcomeOf,
+      isNotServing: isNotServingError,
       canTake,
       cancellation: call.signal,
       clock,
     });
   }
 
-  /** Sends a call from a server to its leader. The server itself may turn out to be the leader. */
+  /**
+   * Sends a call from a server to its leader. The server itself may turn out to be the leader.
+   * Rejects with {@link NOT_SERVING} if a write should go to another server. Its sender cannot move
+   * it as it moves a read, since only this server knows that the write has not run.
+   */
   async toLeader(call: Call, source: LeaderSource): Promise<Answer> {
+    const { datacenter, clock } = this.#options;
     const news = new RetryNews(source.onChanged);
     const attempt = async (): Promise<Answer> => {
       const found = source.find();
       news.forget();
       if ('answer' in found) return await found.answer;
       news.listen();
+      if (!isRepeatable(call.endpoint) && source.isForOtherServer()) throw NOT_SERVING;
       if (found.leader === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
-      const server = { datacenter: this.#options.datacenter, ...found.leader };
-      return await whileLeading(found.leader, source, call, (how) => this.#send(call, server, how));
+      const server = { datacenter, ...found.leader };
+      const watched = { leader: found.leader, watch: source, clock };
+      return await whileLeading(watched, call, (how) => this.#peers.send(call, server, how));
     };
     try {
       return await this.#writes.outcome(call, this.#retrying(call, attempt, news));
@@ -258,7 +259,7 @@ export class Forwarder {
     const cancelTimer = clock.schedule(clock.nowMs() + LEADER_WAIT_MS, giveUp);
     call.signal?.addEventListener('abort', giveUp, { once: true });
     try {
-      return await this.#send(call, { ...leader, datacenter }, { cancellation: attempt });
+      return await this.#peers.send(call, { ...leader, datacenter }, { cancellation: attempt });
     } catch (error) {
       if (call.signal?.aborted === true) throw cancelled();
       if (attempt.aborted || forwardFailureOf(error) !== 'other') return undefined;
@@ -311,72 +312,6 @@ export class Forwarder {
         previousWaitMs = waitMs;
       }
     }
-  }
-
-  #send(
-    call: Call,
-    server: NetworkEndpoint & {
-      readonly datacenter: string;
-      readonly useTls?: boolean | undefined;
-    },
-    attempt: Partial<Attempt> = {},
-  ): Promise<Answer> {
-    const { usesTls, tracer } = this.#options;
-    const peer: Peer = {
-      host: server.host,
-      port: server.port,
-      ...(server.name === undefined ? {} : { name: server.name }),
-      datacenter: server.datacenter,
-      useTls: server.useTls ?? usesTls,
-    };
-    if (tracer === undefined) return this.#writes.attempt(call, this.#ask(call, peer, attempt));
-    const { datacenter, minIndex } = call.options;
-    const hop = { endpoint: call.endpoint.name, datacenter, peer, isBlocking: minIndex > 0 };
-    const ask = (parent: string | undefined): Promise<Answer> =>
-      this.#ask(call.withTraceparent(parent), peer, attempt);
-    return this.#writes.attempt(call, tracer.hop(hop, ask));
-  }
-
-  #ask(call: Call, peer: Peer, attempt: Partial<Attempt>): Promise<Answer> {
-    if (!isShared(call.endpoint)) return this.#exchange(call, peer, attempt);
-    const send = (asked: Call): Promise<Answer> => this.#exchange(asked, peer, attempt);
-    const signal = attempt.cancellation ?? call.signal;
-    return this.#options.lists.ask(call, { peer, signal, send });
-  }
-
-  async #exchange(
-    call: Call,
-    peer: Peer,
-    { cancellation: signal = call.signal, onSent }: Partial<Attempt>,
-  ): Promise<Answer> {
-    const { connections, callTimeoutMs, holdTimeoutMs } = this.#options;
-    const turns = call.job ?? this.#options.turns;
-    const { minIndex, waitMs } = call.options;
-    const deadlineMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
-    const request = requestEnvelopeCodec.encode(call.envelope());
-    const long = { connections, peer, request, turns, attempt: signal };
-    if (call.longAnswerUse === 'known-long') {
-      try {
-        return await askForParts(call, { ...long, onSent });
-      } catch (error) {
-        // Agents of Konsul's first release lack the method for answers in parts, so fall back to
-        // requesting the whole answer.
-        if (!isRpcError(error, 'UNKNOWN_METHOD')) throw error;
-      }
-    }
-    const bytes = await connections.call(peer, REQUEST_METHOD, request, {
-      deadlineMs,
-      cancellation: signal,
-      ...(onSent === undefined ? {} : { onSent }),
-    });
-    const envelope = answerEnvelopeCodec.decode(bytes);
-    if (isMalformed(envelope))
-      throw new RequestError('INTERNAL', `malformed answer: ${envelope.reason}`);
-    if (envelope.isLong !== true) return Answer.ofEnvelope(call.endpoint, envelope, turns);
-    // The agent that sent this request only wants to be told that the answer is long. It then
-    // fetches the parts itself.
-    if (call.longAnswerUse === 'notice') return Answer.ofNotice(call.endpoint, envelope);
-    return await askForParts(call, long);
   }
 
   /**

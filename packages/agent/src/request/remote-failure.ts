@@ -1,7 +1,8 @@
 import type { ResponseErrorCode } from '@konsul/client/api';
 import { errorCodeOfText } from '@konsul/client/fetch';
-import type { ForwardFailure } from '@konsul/federation-router';
+import { type ForwardFailure, notServingError } from '@konsul/federation-router';
 import { isRpcError, methodError, type RemoteFailure, type RpcError } from '@konsul/rpc';
+import { NOT_SERVING } from './not-serving.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';
 
 const HOP_PREFIX = 'rpc error making call: ';
@@ -33,6 +34,7 @@ const CODES: ReadonlySet<string> = new Set<RequestErrorCode>([
 
 /** Turns a failure into the form in which it travels to the agent that asked. */
 export function toMethodError(error: unknown): RpcError {
+  if (error === NOT_SERVING) return notServingError();
   const { code, detail, reason } =
     error instanceof RequestError ? error : new RequestError('INTERNAL', messageOf(error));
   // Always send the reason, so that its absence marks an older release.

@@ -1,13 +1,6 @@
 import { routeProblem } from '@konsul/federation-router/core';
-import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
-import {
-  type Asked,
-  isTrackedElsewhere,
-  leaderOf,
-  mayAnswerHere,
-  standsInForLeader,
-} from './answering-server.js';
+import { type Asked, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
 import type { Freshness } from './cache/cache-validator.js';
 import { answerChanges, type Changes, type ChangesRequest } from './cache/changes-endpoint.js';
@@ -16,7 +9,7 @@ import { RemoteReads } from './cache/remote-reads.js';
 import type { ReadWatch } from './cache/watched-read.js';
 import { type Answer, Call, isKeepable, isRepeatable, type LongAnswerUse } from './call.js';
 import { Crowd } from './crowd.js';
-import { DefaultReads, isDefaultRead } from './default-reads.js';
+import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
@@ -26,6 +19,8 @@ import { Job, timed } from './load/job.js';
 import { Scheduler, type SchedulerOptions } from './load/scheduler.js';
 import { LocalService } from './local-service.js';
 import { firstPart, forgoRest } from './long-answer.js';
+import { isForOtherServer, NOT_SERVING } from './not-serving.js';
+import { OwnDatacenterCalls } from './own-datacenter-calls.js';
 import { readIndex } from './read-index.js';
 import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
 import {
@@ -91,6 +86,8 @@ const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name,
  * 5. Everything else: answered by the leader, which may be this server.
  * 6. A few questions about the servers themselves: answered here if there is no leader.
  *
+ * A server that cannot serve leaves steps 3 to 5 to one that can, see `own-datacenter-calls.ts`.
+ *
  * A caller that caches the answer to a read also gets its validator, an object that tells whether the
  * answer is still valid; see `cache/cache-validator.ts`.
  */
@@ -100,7 +97,7 @@ export class RequestPath implements Requester {
   readonly #options: RequestPathOptions;
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
-  readonly #defaultReads: DefaultReads | undefined;
+  readonly #ownCalls: OwnDatacenterCalls | undefined;
   readonly #waiting: WaitingRoom;
   readonly #remoteReads: RemoteReads;
 
@@ -117,7 +114,7 @@ export class RequestPath implements Requester {
     this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
     const answerHere = (call: Call): Promise<Answer> => (this.#local as LocalService).answer(call);
     const forwarder = this.#forwarder;
-    this.#defaultReads =
+    const defaultReads =
       role?.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
     this.scheduler = new Scheduler({ ...options, turns });
     this.#local =
@@ -131,10 +128,15 @@ export class RequestPath implements Requester {
               parts,
               tracer,
               cacheShare: options.cacheShare,
-              defaultWait: this.#defaultReads?.wait,
+              defaultWait: defaultReads?.wait,
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },
           );
+    const local = this.#local;
+    this.#ownCalls =
+      role &&
+      local &&
+      new OwnDatacenterCalls({ role, local, forwarder, defaultReads, authorizer, clock });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
@@ -244,6 +246,8 @@ export class RequestPath implements Requester {
     const { signal } = caller;
     const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
+    const { role } = this.#options;
+    if (role !== undefined && isForOtherServer(call, role)) throw NOT_SERVING;
     const traced = this.#options.tracer?.resume(envelope.traceparent, () => this.#route(call));
     return { answer: await (traced ?? this.#route(call)), call };
   }
@@ -298,7 +302,6 @@ export class RequestPath implements Requester {
   #send(call: Call): Promise<Answer> {
     const { datacenter, token } = call.options;
     const isElsewhere = datacenter !== '' && datacenter !== this.#options.datacenter;
-    const local = this.#local;
     const { role, byLink } = this.#options;
     if (
       call.onValidator !== undefined &&
@@ -308,42 +311,19 @@ export class RequestPath implements Requester {
     ) {
       return this.#remoteReads.read(call, (tracked) => this.#send(tracked), this.#admitter(call));
     }
-    if (local === undefined || role === undefined) return this.#forwarder.toAnyServer(call);
+    if (this.#ownCalls === undefined) return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
       const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
       const sent = call.with({ token: shown, node: '' });
       return byLink?.(call, datacenter) ?? this.#forwarder.toDatacenter(sent, datacenter);
     }
-    if (mayAnswerHere(call, role)) return this.#answerHere(local, call);
-    if (standsInForLeader(call)) return this.#byLeaderOr(local, call, role.leaderEndpoint);
-    if (this.#defaultReads !== undefined && isDefaultRead(call))
-      return this.#defaultReads.answer(call);
-    // Remove the subscriber from a stale read before forwarding it. The subscriber asks this server
-    // whether its cached answer has changed, so the leader must not track that answer.
-    const isStale = call.options.consistency === 'stale' && call.options.subscriber !== undefined;
-    const passed = isStale ? call.with({ subscriber: '' }) : call;
-    return this.#forwarder.toLeader(
-      passed,
-      leaderOf(role, () => local.answer(call)),
-    );
-  }
-
-  /**
-   * Answers from this server's state. That state may grow older than `max_stale` while a blocking
-   * query waits. The query then reads once more, without waiting, at the leader.
-   */
-  #answerHere(local: LocalService, call: Call): Promise<Answer> {
-    const { minIndex, maxStaleMs } = call.options;
-    const answering = this.#answerWithTokens(local, call);
-    if (minIndex === 0 || maxStaleMs === 0) return answering;
-    return answering.then((answer) =>
-      answer.metadata.lastContactMs > maxStaleMs ? this.#send(call.with({ minIndex: 0 })) : answer,
-    );
+    return this.#ownCalls.answer(call);
   }
 
   #localValidator(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalValidator {
     const asked = { endpoint, options, request: undefined };
-    const mayAnswer = (): boolean => role.isReadyLeader || mayAnswerHere(asked, role);
+    const mayAnswer = (): boolean =>
+      role.isPeerServing !== true && (role.isReadyLeader || mayAnswerHere(asked, role));
     const parts = { role, clock: this.#options.clock, isStale: options.consistency === 'stale' };
     return new LocalValidator(watch, { mayAnswer, admit: this.#admitter(asked), ...parts });
   }
@@ -366,27 +346,6 @@ export class RequestPath implements Requester {
     );
     const { lastContactMs, isLeaderKnown } = answer.metadata;
     return { ...((await answer.value()) as Changes), lastContactMs, isLeaderKnown };
-  }
-
-  /**
-   * Asks the leader once, and falls back to a local answer if that fails: this server may not have
-   * noticed yet that its leader is gone.
-   */
-  async #byLeaderOr(
-    local: LocalService,
-    call: Call,
-    leader: NetworkEndpoint | undefined,
-  ): Promise<Answer> {
-    const answer = leader && (await this.#forwarder.toLeaderOnce(call, leader));
-    return answer ?? (await this.#answerWithTokens(local, call));
-  }
-
-  /** Waits for the datacenter's first tokens. Calls for the leader are repeated by the forwarder. */
-  #answerWithTokens(local: LocalService, call: Call): Promise<Answer> {
-    return local.answer(call).catch(async (error: unknown) => {
-      await (this.#options.authorizer?.awaitSetup?.(error) ?? Promise.reject(error));
-      return await local.answer(call);
-    });
   }
 }
 

@@ -1,7 +1,11 @@
 import type { Attempt } from '@konsul/federation-router';
-import { Cancellation, type Endpoint } from '@konsul/runtime';
+import { type Cancel, Cancellation, type Clock, type Endpoint } from '@konsul/runtime';
 import { type Call, isRepeatable } from './call.js';
 import { RequestError } from './request-error.js';
+
+/** A write that was sent is given up when this many checks in a row find its leader gone. */
+const GONE_COUNT_MAX = 3;
+const CHECK_INTERVAL_MS = 750;
 
 /** Tells a server where its leader is. */
 export interface LeaderWatch {
@@ -14,38 +18,60 @@ export interface LeaderWatch {
   readonly onChanged: (listener: () => void) => () => void;
 }
 
+/** The leader that a call goes to. */
+export interface WatchedLeader {
+  readonly leader: Endpoint;
+  readonly watch: LeaderWatch;
+  readonly clock: Clock;
+}
+
 /**
- * Runs a call to a leader, and cancels it when another server takes over, unless it was sent and
- * must not run twice. A leader that is frozen, cut off or gone neither closes nor refuses
- * connections, so the call would wait until the keep-alive or the dial times out.
+ * Runs a call to a leader, and cancels it when that server is no longer known as the leader. One that
+ * is frozen, cut off or gone neither closes nor refuses connections, so the call would wait until
+ * the keep-alive or the dial times out.
  *
- * Rejects with RequestError NO_LEADER in that case, after which the caller tries again.
+ * Rejects with RequestError NO_LEADER in that case, after which the caller tries again. A call that
+ * was sent and must not run twice first leaves the former leader about two seconds to answer, and
+ * then rejects with UNKNOWN_OUTCOME.
  */
 export async function whileLeading<Result>(
-  leader: Endpoint,
-  { address, onChanged }: LeaderWatch,
+  { leader, watch, clock }: WatchedLeader,
   { endpoint, signal }: Call,
   send: (attempt: Omit<Attempt, 'signal'>) => Promise<Result>,
 ): Promise<Result> {
   const attempt = new Cancellation();
   const cancel = (): void => attempt.abort();
-  let mayCancel = true;
-  const onSent = (): void => {
-    mayCancel = isRepeatable(endpoint);
+  const isGone = (): boolean => {
+    const present = watch.address();
+    return present?.host !== leader.host || present.port !== leader.port;
   };
-  const stopListening = onChanged(() => {
-    if (!mayCancel) return;
-    const present = address();
-    if (present?.host !== leader.host || present.port !== leader.port) cancel();
+  let mayRepeat = true;
+  let cancelCheck: Cancel | undefined;
+  const checkLater = (goneCount: number): void => {
+    if (goneCount >= GONE_COUNT_MAX) cancel();
+    else {
+      const check = (): void => checkLater(isGone() ? goneCount + 1 : 0);
+      cancelCheck = clock.schedule(clock.nowMs() + CHECK_INTERVAL_MS, check);
+    }
+  };
+  const onSent = (): void => {
+    mayRepeat = isRepeatable(endpoint);
+    if (!mayRepeat && cancelCheck === undefined) checkLater(0);
+  };
+  const stopListening = watch.onChanged(() => {
+    if (mayRepeat && isGone()) cancel();
   });
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel, { once: true });
   try {
     return await send({ cancellation: attempt, onSent });
   } catch (cause) {
-    if (!attempt.aborted || !mayCancel || signal?.aborted === true) throw cause;
-    throw new RequestError('NO_LEADER', 'No cluster leader', { cause });
+    if (!attempt.aborted || signal?.aborted === true) throw cause;
+    if (mayRepeat) throw new RequestError('NO_LEADER', 'No cluster leader', { cause });
+    const text = 'leadership lost while committing log: the former leader does not answer';
+    throw new RequestError('UNKNOWN_OUTCOME', text, { cause });
   } finally {
+    cancelCheck?.();
     stopListening();
     signal?.removeEventListener('abort', cancel);
   }

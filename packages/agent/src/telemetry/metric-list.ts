@@ -150,6 +150,7 @@ const machine: readonly MetricDescription[] = [
     ],
     ['server.has_leader', '1 while this server leads or knows the leader, else 0.'],
     ['server.isLeader', '1 while this server leads, else 0.'],
+    ['server.serving', '0 while this server has long had no leader or is far behind, else 1.'],
     ['session_ttl.active', 'Sessions with a TTL, as the leader counts them.'],
     ['runtime.num_goroutines', 'Sockets, timers and files in use.'],
   ]),

@@ -9,7 +9,7 @@ import {
   isolation,
   powerFailures,
 } from '../../src/testing/incidents.js';
-import { DATACENTERS, type Script, type Shape, type Step } from './script.js';
+import { DATACENTERS, LOSSES_OF_ONE, type Script, type Shape, type Step } from './script.js';
 import type { Workload } from './workload.js';
 
 export const SIZES = {
@@ -96,6 +96,16 @@ const incidents: Readonly<Record<string, Incident>> = {
   },
 };
 
+/** One server of three is out of service for twice the time within which its callers must move. */
+function lossOfOne(draft: Draft): Step {
+  const loss = draft.oneOf(LOSSES_OF_ONE);
+  const follower = `follower${draft.between(1, 2)}`;
+  const role = loss === 'cut-from-leader' ? follower : draft.oneOf(['leader', follower]);
+  const server = `${draft.oneOf([draft.datacenters[0], draft.oneOf(DATACENTERS)])}-${role}`;
+  const action = { type: 'minority', loss, server } as const;
+  return { atMs: draft.between(0, 3000), durationMs: draft.between(9000, 12_000), action };
+}
+
 /** Incidents that move or replace global data. They are few among all, but hide the most bugs. */
 const OPERATIONS = ['switch', 'restore', 'promotion', 'promotion'];
 
@@ -127,5 +137,10 @@ export function generateScript(
     .sort((left, right) => left.atMs - right.atMs);
   const isFallback =
     chosen.every(({ allowsFallback }) => allowsFallback) && draft.between(0, 2) === 0;
-  return { seed, shape: { ...draft.shape, isFallback }, steps: [...work, ...trouble] };
+  const shape = { ...draft.shape, isFallback };
+  const kind = size === 'large' ? draft.oneOf(['alone', 'mixed', 'none', 'none']) : 'none';
+  if (kind === 'none') return { seed, shape, steps: [...work, ...trouble] };
+  // The bounds for the loss of a minority are judged only while nothing else goes wrong.
+  const all = [lossOfOne(draft), ...(kind === 'alone' ? [] : trouble)];
+  return { seed, shape, steps: [...work, ...all.sort((left, right) => left.atMs - right.atMs)] };
 }

@@ -8,6 +8,7 @@ import { playDiscovery } from './discovery/discovery.js';
 import { settingsOf } from './discovery/layout.js';
 import { Elections, settingOf } from './elections/elections.js';
 import { inflict } from './faults.js';
+import { loseOneServer } from './minority/lose-one-server.js';
 import { backUpAndRestore, promote, switchTo } from './operator.js';
 import { awaitEnding, awaitRecovery } from './recovery.js';
 import { datacentersOf, formatStep, type Script, type Shape, type Step } from './script.js';
@@ -150,6 +151,10 @@ class Run {
       return await workload.run(this.#contextOf(concern, action.name, durationMs));
     }
     if (action.type === 'event') throw new Error(`${action.event} needs a shape for discovery`);
+    if (action.type === 'minority') {
+      const context = this.#contextOf(concern, 'loss of one server', durationMs);
+      return void this.violations.push(...(await loseOneServer(context, action, durationMs)));
+    }
     const context = this.#contextOf(concern, action.type === 'fault' ? 'faults' : 'operator', 0);
     const note = (result: boolean | Violation): undefined => {
       if (typeof result !== 'boolean') this.violations.push(result);

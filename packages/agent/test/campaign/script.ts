@@ -5,11 +5,14 @@ import { EVENTS, type Event, isTargetOf } from './discovery/layout.js';
 export const DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
 const PARTS = ['voter', 'witness', 'member'] as const;
 const OPERATIONS = ['switch', 'promote', 'restore', 'force', 'remove', 'empty', 'disable'] as const;
+export const LOSSES_OF_ONE = ['cut-from-leader', 'cut-from-servers', 'stall-disk'] as const;
 const TRIGGERS = ['durable', 'write', 'revocation', 'operation'] as const;
 
 /** A datacenter's part in the elections of the primary. A `member` does not vote. */
 export type Part = (typeof PARTS)[number];
 export type Operation = (typeof OPERATIONS)[number];
+/** A fault that takes one of three servers out of service: see `minority/`. */
+export type LossOfOne = (typeof LOSSES_OF_ONE)[number];
 /** A kind of answer: see `elections/triggers.ts`. */
 export type Trigger = (typeof TRIGGERS)[number];
 
@@ -44,6 +47,8 @@ export type Action =
   | { readonly type: 'workload'; readonly name: string }
   /** Needs a shape for discovery. */
   | { readonly type: 'event'; readonly event: Event; readonly target: string }
+  /** The server is named like `dc1-leader` or `dc1-follower2`. Callers are judged while it lasts. */
+  | { readonly type: 'minority'; readonly loss: LossOfOne; readonly server: string }
   /** A datacenter's name stands for all its agents. `elections/names.ts` has further names. */
   | { readonly type: 'fault'; readonly fault: Fault }
   /**
@@ -86,6 +91,7 @@ export function formatStep({ trigger, ...step }: Step): string {
   }
   const times = `at ${atMs}ms for ${durationMs}ms`;
   if (action.type === 'event') return `${times} ${action.event} ${action.target}`;
+  if (action.type === 'minority') return `${times} ${action.loss} ${action.server}`;
   const subject = action.type === 'workload' ? action.name : action.datacenter;
   return `${times} ${action.type} ${subject}`;
 }
@@ -118,6 +124,15 @@ function parseStep(line: string, shape: Shape): readonly Step[] {
   if (event !== undefined) {
     if (!isTargetOf(event, subject)) throw new Error(`${event} cannot hit ${subject} in "${line}"`);
     return [{ ...times, action: { type: 'event', event, target: subject } }];
+  }
+  const loss = LOSSES_OF_ONE.find((one) => one === type);
+  if (loss !== undefined) {
+    const [, datacenter = '', role] = /^(\w+)-(leader|follower[12])$/.exec(subject) ?? [];
+    const isPossible = shape.serverCount >= 3 && (loss !== 'cut-from-leader' || role !== 'leader');
+    if (!isPossible || !datacentersOf(shape).includes(datacenter)) {
+      throw new Error(`${loss} cannot hit ${subject} in "${line}"`);
+    }
+    return [{ ...times, action: { type: 'minority', loss, server: subject } }];
   }
   const operation = OPERATIONS.find((one) => one === type);
   if (operation !== undefined) {

@@ -18,3 +18,5 @@ export type {
 } from './router-core.js';
 export { RouterCore } from './router-core.js';
 export type { RouterServer } from './router-server.js';
+export type { ServingFacts, ServingState } from './serving.js';
+export { servingStateOf } from './serving.js';

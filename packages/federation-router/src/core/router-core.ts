@@ -8,7 +8,8 @@ import {
   upperMedian,
 } from './route-selection.js';
 import type { RouterServer } from './router-server.js';
-import type { ServerList } from './server-list.js';
+import type { ListedServer, ServerList } from './server-list.js';
+import type { ServingState } from './serving.js';
 
 export type RouterInput =
   | { readonly type: 'area-added'; readonly areaId: string }
@@ -24,12 +25,21 @@ export type RouterInput =
   | ({ readonly type: 'call-failed' } & ServerKey)
   /** A call has waited longer than usual for the server's answer. */
   | ({ readonly type: 'call-slow' } & ServerKey)
+  /** The server has said that it cannot serve. The others are pinged, to find one that can. */
+  | ({ readonly type: 'server-not-serving' } & ServerKey)
   /** The server stopped answering the host's own regular heartbeats. */
   | ({ readonly type: 'server-silent' } & ServerKey)
   /** The server answered one of the host's own regular heartbeats, after a failure or a silence. */
   | ({ readonly type: 'server-heard' } & ServerKey)
-  | { readonly type: 'ping-finished'; readonly pingId: number; readonly isAlive: boolean }
+  | ({ readonly type: 'ping-finished' } & FinishedPing)
   | { readonly type: 'tick' };
+
+interface FinishedPing {
+  readonly pingId: number;
+  readonly isAlive: boolean;
+  /** The state that a living server has reported. Default `serving`. */
+  readonly serving?: ServingState;
+}
 
 export interface ServerKey {
   readonly areaId: string;
@@ -77,6 +87,8 @@ const PINGS_PER_SECOND = 500;
 const PING_INTERVAL_MS_MIN = 1000;
 /** It limits the time for which a call waits at a frozen server. */
 const PING_INTERVAL_MS_MAX = 4000;
+/** A server that cannot serve gets calls for this long before the router looks for another again. */
+const LAST_RESORT_MS = 1000;
 
 /**
  * Decides which server, in which area, gets a call for a datacenter.
@@ -84,7 +96,7 @@ const PING_INTERVAL_MS_MAX = 4000;
  * Gossip is only a hint: a server that gossip reports as failed is pinged, and moves to the end of
  * its list if it was the first. A failed call has the same effect. A server is only excluded from
  * calls if it does not answer a ping or the host's heartbeats, and only until it answers or joins
- * again.
+ * again. A server that cannot serve loses its place to one that says it can, and is never excluded.
  */
 export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   readonly #options: RouterCoreOptions;
@@ -93,7 +105,7 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
    * Running pings to suspected servers, by the id of the ping. Pings for the periodic checks of
    * whole lists are not included.
    */
-  readonly #probes = new Map<number, Breaker>();
+  readonly #probes = new Map<number, { list: ServerList; listed: ListedServer }>();
   #nextPingId = 1;
 
   constructor(options: RouterCoreOptions) {
@@ -136,6 +148,8 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
       case 'call-slow':
         this.#doubt(input, nowMs);
         return [];
+      case 'server-not-serving':
+        return this.#onNotServing(input, nowMs);
       case 'server-silent':
         this.#breakerOf(input)?.onDead(nowMs);
         return [];
@@ -146,7 +160,7 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
         this.#table.removeServer(input.areaId, input.datacenter, input.name);
         return [];
       case 'ping-finished':
-        return this.#onPingFinished(input.pingId, input.isAlive, nowMs);
+        return this.#onPingFinished(input, nowMs);
       case 'tick':
         return this.#onTick(nowMs);
       default:
@@ -191,6 +205,12 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return this.#table.list(areaId, datacenter)?.servers ?? [];
   }
 
+  /** Whether a server has just said that it cannot serve, so that asking it again is of no use. */
+  isLastResort({ areaId, datacenter, name }: ServerKey, nowMs: number): boolean {
+    const atMs = this.#table.list(areaId, datacenter)?.find(name)?.notServingAtMs;
+    return atMs !== undefined && nowMs - atMs < LAST_RESORT_MS;
+  }
+
   /** The pause between two pings to a server at which calls wait. It grows with the area's pool. */
   pingIntervalMs(areaId: string, datacenter: string): number {
     const memberCount = this.#table.area(areaId)?.memberCount ?? 0;
@@ -232,6 +252,14 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return [];
   }
 
+  #onNotServing({ areaId, datacenter, name }: ServerKey, nowMs: number): readonly RouterEffect[] {
+    const list = this.#table.list(areaId, datacenter);
+    const listed = list?.find(name);
+    if (list === undefined || listed === undefined) return [];
+    list.noteNotServing(listed, nowMs);
+    return [];
+  }
+
   #doubt(server: ServerKey, nowMs: number): void {
     this.#breakerOf(server)?.onDoubt(nowMs);
   }
@@ -244,10 +272,11 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   #probe(nowMs: number): RouterEffect[] {
     const effects: RouterEffect[] = [];
     for (const { area, list } of this.#table.all()) {
-      for (const { server, breaker } of list.listed) {
+      for (const listed of list.listed) {
+        const { server, breaker } = listed;
         if (!breaker.isDue(nowMs)) continue;
         const pingId = this.#takePingId();
-        this.#probes.set(pingId, breaker);
+        this.#probes.set(pingId, { list, listed });
         breaker.onAsked(nowMs);
         effects.push({ type: 'ping', pingId, areaId: area.id, server });
       }
@@ -301,12 +330,12 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return { type: 'ping', pingId, areaId, server };
   }
 
-  #onPingFinished(pingId: number, isAlive: boolean, nowMs: number): readonly RouterEffect[] {
+  #onPingFinished(ping: FinishedPing, nowMs: number): readonly RouterEffect[] {
+    const { pingId, isAlive, serving = 'serving' } = ping;
     const probed = this.#probes.get(pingId);
     if (probed !== undefined) {
       this.#probes.delete(pingId);
-      if (isAlive) probed.onAlive();
-      else probed.onDead(nowMs);
+      probed.list.notePing(probed.listed, isAlive && serving, nowMs);
       return [];
     }
     const listed = this.#table.all().find(({ list }) => list.check?.pingId === pingId);
@@ -314,12 +343,13 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     if (listed === undefined || check === undefined) return [];
     const { area, list } = listed;
     const { candidates, position } = check;
-    if (isAlive) {
+    const candidate = list.find(candidates[position]?.name ?? '');
+    if (candidate !== undefined) list.notePing(candidate, isAlive && serving, nowMs);
+    if (isAlive && serving !== 'not-serving') {
       list.adopt(candidates, position);
       this.#scheduleCheck(listed, nowMs);
       return [];
     }
-    list.find(candidates[position]?.name ?? '')?.breaker.onDead(nowMs);
     const next = this.#ping(area.id, list, { candidates, position: position + 1 });
     if (next !== undefined) return [next];
     this.#scheduleCheck(listed, nowMs);

@@ -1,5 +1,6 @@
 import { Breaker, type BreakerTimings } from './breaker.js';
 import type { RouterServer } from './router-server.js';
+import type { ServingState } from './serving.js';
 
 /**
  * A periodic check under way. The candidates are pinged one after another until one answers;
@@ -15,6 +16,8 @@ interface Check {
 export interface ListedServer {
   readonly server: RouterServer;
   readonly breaker: Breaker;
+  /** When the server last said that it cannot serve; undefined once it has said otherwise. */
+  notServingAtMs?: number | undefined;
 }
 
 /**
@@ -81,6 +84,30 @@ export class ServerList {
     if (head === undefined || head.server.name !== name || rest.length === 0) return false;
     this.#listed = [...rest, head];
     return true;
+  }
+
+  /**
+   * Records the result of a ping; false: no answer. A server that serves takes the first place from
+   * one that does not, and keeps it when that one recovers, since each move costs its callers reads.
+   */
+  notePing(listed: ListedServer, result: ServingState | false, nowMs: number): void {
+    if (result === false) {
+      listed.breaker.onDead(nowMs);
+      return;
+    }
+    listed.breaker.onAlive();
+    listed.notServingAtMs = result === 'not-serving' ? nowMs : undefined;
+    if (result !== 'serving' || !this.#listed.includes(listed)) return;
+    const first = this.#listed.find(({ breaker }) => !breaker.isOpen);
+    if (first?.notServingAtMs === undefined) return;
+    const others = this.#listed.filter((one) => one !== listed && one !== first);
+    this.#listed = [listed, ...others, first];
+  }
+
+  /** Records that a server cannot serve, and has all others pinged, to find one that can. */
+  noteNotServing(listed: ListedServer, nowMs: number): void {
+    listed.notServingAtMs = nowMs;
+    for (const other of this.#listed) if (other !== listed) other.breaker.onDoubt(nowMs);
   }
 
   /**

@@ -36,10 +36,13 @@ import {
   type SerfMember,
   type SerfOptions,
 } from '@konsul/serf';
+import type { ServingState } from '../core/serving.js';
 import { refuseOption } from '../errors.js';
 import { attachPool } from './attach-pool.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
 import { createFederationRouter, type FederationRouter } from './federation-router.js';
+import { REACH_METHOD } from './reach.js';
+import { servingMethods } from './serving-methods.js';
 
 /** The options of {@link startFederatedServer}. */
 export interface FederatedServerOptions {
@@ -59,6 +62,11 @@ export interface FederatedServerOptions {
   readonly peers: Readonly<Record<string, readonly string[]>>;
   /** The methods that this server answers, as for `createRpcServer`. */
   readonly methods: RpcServerOptions['methods'];
+  /**
+   * Tells whether this server can do its work, for example by `servingStateOf`. While it cannot,
+   * callers prefer the other servers of its datacenter. Default: it always can.
+   */
+  readonly serving?: () => ServingState;
   /** From `createTlsCredentials`. Without it, everybody who reaches the port can call and join. */
   readonly tls?: TlsCredentials | undefined;
   /** Options of each gossip pool, such as `tags` and `keyring`. The default `profile` is `wan`. */
@@ -119,6 +127,7 @@ const RULES: OptionRules<FederatedServerOptions> = {
   },
   optional: {
     advertise: option.endpoint,
+    serving: option.callback,
     tls: option.anything,
     gossip: option.groupOf(GOSSIP_KEYS),
     network: option.network,
@@ -150,11 +159,14 @@ export async function startFederatedServer(
   given: FederatedServerOptions,
 ): Promise<FederatedServer> {
   const options = readOptions(given);
-  const { datacenter, name, bind, advertise, tls, network, methods } = options;
+  const { datacenter, name, bind, advertise, tls, network, serving } = options;
   const { clock = systemClock, rng = createSystemRng() } = options;
   const host = { clock, ...hostOutputs(options) };
   const port = { identity: { datacenter, nodeName: name }, tls, network, ...host };
   // Nothing holds a resource before `listen`, so a wrong option needs no cleaning up.
+  const methods = serving
+    ? servingMethods(options.methods, serving, [REACH_METHOD])
+    : options.methods;
   const calls = createRpcServer({ methods, ...host });
   const listener = createPortListener({ host: bind.host, port: bind.port, ...port });
   const pool = createConnectionPool({ rng, ...port });

@@ -26,18 +26,19 @@ import type { RouterServer } from '../core/router-server.js';
 import { RouterError, refuseOption } from '../errors.js';
 import { ROUTER_EVENT_NAMES, type RouterEvents } from '../events.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
+import { OpenPings } from './open-pings.js';
 import { type CallPool, pingOverPool } from './pooled-calls.js';
-import type { Ping, RouteFinder } from './route.js';
+import type { PingResult, Route, RouteFinder, ServingPing } from './route.js';
 
 export interface FederationRouterOptions {
   /** The name of our own datacenter, which always counts as the nearest. Must not be empty. */
   readonly localDatacenter: string;
   /**
-   * Asks one server whether it accepts calls. A rejection counts as no. The promise must settle,
-   * because the server's list is not checked again until then. Default: calls the method `ping`
-   * over `pool`, and counts any answer as yes.
+   * Asks one server whether it accepts calls, or for its `ServingState`. A rejection counts as no.
+   * The promise must settle, because the server's list is not checked again until then. Default:
+   * calls the method `ping` over `pool`, and counts any answer as yes, unless `servingMethods` gave it.
    */
-  readonly ping?: Ping;
+  readonly ping?: ServingPing;
   /** The connections for `call` and `callAll`, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool?: CallPool;
   /** Values that differ from `defaultRouterConfig`. */
@@ -111,7 +112,7 @@ const RULES: OptionRules<FederationRouterOptions> = {
 export function createFederationRouter(options: FederationRouterOptions): FederationRouter {
   checkOptions(options, RULES, refuseOption);
   const { pool, clock = systemClock } = options;
-  const askServer = options.ping ?? pingOverPool(pool);
+  const pings = new OpenPings(options.ping ?? pingOverPool(pool));
   const { logger, metrics } = hostOutputs(options);
   const events = createEventHub<RouterEvents>(logger, ROUTER_EVENT_NAMES);
   const distances = new Map<string, SecondsTo>();
@@ -140,10 +141,10 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     },
     onFault: (error) => logger.error('router stopped', { error }),
   });
-  const questions = new Questions();
   const ping = async ({ pingId, server, areaId }: PingEffect): Promise<void> => {
-    const isAlive = await questions.ask(areaId, server, isAnswered(askServer, server, areaId));
-    driver.input({ type: 'ping-finished', pingId, isAlive });
+    const serving = await pings.send(areaId, server);
+    const result = serving === false ? { isAlive: false } : { isAlive: true, serving };
+    driver.input({ type: 'ping-finished', pingId, ...result });
   };
   // Apply changes at once, since the caller may ask for a route in the same turn of the event loop.
   const apply = (input: RouterInput): void => {
@@ -167,22 +168,12 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     serverLeft: (areaId, server) => apply({ type: 'server-left', areaId, ...keyOf(server) }),
     serverSilent: (areaId, server) => {
       apply({ type: 'server-silent', areaId, ...keyOf(server) });
-      questions.giveUp(areaId, server);
+      pings.giveUp(areaId, server);
     },
     serverHeard: (areaId, server) => apply({ type: 'server-heard', areaId, ...keyOf(server) }),
     findRoute(datacenter, { isTried } = {}) {
       const { areaId, server } = requireRoute(core.findRoute(datacenter, isTried), datacenter);
-      const key = { areaId, ...keyOf(server) };
-      return {
-        areaId,
-        server,
-        reportFailure: () => apply({ type: 'call-failed', ...key }),
-        pingIntervalMs: () => core.pingIntervalMs(areaId, datacenter),
-        isAlive() {
-          apply({ type: 'call-slow', ...key });
-          return questions.isAlive(areaId, server);
-        },
-      };
+      return routeTo({ core, pings, apply, clock }, areaId, server);
     },
     servers: (areaId, datacenter) => core.servers(areaId, datacenter),
     datacenters: () => core.datacenters(),
@@ -194,63 +185,39 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
   return Object.assign(router, datacenterCalls({ router, datacenters, pool, clock, logger }));
 }
 
+interface RouteParts {
+  readonly core: RouterCore;
+  readonly pings: OpenPings;
+  readonly apply: (input: RouterInput) => void;
+  readonly clock: Clock;
+}
+
+function routeTo({ core, pings, apply, clock }: RouteParts, areaId: string, server: RouterServer): Route {
+    const key = { areaId, ...keyOf(server) };
+    const pingServer = (): Promise<PingResult> => {
+      apply({ type: 'call-slow', ...key });
+      return pings.result(areaId, server);
+    };
+    return {
+      areaId,
+      server,
+      isLastResort: core.isLastResort(key, clock.nowMs()),
+      reportFailure: () => apply({ type: 'call-failed', ...key }),
+      pingIntervalMs: () => core.pingIntervalMs(areaId, server.datacenter),
+      ping: pingServer,
+      isAlive: async () => (await pingServer()) !== false,
+      findServing() {
+        apply({ type: 'server-not-serving', ...key });
+        const others = core.servers(areaId, key.datacenter).filter(({ name }) => name !== key.name);
+        return pings.firstServing(areaId, others);
+      },
+    };
+  }
+
 type PingEffect = Extract<RouterEffect, { readonly type: 'ping' }>;
-
-/** A ping under way. */
-interface Question {
-  readonly isAlive: Promise<boolean>;
-  readonly giveUp: () => void;
-}
-
-/** The latest ping to each server, until it settles. */
-class Questions {
-  readonly #open = new Map<string, Question>();
-
-  /** @returns the result of the ping, or false once `giveUp` is called. */
-  async ask(areaId: string, server: RouterServer, answer: Promise<boolean>): Promise<boolean> {
-    const key = questionKey(areaId, server);
-    let giveUp = (): void => undefined;
-    const isAlive = new Promise<boolean>((resolve) => {
-      giveUp = () => resolve(false);
-      void answer.then(resolve);
-    });
-    const question = { isAlive, giveUp };
-    this.#open.set(key, question);
-    const result = await isAlive;
-    if (this.#open.get(key) === question) this.#open.delete(key);
-    return result;
-  }
-
-  /**
-   * Resolves with whether the server answers the ping in flight, or with false if there is no such
-   * ping.
-   */
-  isAlive(areaId: string, server: RouterServer): Promise<boolean> {
-    return this.#open.get(questionKey(areaId, server))?.isAlive ?? Promise.resolve(false);
-  }
-
-  /**
-   * Makes the ping in flight resolve with false at once, because the server is known to be silent.
-   */
-  giveUp(areaId: string, server: RouterServer): void {
-    this.#open.get(questionKey(areaId, server))?.giveUp();
-  }
-}
-
-async function isAnswered(ping: Ping, server: RouterServer, areaId: string): Promise<boolean> {
-  try {
-    return await ping(server, areaId);
-  } catch {
-    return false;
-  }
-}
 
 function keyOf({ datacenter, name }: RouterServer): { datacenter: string; name: string } {
   return { datacenter, name };
-}
-
-function questionKey(areaId: string, { datacenter, name }: RouterServer): string {
-  return JSON.stringify([areaId, datacenter, name]);
 }
 
 function requireRoute(

@@ -2,8 +2,14 @@ import { type ConnectionPool, isRpcError, type Peer, type RpcErrorCode } from '@
 import type { CancelSignal, Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
-import type { Ping, RouteFinder } from './route.js';
+import type { RouteFinder, ServingPing } from './route.js';
 import { type AttemptOutcome, callDatacenter } from './routed-call.js';
+import {
+  isNotServingError,
+  LAST_RESORT_PREFIX,
+  PING_METHOD,
+  servingStateIn,
+} from './serving-methods.js';
 
 /** The part of a connection pool that the router needs; any `ConnectionPool` of `@konsul/rpc` has it. */
 export type CallPool = Pick<ConnectionPool, 'call'>;
@@ -69,9 +75,16 @@ export async function callOverPool(
     send: (server, attempt) => {
       const leftMs = deadlineMs === 0 ? 0 : Math.max(1, Math.ceil(endMs - clock.nowMs()));
       const options = { signal: attempt.signal, onSent: attempt.onSent, deadlineMs: leftMs };
-      return pool.call(peerOf(server), method, body, options);
+      const send = (name: string): Promise<Uint8Array> =>
+        pool.call(peerOf(server), name, body, options);
+      if (attempt.isLastResort !== true) return send(method);
+      // A server whose state comes from the program's own `ping` may not use `servingMethods`.
+      return send(LAST_RESORT_PREFIX + method).catch((error: unknown) =>
+        isRpcError(error, 'UNKNOWN_METHOD') ? send(method) : Promise.reject(error),
+      );
     },
     judge: outcomeOf,
+    isNotServing: isNotServingError,
     cancellation: signal,
     clock,
   });
@@ -81,15 +94,16 @@ export async function callOverPool(
  * Pings a server with a call. Any answer proves that it is alive, even the error that it has no
  * such method.
  */
-export function pingOverPool(pool: CallPool | undefined): Ping {
+export function pingOverPool(pool: CallPool | undefined): ServingPing {
   if (pool === undefined)
     refuseOption('ping must be a function if there is no pool; it is undefined');
   return async (server) => {
     try {
-      await pool.call(peerOf(server), 'ping', NOTHING, { deadlineMs: PING_DEADLINE_MS });
+      await pool.call(peerOf(server), PING_METHOD, NOTHING, { deadlineMs: PING_DEADLINE_MS });
       return true;
     } catch (error) {
-      return isRpcError(error, 'REMOTE') || isRpcError(error, 'UNKNOWN_METHOD');
+      if (isRpcError(error, 'REMOTE')) return servingStateIn(error);
+      return isRpcError(error, 'UNKNOWN_METHOD');
     }
   };
 }

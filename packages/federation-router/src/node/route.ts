@@ -1,7 +1,14 @@
 import type { RouterServer } from '../core/router-server.js';
+import type { ServingState } from '../core/serving.js';
+
+/** The state of a server that answers, or false for one that does not. True means `serving`. */
+export type PingResult = boolean | ServingState;
 
 /** Asks a server, through an area, whether it accepts calls. */
 export type Ping = (server: RouterServer, areaId: string) => Promise<boolean>;
+
+/** Like {@link Ping}, for servers that tell whether they can serve. */
+export type ServingPing = (server: RouterServer, areaId: string) => Promise<PingResult>;
 
 /** The server for one call. */
 export interface Route {
@@ -17,6 +24,16 @@ export interface Route {
    * takes long.
    */
   isAlive(): Promise<boolean>;
+  /** Like `isAlive`, and also tells whether the server can serve. */
+  ping?(): Promise<PingResult>;
+  /**
+   * Call this when the server has said that it cannot serve. Pings the other servers of its
+   * datacenter and area, and resolves with the first that can, or with undefined. Further calls go
+   * to that server.
+   */
+  findServing?(): Promise<RouterServer | undefined>;
+  /** True if the server has just said that it cannot serve, and no other was found. */
+  readonly isLastResort?: boolean;
   /** The pause between two pings while calls wait at the server. Default 1 s. */
   pingIntervalMs?(): number;
 }

@@ -1,7 +1,7 @@
 import { type Cancel, Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
-import type { Route, RouteFinder } from './route.js';
-import { watchServer } from './server-watch.js';
+import type { PingResult, Route, RouteFinder } from './route.js';
+import { pingRoute, watchServer } from './server-watch.js';
 
 /** Tells what a failed attempt means for the call. */
 export type AttemptOutcome =
@@ -23,6 +23,11 @@ export interface Attempt {
   readonly cancellation?: CancelSignal;
   /** Call this when the request is sent: from then on it may run. */
   readonly onSent: () => void;
+  /**
+   * True if the server has said that it cannot serve, and no other can. It must then take the call
+   * instead of refusing it. This package always sets it.
+   */
+  readonly isLastResort?: boolean;
 }
 
 export interface RoutedCallOptions<Answer> {
@@ -32,6 +37,11 @@ export interface RoutedCallOptions<Answer> {
   readonly isRepeatable: boolean;
   readonly send: (server: RouterServer, attempt: Attempt) => Promise<Answer>;
   readonly judge: (error: unknown) => AttemptOutcome;
+  /**
+   * Whether an error is the refusal of a server that cannot serve, and has not run the call. Such an
+   * error is not given to `judge`. Default: no error is.
+   */
+  readonly isNotServing?: (error: unknown) => boolean;
   /** Whether a server can take this call. Default: every server can. */
   readonly canTake?: ((server: RouterServer) => boolean) | undefined;
   /** Abort it to give up the call. */
@@ -64,6 +74,9 @@ const TIMEOUT_MS = 3000;
  * one, a repeatable call is also sent to another server, and the first answer counts; a call that is
  * not repeatable keeps waiting once it was sent.
  *
+ * A server that cannot serve refuses the call, or says so in a ping while a repeatable call waits.
+ * The call then moves to a server that says it can serve. If there is none, it stays.
+ *
  * Rejects with the error of the last attempt, or with that of {@link RouteFinder.findRoute}.
  */
 export function callDatacenter<Answer>(options: RoutedCallOptions<Answer>): Promise<Answer> {
@@ -78,7 +91,10 @@ interface Settle<Answer> {
 interface OpenAttempt {
   readonly route: Route;
   readonly cancellation: Cancellation;
+  readonly isLastResort: boolean;
   isSent: boolean;
+  /** The server has refused the call, and the router looks for one that serves. */
+  isRefused: boolean;
   cancelTimer: Cancel;
 }
 
@@ -91,6 +107,8 @@ class RoutedCall<Answer> {
   readonly #onAbort = (): void => {
     for (const { cancellation } of this.#open) cancellation.abort();
   };
+  /** A server that has refused the call. It gets the call again if no other server takes it. */
+  #refuser: Route | undefined;
   #lastError: unknown;
   #isSettled = false;
 
@@ -103,7 +121,6 @@ class RoutedCall<Answer> {
   start(): void {
     this.#signal?.addEventListener('abort', this.#onAbort, { once: true });
     this.#tryNext();
-    if (this.#signal?.aborted === true) this.#onAbort();
   }
 
   /**
@@ -120,19 +137,42 @@ class RoutedCall<Answer> {
         !canTake(server);
       this.#attempt(router.findRoute(datacenter, { isTried }));
     } catch (error) {
+      if (this.#returnToRefuser()) return;
       this.#lastError ??= error;
       if (this.#open.size === 0) this.#end(() => this.#settle.reject(this.#lastError));
     }
   }
 
-  #attempt(route: Route): void {
+  /** @returns false if no server has refused the call. */
+  #returnToRefuser(): boolean {
+    const route = this.#refuser;
+    this.#refuser = undefined;
+    if (route !== undefined) this.#attempt(route, true);
+    return route !== undefined;
+  }
+
+  /** The route to a server, unless it has left or cannot take this call. */
+  #routeTo(server: RouterServer): Route | undefined {
+    const { router, datacenter, canTake = () => true } = this.#options;
+    const place = placeOf(server);
+    const isTried = (one: RouterServer): boolean => placeOf(one) !== place || !canTake(one);
+    try {
+      return router.findRoute(datacenter, { isTried });
+    } catch {
+      return undefined;
+    }
+  }
+
+  #attempt(route: Route, isLastResort: boolean = route.isLastResort === true): void {
     const paceMs = this.#tried.size === 0 ? FIRST_PACE_MS : NEXT_PACE_MS;
     this.#tried.add(placeOf(route.server));
     const cancellation = new Cancellation();
     const attempt: OpenAttempt = {
       route,
       cancellation,
+      isLastResort,
       isSent: false,
+      isRefused: false,
       cancelTimer: () => undefined,
     };
     const onSent = (): void => {
@@ -143,6 +183,7 @@ class RoutedCall<Answer> {
     const given: Attempt = {
       cancellation,
       onSent,
+      isLastResort,
       get signal(): AbortSignal {
         return cancellation.abortSignal;
       },
@@ -154,6 +195,7 @@ class RoutedCall<Answer> {
       },
       (error: unknown) => this.#onFailed(attempt, error),
     );
+    if (this.#signal?.aborted === true) cancellation.abort();
   }
 
   #after(attempt: OpenAttempt, delayMs: number, act: () => void): void {
@@ -166,13 +208,20 @@ class RoutedCall<Answer> {
       this.#after(attempt, TIMEOUT_MS - paceMs, () => this.#giveUp(attempt));
       if (this.#options.isRepeatable) this.#tryNext();
     });
-    const onPingResult = (isAlive: boolean): void => {
+    const onPingResult = (result: PingResult): void => {
       if (!this.#open.has(attempt)) return;
       attempt.cancelTimer();
-      if (!isAlive) this.#giveUp(attempt);
+      if (result === false) this.#giveUp(attempt);
       else if (this.#options.isRepeatable) this.#watch(attempt);
+      if (result !== 'not-serving') return;
+      // A write that was sent cannot move, but the search spares the next ones this server.
+      void findServing(attempt.route).then((other) => {
+        if (other !== undefined && this.#options.isRepeatable) this.#move(attempt, other);
+      });
     };
-    attempt.route.isAlive().then(onPingResult, () => onPingResult(false));
+    void pingRoute(attempt.route).then((result) => {
+      if (!attempt.isRefused) onPingResult(result);
+    });
   }
 
   /**
@@ -182,9 +231,43 @@ class RoutedCall<Answer> {
   #watch(attempt: OpenAttempt): void {
     const { router, clock } = this.#options;
     const { route } = attempt;
-    attempt.cancelTimer = watchServer({ router, clock, route, place: placeOf(route.server) }, () =>
-      this.#tryNext(),
+    attempt.cancelTimer = watchServer(
+      { router, clock, route, place: placeOf(route.server) },
+      { onSilent: () => this.#tryNext(), onOtherServing: (other) => this.#move(attempt, other) },
     );
+  }
+
+  /**
+   * Takes a repeatable call away from a server that cannot serve. The attempt there is cancelled,
+   * since its answer would be old.
+   */
+  #move(attempt: OpenAttempt, to: RouterServer): void {
+    const route = this.#open.has(attempt) && !attempt.isRefused ? this.#routeTo(to) : undefined;
+    if (route === undefined) return;
+    this.#abandonAll();
+    // A call may wait for hours, so servers that it has left count as untried again.
+    this.#tried.clear();
+    this.#attempt(route, false);
+  }
+
+  /**
+   * Sends a refused call to a server that can serve, or else to the same server again. A repeatable
+   * call waits only briefly for the search, since it can still move afterwards.
+   */
+  #onRefused(attempt: OpenAttempt): void {
+    attempt.isRefused = true;
+    attempt.cancelTimer();
+    const goOn = (other?: RouterServer): void => {
+      if (!this.#open.has(attempt)) return;
+      this.#close(attempt);
+      this.#refuser = attempt.route;
+      const isNew = other !== undefined && !this.#tried.has(placeOf(other));
+      const route = isNew && this.#tried.size < ATTEMPT_COUNT_MAX && this.#routeTo(other);
+      if (route) this.#attempt(route, false);
+      else this.#returnToRefuser();
+    };
+    this.#after(attempt, this.#options.isRepeatable ? NEXT_PACE_MS : FIRST_PACE_MS, () => goOn());
+    void findServing(attempt.route).then(goOn);
   }
 
   /**
@@ -201,6 +284,10 @@ class RoutedCall<Answer> {
 
   #onFailed(attempt: OpenAttempt, error: unknown): void {
     if (!this.#open.has(attempt)) return;
+    if (!attempt.isLastResort && this.#options.isNotServing?.(error) === true) {
+      this.#onRefused(attempt);
+      return;
+    }
     this.#close(attempt);
     const outcome = this.#options.judge(error);
     if (outcome === 'answered') {
@@ -222,12 +309,20 @@ class RoutedCall<Answer> {
     if (this.#isSettled) return;
     this.#isSettled = true;
     this.#signal?.removeEventListener('abort', this.#onAbort);
+    this.#abandonAll();
+    settle();
+  }
+
+  #abandonAll(): void {
     for (const attempt of this.#open) {
       this.#close(attempt);
       attempt.cancellation.abort();
     }
-    settle();
   }
+}
+
+async function findServing(route: Route): Promise<RouterServer | undefined> {
+  return await route.findServing?.().catch(() => undefined);
 }
 
 /** Identifies a server by its address, since several areas may know the same server. */

@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@konsul/runtime';
-import type { Route, RouteFinder } from './route.js';
+import type { RouterServer } from '../core/router-server.js';
+import type { PingResult, Route, RouteFinder } from './route.js';
 
 const DEFAULT_PING_INTERVAL_MS = 1000;
 /** The time after which an unanswered ping means silence. */
@@ -14,28 +15,41 @@ export interface WatchedServer {
   readonly clock: Clock;
 }
 
+/** A call that waits at a server. */
+export interface Waiter {
+  /** Called once if the server stops answering. */
+  readonly onSilent: () => void;
+  /** Called after each ping that finds the server unable to serve while another one can. */
+  readonly onOtherServing: (other: RouterServer) => void;
+}
+
+/** Pings the server of a route, also of one that cannot tell whether it serves. Never rejects. */
+export function pingRoute(route: Route): Promise<PingResult> {
+  return (route.ping?.() ?? route.isAlive()).catch(() => false);
+}
+
 const watchesByRouter = new WeakMap<RouteFinder, Map<string, ServerWatch>>();
 
 /**
- * Pings a server while calls wait at it, and calls `onSilent` once if it stops answering. A server
- * that is frozen or cut off closes no connection, so nothing else tells such calls. All calls of a
- * router share one ping and one timer for each server.
+ * Pings a server while calls wait at it. A server that is frozen, cut off or without a leader closes
+ * no connection, so nothing else tells such calls. All calls of a router share one ping and one timer
+ * for each server.
  *
  * @returns a function that ends this caller's interest.
  */
-export function watchServer(server: WatchedServer, onSilent: () => void): Cancel {
+export function watchServer(server: WatchedServer, waiter: Waiter): Cancel {
   const { router, place } = server;
   const watches = watchesByRouter.get(router) ?? new Map<string, ServerWatch>();
   watchesByRouter.set(router, watches);
   const watch = watches.get(place) ?? new ServerWatch(server, () => watches.delete(place));
   watches.set(place, watch);
-  return watch.add(onSilent);
+  return watch.add(waiter);
 }
 
 class ServerWatch {
   readonly #server: WatchedServer;
   readonly #onEnded: () => void;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Set<Waiter>();
   #cancelTimer: Cancel = () => undefined;
   #isEnded = false;
 
@@ -45,7 +59,7 @@ class ServerWatch {
     this.#pingLater();
   }
 
-  add(listener: () => void): Cancel {
+  add(listener: Waiter): Cancel {
     this.#listeners.add(listener);
     return () => {
       this.#listeners.delete(listener);
@@ -66,10 +80,17 @@ class ServerWatch {
 
   #ping(): void {
     this.#after(PING_TIMEOUT_MS, () => this.#onSilent());
-    this.#server.route.isAlive().then(
-      (isAlive) => (isAlive ? this.#pingLater() : this.#onSilent()),
-      () => this.#onSilent(),
-    );
+    void pingRoute(this.#server.route).then((result) => {
+      if (result === false) return this.#onSilent();
+      this.#pingLater();
+      if (result === 'not-serving' && !this.#isEnded) void this.#offerOther();
+    });
+  }
+
+  async #offerOther(): Promise<void> {
+    const other = await this.#server.route.findServing?.().catch(() => undefined);
+    if (other === undefined || this.#isEnded) return;
+    for (const listener of [...this.#listeners]) listener.onOtherServing(other);
   }
 
   #onSilent(): void {
@@ -77,7 +98,7 @@ class ServerWatch {
     this.#end();
     // Send new calls to another server first, since those that wake up now cause further ones.
     this.#server.route.reportFailure();
-    for (const listener of this.#listeners) listener();
+    for (const listener of this.#listeners) listener.onSilent();
   }
 
   #end(): void {

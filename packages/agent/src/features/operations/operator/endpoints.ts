@@ -23,7 +23,7 @@ const operatorWrite: AclDemand = { resource: 'operator', name: '', access: 'writ
 const operatorReadRule = demandAll(() => [operatorRead]);
 const operatorWriteRule = demandAll(() => [operatorWrite]);
 
-/** Checks that the server answers calls, and returns the time on its clock. */
+/** Checks that the server answers calls, and returns its time and whether it can serve. */
 export const statusPing: ServerEndpoint<NoRequest, PingAnswer> = {
   name: 'Status.Ping',
   isUrgent: true,

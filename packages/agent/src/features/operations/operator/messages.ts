@@ -5,10 +5,15 @@ import { count, flag, many, messageCodec, text } from '../../../store/message.js
 export interface PingAnswer {
   /** Milliseconds since 1970 on the server's clock; 0 from releases that do not send it. */
   readonly wallMs: number;
+  /** The server's `ServingState`; empty from releases that do not send it. */
+  readonly serving: string;
 }
 
 /** Codec of {@link PingAnswer}. */
-export const pingAnswerCodec: Codec<PingAnswer> = messageCodec<PingAnswer>({ wallMs: count(1) });
+export const pingAnswerCodec: Codec<PingAnswer> = messageCodec<PingAnswer>({
+  wallMs: count(1),
+  serving: text(2),
+});
 
 /** A member of the Raft group. */
 export interface RaftServer {

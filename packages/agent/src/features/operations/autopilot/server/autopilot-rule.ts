@@ -24,6 +24,8 @@ export interface ObservedServer {
   readonly lastContactMs: number;
   /** The last log entry that the server is known to hold. */
   readonly lastIndex: number;
+  /** True if the server has not applied its log, as while it loads a snapshot. */
+  readonly cannotServe?: boolean;
 }
 
 /** Whether a server is healthy, and since when. */
@@ -57,7 +59,7 @@ export interface AutopilotPlan {
  */
 const WATCHED_SHARE = 1.1;
 
-/** Whether a server answers, follows the leader and keeps up with its log. */
+/** Whether a server answers, follows the leader, keeps up with its log and can serve. */
 export function isHealthy(
   server: ObservedServer,
   settings: AutopilotSettings,
@@ -66,6 +68,7 @@ export function isHealthy(
   if (server.isLeader) return true;
   return (
     server.status === 'alive' &&
+    server.cannotServe !== true &&
     server.lastContactMs <= settings.lastContactThresholdMs &&
     leaderIndex - server.lastIndex <= settings.trailingLogCountMax
   );

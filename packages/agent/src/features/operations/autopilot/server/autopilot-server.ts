@@ -1,6 +1,7 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { autopilotSettings, autopilotState } from '../endpoints.js';
 import { Autopilot } from './autopilot.js';
+import { ServingPoll } from './serving-poll.js';
 
 /** The server module of autopilot, with the facts that other features read. */
 export interface AutopilotModule extends ServerModule {
@@ -16,6 +17,7 @@ export function autopilotServer(server: ServerParts): AutopilotModule {
     raft: group.raft,
     state: () => holder.state,
     lanMembers,
+    servingReports: new ServingPoll(server.router, context.config.datacenter),
     forceLeave: (name) => lan.forceLeave(name),
   });
   return {

@@ -107,6 +107,7 @@ export class Autopilot {
   end(): void {
     this.#beganAtMs = undefined;
     this.#cancelEarlyLook?.();
+    this.#options.servingReports.refresh([], () => undefined);
     const { metrics } = this.#options;
     metrics.gauge('autopilot.healthy', Number.NaN);
     metrics.gauge('autopilot.failure_tolerance', Number.NaN);
@@ -187,7 +188,7 @@ export class Autopilot {
       ...upgrade,
       isHealthy: [...health.values()].every((server) => server.isHealthy),
       failureTolerance: failureTolerance(servers, health),
-      servers: servers.map(({ lastContactMs, ...server }) => {
+      servers: servers.map(({ lastContactMs, cannotServe: _, ...server }) => {
         const { isHealthy = false, sinceMs = nowMs } = health.get(server.id) ?? {};
         return {
           ...server,
@@ -209,10 +210,10 @@ export class Autopilot {
    */
   #countElections(): void {
     const { raft, clock } = this.#options;
-    raft.on('leader-changed', ({ leader }) => {
+    raft.on('leader-changed', ({ leader, term }) => {
       if (leader === undefined) return;
       const nowMs = clock.nowMs();
-      this.#elections.note(nowMs);
+      this.#elections.note(term, nowMs);
       const warning = this.#elections.warning(nowMs);
       if (warning !== undefined) this.#log.warn('elections', warning);
     });
@@ -221,8 +222,10 @@ export class Autopilot {
   async #look(): Promise<void> {
     const beganAtMs = this.#beganAtMs;
     if (beganAtMs === undefined) return;
-    const { clock, raft, logger } = this.#options;
+    const { clock, raft, logger, servingReports } = this.#options;
     const servers = this.#observe();
+    const others = servers.filter(({ isLeader }) => !isLeader).map(({ address }) => address);
+    servingReports.refresh(others, () => this.#looks.trigger());
     const nowMs = clock.nowMs();
     const settings = this.#settings;
     const health = followHealth(this.#health, servers, { settings, nowMs });

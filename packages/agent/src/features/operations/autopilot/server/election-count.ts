@@ -9,9 +9,12 @@ const COUNT_MAX = 5;
 /** Counts how often the servers have elected a leader lately. It does no I/O and reads no clock. */
 export class ElectionCount {
   #timesMs: readonly number[] = [];
+  #term = 0;
 
-  /** Notes that a leader was elected. */
-  note(nowMs: number): void {
+  /** Notes the leader of a term. A busy server may lose and find the same one again and again. */
+  note(term: number, nowMs: number): void {
+    if (term <= this.#term) return;
+    this.#term = term;
     this.#timesMs = [...this.#recent(nowMs), nowMs];
   }
 

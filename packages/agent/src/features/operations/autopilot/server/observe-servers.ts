@@ -7,6 +7,7 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import type { ObservedServer } from './autopilot-rule.js';
+import type { ServingReports } from './serving-poll.js';
 
 /** The sources of a server's knowledge about the others. */
 export interface ServerSources {
@@ -14,6 +15,7 @@ export interface ServerSources {
   readonly raft: Raft<unknown>;
   readonly state: () => State;
   readonly lanMembers: () => readonly PoolMember[];
+  readonly servingReports: ServingReports;
 }
 
 /**
@@ -21,7 +23,7 @@ export interface ServerSources {
  * catalogue, so every leader sees the same ones, also of servers that are down.
  */
 export function observeServers(
-  { raft, lanMembers, config, state }: ServerSources,
+  { raft, lanMembers, config, state, servingReports }: ServerSources,
   { redundancyZoneTag, upgradeVersionTag }: AutopilotSettings,
 ): ObservedServer[] {
   const { configuration, peers, lastIndex, role, leaderContactMs } = raft.status();
@@ -42,6 +44,8 @@ export function observeServers(
     const known = members.get(id);
     const peer = peers.find((one) => one.id === id);
     const isOwn = id === raft.id;
+    const serving = servingReports.stateOf(address);
+    const isVoter = voterIds.has(id);
     const meta = nodes.get(tableKey(id))?.meta ?? {};
     const label = (tag: string): string =>
       (Object.hasOwn(meta, tag) ? meta[tag]?.trim() : '') ?? '';
@@ -55,10 +59,12 @@ export function observeServers(
       zone: label(redundancyZoneTag),
       upgradeVersion: label(upgradeVersionTag),
       isLeader: isOwn && role === 'leader',
-      isVoter: voterIds.has(id),
+      isVoter,
       isVoteWanted: known?.tags.isNonVoter !== true,
       lastContactMs: (isOwn ? leaderContactMs : peer?.lastContactMs) ?? Number.POSITIVE_INFINITY,
       lastIndex: isOwn ? lastIndex : (peer?.matchIndex ?? 0),
+      // A voter is not doubted because a new leader has yet to ask it, but a vote must be earned.
+      cannotServe: serving === 'not-serving' || (serving === undefined && !isVoter && !isOwn),
     };
   });
 }

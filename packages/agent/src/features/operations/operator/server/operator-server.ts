@@ -25,7 +25,10 @@ export function operatorServer(server: ServerParts): ServerModule {
   const { raft } = group;
   return {
     answers: [
-      bind(statusPing, () => ({ wallMs: Math.max(0, Math.round(context.clock.wallMs())) })),
+      bind(statusPing, () => ({
+        wallMs: Math.max(0, Math.round(context.clock.wallMs())),
+        serving: server.serving.state,
+      })),
       bind(statusReady, () => {
         const place = { id: raft.id, configuration: raft.configuration() };
         const { isReadReplica } = context.config;

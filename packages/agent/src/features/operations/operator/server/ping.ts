@@ -1,8 +1,11 @@
-import type { RouterServer } from '@konsul/federation-router';
+import { type RouterServer, type ServingState, servingStateOf } from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
-import { askServer } from '../../../../request/ask-server.js';
+import { electionTimeoutMsOf } from '../../../../cluster/serving.js';
+import type { AgentConfig } from '../../../../config/agent-config.js';
+import { askServer, askServerInFull } from '../../../../request/ask-server.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
+import type { AnswerMetadata } from '../../../../request/envelope.js';
 import { statusPeers, statusPing } from '../endpoints.js';
 import type { PingAnswer } from '../messages.js';
 
@@ -16,6 +19,8 @@ const PEERS_TIMEOUT_MS = 5000;
  */
 const CLOCK_ANSWER_MS_MAX = 2000;
 
+const SERVING_STATES: readonly ServingState[] = ['serving', 'uncertain', 'not-serving'];
+
 interface PingOptions {
   readonly usesTls: boolean;
 }
@@ -24,9 +29,12 @@ function ping(
   connections: ConnectionPool,
   { endpoint, datacenter, useTls }: RouterServer,
   { usesTls }: PingOptions,
-): Promise<PingAnswer> {
+): Promise<{ readonly answer: PingAnswer; readonly metadata: AnswerMetadata }> {
   const peer = { ...endpoint, datacenter, useTls: useTls ?? usesTls };
-  return askServer(connections, peer, statusPing, { request: {}, deadlineMs: PING_TIMEOUT_MS });
+  return askServerInFull(connections, peer, statusPing, {
+    request: {},
+    deadlineMs: PING_TIMEOUT_MS,
+  });
 }
 
 /**
@@ -39,7 +47,7 @@ export async function askAheadMs(
   { usesTls, clock }: PingOptions & { readonly clock: Clock },
 ): Promise<number | undefined> {
   const startedMs = clock.nowMs();
-  const reported = await ping(connections, server, { usesTls });
+  const { answer: reported } = await ping(connections, server, { usesTls });
   const tookMs = clock.nowMs() - startedMs;
   // Give no estimate if the server sent no time, as older releases do, or if it answered too
   // slowly.
@@ -48,22 +56,29 @@ export async function askAheadMs(
 }
 
 /**
- * Checks that a server is alive. A server that refuses this agent's certificate counts as alive.
+ * Asks a server whether it can serve. A server that refuses this agent's certificate counts as alive.
  * Rejects if the server does not answer.
  */
 export async function pingServer(
   connections: ConnectionPool,
   server: RouterServer,
-  options: PingOptions,
-): Promise<boolean> {
+  options: PingOptions & { readonly config: Pick<AgentConfig, 'performance'> },
+): Promise<ServingState> {
   try {
-    await ping(connections, server, options);
+    const { answer, metadata } = await ping(connections, server, options);
+    const said = SERVING_STATES.find((state) => state === answer.serving);
+    if (said !== undefined) return said;
+    // Older releases only tell the age of their data, which is 0 if they never had a leader.
+    const { isLeaderKnown, lastContactMs } = metadata;
+    const dataAgeMs = isLeaderKnown || lastContactMs > 0 ? lastContactMs : undefined;
+    const electionTimeoutMs = electionTimeoutMsOf(options.config);
+    return servingStateOf({ isLeaderKnown, dataAgeMs, electionTimeoutMs });
   } catch (error) {
     // A server that refuses this agent's certificate is alive; the next real call reports the
     // refusal.
     if (!isCertificateRefused(error)) throw error;
+    return 'uncertain';
   }
-  return true;
 }
 
 /** The number of members of a server's Raft group. Rejects if the server does not answer. */

@@ -1,0 +1,138 @@
+import {
+  type FederationRouter,
+  type RouterServer,
+  type ServingState,
+  servingStateOf,
+} from '@konsul/federation-router';
+import { defaultConfig } from '@konsul/raft';
+import { formatEndpoint } from '@konsul/runtime';
+import type { AgentConfig } from '../config/agent-config.js';
+import type { AgentContext } from './agent-context.js';
+import type { Consensus } from './consensus.js';
+import type { RaftGroup } from './raft-group.js';
+import { createRepeater, type Repeater } from './repeater.js';
+
+const LOOK_INTERVAL_MS = 250;
+/** The pause between two searches for another server, and the time limit of each. */
+const SEARCH_MS = 1000;
+
+const CANNOT_SERVE = 'this server cannot serve, so callers prefer the other servers';
+
+export interface ServingOptions {
+  readonly context: AgentContext;
+  readonly group: Pick<RaftGroup, 'dataAge' | 'address'>;
+  readonly consensus: Pick<Consensus, 'isLeaderKnown'>;
+  readonly router: Pick<FederationRouter, 'findRoute'>;
+}
+
+/** The longest election timeout of servers with these settings. */
+export function electionTimeoutMsOf({ performance }: Pick<AgentConfig, 'performance'>): number {
+  return defaultConfig.electionTimeoutMaxMs * performance.raftMultiplier;
+}
+
+/** Judges whether this server can serve, and looks for another one that can while it cannot. */
+export class Serving {
+  readonly #options: ServingOptions;
+  readonly #listeners = new Set<() => void>();
+  #looks: Repeater | undefined;
+  #hasServed = false;
+  #isFailing = false;
+  #isPeerServing = false;
+  #searchAtMs = 0;
+
+  constructor(options: ServingOptions) {
+    this.#options = options;
+  }
+
+  get state(): ServingState {
+    const { context, group, consensus } = this.#options;
+    return servingStateOf({
+      isLeaderKnown: consensus.isLeaderKnown,
+      dataAgeMs: group.dataAge.ms,
+      electionTimeoutMs: electionTimeoutMsOf(context.config),
+    });
+  }
+
+  /**
+   * Whether this server has stopped serving, and another one serves. Never true for a server that
+   * has not served yet, since it may not belong to the others' cluster.
+   */
+  get isPeerServing(): boolean {
+    return this.#isPeerServing;
+  }
+
+  /**
+   * Calls back when this server stops serving or serves again, and when `isPeerServing` changes.
+   * @returns a function that removes the listener.
+   */
+  onChanged(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  start(): void {
+    const { clock, rng, logger } = this.#options.context;
+    this.#looks = createRepeater({
+      intervalMs: LOOK_INTERVAL_MS,
+      clock,
+      rng,
+      task: async () => this.#look(),
+      onError: (error) => logger.error('failed to judge whether this server serves', { error }),
+    });
+  }
+
+  stop(): void {
+    this.#looks?.stop();
+    this.#isFailing = false;
+    this.#isPeerServing = false;
+  }
+
+  #look(): void {
+    const { context, group, consensus } = this.#options;
+    const { logger, metrics, clock } = context;
+    const isServing = this.state !== 'not-serving';
+    metrics.gauge('server.serving', isServing ? 1 : 0);
+    this.#hasServed ||= isServing;
+    const isFailing = this.#hasServed && !isServing;
+    if (isFailing !== this.#isFailing) {
+      this.#isFailing = isFailing;
+      this.#isPeerServing = false;
+      const reason = consensus.isLeaderKnown ? 'it is behind the log' : 'it has no leader';
+      const dataAgeMs = Math.round(group.dataAge.ms ?? 0);
+      if (isFailing) logger.warn(CANNOT_SERVE, { reason, dataAgeMs });
+      else logger.info('this server serves again');
+      this.#notify();
+    }
+    if (!isFailing || clock.nowMs() < this.#searchAtMs) return;
+    this.#searchAtMs = clock.nowMs() + SEARCH_MS;
+    this.#search();
+  }
+
+  #search(): void {
+    const { clock } = this.#options.context;
+    let isOver = false;
+    const end = (found?: RouterServer): void => {
+      if (isOver) return;
+      isOver = true;
+      cancelTimer();
+      const isPeerServing = this.#isFailing && found !== undefined;
+      if (isPeerServing === this.#isPeerServing) return;
+      this.#isPeerServing = isPeerServing;
+      this.#notify();
+    };
+    const cancelTimer = clock.schedule(clock.nowMs() + SEARCH_MS, () => end());
+    this.#findPeer().then(end, () => end());
+  }
+
+  /** The router lists this server, too, and learns from the search to send its calls elsewhere. */
+  async #findPeer(): Promise<RouterServer | undefined> {
+    const { context, group, router } = this.#options;
+    const isTried = ({ endpoint }: RouterServer): boolean =>
+      formatEndpoint(endpoint) !== group.address;
+    return await router.findRoute(context.config.datacenter, { isTried }).findServing?.();
+  }
+
+  #notify(): void {
+    for (const listener of [...this.#listeners]) listener();
+  }
+}

@@ -1,0 +1,108 @@
+import type { Attempt } from '@konsul/federation-router';
+import { type ConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
+import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
+import { isMalformed } from '../store/codec.js';
+import { Answer, type Call } from './call.js';
+import { isShared } from './endpoint.js';
+import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
+import type { ListCalls } from './lists/list-calls.js';
+import { askForParts } from './long-call.js';
+import type { RepeatedWrites } from './repeated-writes.js';
+import { RequestError } from './request-error.js';
+import type { Tracer } from './tracer.js';
+import type { Turns } from './turns.js';
+import { longestWaitMs } from './wait-time.js';
+
+/** The method by which agents pass requests on to each other. */
+export const REQUEST_METHOD = 'konsul.request';
+
+export interface PeerCallsOptions {
+  readonly connections: ConnectionPool;
+  /** How long a request may wait for a leader. Default 7 s. */
+  readonly holdTimeoutMs: number;
+  /**
+   * The time limit of a call that does not wait for a change. It is read for each call, since a
+   * reload may change it.
+   */
+  readonly callTimeoutMs: () => number;
+  readonly usesTls: boolean;
+  readonly turns: Turns;
+  readonly lists: ListCalls;
+  readonly tracer?: Tracer | undefined;
+  readonly writes: RepeatedWrites;
+}
+
+/** Makes one attempt to have a call answered by one given server. */
+export class PeerCalls {
+  readonly #options: PeerCallsOptions;
+
+  constructor(options: PeerCallsOptions) {
+    this.#options = options;
+  }
+
+  send(
+    call: Call,
+    server: NetworkEndpoint & {
+      readonly datacenter: string;
+      readonly useTls?: boolean | undefined;
+    },
+    attempt: Partial<Attempt> = {},
+  ): Promise<Answer> {
+    const { usesTls, tracer, writes } = this.#options;
+    const peer: Peer = {
+      host: server.host,
+      port: server.port,
+      ...(server.name === undefined ? {} : { name: server.name }),
+      datacenter: server.datacenter,
+      useTls: server.useTls ?? usesTls,
+    };
+    if (tracer === undefined) return writes.attempt(call, this.#ask(call, peer, attempt));
+    const { datacenter, minIndex } = call.options;
+    const hop = { endpoint: call.endpoint.name, datacenter, peer, isBlocking: minIndex > 0 };
+    const ask = (parent: string | undefined): Promise<Answer> =>
+      this.#ask(call.withTraceparent(parent), peer, attempt);
+    return writes.attempt(call, tracer.hop(hop, ask));
+  }
+
+  #ask(call: Call, peer: Peer, attempt: Partial<Attempt>): Promise<Answer> {
+    if (!isShared(call.endpoint)) return this.#exchange(call, peer, attempt);
+    const send = (asked: Call): Promise<Answer> => this.#exchange(asked, peer, attempt);
+    const signal = attempt.cancellation ?? call.signal;
+    return this.#options.lists.ask(call, { peer, signal, send });
+  }
+
+  async #exchange(
+    call: Call,
+    peer: Peer,
+    { cancellation: signal = call.signal, onSent, isLastResort }: Partial<Attempt>,
+  ): Promise<Answer> {
+    const { connections, callTimeoutMs, holdTimeoutMs } = this.#options;
+    const turns = call.job ?? this.#options.turns;
+    const { minIndex, waitMs } = call.options;
+    const deadlineMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
+    const request = requestEnvelopeCodec.encode(call.envelope(isLastResort === false));
+    const long = { connections, peer, request, turns, attempt: signal };
+    if (call.longAnswerUse === 'known-long') {
+      try {
+        return await askForParts(call, { ...long, onSent });
+      } catch (error) {
+        // Agents of Konsul's first release lack the method for answers in parts, so fall back to
+        // requesting the whole answer.
+        if (!isRpcError(error, 'UNKNOWN_METHOD')) throw error;
+      }
+    }
+    const bytes = await connections.call(peer, REQUEST_METHOD, request, {
+      deadlineMs,
+      cancellation: signal,
+      ...(onSent === undefined ? {} : { onSent }),
+    });
+    const envelope = answerEnvelopeCodec.decode(bytes);
+    if (isMalformed(envelope))
+      throw new RequestError('INTERNAL', `malformed answer: ${envelope.reason}`);
+    if (envelope.isLong !== true) return Answer.ofEnvelope(call.endpoint, envelope, turns);
+    // The agent that sent this request only wants to be told that the answer is long. It then
+    // fetches the parts itself.
+    if (call.longAnswerUse === 'notice') return Answer.ofNotice(call.endpoint, envelope);
+    return await askForParts(call, long);
+  }
+}
