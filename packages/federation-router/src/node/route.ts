@@ -24,8 +24,8 @@ export interface Route {
    * takes long.
    */
   isAlive(): Promise<boolean>;
-  /** Like `isAlive`, and also tells whether the server can serve. */
-  ping?(): Promise<PingResult>;
+  /** The state that the server has reported to the last `isAlive` of this route, if it answered. */
+  servingState?(): ServingState | undefined;
   /**
    * Call this when the server has said that it cannot serve. Pings the other servers of its
    * datacenter and area, and resolves with the first that can, or with undefined. Further calls go
