@@ -23,12 +23,13 @@ import {
   type RouterInput,
 } from '../core/router-core.js';
 import type { RouterServer } from '../core/router-server.js';
+import type { ServingState } from '../core/serving.js';
 import { RouterError, refuseOption } from '../errors.js';
 import { ROUTER_EVENT_NAMES, type RouterEvents } from '../events.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
 import { OpenPings } from './open-pings.js';
 import { type CallPool, pingOverPool } from './pooled-calls.js';
-import type { PingResult, Route, RouteFinder, ServingPing } from './route.js';
+import type { Route, RouteFinder, ServingPing } from './route.js';
 
 export interface FederationRouterOptions {
   /** The name of our own datacenter, which always counts as the nearest. Must not be empty. */
@@ -192,27 +193,32 @@ interface RouteParts {
   readonly clock: Clock;
 }
 
-function routeTo({ core, pings, apply, clock }: RouteParts, areaId: string, server: RouterServer): Route {
-    const key = { areaId, ...keyOf(server) };
-    const pingServer = (): Promise<PingResult> => {
+function routeTo(
+  { core, pings, apply, clock }: RouteParts,
+  areaId: string,
+  server: RouterServer,
+): Route {
+  const key = { areaId, ...keyOf(server) };
+  let reported: ServingState | undefined;
+  return {
+    areaId,
+    server,
+    isLastResort: core.isLastResort(key, clock.nowMs()),
+    reportFailure: () => apply({ type: 'call-failed', ...key }),
+    pingIntervalMs: () => core.pingIntervalMs(areaId, server.datacenter),
+    servingState: () => reported,
+    async isAlive() {
       apply({ type: 'call-slow', ...key });
-      return pings.result(areaId, server);
-    };
-    return {
-      areaId,
-      server,
-      isLastResort: core.isLastResort(key, clock.nowMs()),
-      reportFailure: () => apply({ type: 'call-failed', ...key }),
-      pingIntervalMs: () => core.pingIntervalMs(areaId, server.datacenter),
-      ping: pingServer,
-      isAlive: async () => (await pingServer()) !== false,
-      findServing() {
-        apply({ type: 'server-not-serving', ...key });
-        const others = core.servers(areaId, key.datacenter).filter(({ name }) => name !== key.name);
-        return pings.firstServing(areaId, others);
-      },
-    };
-  }
+      reported = (await pings.result(areaId, server)) || undefined;
+      return reported !== undefined;
+    },
+    findServing() {
+      apply({ type: 'server-not-serving', ...key });
+      const others = core.servers(areaId, key.datacenter).filter(({ name }) => name !== key.name);
+      return pings.firstServing(areaId, others);
+    },
+  };
+}
 
 type PingEffect = Extract<RouterEffect, { readonly type: 'ping' }>;
 

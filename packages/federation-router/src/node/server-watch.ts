@@ -25,7 +25,10 @@ export interface Waiter {
 
 /** Pings the server of a route, also of one that cannot tell whether it serves. Never rejects. */
 export function pingRoute(route: Route): Promise<PingResult> {
-  return (route.ping?.() ?? route.isAlive()).catch(() => false);
+  return route.isAlive().then(
+(isAlive) => isAlive && (route.servingState?.() ?? true),
+() => false,
+);
 }
 
 const watchesByRouter = new WeakMap<RouteFinder, Map<string, ServerWatch>>();

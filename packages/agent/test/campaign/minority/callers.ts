@@ -137,7 +137,7 @@ export class Callers {
     for (let index = '0'; !this.#ending.signal.aborted; ) {
       const call = await client.get(isBlocking ? `${path}&index=${index}` : path, this.#until);
       calls.push(call);
-      index = call.headers['x-consul-index'] ?? index;
+      index = String(call.headers['x-consul-index'] ?? index);
       if (call.status === 200) {
         served.push({
           atMs: call.returnedAtMs,

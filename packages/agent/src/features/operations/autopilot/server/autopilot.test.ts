@@ -22,7 +22,9 @@ let stabilizationMs: number;
 let left: string[];
 let autopilot: Autopilot;
 let reconfigure: () => void;
-let elect: (change: { readonly leader: string | undefined }) => void;
+/** The addresses of the servers that say they cannot serve. */
+let loading: string[];
+let elect: (change: { readonly leader: string | undefined; term: number }) => void;
 
 function memberOf(name: string, status: PoolMemberStatus = 'alive'): PoolMember {
   const tags = encodeServerTags({
@@ -61,6 +63,7 @@ beforeEach(() => {
   members = NAMES.map((name) => memberOf(name));
   voters = NAMES.map((name) => ({ id: `id-${name}`, address: `${name}:8300` }));
   left = [];
+  loading = [];
   const raft = {
     id: 'id-leader',
     status: () => ({
@@ -104,6 +107,10 @@ beforeEach(() => {
     raft: raft as unknown as Raft<unknown>,
     state: () => holder.state,
     lanMembers: () => members,
+    servingReports: {
+      stateOf: (address) => (loading.includes(address) ? 'not-serving' : 'serving'),
+      refresh: () => undefined,
+    },
     forceLeave: async (name) => {
       left.push(name);
       members = members.map((member) => (member.name === name ? memberOf(name, 'left') : member));
@@ -138,6 +145,17 @@ it('a dead voter stays until it is replaced, if bootstrap_expect needs it', asyn
   join('fourth');
   await pass(14);
   expect(voters.map(({ id }) => id)).toEqual(['id-leader', 'id-second', 'id-fourth']);
+});
+
+it('a server that holds the log is unhealthy and gets no vote until it has loaded its snapshot', async () => {
+  loading = ['fourth:8300'];
+  join('fourth');
+  await pass(60);
+  const fourth = autopilot.report().servers.find(({ name }) => name === 'fourth');
+  expect(fourth).toMatchObject({ lastIndex: 1, isHealthy: false, isVoter: false });
+  loading = [];
+  await pass(14);
+  expect(voters.map(({ id }) => id)).toContain('id-fourth');
 });
 
 it("an operator's MinQuorum wins over bootstrap_expect", async () => {
@@ -183,11 +201,19 @@ it('a dead server stays in the pool while its node has sessions, which would end
   expect(left).toEqual(['third']);
 });
 
+it('counts no election when it finds the leader of the same term again', () => {
+  for (let count = 0; count < 13; count += 1) {
+    elect({ leader: undefined, term: 2 });
+    elect({ leader: 'id-second', term: 2 });
+  }
+  expect(autopilot.report().warnings).toEqual([]);
+});
+
 it('reports repeated elections', () => {
   for (let term = 1; term <= 6; term += 1) {
-    elect({ leader: undefined });
+    elect({ leader: undefined, term });
     expect(autopilot.report().warnings).toEqual([]);
-    elect({ leader: 'id-second' });
+    elect({ leader: 'id-second', term });
   }
   expect(autopilot.report().warnings).toEqual([expect.stringContaining('6 times')]);
 });

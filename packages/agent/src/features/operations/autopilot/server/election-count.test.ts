@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000;
 /** Records `count` elections, `everyMs` apart. @returns the warning after the last one. */
 function warningAfter(count: number, everyMs: number): string | undefined {
   const elections = new ElectionCount();
-  for (let at = 0; at < count; at += 1) elections.note(at * everyMs);
+  for (let at = 0; at < count; at += 1) elections.note(at + 1, at * everyMs);
   return elections.warning((count - 1) * everyMs);
 }
 
@@ -23,7 +23,7 @@ test('elections that lie further apart are normal', () => {
 
 test('the warning ends when the elections do', () => {
   const elections = new ElectionCount();
-  for (let at = 0; at < 50; at += 1) elections.note(at);
+  for (let at = 0; at < 50; at += 1) elections.note(at + 1, at);
   expect(elections.warning(10 * MINUTE_MS)).toContain('49 times');
   expect(elections.warning(11 * MINUTE_MS)).toBeUndefined();
 });

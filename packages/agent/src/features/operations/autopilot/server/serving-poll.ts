@@ -48,8 +48,8 @@ export class ServingPoll implements ServingReports {
       const route = this.#router.findRoute(this.#datacenter, {
         isTried: ({ endpoint }) => formatEndpoint(endpoint) !== address,
       });
-      const result = await route.ping?.();
-      return typeof result === 'string' ? result : undefined;
+      await route.isAlive();
+      return route.servingState?.();
     } catch {
       // The router does not know the server, or has found it silent.
       return undefined;
