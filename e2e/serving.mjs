@@ -93,7 +93,9 @@ async function play(site, name, faultMs) {
   const fromMs = performance.now();
   await delay(faultMs);
   const waits = Object.entries(callers.longestWaits(fromMs, performance.now()));
-  const says = (await victim.ask('GET agent/metrics')).text.match(/server\.serving"[^}]*"Value":\s*0/);
+  const says = (await victim.ask('GET agent/metrics')).text.match(
+    /server\.serving"[^}]*"Value":\s*0/,
+  );
   callers.stop();
   end();
   console.log(`${name}, with ${clientCount} of ${site.near.length} client agents at that server:`);
@@ -125,7 +127,9 @@ const programs = values.consul ? findPrograms('consul') : {};
 if (programs !== undefined && isInOwnNetwork()) {
   openLoopback();
   const directory = await mkdtemp(join(tmpdir(), 'konsul-serving-'));
-  const site = values.consul ? new ConsulSite(directory, programs.consul) : new KonsulSite(directory);
+  const site = values.consul
+    ? new ConsulSite(directory, programs.consul)
+    : new KonsulSite(directory);
   try {
     await site.start();
     const problems = [];

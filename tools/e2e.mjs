@@ -59,6 +59,7 @@ const TESTS = [
   ['rollout-upgrade', 1, 'rollouts while a federation is upgraded server by server'],
   ['roots', 14, 'twenty elections below a supplied root, and an upgrade with long chains'],
   ['runtimes', 6, 'the packed libraries on Node, Bun, Deno, Jest and esbuild; npm 11 and 12'],
+  ['serving', 3, 'one of three servers is cut off or its disk stalls, and its callers move'],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],

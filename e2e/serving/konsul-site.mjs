@@ -27,7 +27,11 @@ export class KonsulSite {
     );
     const [dc1, dc2, dc3] = this.#datacenters;
     dc1.servers = dc1.servers.map(({ host }, at) => {
-      const entry = ['env', `NODE_OPTIONS=-r "${STALL_DISK}"`, `STALL_FILE=${this.#stallFile(host)}`];
+      const entry = [
+        'env',
+        `NODE_OPTIONS=-r "${STALL_DISK}"`,
+        `STALL_FILE=${this.#stallFile(host)}`,
+      ];
       return dc1.newAgent('server', at + 1, { bootstrap_expect: 3, ...DEFAULTS }, entry);
     });
     await Promise.all(this.#datacenters.map((dc) => dc.startServers()));

@@ -26,9 +26,9 @@ export interface Waiter {
 /** Pings the server of a route, also of one that cannot tell whether it serves. Never rejects. */
 export function pingRoute(route: Route): Promise<PingResult> {
   return route.isAlive().then(
-(isAlive) => isAlive && (route.servingState?.() ?? true),
-() => false,
-);
+    (isAlive) => isAlive && (route.servingState?.() ?? true),
+    () => false,
+  );
 }
 
 const watchesByRouter = new WeakMap<RouteFinder, Map<string, ServerWatch>>();

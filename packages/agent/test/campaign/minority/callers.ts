@@ -63,7 +63,10 @@ export class Callers {
         this.#read(client, `${counter}&stale`, true),
       );
       if (agent.datacenter === datacenter) {
-        this.#running.push(this.#read(client, `${counter}&stale`, false), this.#keepSession(client));
+        this.#running.push(
+          this.#read(client, `${counter}&stale`, false),
+          this.#keepSession(client),
+        );
       }
       if (agent !== context.federation.agent(agent.datacenter)) continue;
       this.#running.push(

@@ -61,7 +61,9 @@ async function leaderFirst(
   context: WorkloadContext,
   datacenter: string,
 ): Promise<readonly string[] | undefined> {
-  const address = jsonOf<string>(await context.client('roles', datacenter).get('/v1/status/leader'));
+  const address = jsonOf<string>(
+    await context.client('roles', datacenter).get('/v1/status/leader'),
+  );
   const servers = context.federation.agents.filter(
     (agent) => agent.isServer && agent.datacenter === datacenter,
   );
