@@ -111,25 +111,33 @@ export class Serving {
   #search(): void {
     const { clock } = this.#options.context;
     let isOver = false;
-    const end = (found?: RouterServer): void => {
+    const end = (isFound: boolean): void => {
       if (isOver) return;
       isOver = true;
       cancelTimer();
-      const isPeerServing = this.#isFailing && found !== undefined;
+      const isPeerServing = this.#isFailing && isFound;
       if (isPeerServing === this.#isPeerServing) return;
       this.#isPeerServing = isPeerServing;
       this.#notify();
     };
-    const cancelTimer = clock.schedule(clock.nowMs() + SEARCH_MS, () => end());
-    this.#findPeer().then(end, () => end());
+    const cancelTimer = clock.schedule(clock.nowMs() + SEARCH_MS, () => end(false));
+    this.#findPeer().then(end, () => end(false));
   }
 
-  /** The router lists this server, too, and learns from the search to send its calls elsewhere. */
-  async #findPeer(): Promise<RouterServer | undefined> {
+  /**
+   * The router lists this server, too. A search makes the server that it finds the router's first
+   * choice, so afterwards only that one is asked.
+   */
+  async #findPeer(): Promise<boolean> {
     const { context, group, router } = this.#options;
-    const isTried = ({ endpoint }: RouterServer): boolean =>
+    const { datacenter } = context.config;
+    const isOther = ({ endpoint }: RouterServer): boolean =>
       formatEndpoint(endpoint) !== group.address;
-    return await router.findRoute(context.config.datacenter, { isTried }).findServing?.();
+    const first = router.findRoute(datacenter);
+    if (this.#isPeerServing && isOther(first.server) && (await first.isAlive())) {
+      if (first.servingState?.() !== 'not-serving') return true;
+    }
+    return (await router.findRoute(datacenter, { isTried: isOther }).findServing?.()) !== undefined;
   }
 
   #notify(): void {

@@ -249,6 +249,10 @@ export class AntiEntropy {
       this.#unreadyCount += 1;
       this.#scheduleFullSync(clock.nowMs() + timing.probeDelayMs());
     }
+    // An update that was lost with a leader is safe to repeat, and the next leader is there by now.
+    if (hasReason(evidence, 'UNKNOWN_OUTCOME') && this.#stopProbing === undefined) {
+      this.#scheduleFullSync(clock.nowMs());
+    }
     if (hasReason(evidence, 'RATE_LIMITED', 'LEADER_RATE_LIMITED', 'OVERLOADED')) return;
     const { signal } = this.#stopping;
     this.#stopProbing ??= probeLeader({ signal, ...this.#options }, () => this.#want('everything'));

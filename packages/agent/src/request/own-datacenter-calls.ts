@@ -1,4 +1,9 @@
-import { Cancellation, type Clock, type Endpoint as NetworkEndpoint } from '@konsul/runtime';
+import {
+  Cancellation,
+  type CancelSignal,
+  type Clock,
+  type Endpoint as NetworkEndpoint,
+} from '@konsul/runtime';
 import { leaderOf, mayAnswerHere, standsInForLeader } from './answering-server.js';
 import type { Authorizer } from './authorizer.js';
 import { type Answer, type Call, isRepeatable } from './call.js';
@@ -53,17 +58,13 @@ export class OwnDatacenterCalls {
     const { signal } = call;
     const startedAtMs = clock.nowMs();
     const attempt = new Cancellation();
-    const cancel = (): void => attempt.abort();
-    if (signal?.aborted === true) cancel();
-    signal?.addEventListener('abort', cancel, { once: true });
     this.#waiting.add(attempt);
     try {
-      return await this.#answer(call.withSignal(attempt));
+      return await this.#answer(call.withSignal(signal ? eitherOf(signal, attempt) : attempt));
     } catch (error) {
       if (!attempt.aborted || signal?.aborted === true) throw error;
     } finally {
       this.#waiting.delete(attempt);
-      signal?.removeEventListener('abort', cancel);
     }
     return await forwarder.toAnyServer(call.withTimeLeft(clock.nowMs() - startedAtMs));
   }
@@ -113,6 +114,26 @@ export class OwnDatacenterCalls {
       return await local.answer(call);
     });
   }
+}
+
+/** Follows two signals without a listener of its own, so it stays valid while a long answer is read. */
+function eitherOf(first: CancelSignal, second: CancelSignal): CancelSignal {
+  return {
+    get aborted() {
+      return first.aborted || second.aborted;
+    },
+    get reason() {
+      return first.aborted ? first.reason : second.reason;
+    },
+    addEventListener(type, listener, options) {
+      first.addEventListener(type, listener, options);
+      second.addEventListener(type, listener, options);
+    },
+    removeEventListener(type, listener) {
+      first.removeEventListener(type, listener);
+      second.removeEventListener(type, listener);
+    },
+  };
 }
 
 /** Whether a call asks for the view of this very server, as an operator does who looks for a fault. */

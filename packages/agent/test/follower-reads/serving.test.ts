@@ -67,6 +67,21 @@ test.each(LOSSES)('while a server %s, lookups follow within %i ms', async (_, bo
   });
 });
 
+test('a follower that is cut from the leader sends its own writes through the other follower', async () => {
+  await inDatacenter(async ({ world, sleep, leader, followers }) => {
+    for (const follower of followers) {
+      // This opens a connection to the leader, on which a write would be lost.
+      requireOk(await follower.request('PUT', '/v1/kv/a', { body: 'old' }));
+      const heal = world.partition([[leader.name], [follower.name]]);
+      await sleep(1000);
+      requireOk(await follower.request('PUT', '/v1/kv/a', { body: 'new', timeoutMs: 2000 }));
+      expect((await follower.request('GET', KEY)).text).toBe('new');
+      heal();
+      await sleep(5000);
+    }
+  });
+});
+
 test('an ordinary election moves no waiting query', async () => {
   await inDatacenter(async (datacenter) => {
     const { world, sleep, clients, leader, followers } = datacenter;

@@ -31,6 +31,8 @@ export interface ListedServer {
 export class ServerList {
   readonly #timings: BreakerTimings;
   #listed: ListedServer[] = [];
+  /** A server has said that it cannot serve, and none has said since that it can. */
+  #isSearching = false;
   /** Whether the datacenter was last reported as offline. */
   isReportedOffline = false;
   check: Check | undefined;
@@ -87,8 +89,8 @@ export class ServerList {
   }
 
   /**
-   * Records the result of a ping; false: no answer. A server that serves takes the first place from
-   * one that does not, and keeps it when that one recovers, since each move costs its callers reads.
+   * Records the result of a ping; false: no answer. In a search, the first server that serves takes
+   * the first place. It keeps that place when others recover, since each move costs its callers reads.
    */
   notePing(listed: ListedServer, result: ServingState | false, nowMs: number): void {
     if (result === false) {
@@ -97,16 +99,15 @@ export class ServerList {
     }
     listed.breaker.onAlive();
     listed.notServingAtMs = result === 'not-serving' ? nowMs : undefined;
-    if (result !== 'serving' || !this.#listed.includes(listed)) return;
-    const first = this.#listed.find(({ breaker }) => !breaker.isOpen);
-    if (first?.notServingAtMs === undefined) return;
-    const others = this.#listed.filter((one) => one !== listed && one !== first);
-    this.#listed = [listed, ...others, first];
+    if (result !== 'serving' || !this.#isSearching || !this.#listed.includes(listed)) return;
+    this.#isSearching = false;
+    this.#listed = [listed, ...this.#listed.filter((one) => one !== listed)];
   }
 
   /** Records that a server cannot serve, and has all others pinged, to find one that can. */
   noteNotServing(listed: ListedServer, nowMs: number): void {
     listed.notServingAtMs = nowMs;
+    this.#isSearching = true;
     for (const other of this.#listed) if (other !== listed) other.breaker.onDoubt(nowMs);
   }
 

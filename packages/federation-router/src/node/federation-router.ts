@@ -145,7 +145,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
   const ping = async ({ pingId, server, areaId }: PingEffect): Promise<void> => {
     const serving = await pings.send(areaId, server);
     const result = serving === false ? { isAlive: false } : { isAlive: true, serving };
-    driver.input({ type: 'ping-finished', pingId, ...result });
+    apply({ type: 'ping-finished', pingId, ...result });
   };
   // Apply changes at once, since the caller may ask for a route in the same turn of the event loop.
   const apply = (input: RouterInput): void => {
