@@ -47,19 +47,22 @@ export async function whileLeading<Result>(
   };
   let mayRepeat = true;
   let cancelCheck: Cancel | undefined;
-  const checkLater = (goneCount: number): void => {
-    if (goneCount >= GONE_COUNT_MAX) cancel();
-    else {
-      const check = (): void => checkLater(isGone() ? goneCount + 1 : 0);
-      cancelCheck = clock.schedule(clock.nowMs() + CHECK_INTERVAL_MS, check);
-    }
+  let goneCount = 0;
+  const checkLater = (): void => {
+    cancelCheck = clock.schedule(clock.nowMs() + CHECK_INTERVAL_MS, () => {
+      goneCount = isGone() ? goneCount + 1 : 0;
+      if (goneCount >= GONE_COUNT_MAX) cancel();
+      else checkLater();
+    });
   };
   const onSent = (): void => {
     mayRepeat = isRepeatable(endpoint);
-    if (!mayRepeat && cancelCheck === undefined) checkLater(0);
+    if (!mayRepeat && cancelCheck === undefined) checkLater();
   };
   const stopListening = watch.onChanged(() => {
-    if (mayRepeat && isGone()) cancel();
+    // A busy follower may lose its leader and find it again between two checks.
+    if (!isGone()) goneCount = 0;
+    else if (mayRepeat) cancel();
   });
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel, { once: true });
