@@ -34,8 +34,8 @@ export class Callers {
         void this.#read('stale reads', caller, `${counter}?raw&stale`, false);
         await this.#keepSession(caller);
       }
-      if (!hasGlobalData || (where === 'near' && caller !== near[0])) continue;
-      void this.#repeat('global writes', caller, `PUT kv/global/${key}?durable`, RENEW_MS);
+      if (!hasGlobalData) continue;
+      void this.#repeat('global writes', caller, `PUT kv/global/${key}?durable`, PAUSE_MS);
       await this.#keepLock(caller, `global/${key}-lock`);
     }
   }
@@ -78,7 +78,9 @@ export class Callers {
   async #repeat(kind, caller, line, pauseMs, hasEnded = () => false) {
     const served = this.#begin(kind);
     while (!this.#isStopped) {
-      const answer = await caller.ask(line, '').catch(() => ({}));
+      const answer = await caller
+        .ask(line, line.startsWith('PUT kv') ? randomUUID() : '')
+        .catch(() => ({}));
       if (hasEnded(answer)) return void this.ended.push(`${kind} at ${caller.agent.name}`);
       if (answer.status === 200) served.push({ atMs: performance.now() });
       await delay(pauseMs);

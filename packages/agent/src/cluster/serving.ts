@@ -5,7 +5,7 @@ import {
   servingStateOf,
 } from '@konsul/federation-router';
 import { defaultConfig } from '@konsul/raft';
-import { formatEndpoint } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, formatEndpoint } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentContext } from './agent-context.js';
 import type { Consensus } from './consensus.js';
@@ -39,6 +39,7 @@ export class Serving {
   #isFailing = false;
   #isPeerServing = false;
   #searchAtMs = 0;
+  #service = new Cancellation();
 
   constructor(options: ServingOptions) {
     this.#options = options;
@@ -51,6 +52,11 @@ export class Serving {
       dataAgeMs: group.dataAge.ms,
       electionTimeoutMs: electionTimeoutMsOf(context.config),
     });
+  }
+
+  /** Is aborted when this server stops serving, and replaced when it serves again. */
+  get signal(): CancelSignal {
+    return this.#service;
   }
 
   /**
@@ -101,6 +107,8 @@ export class Serving {
       const dataAgeMs = Math.round(group.dataAge.ms ?? 0);
       if (isFailing) logger.warn(CANNOT_SERVE, { reason, dataAgeMs });
       else logger.info('this server serves again');
+      if (isFailing) this.#service.abort();
+      else this.#service = new Cancellation();
       this.#notify();
     }
     if (!isFailing || clock.nowMs() < this.#searchAtMs) return;

@@ -56,7 +56,8 @@ export class Callers {
       const client = context.client('minority', agent.name);
       const key = `${this.#prefix}/${agent.name}`;
       const counter = `/v1/kv/${this.#prefix}/counter?raw&dc=${datacenter}`;
-      const write = (path: string) => () => client.put(`/v1/kv/${path}`, 'x', this.#until);
+      const write = (path: string) => () =>
+        client.put(`/v1/kv/${path}`, String(context.nowMs()), this.#until);
       this.#running.push(
         this.#repeat(WRITES, `writes at ${agent.name}`, write(`${key}?dc=${datacenter}`)),
         this.#read(client, counter, true),
@@ -68,9 +69,16 @@ export class Callers {
           this.#keepSession(client),
         );
       }
+      // These writes follow each other without a pause, so that one is under way at the fault.
+      if (agent.datacenter === datacenter && !agent.isServer) {
+        const name = `durable writes at ${agent.name}`;
+        this.#running.push(
+          this.#repeat(WRITES, name, write(`global/${key}?durable`), { pauseMs: 10 }),
+        );
+      }
       if (agent !== context.federation.agent(agent.datacenter)) continue;
       this.#running.push(
-        this.#repeat(WRITES, `global writes at ${agent.name}`, write(`global/${key}`)),
+        this.#repeat(WRITES, `global writes at ${agent.name}`, write(`global/${key}-plain`)),
         this.#keepLock(client, `global/${key}-lock`),
       );
     }
@@ -111,10 +119,10 @@ export class Callers {
     promise: string,
     name: string,
     send: () => Promise<Call>,
-    isDone = (call: Call): boolean => call.status === 200,
+    { isDone = (call: Call): boolean => call.status === 200, pauseMs = PAUSE_MS } = {},
   ): Promise<void> {
     const { calls, served } = this.#begin(promise, name);
-    for (; !this.#ending.signal.aborted; await this.#context.sleep(PAUSE_MS / 2, PAUSE_MS)) {
+    for (; !this.#ending.signal.aborted; await this.#context.sleep(pauseMs / 2, pauseMs)) {
       const call = await send();
       calls.push(call);
       if (isDone(call)) served.push({ atMs: call.returnedAtMs, untilMs: call.returnedAtMs });
@@ -166,7 +174,7 @@ export class Callers {
     const isHeld = (call: Call): boolean => jsonOf<{ Held: boolean }>(call)?.Held === true;
     await client.put(`${path}?ttl=10s&acquire=${HOLDER}`);
     const renew = () => client.put(`${path}?renew=${HOLDER}`, '', this.#until);
-    await this.#repeat(HOLDS, `the global lock at ${client.agent.name}`, renew, isHeld);
+    await this.#repeat(HOLDS, `the global lock at ${client.agent.name}`, renew, { isDone: isHeld });
     await client.put(`${path}?release=${HOLDER}`);
   }
 }

@@ -41,7 +41,7 @@ import { carryOut, type OperatedDatacenter, tryOut } from './operator-actions.js
 import { PrimaryChecks } from './primary-checks.js';
 import { RequestSender } from './request-sender.js';
 import { type DatacenterSources, seenDatacenters } from './seen-datacenters.js';
-import { WriteExchange } from './write-exchange.js';
+import { type ServingSource, WriteExchange } from './write-exchange.js';
 import type { Author, WriteGate } from './write-gate.js';
 
 /** Maximum size of an answer: about a thousand keys, which are read in a short time. */
@@ -53,7 +53,7 @@ const NAME_LENGTH_SHOWN = 64;
 type WriteOptions = Pick<GlobalWriteOptions, 'isWriteBack'> &
   Pick<GlobalCaller, 'isDurable'> & { readonly mayRevoke?: boolean };
 
-export interface FederationOptions extends DatacenterSources {
+export interface FederationOptions extends DatacenterSources, ServingSource {
   readonly context: AgentContext;
   readonly consensus: Consensus;
   readonly holder: StateHolder;
@@ -109,10 +109,10 @@ export class Federation {
     });
     this.#checks = checks;
     this.#exchange = new WriteExchange({
+      ...options,
       checks,
       datacenter: config.datacenter,
       store: this.#store,
-      holder,
       rng,
       isLeading: () => this.#replicator !== undefined,
       propose: (action) => this.#proposeInRun(action),

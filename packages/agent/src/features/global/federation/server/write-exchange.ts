@@ -15,7 +15,7 @@ import {
   syncedVersionOf,
   type Version,
 } from '@konsul/replicator';
-import type { Rng } from '@konsul/runtime';
+import type { CancelSignal, Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
 import type { State } from '../../../../store/state.js';
@@ -41,7 +41,12 @@ export interface Delivering
   readonly accept: Accept;
 }
 
-export interface WriteExchangeOptions {
+export interface ServingSource {
+  /** Its signal is aborted while this server cannot serve. Absent: it always can. */
+  readonly serving?: { readonly signal: CancelSignal };
+}
+
+export interface WriteExchangeOptions extends ServingSource {
   readonly datacenter: string;
   readonly store: FederationStore;
   readonly holder: { readonly state: State };
@@ -84,13 +89,24 @@ export class WriteExchange {
     const isHere = this.#options.isLeading() && primary === datacenter;
     if (isHere)
       return await checks.around(() => accept(command, { token, datacenter }), durability);
+    // A former leader that is cut off would hold its caller for the whole time of an election between
+    // datacenters, although the other servers have a leader. The code makes the error final.
+    const signal = primary === datacenter ? this.#options.serving?.signal : undefined;
+    const isGivenUp = (): boolean => signal?.aborted === true;
+    if (isGivenUp())
+      throw new RequestError('INTERNAL', 'No cluster leader', { reason: 'NO_LEADER' });
     try {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
       const vouchedFor = how.isOwn === true ? '' : voucherFor(holder.state, datacenter, token);
       const call = { from: route.from, command, seals, isWriteBack, durability, vouchedFor };
-      return await this.#options.requester().serve(endpoint, call, { datacenter: primary, token });
+      const options = { datacenter: primary, token, ...(signal && { signal }) };
+      return await this.#options.requester().serve(endpoint, call, options);
     } catch (error) {
+      if (isGivenUp()) {
+        const text = 'leadership lost while committing log';
+        throw new RequestError('UNKNOWN_OUTCOME', text, { cause: error });
+      }
       const failure =
         error instanceof RequestError
           ? error
