@@ -35,7 +35,7 @@ export class OwnDatacenterCalls {
   constructor(options: OwnDatacenterCallsOptions) {
     this.#options = options;
     const { role } = options;
-    role.onLeaderChanged(() => {
+    role.onServingChanged?.(() => {
       if (role.isPeerServing === true) for (const one of [...this.#waiting]) one.abort();
     });
   }
