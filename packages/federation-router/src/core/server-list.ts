@@ -1,5 +1,6 @@
 import { Breaker, type BreakerTimings } from './breaker.js';
 import type { RouterServer } from './router-server.js';
+import type { ServingState } from './serving.js';
 
 /**
  * A periodic check under way. The candidates are pinged one after another until one answers;
@@ -15,6 +16,8 @@ interface Check {
 export interface ListedServer {
   readonly server: RouterServer;
   readonly breaker: Breaker;
+  /** When the server last said that it cannot serve; undefined once it has said otherwise. */
+  notServingAtMs?: number | undefined;
 }
 
 /**
@@ -28,6 +31,8 @@ export interface ListedServer {
 export class ServerList {
   readonly #timings: BreakerTimings;
   #listed: ListedServer[] = [];
+  /** A server has said that it cannot serve, and none has said since that it can. */
+  #isSearching = false;
   /** Whether the datacenter was last reported as offline. */
   isReportedOffline = false;
   check: Check | undefined;
@@ -81,6 +86,29 @@ export class ServerList {
     if (head === undefined || head.server.name !== name || rest.length === 0) return false;
     this.#listed = [...rest, head];
     return true;
+  }
+
+  /**
+   * Records the result of a ping; false: no answer. In a search, the first server that serves takes
+   * the first place. It keeps that place when others recover, since each move costs its callers reads.
+   */
+  notePing(listed: ListedServer, result: ServingState | false, nowMs: number): void {
+    if (result === false) {
+      listed.breaker.onDead(nowMs);
+      return;
+    }
+    listed.breaker.onAlive();
+    listed.notServingAtMs = result === 'not-serving' ? nowMs : undefined;
+    if (result !== 'serving' || !this.#isSearching || !this.#listed.includes(listed)) return;
+    this.#isSearching = false;
+    this.#listed = [listed, ...this.#listed.filter((one) => one !== listed)];
+  }
+
+  /** Records that a server cannot serve, and has all others pinged, to find one that can. */
+  noteNotServing(listed: ListedServer, nowMs: number): void {
+    listed.notServingAtMs = nowMs;
+    this.#isSearching = true;
+    for (const other of this.#listed) if (other !== listed) other.breaker.onDoubt(nowMs);
   }
 
   /**
