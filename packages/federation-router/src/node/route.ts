@@ -32,7 +32,7 @@ export interface Route {
    * to that server.
    */
   findServing?(): Promise<RouterServer | undefined>;
-  /** True if the server has just said that it cannot serve, and no other was found. */
+  /** True if the server has just said that it cannot serve, and no other was found yet. */
   readonly isLastResort?: boolean;
   /** The pause between two pings while calls wait at the server. Default 1 s. */
   pingIntervalMs?(): number;

@@ -138,7 +138,9 @@ class RoutedCall<Answer> {
         this.#tried.size >= ATTEMPT_COUNT_MAX ||
         this.#tried.has(placeOf(server)) ||
         !canTake(server);
-      this.#attempt(router.findRoute(datacenter, { isTried }));
+      const route = router.findRoute(datacenter, { isTried });
+      // The search may still find a server. A write could not move there, so it lets itself be refused.
+      this.#attempt(route, this.#options.isRepeatable && route.isLastResort === true);
     } catch (error) {
       if (this.#returnToRefuser()) return;
       this.#lastError ??= error;
@@ -166,7 +168,7 @@ class RoutedCall<Answer> {
     }
   }
 
-  #attempt(route: Route, isLastResort: boolean = route.isLastResort === true): void {
+  #attempt(route: Route, isLastResort: boolean): void {
     const paceMs = this.#tried.size === 0 ? FIRST_PACE_MS : NEXT_PACE_MS;
     this.#tried.add(placeOf(route.server));
     const cancellation = new Cancellation();
