@@ -87,8 +87,6 @@ const PINGS_PER_SECOND = 500;
 const PING_INTERVAL_MS_MIN = 1000;
 /** It limits the time for which a call waits at a frozen server. */
 const PING_INTERVAL_MS_MAX = 4000;
-/** A server that cannot serve gets calls for this long before the router looks for another again. */
-const LAST_RESORT_MS = 1000;
 
 /**
  * Decides which server, in which area, gets a call for a datacenter.
@@ -205,10 +203,13 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return this.#table.list(areaId, datacenter)?.servers ?? [];
   }
 
-  /** Whether a server has just said that it cannot serve, so that asking it again is of no use. */
+  /**
+   * Whether a server has just said that it cannot serve, so that asking it again is of no use. That
+   * lasts for one pause between pings, so that a large pool searches less often.
+   */
   isLastResort({ areaId, datacenter, name }: ServerKey, nowMs: number): boolean {
     const atMs = this.#table.list(areaId, datacenter)?.find(name)?.notServingAtMs;
-    return atMs !== undefined && nowMs - atMs < LAST_RESORT_MS;
+    return atMs !== undefined && nowMs - atMs < this.pingIntervalMs(areaId, datacenter);
   }
 
   /** The pause between two pings to a server at which calls wait. It grows with the area's pool. */

@@ -12,6 +12,13 @@ interface Check {
   readonly position: number;
 }
 
+/** The search for a server that takes the place of one that cannot serve. */
+interface Search {
+  readonly failing: ListedServer;
+  /** The first other server that has said that it serves. */
+  found?: ListedServer;
+}
+
 /** A server, with the breaker that decides whether it gets calls. */
 export interface ListedServer {
   readonly server: RouterServer;
@@ -31,8 +38,7 @@ export interface ListedServer {
 export class ServerList {
   readonly #timings: BreakerTimings;
   #listed: ListedServer[] = [];
-  /** A server has said that it cannot serve, and none has said since that it can. */
-  #isSearching = false;
+  #search: Search | undefined;
   /** Whether the datacenter was last reported as offline. */
   isReportedOffline = false;
   check: Check | undefined;
@@ -90,25 +96,42 @@ export class ServerList {
 
   /**
    * Records the result of a ping; false: no answer. In a search, the first server that serves takes
-   * the first place. It keeps that place when others recover, since each move costs its callers reads.
+   * the first place, but only if the failing server still fails then: after a long election, all
+   * recover together. It keeps that place when others recover, since each move costs its callers reads.
    */
   notePing(listed: ListedServer, result: ServingState | false, nowMs: number): void {
-    if (result === false) {
-      listed.breaker.onDead(nowMs);
-      return;
-    }
-    listed.breaker.onAlive();
+    if (result === false) listed.breaker.onDead(nowMs);
+    else listed.breaker.onAlive();
     listed.notServingAtMs = result === 'not-serving' ? nowMs : undefined;
-    if (result !== 'serving' || !this.#isSearching || !this.#listed.includes(listed)) return;
-    this.#isSearching = false;
-    this.#listed = [listed, ...this.#listed.filter((one) => one !== listed)];
+    const search = this.#search;
+    if (search === undefined) return;
+    const { failing } = search;
+    if (listed === failing) {
+      if (result === false || result === 'not-serving') this.#preferFound();
+      else this.#search = undefined;
+    } else if (result === 'serving' && search.found === undefined) {
+      search.found = listed;
+      failing.notServingAtMs = undefined;
+      if (failing.breaker.isOpen) this.#preferFound();
+      else failing.breaker.onDoubt(nowMs);
+    }
   }
 
   /** Records that a server cannot serve, and has all others pinged, to find one that can. */
   noteNotServing(listed: ListedServer, nowMs: number): void {
     listed.notServingAtMs = nowMs;
-    this.#isSearching = true;
+    if (this.#search?.failing === listed) this.#preferFound();
+    this.#search = { failing: listed };
     for (const other of this.#listed) if (other !== listed) other.breaker.onDoubt(nowMs);
+  }
+
+  /** Ends a search that has found a server, and gives that server the first place. */
+  #preferFound(): void {
+    const found = this.#search?.found;
+    if (found === undefined) return;
+    this.#search = undefined;
+    if (!this.#listed.includes(found)) return;
+    this.#listed = [found, ...this.#listed.filter((one) => one !== found)];
   }
 
   /**

@@ -29,7 +29,7 @@ export interface Route {
   /**
    * Call this when the server has said that it cannot serve. Pings the other servers of its
    * datacenter and area, and resolves with the first that can, or with undefined. Further calls go
-   * to that server.
+   * to that server, unless this one has recovered meanwhile.
    */
   findServing?(): Promise<RouterServer | undefined>;
   /** True if the server has just said that it cannot serve, and no other was found yet. */

@@ -1,7 +1,7 @@
 import { type Cancel, Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import type { PingResult, Route, RouteFinder } from './route.js';
-import { pingRoute, watchServer } from './server-watch.js';
+import { findReplacement, pingRoute, watchServer } from './server-watch.js';
 
 /** Tells what a failed attempt means for the call. */
 export type AttemptOutcome =
@@ -220,7 +220,7 @@ class RoutedCall<Answer> {
       else if (this.#options.isRepeatable) this.#watch(attempt);
       if (result !== 'not-serving') return;
       // A write that was sent cannot move, but the search spares the next ones this server.
-      void findServing(attempt.route).then((other) => {
+      void findReplacement(attempt.route).then((other) => {
         if (other !== undefined && this.#options.isRepeatable) this.#move(attempt, other);
       });
     };

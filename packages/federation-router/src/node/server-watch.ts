@@ -31,6 +31,17 @@ export function pingRoute(route: Route): Promise<PingResult> {
   );
 }
 
+/**
+ * Finds a server for the calls that wait at one that cannot serve. Finds none if their own has
+ * recovered by the time of the other's answer, as at the end of an election. Never rejects.
+ */
+export async function findReplacement(route: Route): Promise<RouterServer | undefined> {
+  const other = await route.findServing?.().catch(() => undefined);
+  if (other === undefined) return undefined;
+  const own = await pingRoute(route);
+  return own === false || own === 'not-serving' ? other : undefined;
+}
+
 const watchesByRouter = new WeakMap<RouteFinder, Map<string, ServerWatch>>();
 
 /**
@@ -91,7 +102,7 @@ class ServerWatch {
   }
 
   async #offerOther(): Promise<void> {
-    const other = await this.#server.route.findServing?.().catch(() => undefined);
+    const other = await findReplacement(this.#server.route);
     if (other === undefined || this.#isEnded) return;
     for (const listener of [...this.#listeners]) listener.onOtherServing(other);
   }
