@@ -203,6 +203,13 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return this.#table.list(areaId, datacenter)?.servers ?? [];
   }
 
+  /** The other servers of a server's list that get calls. */
+  alternativesTo({ areaId, datacenter, name }: ServerKey): readonly RouterServer[] {
+    return (this.#table.list(areaId, datacenter)?.listed ?? [])
+      .filter(({ server, breaker }) => server.name !== name && !breaker.isOpen)
+      .map(({ server }) => server);
+  }
+
   /**
    * Whether a server has just said that it cannot serve, so that asking it again is of no use. That
    * lasts for one pause between pings, so that a large pool searches less often.

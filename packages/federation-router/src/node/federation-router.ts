@@ -214,8 +214,7 @@ function routeTo(
     },
     findServing() {
       apply({ type: 'server-not-serving', ...key });
-      const others = core.servers(areaId, key.datacenter).filter(({ name }) => name !== key.name);
-      return pings.firstServing(areaId, others);
+      return pings.firstServing(areaId, core.alternativesTo(key));
     },
   };
 }
