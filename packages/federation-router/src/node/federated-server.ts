@@ -67,6 +67,8 @@ export interface FederatedServerOptions {
    * callers prefer the other servers of its datacenter. Default: it always can.
    */
   readonly serving?: () => ServingState;
+  /** The names of methods that run even while `serving` says that this server cannot serve. */
+  readonly exempt?: readonly string[];
   /** From `createTlsCredentials`. Without it, everybody who reaches the port can call and join. */
   readonly tls?: TlsCredentials | undefined;
   /** Options of each gossip pool, such as `tags` and `keyring`. The default `profile` is `wan`. */
@@ -128,6 +130,10 @@ const RULES: OptionRules<FederatedServerOptions> = {
   optional: {
     advertise: option.endpoint,
     serving: option.callback,
+    exempt: option.rule(
+      'a list of method names',
+      (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
+    ),
     tls: option.anything,
     gossip: option.groupOf(GOSSIP_KEYS),
     network: option.network,
@@ -159,13 +165,13 @@ export async function startFederatedServer(
   given: FederatedServerOptions,
 ): Promise<FederatedServer> {
   const options = readOptions(given);
-  const { datacenter, name, bind, advertise, tls, network, serving } = options;
+  const { datacenter, name, bind, advertise, tls, network, serving, exempt = [] } = options;
   const { clock = systemClock, rng = createSystemRng() } = options;
   const host = { clock, ...hostOutputs(options) };
   const port = { identity: { datacenter, nodeName: name }, tls, network, ...host };
   // Nothing holds a resource before `listen`, so a wrong option needs no cleaning up.
   const methods = serving
-    ? servingMethods(options.methods, serving, [REACH_METHOD])
+    ? servingMethods(options.methods, serving, [REACH_METHOD, ...exempt])
     : options.methods;
   const calls = createRpcServer({ methods, ...host });
   const listener = createPortListener({ host: bind.host, port: bind.port, ...port });

@@ -1,4 +1,10 @@
-import { isRpcError, type MethodHandler, methodError, type RpcError } from '@konsul/rpc';
+import {
+  type CallContext,
+  isRpcError,
+  type MethodHandler,
+  methodError,
+  type RpcError,
+} from '@konsul/rpc';
 import type { ServingState } from '../core/serving.js';
 import { refuseOption } from '../errors.js';
 
@@ -46,7 +52,9 @@ export function servingMethods(
   const handlers = 'get' in methods ? methods : mapOf(methods);
   const find = (name: string): MethodHandler | undefined => {
     if (name.startsWith(LAST_RESORT_PREFIX)) {
-      return handlers.get(name.slice(LAST_RESORT_PREFIX.length));
+      const method = name.slice(LAST_RESORT_PREFIX.length);
+      const run = handlers.get(method);
+      return run && ((context, body) => run(withMethod(context, method), body));
     }
     const handler = handlers.get(name);
     const isPing = name === PING_METHOD;
@@ -59,7 +67,21 @@ export function servingMethods(
       return handler === undefined ? new Uint8Array(0) : handler(context, body);
     };
   };
-  return Object.assign(new Map<string, MethodHandler>(), { get: find });
+  const all = new Map<string, MethodHandler>();
+  const names = [...handlers.keys()].flatMap((name) => [name, LAST_RESORT_PREFIX + name]);
+  for (const name of [PING_METHOD, ...names]) {
+    const handler = find(name);
+    if (handler !== undefined) all.set(name, handler);
+  }
+  // A server also finds the methods that are added to the given map later.
+  return Object.assign(all, { get: find });
+}
+
+/** Passes all other fields through, since `signal` is only made when a handler reads it. */
+function withMethod(context: CallContext, method: string): CallContext {
+  return new Proxy(context, {
+    get: (target, key) => (key === 'method' ? method : Reflect.get(target, key)),
+  });
 }
 
 function mapOf(list: Extract<Methods, readonly unknown[]>): ReadonlyMap<string, MethodHandler> {
