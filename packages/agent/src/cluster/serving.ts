@@ -15,12 +15,14 @@ import { createRepeater, type Repeater } from './repeater.js';
 const LOOK_INTERVAL_MS = 250;
 /** The pause between two searches for another server, and the time limit of each. */
 const SEARCH_MS = 1000;
+/** A restarted server has this many election timeouts to find its leader, as a running one has. */
+const START_TIMEOUT_COUNT = 4;
 
 const CANNOT_SERVE = 'this server cannot serve, so callers prefer the other servers';
 
 export interface ServingOptions {
   readonly context: AgentContext;
-  readonly group: Pick<RaftGroup, 'dataAge' | 'address'>;
+  readonly group: Pick<RaftGroup, 'dataAge' | 'address' | 'raft'>;
   readonly consensus: Pick<Consensus, 'isLeaderKnown'>;
   readonly router: Pick<FederationRouter, 'findRoute'>;
 }
@@ -35,7 +37,8 @@ export class Serving {
   readonly #options: ServingOptions;
   readonly #listeners = new Set<() => void>();
   #looks: Repeater | undefined;
-  #hasServed = false;
+  /** From this time on, not serving counts as a failure. Never before the first leader. */
+  #dueAtMs = Number.POSITIVE_INFINITY;
   #isFailing = false;
   #isPeerServing = false;
   #searchAtMs = 0;
@@ -61,7 +64,7 @@ export class Serving {
 
   /**
    * Whether this server has stopped serving, and another one serves. Never true for a server that
-   * has not served yet, since it may not belong to the others' cluster.
+   * has never had a leader, since it may not belong to the others' cluster.
    */
   get isPeerServing(): boolean {
     return this.#isPeerServing;
@@ -77,7 +80,10 @@ export class Serving {
   }
 
   start(): void {
-    const { clock, rng, logger } = this.#options.context;
+    const { clock, rng, logger, config } = this.#options.context;
+    if (this.#options.group.raft.status().commitIndex > 0) {
+      this.#dueAtMs = clock.nowMs() + START_TIMEOUT_COUNT * electionTimeoutMsOf(config);
+    }
     this.#looks = createRepeater({
       intervalMs: LOOK_INTERVAL_MS,
       clock,
@@ -98,14 +104,15 @@ export class Serving {
     const { logger, metrics, clock } = context;
     const isServing = this.state !== 'not-serving';
     metrics.gauge('server.serving', isServing ? 1 : 0);
-    this.#hasServed ||= isServing;
-    const isFailing = this.#hasServed && !isServing;
+    if (isServing) this.#dueAtMs = Number.NEGATIVE_INFINITY;
+    const isFailing = !isServing && clock.nowMs() >= this.#dueAtMs;
     if (isFailing !== this.#isFailing) {
       this.#isFailing = isFailing;
       this.#isPeerServing = false;
       const reason = consensus.isLeaderKnown ? 'it is behind the log' : 'it has no leader';
-      const dataAgeMs = Math.round(group.dataAge.ms ?? 0);
-      if (isFailing) logger.warn(CANNOT_SERVE, { reason, dataAgeMs });
+      const { ms } = group.dataAge;
+      const age = ms === undefined ? {} : { dataAgeMs: Math.round(ms) };
+      if (isFailing) logger.warn(CANNOT_SERVE, { reason, ...age });
       else logger.info('this server serves again');
       if (isFailing) this.#service.abort();
       else this.#service = new Cancellation();
