@@ -28,6 +28,8 @@ export class Fleet {
   readonly heapOf: (server: string) => SetHeap;
   readonly facts: Fact[] = [];
   readonly violations: Violation[] = [];
+  /** The servers that a fault has taken out of service, once for each such fault. */
+  readonly lostServers: string[] = [];
   isOver = false;
   readonly #services: ReadonlyMap<string, Service>;
   /** The name of the present token of an instance or a node, once the first has been replaced. */

@@ -55,18 +55,49 @@ function cutOff(fleet: Fleet, place: string, reason: string): End {
   );
 }
 
-function disturbServers(fleet: Fleet, { type, node }: Fault & { readonly node: string }): End {
-  const place = datacenterOf(node);
-  if (type === 'disk-error')
+function disturbServers(fleet: Fleet, fault: Fault & { readonly node: string }): End {
+  const { lostServers, context } = fleet;
+  const place = datacenterOf(fault.node);
+  if (fault.type === 'disk-error')
     return fleet.note({ kind: 'late', reason: "a server's full disk", place });
-  const reason = 'a lost server';
-  const ends = [
+  lostServers.push(fault.node);
+  const servers = context.federation.agents.filter(
+    ({ isServer, datacenter }) => isServer && datacenter === place,
+  );
+  const lostCount = servers.filter(({ name }) => lostServers.includes(name)).length;
+  const isMinority = lostCount * 2 < servers.length;
+  if (isMinority) excuseMinority(fleet, fault);
+  const endOwn = excuseLookupsAt(fleet, fault.node, 'a lookup at a lost server');
+  const ends = isMinority ? [] : excuseMajority(fleet, place);
+  return (afterMs) => {
+    lostServers.splice(lostServers.indexOf(fault.node), 1);
+    endOwn(BOUNDS_MS.start);
+    for (const end of ends) end(afterMs);
+  };
+}
+
+/** These exceptions count from the loss, and do not wait for the server's return. */
+function excuseMinority(fleet: Fleet, fault: Fault & { readonly node: string }): void {
+  const reason = 'a lost minority of servers';
+  const place = datacenterOf(fault.node);
+  const closesConnections = fault.type === 'crash' && fault.how !== 'power';
+  const lateMs = closesConnections ? BOUNDS_MS.minority : BOUNDS_MS.lostWrite;
+  const isFromThere = ({ datacenter }: Lookup): boolean => datacenter === place;
+  fleet.note({ kind: 'late', reason, place })(lateMs);
+  fleet.note({ kind: 'unanswered', reason, place })(BOUNDS_MS.minority);
+  for (const other of fleet.context.datacenters.filter((each) => each !== place)) {
+    const fromThere = { reason, place: other, affects: isFromThere };
+    fleet.note({ kind: 'unanswered', ...fromThere })(BOUNDS_MS.minority);
+    fleet.note({ kind: 'late', ...fromThere })(BOUNDS_MS.minority);
+  }
+}
+
+function excuseMajority(fleet: Fleet, place: string): readonly End[] {
+  const reason = 'a lost majority of servers';
+  return [
     fleet.note({ kind: 'late', reason, place }, { kind: 'unanswered', reason, place }),
     ...fleet.context.datacenters.map((each) => cutOff(fleet, each, reason)),
   ];
-  return (afterMs) => {
-    for (const end of ends) end(afterMs);
-  };
 }
 
 /** Until a restarted server has a leader, its stale answers lack the last writes, however old. */

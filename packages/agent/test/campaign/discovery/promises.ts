@@ -20,6 +20,10 @@ export const BOUNDS_MS = {
   start: 5000,
   /** From the end of a restore to current statuses. */
   restore: 5000,
+  /** From the loss of a minority of the servers to answers from the others. */
+  minority: 5000,
+  /** From such a loss to the repetition of a write, if the lost server closes no connection. */
+  lostWrite: 20_000,
   /** From the return of the servers, of the way to them or of a link to current answers. */
   reconnect: 40_000,
   /** From the return of a token's rights to the update that needs them. */
