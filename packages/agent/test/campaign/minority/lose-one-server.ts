@@ -44,8 +44,9 @@ export async function loseOneServer(
   const isAlone = wasCalm && timeline.disturbances.length === countBefore + 1;
   await callers.stop();
   context.count(isAlone ? `${loss} judged` : `${loss} beside other faults`);
-  if (after !== before) {
-    violations.push({ promise: PRIMARY_STAYS, detail: `${before} became ${after}`, calls: [] });
+  if (before === undefined || after !== before) {
+    const detail = `the primary ${before} became ${after}`;
+    violations.push({ promise: PRIMARY_STAYS, detail, calls: [] });
   }
   return isAlone ? violations : [];
 }
@@ -71,7 +72,7 @@ async function leaderFirst(
   return leader && [leader, ...servers.filter((one) => one !== leader)].map(({ name }) => name);
 }
 
-async function primaryOf(context: WorkloadContext, agent: string): Promise<string> {
+async function primaryOf(context: WorkloadContext, agent: string): Promise<string | undefined> {
   const status = jsonOf<api.FederationStatus>(await context.client('roles', agent).get(FEDERATION));
-  return `the primary ${status?.Primary}`;
+  return status?.Primary || undefined;
 }
