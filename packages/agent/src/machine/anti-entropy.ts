@@ -257,8 +257,9 @@ export class AntiEntropy {
       this.#scheduleFullSync(clock.nowMs() + timing.probeDelayMs());
     }
     // An update that was lost with a leader is safe to repeat, and the next leader is there by now.
+    // The probe begins below, so this happens once until the next contact.
     if (hasReason(evidence, 'UNKNOWN_OUTCOME') && this.#stopProbing === undefined) {
-      this.#scheduleFullSync(clock.nowMs());
+      this.#scheduleFullSync(clock.nowMs() + timing.lostUpdateDelayMs());
     }
     if (hasReason(evidence, 'RATE_LIMITED', 'LEADER_RATE_LIMITED', 'OVERLOADED')) return;
     const { signal } = this.#stopping;

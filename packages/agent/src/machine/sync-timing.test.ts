@@ -24,3 +24,14 @@ test('10,000 agents spread their probes, and so their syncs after an outage, ove
   expect(delaysMs.filter((ms) => ms < 12_000).length).toBeLessThan(2200);
   expect(Math.max(...delaysMs)).toBeLessThan(52_000);
 });
+
+test.each([
+  [10, 50],
+  [10_000, 50_000],
+])('%i agents spread the repetitions of lost updates over %i ms', (size, spanMs) => {
+  const options = { rng: seededRng(1), clusterSize: () => size, outputIntervalMs: 0 };
+  const timing = createSyncTiming(options);
+  const delaysMs = Array.from({ length: 1000 }, () => timing.lostUpdateDelayMs());
+  expect(delaysMs.filter((ms) => ms < spanMs / 5).length).toBeLessThan(250);
+  expect(Math.max(...delaysMs)).toBeLessThan(spanMs);
+});

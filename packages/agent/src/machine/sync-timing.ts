@@ -22,6 +22,8 @@ export interface SyncTiming {
   retryDelayMs(): number;
   /** Time between two cheap tests of whether a failed attempt is worth repeating early. */
   probeDelayMs(): number;
+  /** Time from an update without an answer to its repetition. An overload causes many at once. */
+  lostUpdateDelayMs(): number;
   /** Time from the appearance of a server to a comparison. */
   serverAppearedDelayMs(): number;
   /** Time from a restore to a comparison; 0 up to 128 nodes, since services may be missing. */
@@ -48,6 +50,7 @@ export function createSyncTiming(options: {
     probeDelayMs: () =>
       PROBE_INTERVAL_MS +
       randomRatio(rng) * Math.max(PROBE_INTERVAL_MS, clusterSize() * PROBE_SPAN_MS_PER_NODE),
+    lostUpdateDelayMs: () => randomRatio(rng) * clusterSize() * PROBE_SPAN_MS_PER_NODE,
     serverAppearedDelayMs: () => staggerMs(SERVER_APPEARED_STAGGER_MS),
     restoredDelayMs: () =>
       clusterSize() <= UNSCALED_NODE_COUNT ? 0 : staggerMs(SERVER_APPEARED_STAGGER_MS),
