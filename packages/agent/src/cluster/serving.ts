@@ -5,6 +5,7 @@ import {
   servingStateOf,
 } from '@konsul/federation-router';
 import { defaultConfig } from '@konsul/raft';
+import { allMembers } from '@konsul/raft/core';
 import { Cancellation, type CancelSignal, formatEndpoint } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentContext } from './agent-context.js';
@@ -57,7 +58,10 @@ export class Serving {
     });
   }
 
-  /** Is aborted when this server stops serving, and replaced when it serves again. */
+  /**
+   * Is aborted while this server cannot serve and the others may: one of them serves, or this server
+   * reaches no majority. It is not aborted in an election that this server takes part in.
+   */
   get signal(): CancelSignal {
     return this.#service;
   }
@@ -114,8 +118,7 @@ export class Serving {
       const age = ms === undefined ? {} : { dataAgeMs: Math.round(ms) };
       if (isFailing) logger.warn(CANNOT_SERVE, { reason, ...age });
       else logger.info('this server serves again');
-      if (isFailing) this.#service.abort();
-      else this.#service = new Cancellation();
+      this.#setLeftBehind(false);
       this.#notify();
     }
     if (!isFailing || clock.nowMs() < this.#searchAtMs) return;
@@ -126,17 +129,49 @@ export class Serving {
   #search(): void {
     const { clock } = this.#options.context;
     let isOver = false;
+    const poll = this.#pollServers();
     const end = (isFound: boolean): void => {
       if (isOver) return;
       isOver = true;
       cancelTimer();
       const isPeerServing = this.#isFailing && isFound;
+      this.#setLeftBehind(this.#isFailing && (isFound || !poll.hasMajority()));
       if (isPeerServing === this.#isPeerServing) return;
       this.#isPeerServing = isPeerServing;
       this.#notify();
     };
     const cancelTimer = clock.schedule(clock.nowMs() + SEARCH_MS, () => end(false));
-    this.#findPeer().then(end, () => end(false));
+    void this.#findPeer()
+      .catch(() => false)
+      .then(async (isFound) => {
+        if (!isFound) await poll.ended;
+        end(isFound);
+      });
+  }
+
+  #setLeftBehind(isLeftBehind: boolean): void {
+    if (isLeftBehind) this.#service.abort();
+    else if (this.#service.aborted) this.#service = new Cancellation();
+  }
+
+  /** Pings the other servers. `hasMajority` counts this server and the answers so far. */
+  #pollServers(): { readonly ended: Promise<unknown>; readonly hasMajority: () => boolean } {
+    const { context, group, router } = this.#options;
+    const { datacenter } = context.config;
+    let serverCount = 1;
+    let answerCount = 1;
+    const ask = async (address: string): Promise<void> => {
+      serverCount += 1;
+      const isTried = ({ endpoint }: RouterServer): boolean => formatEndpoint(endpoint) !== address;
+      if (await router.findRoute(datacenter, { isTried }).isAlive()) answerCount += 1;
+    };
+    const others = allMembers(group.raft.configuration()).filter(
+      ({ address }) => address !== group.address,
+    );
+    return {
+      ended: Promise.allSettled(others.map(({ address }) => ask(address))),
+      hasMajority: () => answerCount * 2 > serverCount,
+    };
   }
 
   /**

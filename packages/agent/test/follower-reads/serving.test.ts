@@ -15,8 +15,11 @@ interface Datacenter extends Roles, SimulatedFederation {
 }
 
 /** Has enough client agents that each server gets some. */
-async function inDatacenter(play: (datacenter: Datacenter) => Promise<void>): Promise<void> {
-  const options = { seed: 1, datacenters: ['dc1'], serverCount: 3, clientCount: 6 };
+async function inDatacenter(
+  play: (datacenter: Datacenter) => Promise<void>,
+  changes: Partial<Parameters<typeof simulateFederation>[0]> = {},
+): Promise<void> {
+  const options = { seed: 1, datacenters: ['dc1'], serverCount: 3, clientCount: 6, ...changes };
   const federation = await simulateFederation(options);
   const clients = federation.agents.filter(({ isServer }) => !isServer);
   await federation.run(async () => {
@@ -80,6 +83,60 @@ test('a follower that is cut from the leader sends its own writes through the ot
       await sleep(5000);
     }
   });
+});
+
+test.each([
+  [3, 1],
+  [5, 2],
+])('reads and renewals take under 5 s if, of %i servers, %i freeze', async (serverCount, count) => {
+  const play = async ({ world, sleep, clients, leader, followers }: Datacenter) => {
+    const body = { TTL: '10s', Checks: [] };
+    const ids = [];
+    for (const client of clients) {
+      const created = await client.request('PUT', '/v1/session/create', { body });
+      ids.push(requireOk(created).json<{ ID: string }>().ID);
+      await listedAt(client);
+    }
+    const renewals = ids.map((id) => `/v1/session/renew/${id}`);
+    for (const { name } of [leader, ...followers].slice(0, count)) world.pause(name);
+    for (let round = 0; round < 6; round += 1) {
+      const askedAtMs = world.clock.nowMs();
+      const renewing = clients.map((client, at) => client.request('PUT', renewals[at] ?? ''));
+      await Promise.all([...clients.map(listedAt), ...renewing.map((one) => one.then(requireOk))]);
+      expect(world.clock.nowMs() - askedAtMs).toBeLessThan(round === 0 ? 5000 : 2000);
+      await sleep(4000);
+    }
+  };
+  await inDatacenter(play, { serverCount });
+});
+
+test('a follower that restarts while it is cut from the leader passes its own callers on', async () => {
+  const play = async ({ world, sleep, leader, followers: [follower] }: Datacenter) => {
+    requireOk(await leader.request('PUT', '/v1/kv/a', { body: 'old' }));
+    await sleep(3000);
+    world.partition([[leader.name], [follower.name]]);
+    world.crash(follower.name, { type: 'process' });
+    requireOk(await leader.request('PUT', '/v1/kv/a', { body: 'new' }));
+    world.restart(follower.name);
+    while (follower.running === undefined) await sleep(100);
+    await sleep(5000);
+    expect((await follower.request('GET', `${KEY}&stale`)).text).toBe('new');
+    requireOk(await follower.request('PUT', '/v1/kv/a', { body: 'newer' }));
+  };
+  await inDatacenter(play, { clientCount: 0 });
+});
+
+test('a global write at a former leader outlasts a long election', async () => {
+  const play = async ({ world, sleep, leader, followers }: Datacenter) => {
+    const write = () => leader.request('PUT', '/v1/kv/global/a', { body: 'new' });
+    requireOk(await write());
+    const undos = [leader, ...followers].map(({ name }) => world.disk(name).stallSyncs());
+    const writing = write();
+    await sleep(4500);
+    for (const undo of undos) undo();
+    requireOk(await writing);
+  };
+  await inDatacenter(play, { datacenters: ['dc1', 'dc2'], clientCount: 0 });
 });
 
 test('an ordinary election moves no waiting query', async () => {

@@ -42,7 +42,7 @@ export interface Delivering
 }
 
 export interface ServingSource {
-  /** Its signal is aborted while this server cannot serve. Absent: it always can. */
+  /** Its signal is aborted while this server cannot serve and the others may. Absent: never. */
   readonly serving?: { readonly signal: CancelSignal };
 }
 
