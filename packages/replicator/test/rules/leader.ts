@@ -24,7 +24,7 @@ export class Leader {
   /** The site's data after each copy or merge, as `a=1 b=2`. */
   readonly shown: string[] = [];
   /** The leader stops after this number of commits, as if it were deposed. */
-  commitsLeft = Number.POSITIVE_INFINITY;
+  commitsLeft: number = Number.POSITIVE_INFINITY;
   nowMs = 0;
   #call: { readonly callId: number; readonly pull: Pull } | undefined;
   #answer: Answer | undefined;
