@@ -1,6 +1,7 @@
 import type { RaftMessage } from '@konsul/raft/core';
 import type { Claim } from './claim.js';
 import type { RelayedRoute } from './election/failure-tolerance.js';
+import type { LinkReport } from './election/voter-links.js';
 import type { Run, RunHistory } from './history.js';
 import type { Item } from './item.js';
 import type { FederationRecord } from './record.js';
@@ -31,13 +32,6 @@ export interface Beat {
   readonly relayed?: readonly RelayedRoute[] | undefined;
   /** The sender's links with the voters. Absent without elections, and in older releases. */
   readonly links?: LinkReport | undefined;
-}
-
-/** A datacenter's links with the voters. One that is in neither list is not measured yet. */
-export interface LinkReport {
-  /** The voters that have recently called this datacenter, and also answered its calls. */
-  readonly reached: readonly string[];
-  readonly unreached: readonly string[];
 }
 
 /** Two counters of a voter's committed state. They never fall while the voter keeps its id. */

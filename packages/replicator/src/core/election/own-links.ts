@@ -1,7 +1,7 @@
 import type { ReplicatorConfig } from '../config.js';
-import type { LinkReport } from '../messages.js';
 import type { RoleState } from '../role-state.js';
 import type { RelayedRoute } from './failure-tolerance.js';
+import type { LinkReport } from './voter-links.js';
 import { voterNames } from './voter-state.js';
 
 /**

@@ -1,4 +1,9 @@
-import type { LinkReport } from '../messages.js';
+/** A datacenter's links with the voters. One that is in neither list is not measured yet. */
+export interface LinkReport {
+  /** The voters that have recently called this datacenter, and also answered its calls. */
+  readonly reached: readonly string[];
+  readonly unreached: readonly string[];
+}
 
 /** The names of two voters, sorted. */
 export type VoterPair = readonly [string, string];
