@@ -1,6 +1,8 @@
 // Programs that depend on dc1. Each sends one request at a time, so a request that hangs stops it.
+import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { eventually } from '../../test-support/processes/agent-process.mjs';
 
 const PAUSE_MS = 250;
 /** Far more often than a TTL of 10 s needs, so that a pause can be measured. */
@@ -106,7 +108,11 @@ export class Callers {
 
   async #keepLock(caller, key) {
     const holder = randomUUID();
-    await caller.ask(`PUT global/lock/${key}?ttl=10s&acquire=${holder}`, '');
+    // A primary that has lost its majority on a busy machine grants its first lock a minute later.
+    await eventually(`${caller.agent.name} holds a global lock`, async () => {
+      const { text } = await caller.ask(`PUT global/lock/${key}?ttl=10s&acquire=${holder}`, '');
+      assert(JSON.parse(text).Held);
+    });
     const line = `PUT global/lock/${key}?renew=${holder}`;
     const hasEnded = ({ status, text }) => status === 200 && !JSON.parse(text).Held;
     void this.#repeat('global locks', caller, line, RENEW_MS, hasEnded);
