@@ -48,6 +48,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/test/released-data.test.ts',
   'packages/agent/test/reload.test.ts',
   'packages/agent/test/retained-memory.test.ts',
+  'packages/agent/test/secrets/planted-secrets.test.ts',
   'packages/agent/test/segments.test.ts',
   'packages/agent/test/servers.test.ts',
   'packages/agent/test/settings-effect.test.ts',
