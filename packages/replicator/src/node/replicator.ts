@@ -290,7 +290,9 @@ class RunningReplicator extends HubSource<ReplicatorEvents> implements Replicato
   }
 
   writeDelay(): Promise<void> | undefined {
-    return this.#isStopped ? undefined : this.#driver.brakedWrites.delay()?.finally(this.#keepAlive());
+    return this.#isStopped
+      ? undefined
+      : this.#driver.brakedWrites.delay()?.finally(this.#keepAlive());
   }
 
   hasLease(): boolean {
