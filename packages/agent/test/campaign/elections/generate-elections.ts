@@ -196,7 +196,7 @@ const longLoss: Incident = ({ draft, atMs, all }) => {
 };
 
 /** The links last until a loss has been promised, and has had the time to be survived. */
-const TOPOLOGY_MS = 42_000;
+const TOPOLOGY_MS = 46_000;
 
 /** Any pairs of datacenters lack an area, or have a firewall between them, and any may relay. */
 const anyTopology: Incident = ({ draft, atMs, all }) => {
@@ -211,7 +211,7 @@ const anyTopology: Incident = ({ draft, atMs, all }) => {
   const firewalls = walled.map((pair) =>
     faultStep(atMs, TOPOLOGY_MS, { type: 'partition', groups: pair.map((name) => [name]) }),
   );
-  const lose = operation('lose', 'primary', atMs + 100, 11_000);
+  const lose = operation('lose', 'primary', atMs + 100, 15_000);
   return [...(hasAreas ? [topology] : []), ...firewalls, lose];
 };
 

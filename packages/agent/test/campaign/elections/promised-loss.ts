@@ -9,6 +9,8 @@ import { SURVIVES_AS_PROMISED } from './promises.js';
 
 /** "The number follows a broken link within about six seconds." */
 const MEASURE_MS = 6500;
+/** A deleted area carries calls until its servers have left its pool. */
+const LEAVE_MS = 6000;
 /** Voters with few links may need several rounds of elections. */
 const SURVIVAL_MS = 30_000;
 /** The promise takes these into account. It cannot foresee a slow link or an operator's next step. */
@@ -68,5 +70,6 @@ export async function loseAsPromised(
 
 function isUnmeasured({ type, fromMs, untilMs }: Disturbance, nowMs: number): boolean {
   if (untilMs <= nowMs || type === 'election') return false;
-  return !MEASURED.includes(type) || fromMs + MEASURE_MS > nowMs;
+  const brokenAtMs = fromMs + (type === 'topology' ? LEAVE_MS : 0);
+  return !MEASURED.includes(type) || brokenAtMs + MEASURE_MS > nowMs;
 }
