@@ -86,7 +86,7 @@ function unheldView({
     ...(afterIndex === 0 ? {} : { AfterIndex: afterIndex, Items: itemCount }),
     UpToIndex: upToIndex,
     Age: durationOf(ageSeconds),
-    Lacking: lacking,
+    Lacking: [...lacking].sort(),
   };
 }
 
