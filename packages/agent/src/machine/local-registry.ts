@@ -209,7 +209,7 @@ export class LocalRegistry {
     });
     this.#remove(checkId);
     // The new check overwrites the entry. An earlier removal would leave the service without checks.
-    state.settle({ type: 'deregister-check', id: checkId, token: rival.token });
+    state.settle({ type: 'deregister-check', id: checkId, token: rival.token, serviceId });
     this.#put(renamed(rival));
     if (serviceId !== '') state.markStale('service', serviceId);
     onRenamed(rival, id);
