@@ -187,9 +187,14 @@ export class Puller {
     return pull.source;
   }
 
-  /** Replaces a request that waits at `source`, since an older release does not end that wait. */
+  /**
+   * Replaces a request that waits at `source`, since an older release does not end that wait. One
+   * that continues a transfer never waits, and repeating it would lose its answer and the pin.
+   */
   hurry(source: string): void {
-    if (this.#pull?.source !== source || this.#pull.pull.waitMs === 0) return;
+    if (this.#pull?.source !== source) return;
+    const { waitMs, by, isRecovery } = this.#pull.pull;
+    if (waitMs === 0 || by !== undefined || isRecovery) return;
     this.#parts.forgetCall(this.#pull.callId);
     this.#pull = undefined;
     this.#isDoubtful = true;

@@ -15,6 +15,8 @@ export interface LeaderOptions {
   readonly wholeMax?: DifferenceSize;
   /** Default: true. A source without pins stands for an older release. */
   readonly hasPins?: boolean;
+  /** Default 0: a pull is answered at once, even without changes. */
+  readonly waitMs?: number;
 }
 
 /** The leader of a site. The test carries its pulls, and each answer holds one item. */
@@ -29,7 +31,8 @@ export class Leader {
   #call: { readonly callId: number; readonly pull: Pull } | undefined;
   #answer: Answer | undefined;
 
-  constructor(site: Site, { wholeMax = defaultWholeMax, hasPins = true }: LeaderOptions = {}) {
+  constructor(site: Site, options: LeaderOptions = {}) {
+    const { wholeMax = defaultWholeMax, hasPins = true, waitMs = 0 } = options;
     this.site = site;
     const store = {
       ...site.view.items,
@@ -40,7 +43,7 @@ export class Leader {
       wholeMax,
       ...(hasPins && { snapshot: () => new Map(site.items) }),
     };
-    const config = { ...defaultReplicatorConfig, answerBytesMax: 1, pullIntervalMs: 0, waitMs: 0 };
+    const config = { ...defaultReplicatorConfig, answerBytesMax: 1, pullIntervalMs: 0, waitMs };
     const { datacenter, index } = site;
     this.core = new ReplicatorCore({ datacenter, store, index, config, rng: seededRng(1) });
   }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defaultReplicatorConfig, syncedVersionOf } from '../../src/core/index.js';
 import { Leader } from './leader.js';
-import { federate, promote, Site } from './site.js';
+import { federate, joinBy, promote, Site } from './site.js';
 
 const TWO_ITEMS = { wholeMax: { itemCount: 2, bytes: 1_000 } };
 const NO_PINS = { hasPins: false };
@@ -49,6 +49,27 @@ describe('a transfer of several answers', () => {
     setAll(dc1, 'ad', '2');
     leader.finish(source);
     expect(leader.shown).toEqual([hasPins ? 'a=1 b=1 c=1' : 'a=2 b=1 c=1 d=2']);
+  });
+
+  it('keeps its open pull and its pin when a heartbeat lists a new member', () => {
+    const [dc1, dc2, dc3] = federate('dc2');
+    const [source, leader] = [new Leader(dc1), new Leader(dc2, { waitMs: 20_000 })];
+    const beat = () =>
+      leader.step({ type: 'request', requestId: 2, from: 'dc1', message: dc1.beat });
+    setAll(dc1, 'abc', '1');
+    leader.ask(source);
+    joinBy(dc1, dc3);
+    const open = leader.pull;
+    beat();
+    expect(leader.pull).toBe(open);
+    leader.finish(source);
+    expect(leader.shown).toEqual(['a=1 b=1 c=1']);
+
+    // Only a pull that can wait at the source is replaced.
+    expect(leader.pull.waitMs).toBe(20_000);
+    joinBy(dc1, new Site('dc4'));
+    beat();
+    expect(leader.pull.waitMs).toBe(0);
   });
 
   it('is merged in one step', () => {
