@@ -87,3 +87,24 @@ test('a primary delays writes while its majority is far behind, but fails none a
     expect(seconds.join('')).toMatch(/^1+0+$/);
     await revocation;
   }));
+
+test('the fallback is not delayed, since its writes of one name wait in line for a limited time', () => {
+  const config = () => 'global_data {\n automatic_failover = true\n primary_executes = "off"\n}';
+  return inFederation({ ...VOTERS, config }, async ({ dc1, federation, until }) => {
+    const { world } = federation;
+    await until(async () => {
+      const { Election } = await dc1.ok<api.FederationStatus>('GET operator/federation');
+      return Election?.Voters.length === 3;
+    });
+    await federation.sleep(1000);
+    world.block(federation.namesIn('dc1'), federation.namesIn('dc2', 'dc3'));
+    const value = 'x'.repeat(400_000);
+    await Promise.all([1, 2, 3].map((key) => dc1.ok(`PUT kv/global/${key}`, value)));
+    await federation.sleep(20);
+    const fromMs = world.clock.nowMs();
+    const allow = (source: string) =>
+      dc1.ok(`PUT connect/intentions/exact?source=${source}&destination=db`, { Action: 'allow' });
+    await Promise.all([...'abcdefgh'].map(allow));
+    expect(world.clock.nowMs() - fromMs).toBeLessThan(1000);
+  });
+});

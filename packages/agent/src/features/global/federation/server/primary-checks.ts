@@ -49,10 +49,14 @@ export class PrimaryChecks {
     return mayRevoke ? 'with-elections' : 'never';
   }
 
-  /** `durability` is undefined for a writer of an older release. */
+  /**
+   * @param durability - undefined for a writer of an older release.
+   * @param mayDelay - whether the write may wait for a majority that is far behind.
+   */
   async around(
     write: () => Promise<GlobalWriteResult>,
     durability: string | undefined,
+    mayDelay = false,
   ): Promise<GlobalWriteResult> {
     const replicator = this.#options.replicator();
     const { store, logBlocker } = this.#options;
@@ -62,7 +66,7 @@ export class PrimaryChecks {
     if (cause !== undefined) return { refusal: 'closed', cause, ...NO_VERSION };
     // Durable writes wait for the majority anyway, and a revocation must not wait. With an older
     // writer it is unknown whether the write is one.
-    const delay = durability === 'never' ? replicator.writeDelay() : undefined;
+    const delay = mayDelay && durability === 'never' ? replicator.writeDelay() : undefined;
     if (delay !== undefined) await delay;
     const result = await write();
     if (!ANSWERED.includes(result.refusal)) return result;

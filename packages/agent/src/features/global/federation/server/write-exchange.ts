@@ -87,8 +87,10 @@ export class WriteExchange {
     const { datacenter, store, holder, checks } = this.#options;
     const { primary } = claim;
     const isHere = this.#options.isLeading() && primary === datacenter;
-    if (isHere)
-      return await checks.around(() => accept(command, { token, datacenter }), durability);
+    if (isHere) {
+      const write = () => accept(command, { token, datacenter });
+      return await checks.around(write, durability, this.#mayDelay(accept));
+    }
     // A former leader that is cut off would hold its caller for the whole time of an election between
     // datacenters, although the other servers have a leader. The code makes the error final.
     const signal = primary === datacenter ? this.#options.serving?.signal : undefined;
@@ -135,7 +137,16 @@ export class WriteExchange {
     // caller must retry.
     if (membership !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
     const writer = { token, datacenter: from, ...vouchedAuthor(call, this.#options.holder.state) };
-    return await this.#options.checks.around(() => accept(command, writer), durability);
+    const write = () => accept(command, writer);
+    return await this.#options.checks.around(write, durability, this.#mayDelay(accept));
+  }
+
+  /**
+   * Only requests are delayed, not writes of items. The fallback queues and repeats those for a
+   * limited time, which a delay of each one would use up.
+   */
+  #mayDelay(accept: Accept): boolean {
+    return accept !== this.#accept;
   }
 
   /** Proposes a write to this datacenter's log, with the operations that gates add to every write. */
