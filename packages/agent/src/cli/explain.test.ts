@@ -47,6 +47,12 @@ test.each([
   expect(JSON.parse(stdout).Causes).toMatchObject([{ Cause: cause, Cure: expect.any(String) }]);
 });
 
+test('explain does not call the agent broken if it refuses the token', async () => {
+  const answer = { status: 403, text: "Permission denied: token lacks permission 'operator:read'" };
+  const { stdout } = await new FakeHost({ [ROUTE]: answer }).run('explain', 'dc2');
+  expect(stdout).toMatch(/^agent cannot be judged with this token\.\n/);
+});
+
 test('explain names the cause if no agent runs', async () => {
   const host = new FakeHost();
   const detail =

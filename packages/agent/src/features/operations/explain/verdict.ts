@@ -65,7 +65,7 @@ function statusOf({ isWorking, causes }: Outcome): string {
 
 /** Whether a cause only says that the token may not see everything. */
 function isHiding({ cause }: Outcome['causes'][number]): boolean {
-  return cause.endsWith('-hidden');
+  return cause === 'denied' || cause.endsWith('-hidden');
 }
 
 function isOutOfDate({ cause }: Outcome['causes'][number]): boolean {
