@@ -274,7 +274,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'no-spare-datacenter': {
     text: 'may stop global writes if one more voting datacenter is lost',
-    cure: 'Repair the silent voters. Remove one that is lost for good, and let another datacenter vote: konsul datacenter remove.',
+    cure: 'Repair the voters or links that the evidence names. Remove a voter that is lost for good, and let another datacenter vote: konsul datacenter remove.',
   },
   'voters-unlinked': {
     text: 'has voters that do not reach each other, so they cannot elect each other',
