@@ -86,6 +86,21 @@ test('waits in a datacenter that has yet to join, and says why', () =>
     );
   }));
 
+test('waits for the join with access control, too, within its time limit', () =>
+  withoutFederation({ acl: true }, async (elected) => {
+    const { federation, until } = elected;
+    const heal = federation.world.block(federation.namesIn('dc2'), federation.namesIn('dc1'));
+    const [patient, hasty] = [begin(elected, 'dc2'), begin(elected, 'dc2', '-timeout=3s')];
+    expect(await hasty.result).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/^The lock waits: .*access control.*\nShutdown triggered or/),
+    });
+    heal();
+    await until(async () => patient.isRunning);
+    patient.finish();
+    expect(await patient.result).toMatchObject({ code: 0 });
+  }));
+
 test('lets -n commands run in the whole federation, through an election', () =>
   withElections({}, async (elected) => {
     const { federation, dc2, until, crash } = elected;

@@ -7,13 +7,14 @@ import {
 } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { inShell } from '../../outgoing/shell.js';
-import { apiErrorOf, attempt } from '../attempt.js';
+import { attempt } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import type { ProgramCall, RunningProgram } from '../run-program.js';
 import { letterCaseWarning } from './kv/pair.js';
 import { isLockedGlobally, KILL_AFTER_MS } from './lock/global-key.js';
 import { createGlobalMutex, createGlobalSemaphore } from './lock/global-lock.js';
+import { onceReady, reasonTeller } from './lock/join-wait.js';
 import { LockKeys } from './lock/lock-keys.js';
 import { type Lock, LockSession, type LockWorld } from './lock/lock-session.js';
 import { createMutex, type MutexOptions } from './lock/mutex.js';
@@ -131,6 +132,8 @@ function readTimeout(flags: FlagValues): number | undefined {
   return timeoutMs === 0 ? undefined : timeoutMs;
 }
 
+const GIVEN_UP = 'Shutdown triggered or timeout during lock acquisition';
+
 /** The lock that this command holds, with its session. */
 interface HeldLock {
   readonly lost: Promise<void>;
@@ -152,15 +155,26 @@ async function acquire(
   const words = 'Lock acquisition failed';
   host.progress?.describe(`Waiting for the lock ${key}`);
   const isShared = limit > 1;
-  const session = await attempt(
-    words,
-    LockSession.create(world, { name, isDeletingKeys: isShared }),
-  );
+  const tell = reasonTeller(complain);
+  let stopped: Promise<void> | undefined;
+  /** The time limit begins with the first wait. */
+  const stop = (): Promise<void> => {
+    const tooLate = (): Promise<void>[] =>
+      timeoutMs === undefined ? [] : [host.pause(timeoutMs, world.signal)];
+    stopped ??= Promise.race([interrupted, ...tooLate()]);
+    return stopped;
+  };
+  const create = (): Promise<LockSession> =>
+    LockSession.create(world, { name, isDeletingKeys: isShared });
+  const session = await attempt(words, onceReady(world, { key, create, tell, stop }));
+  if (session === undefined) {
+    complain(GIVEN_UP);
+    return undefined;
+  }
   const options = { key, keys: new LockKeys(world), session, world, retryCountMax };
-  const tooLate = timeoutMs === undefined ? [] : [host.pause(timeoutMs, world.signal)];
-  const givenUp = Promise.race([interrupted, session.ended, ...tooLate]);
+  const givenUp = Promise.race([stop(), session.ended]);
   const lock = await Promise.race([
-    waitForLock(options, limit, complain),
+    waitForLock(options, limit, tell),
     givenUp.then(() => undefined),
   ]).catch(async (error: unknown) => {
     await session.destroy().catch(() => undefined);
@@ -169,7 +183,7 @@ async function acquire(
       : error;
   });
   if (lock === undefined) {
-    complain('Shutdown triggered or timeout during lock acquisition');
+    complain(GIVEN_UP);
     await session.destroy().catch(() => undefined);
     return undefined;
   }
@@ -193,15 +207,9 @@ async function acquire(
 async function waitForLock(
   options: MutexOptions,
   limit: number,
-  complain: CommandContext['complain'],
+  tell: (error: unknown) => void,
 ): Promise<Lock | undefined> {
-  let isTold = false;
-  const tellOnce = (error: unknown): void => {
-    if (isTold || !(error instanceof AgentError) || apiErrorOf(error)?.code !== 'NOT_READY') return;
-    isTold = true;
-    complain(`The lock waits: ${error.detail}`);
-  };
-  const isGlobal = (await isLockedGlobally(options.world, options.key, tellOnce)) !== undefined;
+  const isGlobal = (await isLockedGlobally(options.world, options.key, tell)) !== undefined;
   const [mutex, semaphore] = isGlobal
     ? [createGlobalMutex, createGlobalSemaphore]
     : [createMutex, createSemaphore];
