@@ -325,7 +325,7 @@ export class Puller {
     const { items } = this.#parts;
     const keys = [...takeOver.items.map(({ key }) => key), ...takeOver.absent];
     const namedMax = isWhole ? undefined : items.namedMax;
-    const countMax = namedMax && countForEntry(items, keys, namedMax);
+    const countMax = namedMax && countForEntry(items, keys, namedMax, takeOver.items);
     const { part, later } = splitTakeOver(takeOver, first, countMax);
     const command = this.#parts.commandOf(
       isRecovery ? { type: 'merge', from: transfer.source, ...part } : { type: 'apply', ...part },

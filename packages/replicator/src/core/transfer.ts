@@ -34,6 +34,8 @@ export class Transfer {
   /** The revision of the source's state when it sent the first part. */
   sourceRevision: number | undefined;
   #gathering: Gathering | undefined;
+  /** Once a piece is committed, readers see a mixture anyway, and a large last entry gains nothing. */
+  #hasPieces = false;
   /** Counted since the last commit, with dropped and repeated items. */
   #received = NO_DIFFERENCE;
   /** The newest version of the source in its last answer, and when it first named that version. */
@@ -84,6 +86,7 @@ export class Transfer {
   resume(rest: CatchUp): void {
     const { revision, closed } = this.#parts.state;
     this.revision = revision;
+    this.#hasPieces = true;
     this.progress = closed === undefined ? undefined : rest;
     if (closed === undefined) this.sourceRevision = undefined;
   }
@@ -101,8 +104,8 @@ export class Transfer {
     this.#gathering = undefined;
     this.#received = NO_DIFFERENCE;
     const gathered = gathering.asTakeOver(latest);
-    const isWhole =
-      rest === undefined && wholeMax !== undefined && fitsOneEntry(this.#parts, gathered, wholeMax);
+    const mayBeWhole = rest === undefined && !this.#hasPieces && wholeMax !== undefined;
+    const isWhole = mayBeWhole && fitsOneEntry(this.#parts, gathered, wholeMax);
     return { takeOver: withKeptItems(this.#parts, gathered), first: gathering.first, isWhole };
   }
 

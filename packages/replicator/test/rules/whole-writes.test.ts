@@ -90,7 +90,8 @@ describe('a transfer of several answers', () => {
     expect(leader.shown).toEqual(['a=1', 'a=1 b=1', 'a=1 b=1 c=1']);
     expect(dc2.state.catchUp).toBeDefined();
     leader.finish(source);
-    expect(leader.shown.slice(3)).toEqual([dc1.data.join(' ')]);
+    // The rest would fit one entry, but readers see a mixture already, so small entries cost less.
+    expect(leader.shown.slice(3)).toEqual(['a=1 b=1 c=1 d=1', dc1.data.join(' ')]);
     expect(dc2.state.catchUp).toBeUndefined();
   });
 

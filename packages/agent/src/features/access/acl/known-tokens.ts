@@ -99,10 +99,6 @@ function isOver({ expirationTimeMs }: TokenRights, { wallMs }: Now): boolean {
 }
 
 /** The time for which an agent trusts the rights of a token: the shortest of the three settings. */
-export function rightsTtlMs(acl: {
-  readonly tokenTtlMs: number;
-  readonly policyTtlMs: number;
-  readonly roleTtlMs: number;
-}): number {
+export function rightsTtlMs(acl: AclSettings): number {
   return Math.min(acl.tokenTtlMs, acl.policyTtlMs, acl.roleTtlMs);
 }
