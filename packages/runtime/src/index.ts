@@ -24,6 +24,7 @@ export { Driver } from './driver.js';
 export { escapeControls } from './escape-controls.js';
 export type { EventHub, EventMap, EventNames, EventSource, Listener } from './events.js';
 export { createEventHub, HubSource } from './events.js';
+export { FaultLog } from './fault-log.js';
 export type { HostOutputs } from './host-outputs.js';
 export { hostOutputs } from './host-outputs.js';
 export type { LogFields, Logger, PinoLogger } from './logger.js';
