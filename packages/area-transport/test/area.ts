@@ -12,8 +12,8 @@ import type { SwimTransport } from '@konsul/swim';
 import { type AreaTransportTuning, createAreaTransport } from '../src/index.js';
 
 export interface ServerOptions {
-  readonly datacenter: string;
-  readonly peerDatacenter: string;
+  readonly datacenter?: string | undefined;
+  readonly peerDatacenter?: string;
   readonly nodeName?: string;
   readonly tls?: TlsMaterial;
   readonly capabilities?: readonly string[];
@@ -48,7 +48,12 @@ export class Servers {
     const endpoint = await listener.listen();
     const pool = createConnectionPool({ identity, tls, metrics, ...clock });
     const transport = createAreaTransport({
-      area: { datacenter, peerDatacenter },
+      area:
+        datacenter === undefined
+          ? undefined
+          : peerDatacenter === undefined
+            ? { datacenter }
+            : { datacenter, peerDatacenter },
       pool,
       listener,
       metrics,

@@ -238,9 +238,11 @@ describe('options', () => {
     const { pool, listener } = await servers.start(dc1);
     const make = (options: object) => () =>
       createAreaTransport(options as Parameters<typeof createAreaTransport>[0]);
-    expect(make({})).toThrow('[INVALID_CONFIG] area must be an object; it is undefined');
-    expect(make({ area: { datacenter: 'dc1' }, pool, listener })).toThrow(
-      '[INVALID_CONFIG] area.peerDatacenter must be a text that is not empty; it is undefined',
+    expect(make({ area: 'dc1', pool, listener })).toThrow(
+      '[INVALID_CONFIG] area must be an object',
+    );
+    expect(make({ area: { datacenter: 'dc1', peerDatacenter: '' }, pool, listener })).toThrow(
+      '[INVALID_CONFIG] area.peerDatacenter must be a text that is not empty; it is ""',
     );
     expect(make({ area: dc1, listener })).toThrow('pool must be an object with the methods');
     expect(make({ area: dc1, pool, listener, dialTimeout: 5 })).toThrow(

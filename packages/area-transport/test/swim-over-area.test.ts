@@ -78,6 +78,32 @@ describe.each([
   });
 });
 
+test.each([
+  { datacenter: 'dc1', dnsName: 'server.dc1.consul' },
+  { datacenter: undefined, dnsName: 'server.consul' },
+])(
+  'members gossip with TLS in the single datacenter $datacenter',
+  async ({ datacenter, dnsName }) => {
+    const tls = await authority.issue({ dnsName });
+    const alpha = await startMember(await servers.start({ datacenter, tls }), 'alpha');
+    const right = await servers.start({ datacenter, tls });
+    await startMember(right, 'beta');
+    const address = `${right.endpoint.host}:${right.endpoint.port}`;
+    await alpha.join([address]);
+    expect(await alpha.ping('beta')).toBeGreaterThan(0);
+
+    const foreign = {
+      datacenter: 'dc2',
+      tls: await authority.issue({ dnsName: 'server.dc2.consul' }),
+    };
+    const client = { datacenter, tls: await authority.issue({ dnsName: 'client.dc1.consul' }) };
+    for (const options of [foreign, client]) {
+      const stranger = await startMember(await servers.start(options), 'stranger');
+      await expect(stranger.join([address])).rejects.toThrow();
+    }
+  },
+);
+
 test('the death of a server is detected by the other datacenter', async () => {
   const left = await servers.start({ datacenter: 'dc1', peerDatacenter: 'dc2' });
   const right = await servers.start({ datacenter: 'dc2', peerDatacenter: 'dc1' });

@@ -4,8 +4,11 @@ import { type PeerIdentity, POOLING_CAPABILITY } from './core/index.js';
 
 /** The identity that this process shows to its peers. */
 export interface IdentityOptions {
-  /** Must not be empty. A peer refuses the connection if it expects another datacenter. */
-  readonly datacenter: string;
+  /**
+   * A peer refuses the connection if it expects another datacenter. Leave it out if the program has no
+   * datacenters; peers then see the empty text.
+   */
+  readonly datacenter?: string | undefined;
   /** Must not be empty. Peers show this name in their logs and pass it to their handlers. */
   readonly nodeName: string;
   /** Default empty. */
@@ -17,8 +20,9 @@ export interface IdentityOptions {
 }
 
 const IDENTITY_RULES: OptionRules<IdentityOptions> = {
-  required: { datacenter: option.text, nodeName: option.text },
+  required: { nodeName: option.text },
   optional: {
+    datacenter: option.text,
     nodeId: option.rule('a text', (value) => typeof value === 'string'),
     capabilities: option.texts,
     frameBytesMax: option.anything,
@@ -34,7 +38,7 @@ export const identityRule: OptionRule = nestedOptions(IDENTITY_RULES);
  * @throws RpcError `INVALID_CONFIG`.
  */
 export function resolveIdentity(options: IdentityOptions): PeerIdentity {
-  const { datacenter, nodeName, nodeId = '', capabilities = [POOLING_CAPABILITY] } = options;
+  const { datacenter = '', nodeName, nodeId = '', capabilities = [POOLING_CAPABILITY] } = options;
   const { frameBytesMax } = options;
   return {
     datacenter,

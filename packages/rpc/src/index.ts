@@ -1,5 +1,6 @@
 // For both sides of a connection: the identities of peers, the frames on the wire, and errors.
 export type {
+  CallMetadata,
   Frame,
   Hello,
   KeepAliveOptions,
@@ -10,6 +11,7 @@ export type {
 export {
   FRAME_HEADER_BYTES,
   FrameDecoder,
+  METADATA_BYTES_MAX,
   POOLING_CAPABILITY,
   ReconnectPolicy,
   writeFrameLength,
@@ -22,6 +24,7 @@ export type { Body } from './node/body.js';
 export type { CallContext, MethodHandler, RpcHandler } from './node/call-context.js';
 export { type MethodErrorOptions, methodError } from './node/call-failure.js';
 // For the side that opens connections and makes calls.
+export { callMetadata } from './node/call-metadata.js';
 export { callTimeoutMs } from './node/call-options.js';
 export type { CallOptions, StreamingCallOptions } from './node/caller-connection.js';
 export { createConnectionPool } from './node/connection-pool.js';

@@ -61,6 +61,7 @@ export type {
   ConnectOptions,
   DatagramHandler,
   DatagramTransport,
+  ListenOptions,
   Network,
   StreamTransport,
 } from './transport.js';

@@ -6,7 +6,7 @@ import type { Endpoint } from './core/endpoint.js';
  */
 export interface DatagramTransport {
   /** Starts to receive. @returns the address at which peers on this machine's network reach it. */
-  listen(receive: DatagramHandler): Promise<Endpoint>;
+  listen(receive: DatagramHandler, options?: ListenOptions): Promise<Endpoint>;
   /**
    * Sends a datagram. The caller must not change `bytes` afterwards. Does nothing before
    * `listen` and after `close`.
@@ -34,7 +34,7 @@ export type DatagramHandler = (from: Endpoint, bytes: Uint8Array) => void;
  */
 export interface StreamTransport {
   /** Starts to accept streams. @returns the address at which peers on this machine's network reach it. */
-  listen(accept: (stream: ByteStream) => void): Promise<Endpoint>;
+  listen(accept: (stream: ByteStream) => void, options?: ListenOptions): Promise<Endpoint>;
   /**
    * Opens a stream. Rejects with code `ECONNREFUSED` if the peer refuses, and with `ETIMEDOUT` if
    * the stream is not open within `timeoutMs`. A closed transport rejects with another code, even
@@ -52,6 +52,15 @@ export interface StreamTransport {
 export interface Network {
   datagram(port: number): DatagramTransport;
   stream(port: number): StreamTransport;
+}
+
+export interface ListenOptions {
+  /**
+   * Keeps a fixed port to this process. By default the workers of `node:cluster` share it, and each
+   * gets a part of the traffic. A protocol whose members are known by their addresses must set this.
+   * Port 0 is never shared.
+   */
+  readonly isExclusive?: boolean | undefined;
 }
 
 export interface ConnectOptions {

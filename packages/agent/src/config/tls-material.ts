@@ -29,6 +29,7 @@ export function loadTrust(config: AgentConfig): TlsCredentials | undefined {
 function credentialsOf(material: TlsTrust, config: AgentConfig): TlsCredentials {
   const { minVersion, verifyIncoming, verifyServerHostname } = config.tls.internalRpc;
   return createTlsCredentials({
+    nameAdvice: '',
     ...material,
     domain: config.domain.replace(/\.$/, ''),
     minVersion: minVersion === 'TLSv1_3' ? 'TLSv1.3' : 'TLSv1.2',

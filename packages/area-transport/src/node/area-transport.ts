@@ -29,8 +29,14 @@ import { PacketIngest } from './packet-ingest.js';
 import { type PacketDropReason, PacketLink } from './packet-link.js';
 
 export interface AreaTransportOptions extends AreaTransportTuning {
-  /** The two datacenters of the area, ours first. Their order does not matter on the wire. */
-  readonly area: AreaPair;
+  /**
+   * The two datacenters of the area, ours first. Their order does not matter on the wire. Without
+   * `peerDatacenter`, all members are in ours. Default: the datacenter of the pool's identity, or none.
+   */
+  readonly area?:
+    | AreaPair
+    | { readonly datacenter: string; readonly peerDatacenter?: undefined }
+    | undefined;
   /**
    * The connection pool, which opens connections and identifies this server to its peers. One pool
    * serves the whole process.
@@ -55,19 +61,21 @@ export interface AreaPair {
   readonly peerDatacenter: string;
 }
 
-const AREA_RULES: OptionRules<AreaPair> = {
-  required: { datacenter: option.text, peerDatacenter: option.text },
-  optional: {},
+const AREA_RULES: OptionRules<
+  Pick<AreaPair, 'datacenter'> & Partial<Pick<AreaPair, 'peerDatacenter'>>
+> = {
+  required: { datacenter: option.text },
+  optional: { peerDatacenter: option.text },
 };
 
 const RULES: OptionRules<AreaTransportOptions> = {
   required: {
-    area: nestedOptions(AREA_RULES),
     pool: option.methods<ConnectionPool>('acquire', 'open'),
     listener: option.methods<PortListener>('handle'),
   },
   optional: {
     ...TUNING_RULES,
+    area: nestedOptions(AREA_RULES),
     localEndpoint: option.endpoint,
     useTls: option.flag,
     clock: option.clock,
@@ -90,23 +98,24 @@ export function createAreaTransport(
   options: AreaTransportOptions,
 ): SwimTransport & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
-  const { area, listener, pool } = options;
-  if (area.datacenter === area.peerDatacenter)
-    refuseOption(`area.peerDatacenter is "${area.peerDatacenter}", which is our own datacenter`);
+  const { listener, pool, useTls = true } = options;
+  const datacenters = datacentersOf(options);
+  const [datacenter, peerDatacenter] = datacenters;
+  const peerFirst = [...datacenters].reverse();
   const localEndpoint = options.localEndpoint ?? listener.endpoint;
   if (localEndpoint === undefined)
     throw new AreaTransportError('NOT_LISTENING', 'the port listener is not listening');
   const tuning = resolveTuning(options);
   const context: AreaContext = {
-    key: areaKey(area.datacenter, area.peerDatacenter),
+    key: peerDatacenter === undefined ? datacenter : areaKey(datacenter, peerDatacenter),
     pool,
     listener,
     localEndpoint,
     tuning,
-    peerOf: (endpoint) => peerOf(endpoint, options),
+    peerOf: (endpoint) => peerOf(endpoint, peerFirst, useTls),
     admission: {
-      fromDatacenters: [area.datacenter, area.peerDatacenter],
-      ...(pool.usesTls === true ? { isEncrypted: options.useTls ?? true } : {}),
+      fromDatacenters: datacenters,
+      ...(pool.usesTls === true ? { isEncrypted: useTls } : {}),
     },
     clock: options.clock ?? systemClock,
     ...hostOutputs(options),
@@ -132,10 +141,21 @@ interface AreaContext {
   readonly metrics: Metrics;
 }
 
-function peerOf(endpoint: Endpoint, options: AreaTransportOptions): Peer {
-  const { area, useTls = true } = options;
+/** The one or two datacenters of an area, ours first. The empty text stands for none. */
+function datacentersOf({ area, pool }: AreaTransportOptions): [string] | [string, string] {
+  if (area === undefined) return [pool.identity.datacenter];
+  const { datacenter, peerDatacenter } = area;
+  if (pool.identity?.datacenter === '')
+    refuseOption(`area.datacenter is "${datacenter}", but the pool's identity has no datacenter`);
+  if (datacenter === peerDatacenter)
+    refuseOption(
+      `area.peerDatacenter is "${peerDatacenter}", which is our own datacenter; leave it out for a single one`,
+    );
+  return peerDatacenter === undefined ? [datacenter] : [datacenter, peerDatacenter];
+}
+
+function peerOf(endpoint: Endpoint, datacenters: readonly string[], useTls: boolean): Peer {
   const { host, port, name } = endpoint;
-  const datacenters = [area.peerDatacenter, area.datacenter];
   const datacenter = datacenterOfMember(name, datacenters);
   const whom = { host, port, useTls };
   if (name === undefined || datacenter === undefined) return { ...whom, datacenters };
@@ -148,7 +168,7 @@ function createAreaStreams(context: AreaContext): StreamTransport {
   const { key, pool, listener, localEndpoint, tuning } = context;
   const streams = createProtocolStreamTransport({
     protocol: 'gossip-stream',
-    area: key,
+    ...(key === '' ? {} : { area: key }),
     pool,
     listener,
     localEndpoint,

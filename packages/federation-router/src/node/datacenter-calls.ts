@@ -1,4 +1,4 @@
-import { type Body, callTimeoutMs, type TypedMethod, toRequest } from '@konsul/rpc';
+import { type Body, callMetadata, callTimeoutMs, type TypedMethod, toRequest } from '@konsul/rpc';
 import {
   Cancellation,
   type Logger,
@@ -73,7 +73,7 @@ type AnyMethod = string | TypedMethod<never, unknown>;
 
 const ALL_TIMEOUT_MS = 10_000;
 const REPORT: OptionReport = { fail: refuseOption, warn: warnOnce };
-const KNOWN = ['timeoutMs', 'deadlineMs', 'signal', 'cancellation', 'isRepeatable'];
+const KNOWN = ['timeoutMs', 'deadlineMs', 'signal', 'cancellation', 'isRepeatable', 'metadata'];
 const ALIASES = {
   timeout: 'timeoutMs',
   abortSignal: 'signal',
@@ -155,9 +155,10 @@ export function datacenterCalls(parts: DatacenterCallParts): DatacenterCalls {
     const isTyped = typeof method !== 'string';
     const { isRepeatable = isTyped && method.isRepeatable } = options;
     const deadlineMs = callTimeoutMs(options, refuseOption);
+    const metadata = callMetadata(options, refuseOption);
     return async (datacenter: string, cancellation?: Cancellation): Promise<unknown> => {
       const signal = cancellation ?? options.signal ?? options.cancellation;
-      const sent = { datacenter, method: name, body, isRepeatable, deadlineMs, signal };
+      const sent = { datacenter, method: name, body, metadata, isRepeatable, deadlineMs, signal };
       const answer = await callOverPool({ router: parts.router, pool, clock: parts.clock }, sent);
       return isTyped ? await method.decodeAnswer(answer) : answer;
     };

@@ -174,7 +174,12 @@ export async function startFederatedServer(
     ? servingMethods(options.methods, serving, [REACH_METHOD, ...exempt])
     : options.methods;
   const calls = createRpcServer({ methods, ...host });
-  const listener = createPortListener({ host: bind.host, port: bind.port, ...port });
+  const listener = createPortListener({
+    host: bind.host,
+    port: bind.port,
+    isExclusive: true,
+    ...port,
+  });
   const pool = createConnectionPool({ rng, ...port });
   const router = createFederationRouter({ localDatacenter: datacenter, pool, rng, ...host });
   const areas = new Map<string, Serf>();

@@ -1,4 +1,10 @@
-import { type ConnectionPool, isRpcError, type Peer, type RpcErrorCode } from '@konsul/rpc';
+import {
+  type CallMetadata,
+  type ConnectionPool,
+  isRpcError,
+  type Peer,
+  type RpcErrorCode,
+} from '@konsul/rpc';
 import type { CancelSignal, Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
@@ -25,6 +31,8 @@ export interface DatacenterCallOptions {
   readonly timeoutMs?: number;
   /** Another name of `timeoutMs`. */
   readonly deadlineMs?: number;
+  /** Texts for the handler's `context.metadata`, as for `pool.call`. Every attempt carries them. */
+  readonly metadata?: CallMetadata | undefined;
   /** Cancels the call. */
   readonly signal?: AbortSignal;
   /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
@@ -38,6 +46,7 @@ export interface PooledCall {
   readonly datacenter: string;
   readonly method: string;
   readonly body: Uint8Array;
+  readonly metadata: CallMetadata | undefined;
 }
 
 /** The router regards a server as silent after this time. */
@@ -65,7 +74,7 @@ export interface CallParts {
 /** Calls a method of some server in a datacenter over the connections of a pool. */
 export async function callOverPool(
   { router, pool, clock }: CallParts & { readonly pool: CallPool },
-  { datacenter, method, body, isRepeatable, deadlineMs, signal }: PooledCall,
+  { datacenter, method, body, metadata, isRepeatable, deadlineMs, signal }: PooledCall,
 ): Promise<Uint8Array> {
   const endMs = clock.nowMs() + deadlineMs;
   return await callDatacenter({
@@ -74,7 +83,12 @@ export async function callOverPool(
     isRepeatable,
     send: (server, attempt) => {
       const leftMs = deadlineMs === 0 ? 0 : Math.max(1, Math.ceil(endMs - clock.nowMs()));
-      const options = { signal: attempt.signal, onSent: attempt.onSent, deadlineMs: leftMs };
+      const options = {
+        signal: attempt.signal,
+        onSent: attempt.onSent,
+        deadlineMs: leftMs,
+        metadata,
+      };
       const send = (name: string): Promise<Uint8Array> =>
         pool.call(peerOf(server), name, body, options);
       if (attempt.isLastResort !== true) return send(method);

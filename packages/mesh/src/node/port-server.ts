@@ -30,7 +30,9 @@ export class PortServer {
   async listen(place: LocalPlace): Promise<number> {
     if ('path' in place) await removeIfAbandoned(place.path);
     // For `::`, pass no host: Node then listens on all addresses, even on a machine without IPv6.
-    this.#server.listen('host' in place && place.host === '::' ? { port: place.port } : place);
+    const at = 'host' in place && place.host === '::' ? { port: place.port } : place;
+    // Workers of `node:cluster` would otherwise all get the same port for 0.
+    this.#server.listen({ exclusive: 'port' in at && at.port === 0, ...at });
     await once(this.#server, 'listening');
     // An accept can fail, for example when the process has no file descriptor left.
     this.#server.on('error', (error) => this.#logger.warn('a connection was lost', { error }));

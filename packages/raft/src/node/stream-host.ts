@@ -104,7 +104,9 @@ export class StreamRaftHost {
     return disposable<RaftTransport>({
       start: async (handlers) => {
         port.handlers = handlers;
-        this.#listening ??= this.#settings.streams.listen((stream) => this.#accept(stream));
+        this.#listening ??= this.#settings.streams.listen((stream) => this.#accept(stream), {
+          isExclusive: true,
+        });
         await this.#listening;
       },
       setPeers: (addresses) => {

@@ -8,6 +8,7 @@ import {
   WINDOW_BYTES_MAX,
 } from './frame.js';
 import { KeepAlive } from './keep-alive.js';
+import { type CallMetadata, metadataBytes } from './metadata.js';
 import type { SessionCloseReason, SessionOptions } from './session-options.js';
 
 export interface AnswererOptions extends SessionOptions {
@@ -47,6 +48,7 @@ export type AnswererEffect =
       readonly id: number;
       readonly method: string;
       readonly body: Uint8Array;
+      readonly metadata?: CallMetadata;
       /** The time left for the call, in milliseconds; 0 for no limit. */
       readonly deadlineMs: number;
       readonly isStreaming: boolean;
@@ -179,7 +181,7 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
   }
 
   #onRequest(frame: RequestFrame, nowMs: number): void {
-    const { id, method, body, deadlineMs } = frame;
+    const { id, method, body, metadata, deadlineMs } = frame;
     if (id <= this.#lastId) {
       this.#violation(`call ${id} follows call ${this.#lastId}`);
       return;
@@ -193,7 +195,8 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
       this.#refuse(id, 'TOO_MANY_CALLS', `${this.#calls.size} calls are running`);
       return;
     }
-    if (this.#requestBytes + body.length > requestBytesMax) {
+    const requestBytes = body.length + metadataBytes(metadata);
+    if (this.#requestBytes + requestBytes > requestBytesMax) {
       this.#refuse(id, 'TOO_MANY_CALLS', `requests of ${this.#requestBytes} bytes are running`);
       return;
     }
@@ -202,16 +205,18 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
       this.#violation(`call ${id} has a window of ${windowBytes} bytes`);
       return;
     }
-    this.#requestBytes += body.length;
+    this.#requestBytes += requestBytes;
     this.#calls.set(id, {
       windowBytes,
-      requestBytes: body.length,
+      requestBytes,
       deadline: deadlineMs > 0 ? this.#deadlines.schedule(nowMs + deadlineMs, id) : undefined,
       creditBytes: windowBytes,
       isReady: false,
       isAborted: false,
     });
-    this.#effects.push({ type: 'run', id, method, body, deadlineMs, isStreaming: windowBytes > 0 });
+    const isStreaming = windowBytes > 0;
+    const run = { type: 'run', id, method, body, deadlineMs, isStreaming } as const;
+    this.#effects.push(metadata === undefined ? run : { metadata, ...run });
   }
 
   #onCredit(id: number, bytes: number): void {

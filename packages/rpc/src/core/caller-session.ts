@@ -1,6 +1,7 @@
 import { type Deadline, DeadlineQueue, type ProtocolCore } from '@konsul/runtime/core';
 import { answerCostBytes, type CallError, type Frame, type ResponseFrame } from './frame.js';
 import { KeepAlive } from './keep-alive.js';
+import type { CallMetadata } from './metadata.js';
 import type { SessionCloseReason, SessionOptions } from './session-options.js';
 
 /** How a call without an answer ended. */
@@ -27,6 +28,7 @@ export type CallerInput =
       readonly id: number;
       readonly method: string;
       readonly body: Uint8Array;
+      readonly metadata?: CallMetadata | undefined;
       /** The time limit for the answer, in milliseconds; 0 for no limit. */
       readonly deadlineMs: number;
       /**
@@ -156,7 +158,7 @@ export class CallerSession implements ProtocolCore<CallerInput, CallerEffect> {
   }
 
   #onCall(input: Extract<CallerInput, { type: 'call' }>, nowMs: number): void {
-    const { id, method, body, deadlineMs, windowBytes } = input;
+    const { id, method, body, metadata, deadlineMs, windowBytes } = input;
     this.#lastId = id;
     if (this.#closedReason !== undefined || this.#isDraining) {
       const message = this.#closedReason ?? 'the connection takes no more calls';
@@ -170,7 +172,8 @@ export class CallerSession implements ProtocolCore<CallerInput, CallerEffect> {
     }
     const deadline = deadlineMs > 0 ? this.#deadlines.schedule(nowMs + deadlineMs, id) : undefined;
     this.#calls.set(id, { windowBytes, deadline, uncreditedBytes: 0, consumedBytes: 0 });
-    this.#send({ type: 'request', id, method, deadlineMs, windowBytes, body });
+    const request = { type: 'request', id, method, deadlineMs, windowBytes, body } as const;
+    this.#send(metadata === undefined ? request : { metadata, ...request });
   }
 
   #onConsumed(id: number, bytes: number): void {

@@ -1,3 +1,5 @@
+import type { CallMetadata } from './metadata.js';
+
 /** The error that a call was answered with. */
 export interface CallError {
   readonly code: string;
@@ -27,6 +29,7 @@ export interface RequestFrame {
    */
   readonly windowBytes: number;
   readonly body: Uint8Array;
+  readonly metadata?: CallMetadata | undefined;
 }
 
 /** Answers a call, completely or in part. */

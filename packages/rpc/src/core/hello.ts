@@ -18,6 +18,7 @@ export const POOLING_CAPABILITY = 'pooling';
 
 /** The identity of one end of a connection. */
 export interface PeerIdentity {
+  /** Empty for a process without a datacenter. */
   readonly datacenter: string;
   readonly nodeName: string;
   readonly nodeId: string;

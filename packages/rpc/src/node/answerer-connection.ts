@@ -118,7 +118,7 @@ export class AnswererConnection {
   }
 
   #run(effect: RunEffect): void {
-    const { id, method, body, deadlineMs, isStreaming } = effect;
+    const { id, method, body, metadata, deadlineMs, isStreaming } = effect;
     const { connection, methods, metrics } = this.#options;
     const handler = methods.get(method);
     if (handler === undefined) {
@@ -127,7 +127,7 @@ export class AnswererConnection {
       return;
     }
     metrics.increment('rpc.server.calls');
-    const context = new RunningCallContext({ connection, method, deadlineMs });
+    const context = new RunningCallContext({ connection, method, metadata, deadlineMs });
     const call: RunningCall = { context };
     this.#calls.set(id, call);
     try {

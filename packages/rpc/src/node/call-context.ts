@@ -1,5 +1,5 @@
 import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
-import type { AbortReason, Hello } from '../core/index.js';
+import type { AbortReason, CallMetadata, Hello } from '../core/index.js';
 import type { Body } from './body.js';
 import type { AcceptedConnection } from './protocol-route.js';
 
@@ -28,6 +28,11 @@ export interface CallContext {
   readonly remote: Endpoint;
   readonly isEncrypted: boolean;
   readonly method: string;
+  /**
+   * The option `metadata` of the call; empty if it had none. Nothing checks that its texts are true.
+   * This package always sets it.
+   */
+  readonly metadata?: CallMetadata;
   /** The time left when the call arrived, in milliseconds; 0 for no limit. */
   readonly deadlineMs: number;
   /** Aborted when the answer is no longer needed. It is created only if the handler reads it. */
@@ -36,25 +41,30 @@ export interface CallContext {
   readonly cancellation?: CancelSignal;
 }
 
+const NO_METADATA: CallMetadata = Object.freeze({});
+
 /** The context of a running call, whose connection may abort it. */
 export class RunningCallContext implements CallContext {
   readonly peer: Hello;
   readonly remote: Endpoint;
   readonly isEncrypted: boolean;
   readonly method: string;
+  readonly metadata: CallMetadata;
   readonly deadlineMs: number;
   readonly cancellation: Cancellation = new Cancellation();
 
   constructor(options: {
     readonly connection: AcceptedConnection;
     readonly method: string;
+    readonly metadata: CallMetadata | undefined;
     readonly deadlineMs: number;
   }) {
-    const { connection, method, deadlineMs } = options;
+    const { connection, method, metadata = NO_METADATA, deadlineMs } = options;
     this.peer = connection.hello;
     this.remote = connection.remote;
     this.isEncrypted = connection.isEncrypted;
     this.method = method;
+    this.metadata = metadata;
     this.deadlineMs = deadlineMs;
   }
 

@@ -12,7 +12,9 @@ import {
   type CallerInput,
   CallerSession,
   type CallFailure,
+  type CallMetadata,
   type KeepAliveOptions,
+  metadataBytes,
   type PeerIdentity,
   WINDOW_BYTES_MAX,
 } from '../core/index.js';
@@ -30,6 +32,11 @@ export interface CallOptions {
   readonly timeoutMs?: number;
   /** Another name of `timeoutMs`. */
   readonly deadlineMs?: number;
+  /**
+   * Texts for the handler's `context.metadata`, such as the context of a trace; at most 16 KiB. A
+   * server of release 0.3 or older runs the call without them.
+   */
+  readonly metadata?: CallMetadata | undefined;
   /** Cancels the call. */
   readonly signal?: AbortSignal;
   /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
@@ -52,6 +59,7 @@ export interface StreamingCallOptions extends CallOptions {
 export interface OutgoingCall {
   readonly method: string;
   readonly body: Uint8Array;
+  readonly metadata?: CallMetadata | undefined;
   readonly deadlineMs: number;
   readonly signal: CancelSignal | undefined;
 }
@@ -209,14 +217,14 @@ export class CallerConnection {
       handlers.onFailure(refusal);
       return undefined;
     }
-    const { method, body, deadlineMs, signal } = call;
+    const { method, body, metadata, deadlineMs, signal } = call;
     this.#lastId += 1;
     const id = this.#lastId;
     const onAbort = (): void => this.#driver.input({ type: 'cancel', id });
     signal?.addEventListener('abort', onAbort, { once: true });
     const stopListening = (): void => signal?.removeEventListener('abort', onAbort);
     this.#calls.set(id, { stopListening, ...handlers });
-    this.#driver.input({ type: 'call', id, method, body, deadlineMs, windowBytes });
+    this.#driver.input({ type: 'call', id, method, body, metadata, deadlineMs, windowBytes });
     return id;
   }
 
@@ -225,11 +233,11 @@ export class CallerConnection {
     if (call.signal?.aborted === true) return new RpcError('CANCELLED', 'the caller gave up');
     if (call.method.length > METHOD_LENGTH_MAX)
       return new RpcError('UNKNOWN_METHOD', `name of ${call.method.length} characters`);
-    const frameBytes = call.body.length + FRAME_OVERHEAD_BYTES;
-    if (frameBytes > peer.frameBytesMax)
+    const requestBytes = call.body.length + metadataBytes(call.metadata);
+    if (requestBytes + FRAME_OVERHEAD_BYTES > peer.frameBytesMax)
       return new RpcError(
         'FRAME_TOO_LARGE',
-        `a request of ${call.body.length} bytes exceeds the peer's ${peer.frameBytesMax} of a frame`,
+        `a request of ${requestBytes} bytes exceeds the peer's ${peer.frameBytesMax} of a frame`,
       );
     if (this.#channel.bufferedBytes > requestBytesMax)
       return new RpcError('TOO_MANY_CALLS', `${this.#channel.bufferedBytes} bytes wait to leave`);

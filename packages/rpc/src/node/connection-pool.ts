@@ -16,6 +16,7 @@ import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import { resolveIdentity } from '../identity.js';
 import { type Body, bytesOf } from './body.js';
 import { type CallConnection, callConnection } from './call-connection.js';
+import { callMetadata } from './call-metadata.js';
 import { callTimeoutMs, optionsOf } from './call-options.js';
 import type { CallOptions, StreamingCallOptions } from './caller-connection.js';
 import type { ConnectionSlot, PoolableConnection } from './connection-slot.js';
@@ -117,6 +118,7 @@ class Pool implements TypedConnectionPool {
   ): Promise<Answer> {
     const options = optionsOf('call', given);
     const { name, body } = toRequest(method, value);
+    const metadata = callMetadata(options);
     const { signal = options.cancellation } = options;
     const deadlineMs = callTimeoutMs(options);
     const untilMs = deadlineMs === 0 ? undefined : this.#clock.nowMs() + deadlineMs;
@@ -129,6 +131,7 @@ class Pool implements TypedConnectionPool {
         const answer = await connection.calls.call({
           method: name,
           body,
+          metadata,
           deadlineMs: leftMs,
           signal,
         });
@@ -152,6 +155,7 @@ class Pool implements TypedConnectionPool {
       refuseOption('the method of a stream must be a name; a typed method has one answer');
     }
     const body = bytesOf(value, 'the body');
+    const metadata = callMetadata(options);
     const { windowBytes = DEFAULT_WINDOW_BYTES, signal = options.cancellation } = options;
     const deadlineMs = callTimeoutMs(options);
     const untilMs = deadlineMs === 0 ? undefined : this.#clock.nowMs() + deadlineMs;
@@ -159,7 +163,7 @@ class Pool implements TypedConnectionPool {
     const leftMs = this.#leftMs(untilMs);
     options.onSent?.();
     try {
-      const call = { method, body, deadlineMs: leftMs, signal };
+      const call = { method, body, metadata, deadlineMs: leftMs, signal };
       yield* connection.calls.callStreaming(call, windowBytes);
     } finally {
       connection.lastUsedAtMs = this.#clock.nowMs();

@@ -251,7 +251,7 @@ class Dial {
   }
 
   #refusal(ack: HelloAck): string | undefined {
-    const { tls, peer } = this.#options;
+    const { tls, peer, identity } = this.#options;
     const { datacenter, datacenters } = peer;
     if (ack.type === 'refused') return `refused by peer: ${ack.code} ${ack.message}`;
     const expected = datacenter === undefined ? datacenters : [datacenter];
@@ -265,9 +265,9 @@ class Dial {
       return 'a certificate of our authorities is required';
     // If we made the TLS handshake and a datacenter was requested, the handshake has already
     // checked the certificate against that datacenter. Otherwise check the certificate against the
-    // datacenter that the peer names.
+    // datacenter that the peer names, or against ours if it names none.
     if (isOwnHandshake && datacenter !== undefined) return undefined;
-    return tls?.serverObjection?.(this.#socket, ack.datacenter);
+    return tls?.serverObjection?.(this.#socket, ack.datacenter || identity.datacenter);
   }
 
   #closedError(): RpcError {

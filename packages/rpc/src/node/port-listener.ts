@@ -43,6 +43,12 @@ export interface PortListenerOptions {
   readonly host: string;
   /** The port; 0 lets the system choose. */
   readonly port: number;
+  /**
+   * Keeps a fixed port to this process, so that a second worker of `node:cluster` gets EADDRINUSE. Set
+   * it if the port carries gossip or Raft. Default false: the workers share the port, and each
+   * connection goes to one of them. Port 0 is never shared.
+   */
+  readonly isExclusive?: boolean;
   /** The identity that this process shows to its peers. */
   readonly identity: IdentityOptions;
   /** Certificates for TLS. Default none. */
@@ -114,6 +120,7 @@ export interface PortListener extends AsyncDisposable {
 const RULES: OptionRules<PortListenerOptions> = {
   required: { host: option.text, port: option.integer(0, 65_535), identity: identityRule },
   optional: {
+    isExclusive: option.flag,
     tls: tlsRule,
     isTlsRequired: option.flag,
     areStrangersHeard: option.flag,
@@ -214,13 +221,13 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   }
 
   async listen(): Promise<Endpoint> {
-    const { host, port, tls, network } = this.#options;
+    const { host, port, isExclusive, tls, network } = this.#options;
     if (tls !== undefined) this.#prepareTls(tls);
     const server = createTcpServer({ allowHalfOpen: true }, (socket) => this.#onSocket(socket));
     this.#port = serverPort(server, network);
     server.maxConnections = this.#connectionCountMax;
     server.on('drop', (dropped) => this.#reject('too-many-connections', dropped?.remoteAddress));
-    const bound = await listening(this.#port, { host, port });
+    const bound = await listening(this.#port, { host, port }, { isExclusive });
     // Accepting fails when file descriptors run out; the port continues when some are free again.
     server.on('error', () => this.#metrics.increment('rpc.port.accept_errors'));
     this.#endpoint = { host, port: bound.port };

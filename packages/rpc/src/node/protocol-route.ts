@@ -21,7 +21,8 @@ export interface ProtocolRoute {
   readonly area?: string;
   /**
    * Accepts only servers of these datacenters. With TLS, each must have a server certificate of the
-   * datacenter that its hello names. Default: every peer that the port accepts.
+   * datacenter that its hello names. The empty text stands for servers without a datacenter.
+   * Default: every peer that the port accepts.
    */
   readonly fromDatacenters?: readonly string[];
   /**

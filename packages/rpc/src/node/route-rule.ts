@@ -78,7 +78,10 @@ export function refusalOf(
     return refusal('tls-refused', 'TLS_REFUSED', message);
   }
   if (fromDatacenters?.includes(datacenter) === false) {
-    const message = `${routeKey(hello)} takes servers of ${fromDatacenters.join(' and ')}, not of "${datacenter}"`;
+    const wanted = fromDatacenters.map((name) => name || 'no datacenter').join(' and ');
+    const found =
+      datacenter === '' ? 'and the caller has no identity.datacenter' : `not of "${datacenter}"`;
+    const message = `${routeKey(hello)} takes servers of ${wanted}, ${found}`;
     return refusal('wrong-datacenter', 'WRONG_DATACENTER', message);
   }
   const wrongCertificate =
@@ -97,8 +100,9 @@ function certificateProblem(
 ): string | undefined {
   const isProofDue =
     fromDatacenters !== undefined || (socket.authorized && datacenter !== own.datacenter);
+  // A peer must not escape the check of its datacenter by naming none.
   return isProofDue
-    ? own.tls?.serverObjection?.(socket, datacenter)
+    ? own.tls?.serverObjection?.(socket, datacenter || own.datacenter)
     : own.tls?.memberObjection?.(socket, datacenter);
 }
 

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import {
   type ByteStream,
   type Endpoint,
+  type ListenOptions,
   plainAddress,
   type ServerPort,
   socketStream,
@@ -39,9 +40,13 @@ export function stopReading(
 }
 
 /** Starts to listen. Rejects with RpcError `CLOSED` if the port is closed first. */
-export async function listening(port: ServerPort, at: Endpoint): Promise<Endpoint> {
+export async function listening(
+  port: ServerPort,
+  at: Endpoint,
+  options: ListenOptions,
+): Promise<Endpoint> {
   try {
-    return await port.listen(at);
+    return await port.listen(at, options);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SERVER_NOT_RUNNING') throw error;
     throw new RpcError('CLOSED', 'the port was closed before it listened');

@@ -41,8 +41,8 @@ export interface TlsTrust {
 /** The checks for peers. */
 export interface TlsChecks {
   /**
-   * The suffix of the names in server certificates, `server.<datacenter>.<domain>`. Default
-   * `consul`.
+   * The suffix of the names in server certificates, `server.<datacenter>.<domain>`, or
+   * `server.<domain>` without a datacenter. Default `consul`.
    */
   readonly domain?: string;
   /** Default TLSv1.2. */
@@ -54,6 +54,11 @@ export interface TlsChecks {
    * the same authority are refused. Default true.
    */
   readonly isServerNameVerified?: boolean;
+  /**
+   * The advice that ends the error about a certificate without the wanted name, for programs with a
+   * setting of their own; empty for none. The default names `isServerNameVerified`.
+   */
+  readonly nameAdvice?: string;
   /**
    * Requires a certificate of our authorities from every peer that dials this port. Default true.
    */
@@ -110,9 +115,13 @@ const RULES: OptionRules<TlsTrust & TlsChecks> = {
     domain: option.text,
     minVersion: option.oneOf('TLSv1.2', 'TLSv1.3'),
     isServerNameVerified: option.flag,
+    nameAdvice: option.rule('a text', (value) => typeof value === 'string'),
     isDiallerVerified: option.flag,
   },
 };
+
+const NAME_ADVICE =
+  'isServerNameVerified: false in createTlsCredentials accepts every certificate of the authority';
 
 /** The rule for an option that is a set of certificates. */
 export const tlsRule: OptionRule = option.methods<TlsCredentials>(
@@ -123,7 +132,7 @@ export const tlsRule: OptionRule = option.methods<TlsCredentials>(
 
 /** The name in the certificates of a datacenter's servers. Source: Consul's TLS convention. */
 export function serverNameOf(datacenter: string, domain: string): string {
-  return `server.${datacenter}.${domain}`;
+  return datacenter === '' ? `server.${domain}` : `server.${datacenter}.${domain}`;
 }
 
 /**
@@ -140,6 +149,15 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
   const { isServerNameVerified = true, isDiallerVerified = true } = options;
   const listeners = new Set<() => void>();
   let loaded = load(options, minVersion);
+  const { nameAdvice = NAME_ADVICE } = options;
+  const checkName = (peer: PeerCertificate, datacenter: string): Error | undefined => {
+    const error =
+      datacenter === ''
+        ? checkIsServer(peer, domain)
+        : checkServerIdentity(serverNameOf(datacenter, domain), peer);
+    if (error !== undefined && nameAdvice !== '') error.message += `; ${nameAdvice}`;
+    return error;
+  };
 
   return {
     acceptOptions() {
@@ -148,17 +166,11 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
       const rejectUnauthorized = isDiallerVerified;
       return { ...loaded.pem, minVersion, requestCert: true, rejectUnauthorized };
     },
-    dialOptions(datacenter) {
+    dialOptions(datacenter = '') {
       const base = { secureContext: loaded.context, rejectUnauthorized: true };
       if (!isServerNameVerified) return { ...base, checkServerIdentity: () => undefined };
-      if (datacenter === undefined)
-        return { ...base, checkServerIdentity: (_, peer) => checkIsServer(peer, domain) };
-      const servername = serverNameOf(datacenter, domain);
-      return {
-        ...base,
-        servername,
-        checkServerIdentity: (_, peer) => checkServerIdentity(servername, peer),
-      };
+      const named = datacenter === '' ? {} : { servername: serverNameOf(datacenter, domain) };
+      return { ...base, ...named, checkServerIdentity: (_, peer) => checkName(peer, datacenter) };
     },
     serverObjection(peer, datacenter) {
       if (!isServerNameVerified) return undefined;
@@ -166,10 +178,10 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
       const name = serverNameOf(datacenter, domain);
       if (!peer.authorized || certificate.subject === undefined)
         return `a certificate for ${name} is required, and the peer showed none of our authorities`;
-      return checkServerIdentity(name, certificate)?.message;
+      return checkName(certificate, datacenter)?.message;
     },
     memberObjection(peer, datacenter) {
-      if (!isServerNameVerified) return undefined;
+      if (!isServerNameVerified || datacenter === '') return undefined;
       const names = serverNamesOf(peer.getPeerCertificate(), domain);
       const own = serverNameOf(datacenter, domain).toLowerCase();
       const isForeign = names.length > 0 && !names.includes(own);
@@ -208,12 +220,16 @@ function load(material: TlsTrust, minVersion: SecureVersion): LoadedMaterial {
 }
 
 /**
- * Returns an error unless the certificate belongs to a server, of whichever datacenter. It is for a
- * dialler that knows only an address.
+ * Returns an error unless the certificate belongs to a server, of whichever datacenter or of none. It is
+ * for a dialler that knows only an address, and for programs without datacenters.
  */
 function checkIsServer(peer: PeerCertificate, domain: string): Error | undefined {
-  if (serverNamesOf(peer, domain).length > 0) return undefined;
-  return new Error(`certificate is for ${dnsNamesOf(peer).join(', ')}, not a server`);
+  const names = dnsNamesOf(peer);
+  const plain = serverNameOf('', domain).toLowerCase();
+  if (names.includes(plain) || serverNamesOf(peer, domain).length > 0) return undefined;
+  const wanted = `${plain} or ${serverNameOf('<datacenter>', domain)}`;
+  const found = names.join(', ') || 'no DNS name';
+  return new Error(`certificate is for ${found}, not a server: it needs the DNS name ${wanted}`);
 }
 
 /** The names of the form `server.<datacenter>.<domain>` in a certificate. */

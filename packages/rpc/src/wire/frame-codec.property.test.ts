@@ -33,6 +33,19 @@ const frame: fc.Arbitrary<Frame> = fc.oneof(
     windowBytes: uint32,
     body,
   }),
+  fc.record({
+    type: fc.constant('request' as const),
+    id,
+    method: text,
+    deadlineMs: uint32,
+    windowBytes: uint32,
+    body,
+    metadata: fc.dictionary(
+      fc.stringMatching(/^[a-z]{1,9}$/),
+      text.filter((value) => value !== ''),
+      { minKeys: 1, maxKeys: 4 },
+    ),
+  }),
   fc.record({ type: fc.constant('response' as const), id, more: fc.boolean(), body }),
   fc.record({
     type: fc.constant('response' as const),
@@ -123,6 +136,8 @@ test('frames and the handshake are written as rpc.proto specifies', () => {
   const proto = protoFile(new URL('../../proto/rpc.proto', import.meta.url), {
     notRun: 'isNotRun',
     byProtocol: 'isByProtocol',
+    // The entries of a map have no fixed names. The comparison of the bytes covers them.
+    metadata: null,
   });
   const seeded = { seed: 1, numRuns: 100 };
   for (const sent of fc.sample(frame, seeded)) {

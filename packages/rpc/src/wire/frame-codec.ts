@@ -16,6 +16,7 @@ import {
   text,
   Writer,
 } from '../protobuf/index.js';
+import { metadataField } from './metadata-field.js';
 
 /** The most bytes that a frame adds to its body: numbers and the method's name. */
 export const FRAME_OVERHEAD_BYTES = 1024;
@@ -46,7 +47,14 @@ const frames = fieldCodec(
   oneOf<Frame>({
     request: [
       1,
-      { id: count(1), method: text(2), deadlineMs: small(3), windowBytes: small(4), body: body(5) },
+      {
+        id: count(1),
+        method: text(2),
+        deadlineMs: small(3),
+        windowBytes: small(4),
+        body: body(5),
+        metadata: metadataField(6),
+      },
     ],
     response: [
       2,

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import type { Endpoint } from '../core/endpoint.js';
 import { group, integer, text } from '../option-rules.js';
+import type { ListenOptions } from '../transport.js';
 
 /**
  * Checks the address to listen on, before a socket is created for it.
@@ -13,6 +14,14 @@ export function requirePlace(options: Endpoint): void {
     text(options.host, 'host') ??
     integer(0, 65_535)(options.port, 'port');
   if (problem !== undefined) throw new TypeError(problem);
+}
+
+/**
+ * The option `exclusive` of Node's sockets. Without it, all workers of `node:cluster` that ask for
+ * port 0 get the same port.
+ */
+export function isExclusivePort(port: number, options: ListenOptions | undefined): boolean {
+  return port === 0 || options?.isExclusive === true;
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { Server } from 'node:net';
 import type { Endpoint } from '../core/endpoint.js';
 import { disposable } from '../disposable.js';
-import type { Network, StreamTransport } from '../transport.js';
+import type { ListenOptions, Network, StreamTransport } from '../transport.js';
+import { isExclusivePort } from './place.js';
 import { streamSocket } from './stream-socket.js';
 
 /**
@@ -19,7 +20,7 @@ export interface ServerPort {
    *
    * @returns the address, with the chosen port if it was 0.
    */
-  listen(at: Endpoint): Promise<Endpoint>;
+  listen(at: Endpoint, options?: ListenOptions): Promise<Endpoint>;
   /** Stops accepting connections. Resolves when all accepted ones have closed. */
   close(): Promise<void>;
 }
@@ -34,7 +35,7 @@ export function serverPort(
 
 function tcpPort(server: Server): ServerPort {
   return {
-    listen: ({ host, port }) =>
+    listen: ({ host, port }, options) =>
       new Promise((resolve, reject) => {
         // Node emits neither `listening` nor `error` for a server that is closed while it starts.
         const onClose = (): void => {
@@ -42,7 +43,8 @@ function tcpPort(server: Server): ServerPort {
           reject(Object.assign(error, { code: 'ERR_SERVER_NOT_RUNNING' }));
         };
         server.once('error', reject).once('close', onClose);
-        server.listen({ host, port, backlog: LISTEN_BACKLOG }, () => {
+        const exclusive = isExclusivePort(port, options);
+        server.listen({ host, port, exclusive, backlog: LISTEN_BACKLOG }, () => {
           server.off('error', reject).off('close', onClose);
           const address = server.address();
           resolve({ host, port: typeof address === 'object' && address ? address.port : port });
@@ -57,7 +59,7 @@ function networkPort(server: Server, network: Network): ServerPort {
   let transport: StreamTransport | undefined;
   let isClosed = false;
   return {
-    listen({ port }) {
+    listen({ port }, options) {
       transport = network.stream(port);
       return transport.listen((stream) => {
         if (isClosed) return stream.destroy();
@@ -66,7 +68,7 @@ function networkPort(server: Server, network: Network): ServerPort {
         open.add(closed);
         void closed.then(() => open.delete(closed));
         server.emit('connection', socket);
-      });
+      }, options);
     },
     async close() {
       isClosed = true;

@@ -7,7 +7,7 @@ import type { Metrics } from '../metrics.js';
 import { plainAddress } from '../source-limits.js';
 import type { ByteStream, StreamTransport } from '../transport.js';
 import { hasDescriptorFor } from './descriptors.js';
-import { boundHost, requirePlace, sourceAddress } from './place.js';
+import { boundHost, isExclusivePort, requirePlace, sourceAddress } from './place.js';
 import { LISTEN_BACKLOG } from './server-port.js';
 import { socketStream } from './socket-stream.js';
 
@@ -57,7 +57,7 @@ export function createTcpTransport(
   };
 
   return disposable({
-    async listen(accept): Promise<Endpoint> {
+    async listen(accept, listenOptions): Promise<Endpoint> {
       if (isClosed) throw closedError();
       server = createServer({ allowHalfOpen: true }, (socket) => {
         if (!hasDescriptorFor('peer')) {
@@ -72,7 +72,8 @@ export function createTcpTransport(
       server.maxConnections = options.acceptedStreamCountMax ?? DEFAULT_ACCEPTED_STREAM_COUNT_MAX;
       server.on('drop', () => metrics.increment('tcp.refused'));
       const { host, port } = options;
-      server.listen({ host, port, backlog: LISTEN_BACKLOG });
+      const exclusive = isExclusivePort(port, listenOptions);
+      server.listen({ host, port, exclusive, backlog: LISTEN_BACKLOG });
       await listening(server);
       // Accepting fails while the process has no free file handles; the listener continues afterwards.
       server.on('error', () => metrics.increment('tcp.accept_errors'));

@@ -8,8 +8,8 @@ import { hostOutputs } from '../host-outputs.js';
 import type { Logger } from '../logger.js';
 import type { Metrics } from '../metrics.js';
 import { plainAddress } from '../source-limits.js';
-import type { DatagramHandler, DatagramTransport } from '../transport.js';
-import { boundHost, requirePlace } from './place.js';
+import type { DatagramHandler, DatagramTransport, ListenOptions } from '../transport.js';
+import { boundHost, isExclusivePort, requirePlace } from './place.js';
 
 export interface UdpTransportOptions {
   /** The address to listen on, for example `127.0.0.1`. */
@@ -73,8 +73,8 @@ export function createUdpTransport(
   };
 
   return disposable({
-    async listen(receive: DatagramHandler): Promise<Endpoint> {
-      await bind(socket, options);
+    async listen(receive: DatagramHandler, listenOptions?: ListenOptions): Promise<Endpoint> {
+      await bind(socket, options, isExclusivePort(options.port, listenOptions));
       if (isClosed) throw new Error(CLOSED);
       isOpen = true;
       growReceiveBuffer(socket, options.receiveBufferBytes ?? DEFAULT_RECEIVE_BUFFER_BYTES);
@@ -144,12 +144,12 @@ const lookUpAnyVersion: NonNullable<SocketOptions['lookup']> = (host, _options, 
  * Waits until the socket listens. Rejects if the address is in use, or if the socket is closed
  * meanwhile.
  */
-function bind(socket: Socket, { host, port }: UdpTransportOptions): Promise<void> {
+function bind(socket: Socket, { host, port }: Endpoint, exclusive: boolean): Promise<void> {
   return new Promise((resolve, reject) => {
     const closed = (): void => reject(new Error(CLOSED));
     socket.once('error', reject);
     socket.once('close', closed);
-    socket.bind(port, host, () => {
+    socket.bind({ address: host, port, exclusive }, () => {
       socket.off('error', reject);
       socket.off('close', closed);
       resolve();

@@ -103,13 +103,13 @@ async function bind(options: NetworkTransportOptions, handlers: Handlers): Promi
   const attemptCount = options.port === 0 ? ATTEMPT_COUNT_MAX : 1;
   for (let attempt = 1; ; attempt += 1) {
     const streams = createTcpTransport(options);
-    const endpoint = await streams.listen(handlers.accept);
+    const endpoint = await streams.listen(handlers.accept, { isExclusive: true });
     // Bind UDP to the IP address that TCP got, because a host name may resolve to several
     // addresses.
     const datagrams = createUdpTransport({ ...options, ...endpoint });
     datagrams.watchWritable?.(handlers.reportWritable);
     try {
-      await datagrams.listen(handlers.receive);
+      await datagrams.listen(handlers.receive, { isExclusive: true });
       return { endpoint, datagrams, streams };
     } catch (error) {
       await Promise.all([streams.close(), datagrams.close()]);

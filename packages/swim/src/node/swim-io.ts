@@ -67,7 +67,7 @@ export class SwimIo {
       this.#metrics.increment(isWritable ? 'udp.writable' : 'udp.blocked');
       this.#input({ type: isWritable ? 'datagrams-writable' : 'datagrams-blocked' });
     });
-    await streams.listen((stream) => this.#onAccept(stream));
+    await streams.listen((stream) => this.#onAccept(stream), { isExclusive: true });
     // If `close` was called meanwhile, the transport must not start to listen again.
     if (this.#isClosed) throw new SwimError('NOT_RUNNING', 'the transport was closed');
     return await datagrams.listen((from, bytes) => this.#onDatagram(from, bytes));

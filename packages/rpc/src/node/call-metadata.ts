@@ -1,0 +1,35 @@
+import {
+  type CallMetadata,
+  METADATA_BYTES_MAX,
+  METADATA_ENTRY_BYTES,
+  metadataBytes,
+} from '../core/index.js';
+import { refuseOption } from '../errors.js';
+
+/**
+ * A checked copy of a call's metadata, so that the caller may change its object while the call waits
+ * for a connection; undefined for none. Errors quote no value, since it may be a secret.
+ *
+ * @param fail - throws the caller's own error. Default: RpcError `INVALID_CONFIG`.
+ */
+export function callMetadata(
+  { metadata }: { readonly metadata?: CallMetadata | undefined },
+  fail: (problem: string) => never = refuseOption,
+): CallMetadata | undefined {
+  if (metadata === undefined) return undefined;
+  if (Object.prototype.toString.call(metadata) !== '[object Object]') {
+    fail('metadata must be a plain object of texts; Object.fromEntries makes one from a Map');
+  }
+  const entries = Object.entries(metadata).filter(([, value]) => value !== undefined);
+  for (const [name, value] of entries) {
+    if (typeof value === 'string') continue;
+    fail(`metadata[${JSON.stringify(name)}] must be a text; it is of type ${typeof value}`);
+  }
+  const copy = Object.fromEntries(entries);
+  const bytes = metadataBytes(copy);
+  if (bytes > METADATA_BYTES_MAX) {
+    const bound = `${METADATA_BYTES_MAX} bytes, with ${METADATA_ENTRY_BYTES} added for each entry`;
+    fail(`metadata may have at most ${bound}; it has ${bytes}. Send larger data in the body`);
+  }
+  return entries.length === 0 ? undefined : copy;
+}
