@@ -42,7 +42,7 @@ const DEFAULT_TYPES: readonly FaultType[] = [
   'wall-jump',
   'slow-disk',
 ];
-const TYPES: readonly FaultType[] = [...DEFAULT_TYPES, 'disk-error'];
+export const FAULT_TYPES: readonly FaultType[] = [...DEFAULT_TYPES, 'disk-error'];
 const DEFAULT_FAULT_COUNT_MAX = 20;
 /**
  * Maximum number of attempts to draw a plan that is not empty. A plan is empty if no fault was
@@ -58,7 +58,7 @@ const durationRule = option.number(1, Number.MAX_SAFE_INTEGER);
  * The rule for a list of fault types. Its error message names the item that is not a fault type.
  */
 const typesRule: OptionRule = (value, key) => {
-  const typeRule = option.oneOf(...TYPES);
+  const typeRule = option.oneOf(...FAULT_TYPES);
   const items = Array.isArray(value) ? [...value.entries()] : [];
   const problems = items.map(([index, type]) => typeRule(type, `${key}[${index}]`));
   return option.texts(value, key) ?? problems.find((problem) => problem !== undefined);

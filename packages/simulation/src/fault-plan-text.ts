@@ -1,7 +1,16 @@
 import { suggestion } from '@konsul/runtime';
+import type { DeploymentFault } from './deployment/deployment-fault.js';
+import {
+  DEPLOYMENT_FORMS,
+  formatDeploymentFault,
+  isDeploymentFault,
+  isDeploymentType,
+  parseDeploymentFault,
+} from './deployment/deployment-fault-text.js';
 import type { DiskFault } from './disk-faults.js';
 import { parseDuration } from './duration-text.js';
 import {
+  type DeploymentPlan,
   type Fault,
   type FaultPlan,
   type FaultType,
@@ -13,12 +22,12 @@ import type { Latency, LinkOptions } from './network-link.js';
 import { requireOption, SimulationError } from './simulation-error.js';
 
 /**
- * Writes a plan as text that `parseFaultPlan` reads. Each fault has a line: `at 1500ms for
- * 800ms partition a b | c`.
+ * Writes a plan as text that `parseFaultPlan` or `parseDeploymentPlan` reads. Each fault has a line:
+ * `at 1500ms for 800ms partition a b | c`.
  *
  * @throws SimulationError `OPTION_INVALID` when the plan is not a list, for example the promise of one.
  */
-export function formatFaultPlan(plan: FaultPlan): string {
+export function formatFaultPlan(plan: DeploymentPlan): string {
   requirePlan(plan);
   return plan
     .map(
@@ -34,15 +43,33 @@ export function formatFaultPlan(plan: FaultPlan): string {
  * @throws SimulationError `PLAN_SYNTAX` with the line; `OPTION_INVALID` when the argument is not a text.
  */
 export function parseFaultPlan(text: string): FaultPlan {
+  return parsePlan(text, parseFault);
+}
+
+/** Like `parseFaultPlan`, and also reads the faults of deployments. */
+export function parseDeploymentPlan(text: string): DeploymentPlan {
+  return parsePlan<Fault | DeploymentFault>(text, (type, rest, line) => {
+    if (isFaultType(type)) return parseFault(type, rest, line);
+    if (!isDeploymentType(type)) throw unknownFault(type, { ...FORMS, ...DEPLOYMENT_FORMS }, line);
+    const fault = parseDeploymentFault(type, words(rest));
+    if (fault === undefined) throw syntaxError(line, `expected: ${type} ${DEPLOYMENT_FORMS[type]}`);
+    return fault;
+  });
+}
+
+function parsePlan<Kind extends Fault | DeploymentFault>(
+  text: string,
+  parse: (type: string, rest: string, line: string) => Kind,
+): PlannedFault<Kind>[] {
   requireOption('a text', ['the plan', text], typeof text === 'string');
-  const plan: PlannedFault[] = [];
+  const plan: PlannedFault<Kind>[] = [];
   for (const line of text.split('\n')) {
     const trimmed = line.trim();
     if (trimmed === '' || trimmed.startsWith('#')) continue;
     const match = /^at (\S+) for (\S+) (\S+)(?: (.*))?$/.exec(trimmed);
     if (match === null) throw syntaxError(trimmed, 'expected: at <time> for <time> <fault>');
     const [, at = '', duration = '', type = '', rest = ''] = match;
-    const fault = parseFault(type, rest, trimmed);
+    const fault = parse(type, rest, trimmed);
     const planned = {
       atMs: parseTime(at, trimmed),
       durationMs: parseTime(duration, trimmed),
@@ -54,7 +81,8 @@ export function parseFaultPlan(text: string): FaultPlan {
   return plan;
 }
 
-function formatFault(fault: Fault): string {
+function formatFault(fault: Fault | DeploymentFault): string {
+  if (isDeploymentFault(fault)) return formatDeploymentFault(fault);
   switch (fault.type) {
     case 'partition':
       return `partition ${fault.groups.map((group) => group.join(' ')).join(' | ')}`;
@@ -104,11 +132,7 @@ function isFaultType(word: string): word is FaultType {
 }
 
 function parseFault(type: string, rest: string, line: string): Fault {
-  if (!isFaultType(type)) {
-    const known = Object.keys(FORMS);
-    const hint = suggestion(type, known) || `; known: ${known.join(', ')}`;
-    throw syntaxError(line, `there is no fault ${type}${hint}`);
-  }
+  if (!isFaultType(type)) throw unknownFault(type, FORMS, line);
   const given = words(rest);
   const isWhole = LIST_FAULTS.includes(type)
     ? given.length > 0
@@ -275,6 +299,12 @@ function parseNumber(text: string, line: string): number {
 
 function words(text: string): string[] {
   return text.split(' ').filter((word) => word !== '');
+}
+
+function unknownFault(type: string, forms: object, line: string): SimulationError {
+  const known = Object.keys(forms);
+  const hint = suggestion(type, known) || `; known: ${known.join(', ')}`;
+  return syntaxError(line, `there is no fault ${type}${hint}`);
 }
 
 function formError(type: FaultType, line: string): SimulationError {

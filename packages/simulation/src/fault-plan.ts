@@ -1,7 +1,10 @@
 import { requireClockRate } from './clock-view.js';
+import { beginDeploymentFault, type DeploymentFault } from './deployment/deployment-fault.js';
+import { isDeploymentFault } from './deployment/deployment-fault-text.js';
 import type { DiskFault } from './disk-faults.js';
 import type { Undo } from './network-faults.js';
 import { type LinkOptions, resolveLink } from './network-link.js';
+import { refuseUnknownName } from './simulated-dns.js';
 import { requireOption, SimulationError } from './simulation-error.js';
 import type { World } from './world.js';
 import { requireGroups, requireJump } from './world-checks.js';
@@ -43,15 +46,18 @@ export type FaultType = Fault['type'];
  * A fault with its start and duration. Each fault is undone when its duration ends, so any subset
  * of a plan is a valid plan too.
  */
-export interface PlannedFault {
+export interface PlannedFault<Kind = Fault> {
   /** The beginning, in milliseconds after the plan is applied. */
   readonly atMs: number;
   readonly durationMs: number;
-  readonly fault: Fault;
+  readonly fault: Kind;
 }
 
 /** The faults of a run, as plain data. */
 export type FaultPlan = readonly PlannedFault[];
+
+/** A plan that may also have the faults of deployments. */
+export type DeploymentPlan = readonly PlannedFault<Fault | DeploymentFault>[];
 
 /**
  * Schedules the faults of a plan, counted from the world's present instant.
@@ -59,11 +65,13 @@ export type FaultPlan = readonly PlannedFault[];
  * @returns the instant of the world's clock at which the last fault ends; pass it to `world.run`.
  * @throws SimulationError `NODE_UNKNOWN`, `PLAN_SYNTAX` or `OPTION_INVALID`, before anything is scheduled.
  */
-export function applyFaultPlan(world: World, plan: FaultPlan): number {
+export function applyFaultPlan(world: World, plan: DeploymentPlan): number {
   requirePlan(plan);
   for (const planned of plan) {
     requirePlannable(planned);
-    for (const name of nodesOf(planned.fault)) world.addressOf(name);
+    const { fault } = planned;
+    for (const name of nodesOf(fault)) world.addressOf(name);
+    if ('name' in fault && !world.dns.resolve(fault.name)) refuseUnknownName(fault.name);
   }
   const startMs = world.clock.nowMs();
   for (const { atMs, durationMs, fault } of plan) {
@@ -84,12 +92,17 @@ export function requirePlan(plan: unknown): void {
 }
 
 /** The time from applying the plan until its last fault has ended. */
-export function planEndMs(plan: FaultPlan): number {
+export function planEndMs(plan: DeploymentPlan): number {
   return plan.reduce((endMs, { atMs, durationMs }) => Math.max(endMs, atMs + durationMs), 0);
 }
 
 /** Begins one fault now. @returns a function that ends it. */
-export function beginFault(world: World, fault: Fault): Undo {
+export function beginFault(world: World, fault: Fault | DeploymentFault): Undo {
+  if (isDeploymentFault(fault)) return beginDeploymentFault(world, fault);
+  return beginBasicFault(world, fault);
+}
+
+function beginBasicFault(world: World, fault: Fault): Undo {
   switch (fault.type) {
     case 'partition':
       return world.partition(fault.groups);
@@ -128,9 +141,11 @@ export function beginFault(world: World, fault: Fault): Undo {
 }
 
 /** The nodes that a fault names. */
-export function nodesOf(fault: Fault): string[] {
+export function nodesOf(fault: Fault | DeploymentFault): string[] {
   switch (fault.type) {
     case 'partition':
+    case 'long-partition':
+    case 'dns-split':
       return fault.groups.flat();
     case 'cut':
       return fault.pairs.flat();
@@ -138,6 +153,12 @@ export function nodesOf(fault: Fault): string[] {
       return [...fault.from, ...fault.to];
     case 'links':
       return [fault.from ?? [], fault.to ?? []].flat();
+    case 'reuse-address':
+      return [fault.node, fault.by];
+    case 'dns-omit':
+      return [...fault.nodes];
+    case 'dns-stale':
+      return [];
     default:
       return [fault.node];
   }
@@ -148,7 +169,7 @@ export function nodesOf(fault: Fault): string[] {
  *
  * @throws SimulationError `PLAN_SYNTAX`, or `OPTION_INVALID` for an impossible setting of a link or a clock.
  */
-export function requirePlannable({ atMs, durationMs, fault }: PlannedFault): void {
+export function requirePlannable({ atMs, durationMs, fault }: DeploymentPlan[number]): void {
   const isSane = atMs >= 0 && durationMs >= 0 && Number.isFinite(atMs + durationMs);
   if (!isSane) {
     const times = `at ${atMs} ms for ${durationMs} ms`;
@@ -165,7 +186,10 @@ export function requirePlannable({ atMs, durationMs, fault }: PlannedFault): voi
   if (fault.type === 'cut') {
     for (const [left, right] of fault.pairs) requireGroups([[left], [right]]);
   }
-  if (fault.type === 'partition') {
+  if (fault.type === 'reuse-address' && fault.node === fault.by) {
+    throw new SimulationError('PLAN_SYNTAX', `reuse-address needs two nodes; both are ${fault.by}`);
+  }
+  if ('groups' in fault) {
     if (fault.groups.length < 2) {
       const group = fault.groups.flat().join(' ');
       const why = 'a partition has at least two groups, with | between them';

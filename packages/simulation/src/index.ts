@@ -9,13 +9,22 @@ export type { ClockViewOptions } from './clock-view.js';
 export { ClockView } from './clock-view.js';
 export type { DiskSubject } from './contracts/disk-contract.js';
 export { diskContract } from './contracts/disk-contract.js';
+export type { DeploymentFault } from './deployment/deployment-fault.js';
+export type {
+  DeploymentFaultType,
+  DeploymentPlanOptions,
+} from './deployment/deployment-plan-generator.js';
+export { generateDeploymentPlan } from './deployment/deployment-plan-generator.js';
+export { deploymentPlans } from './deployment/deployment-plans.js';
+export type { RollOutOptions } from './deployment/roll-out.js';
+export { rollOut } from './deployment/roll-out.js';
 export type { DiskFault, DiskOperation } from './disk-faults.js';
 export type { VirtualDiskOptions } from './disk-state.js';
-export type { Fault, FaultPlan, FaultType, PlannedFault } from './fault-plan.js';
+export type { DeploymentPlan, Fault, FaultPlan, FaultType, PlannedFault } from './fault-plan.js';
 export { applyFaultPlan, beginFault, planEndMs } from './fault-plan.js';
 export type { FaultPlanOptions } from './fault-plan-generator.js';
 export { generateFaultPlan } from './fault-plan-generator.js';
-export { formatFaultPlan, parseFaultPlan } from './fault-plan-text.js';
+export { formatFaultPlan, parseDeploymentPlan, parseFaultPlan } from './fault-plan-text.js';
 export type {
   CheckOptions,
   LinearizabilityResult,
@@ -56,7 +65,7 @@ export {
   verifyScenarioFile,
 } from './scenario.js';
 export type { Lasting, ShrinkOptions } from './shrink-plan.js';
-export { shrinkPlan } from './shrink-plan.js';
+export { shrinkPlan, smallerPlans } from './shrink-plan.js';
 export type { SimulationDescription } from './sim/description.js';
 export { parseDescription } from './sim/parse-description.js';
 export type { RunOptions, SimulationResult } from './sim/run-simulation.js';
@@ -64,6 +73,7 @@ export { runSimulation } from './sim/run-simulation.js';
 export type { ReportFile } from './sim/simulation-report.js';
 export { simulationReport, summaryLines } from './sim/simulation-report.js';
 export type { CoreParts, CreateCore, SimulatedCore } from './simulated-core.js';
+export type { SimulatedDns } from './simulated-dns.js';
 export type { Boot, NodeOptions, SimulatedHost, SimulatedNode } from './simulated-node.js';
 export type {
   MemberChange,

@@ -33,10 +33,11 @@ export class MemoryDatagramTransport implements DatagramTransport {
     return Promise.resolve(this.#endpoint);
   }
 
-  send(to: Endpoint, bytes: Uint8Array): void {
+  send(wanted: Endpoint, bytes: Uint8Array): void {
     const from = this.#endpoint;
     if (from === undefined || this.#host.incarnation !== this.#incarnation) return;
     const fabric = this.#fabric;
+    const to = fabric.resolve(this.#host, wanted) ?? wanted;
     fabric.note('datagram-sent', from, to, { bytes });
     const target = fabric.findHost(to.host);
     const reason = this.#refusal(target, bytes);

@@ -1,6 +1,12 @@
 import type { ByteStream, ConnectOptions, Endpoint, StreamTransport } from '@konsul/runtime';
 import { createStreamPair } from './memory-stream.js';
-import { addressInUse, connectionRefused, dialTimedOut, transportClosed } from './network-error.js';
+import {
+  addressInUse,
+  connectionRefused,
+  dialTimedOut,
+  nameNotFound,
+  transportClosed,
+} from './network-error.js';
 import type { NetworkFabric } from './network-fabric.js';
 import type { HostedStream, NetworkHost } from './network-host.js';
 
@@ -44,9 +50,11 @@ export class MemoryStreamTransport implements StreamTransport {
     return Promise.resolve({ host: address, port });
   }
 
-  connect(to: Endpoint, { timeoutMs }: ConnectOptions): Promise<ByteStream> {
+  connect(wanted: Endpoint, { timeoutMs }: ConnectOptions): Promise<ByteStream> {
     if (this.#isClosed) return Promise.reject(transportClosed());
     if (!this.#isAlive()) return new Promise(() => undefined);
+    const to = this.#fabric.resolve(this.#host, wanted);
+    if (to === undefined) return Promise.reject(nameNotFound(wanted.host));
     const { clock } = this.#fabric;
     const port = this.#host.choosePort(0, this.#host.listeners) ?? 0;
     return new Promise((resolve, reject) => {

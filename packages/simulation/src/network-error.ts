@@ -7,7 +7,8 @@ export type NetworkErrorCode =
   | 'ETIMEDOUT'
   | 'EADDRINUSE'
   | 'ECONNABORTED'
-  | 'ENOBUFS';
+  | 'ENOBUFS'
+  | 'ENOTFOUND';
 
 /** An error like those of the machine's sockets. Recognise it by its code. */
 export function networkError(code: NetworkErrorCode, message: string): Error {
@@ -24,6 +25,10 @@ export function connectionRefused(to: Endpoint): Error {
 
 export function dialTimedOut(to: Endpoint): Error {
   return networkError('ETIMEDOUT', `dial tcp ${formatEndpoint(to)}: i/o timeout`);
+}
+
+export function nameNotFound(host: string): Error {
+  return networkError('ENOTFOUND', `getaddrinfo ENOTFOUND ${host}`);
 }
 
 export function transportClosed(): Error {

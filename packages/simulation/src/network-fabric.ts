@@ -35,12 +35,14 @@ export class NetworkFabric {
   readonly #hosts = new Map<string, NetworkHost>();
   readonly #counts = new Map<NetworkEventType, number>();
   readonly #observe: ((event: NetworkEvent) => void) | undefined;
+  readonly #resolve: MemoryNetworkOptions['resolve'];
 
   constructor(options: MemoryNetworkOptions) {
     this.clock = options.clock;
     this.rng = options.rng;
     this.faults = new NetworkFaults(options.link ?? {});
     this.#observe = options.observe;
+    this.#resolve = options.resolve;
     this.limits = {
       datagramBytesMax: options.datagramBytesMax ?? 65_507,
       waitingDatagramCountMax: options.waitingDatagramCountMax ?? 1024,
@@ -62,6 +64,14 @@ export class NetworkFabric {
   /** A host, if it exists already. */
   findHost(address: string): NetworkHost | undefined {
     return this.#hosts.get(address);
+  }
+
+  /** Replaces a name by its first address. @returns undefined for a name without addresses. */
+  resolve(from: NetworkHost, to: Endpoint): Endpoint | undefined {
+    const addresses = this.#resolve?.(to.host, from.address);
+    if (addresses === undefined) return to;
+    const [host] = addresses;
+    return host === undefined ? undefined : { ...to, host };
   }
 
   canPass(from: NetworkHost, to: NetworkHost, toPort?: number): boolean {

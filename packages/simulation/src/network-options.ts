@@ -47,6 +47,11 @@ export interface MemoryNetworkOptions {
    * equal links, since each object is resolved only once.
    */
   readonly linkBetween?: (from: string, to: string) => LinkOptions;
+  /**
+   * Returns the addresses that the host `from` gets for a name, or undefined if the text is no name.
+   * It is asked at each dial and for each datagram, which go to the first address.
+   */
+  readonly resolve?: (name: string, from: string) => readonly string[] | undefined;
   /** Is called for every event, in order. */
   readonly observe?: (event: NetworkEvent) => void;
   /** Longer datagrams are dropped. Default 65,507, as for UDP over IPv4. */

@@ -13,6 +13,8 @@ export interface ShrinkOptions {
 }
 
 const DEFAULT_TRY_COUNT_MAX = 500;
+/** Each step of shrinking costs a run, and shorter faults are no easier to understand. */
+const SHRUNK_MS_MIN = 200;
 
 /**
  * Finds a smaller plan that still fails: leaves out as many faults as possible, then shortens the
@@ -44,6 +46,25 @@ export async function shrinkPlan<Planned extends Lasting>(
   if (!(await stillFails(plan))) return plan;
   const fewest = await leaveOut(plan, stillFails);
   return await shorten(fewest, stillFails);
+}
+
+/**
+ * The candidates for the `shrink` of a fast-check arbitrary: the plan without all, half, a quarter
+ * and finally one of its faults; then with one fault halved.
+ */
+export function* smallerPlans<Planned extends Lasting>(
+  plan: readonly Planned[],
+): Generator<readonly Planned[]> {
+  for (let size = plan.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let start = 0; start < plan.length; start += size) {
+      yield [...plan.slice(0, start), ...plan.slice(start + size)];
+    }
+  }
+  for (const planned of plan) {
+    const durationMs = Math.floor(planned.durationMs / 2);
+    if (durationMs < SHRUNK_MS_MIN) continue;
+    yield plan.map((one) => (one === planned ? { ...one, durationMs } : one));
+  }
 }
 
 type Predicate<Planned> = (plan: readonly Planned[]) => Promise<boolean>;

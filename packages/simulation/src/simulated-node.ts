@@ -10,6 +10,7 @@ import type {
 } from '@konsul/runtime';
 import type { ClockView, ClockViewOptions } from './clock-view.js';
 import type { MemoryNetwork } from './memory-network.js';
+import { nameNotFound } from './network-error.js';
 import type { RealWork } from './real-work.js';
 
 /** The part of the world that a node may use during one run, from its start to its crash. */
@@ -21,7 +22,7 @@ export interface SimulatedNode {
   readonly incarnation: number;
   readonly clock: Clock;
   readonly rng: Rng;
-  /** The node's disk. It stays the same over restarts. */
+  /** The node's disk. It stays the same over restarts, unless it is lost. */
   readonly disk: Disk;
   /** Makes a datagram transport of this node. Port 0 lets the network choose. */
   datagram(port: number): DatagramTransport;
@@ -44,6 +45,11 @@ export interface SimulatedNode {
 export interface SimulatedHost extends SimulatedNode {
   /** `datagram` and `stream` as one object, for programs that take a network. */
   readonly network: Network;
+  /**
+   * Resolves a name of `world.dns` after a millisecond; it fits the option `lookup` of SWIM and Serf.
+   * Rejects with the code `ENOTFOUND` when the name has no address.
+   */
+  lookup(host: string): Promise<readonly string[]>;
   /**
    * Runs work that needs the real machine, such as compression in Node's thread pool. Virtual time
    * stands still until the work ends, so the work must not wait for anything in the world. Only the
@@ -73,9 +79,12 @@ export interface NodeParts {
   readonly disk: Disk;
   readonly network: MemoryNetwork;
   readonly realWork: RealWork;
+  readonly resolve: (host: string) => readonly string[] | undefined;
   readonly trace: (text: string) => void;
   readonly fail: (error: unknown) => void;
 }
+
+const LOOKUP_MS = 1;
 
 export function createSimulatedNode(parts: NodeParts): SimulatedHost {
   const { name, address, incarnation, clock, rng, disk, network, realWork, trace, fail } = parts;
@@ -96,6 +105,12 @@ export function createSimulatedNode(parts: NodeParts): SimulatedHost {
     fail,
     network: own,
     ...own,
+    async lookup(host) {
+      await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + LOOKUP_MS, resolve));
+      const addresses = parts.resolve(host) ?? [];
+      if (addresses.length === 0) throw nameNotFound(host);
+      return addresses;
+    },
     offload: (work) => realWork.add(work, clock),
     openDatagrams(port, receive) {
       const transport = network.datagram(endpoint(port));

@@ -27,15 +27,16 @@ export interface WorldNodeOptions {
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly realWork: RealWork;
+  readonly resolve: (host: string) => readonly string[] | undefined;
   readonly rng: (concern: string) => Rng;
   readonly trace: (text: string) => void;
   readonly fail: (error: unknown) => void;
 }
 
-/** A node of a world over all its restarts. Its disk stays the same; each start has a new clock. */
+/** A node of a world over all its restarts. Each start has a new clock. */
 export class WorldNode {
-  readonly address: string;
-  readonly disk: VirtualDisk;
+  address: string;
+  disk: VirtualDisk;
   readonly #options: WorldNodeOptions;
   #view: ClockView | undefined;
   #isPaused = false;
@@ -44,8 +45,7 @@ export class WorldNode {
   constructor(options: WorldNodeOptions) {
     this.#options = options;
     this.address = options.address;
-    const { diskOptions, clock, rng } = options;
-    this.disk = new VirtualDisk({ ...diskOptions, rng: rng('disk'), clock });
+    this.disk = this.#createDisk('disk');
   }
 
   get isRunning(): boolean {
@@ -54,7 +54,8 @@ export class WorldNode {
 
   start(): void {
     if (this.#view !== undefined) return;
-    const { name, address, boot, clock, clockOptions, network, rng } = this.#options;
+    const { name, boot, clock, clockOptions, network, resolve, rng } = this.#options;
+    const { address } = this;
     const incarnation = this.#incarnation;
     this.#incarnation += 1;
     this.#options.trace(`start ${incarnation}`);
@@ -72,6 +73,7 @@ export class WorldNode {
       incarnation,
       clock: view,
       network,
+      resolve,
       realWork: this.#options.realWork,
       rng: rng(`${incarnation}`),
       disk: this.disk.session(view),
@@ -93,7 +95,8 @@ export class WorldNode {
     this.#view.end();
     this.#view = undefined;
     this.#isPaused = false;
-    const { network, address } = this.#options;
+    const { network } = this.#options;
+    const { address } = this;
     if (type === 'power') {
       network.takeDown(address);
       this.disk.crash();
@@ -101,6 +104,21 @@ export class WorldNode {
       network.killProcess(address);
       this.disk.killProcess();
     }
+  }
+
+  move(address: string): void {
+    this.crash('power');
+    this.#options.trace(`moves to ${address}`);
+    // After the crash of a process alone, the machine would still answer at the old address.
+    this.#options.network.takeDown(this.address);
+    this.#options.network.takeDown(address);
+    this.address = address;
+  }
+
+  loseDisk(): void {
+    this.crash('power');
+    this.#options.trace('loses its disk');
+    this.disk = this.#createDisk(`disk/${this.#incarnation}`);
   }
 
   pause(): void {
@@ -131,5 +149,10 @@ export class WorldNode {
     if (this.#view === undefined) return;
     this.#options.trace(`wall clock jumps by ${byMs} ms`);
     this.#view.jumpWall(byMs);
+  }
+
+  #createDisk(concern: string): VirtualDisk {
+    const { diskOptions, clock, rng } = this.#options;
+    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock });
   }
 }

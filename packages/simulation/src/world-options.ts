@@ -30,7 +30,10 @@ export interface WorldOptions {
   readonly shufflesTies?: boolean;
 }
 
-type WorldNetworkOptions = Omit<MemoryNetworkOptions, 'clock' | 'rng' | 'observe' | 'link'>;
+type WorldNetworkOptions = Omit<
+  MemoryNetworkOptions,
+  'clock' | 'rng' | 'observe' | 'link' | 'resolve'
+>;
 type WorldDiskOptions = Omit<VirtualDiskOptions, 'rng' | 'clock'>;
 
 const count = option.rule('a number of at least 0', (value) => Number(value) >= 0);

@@ -3,11 +3,12 @@ import { type ProtocolCore, type Rng, seededRng } from '@konsul/runtime';
 import { AmbientTrap } from './ambient-trap.js';
 import { findLateness, requireCheckerResult } from './checker-result.js';
 import { MemoryNetwork } from './memory-network.js';
-import { type LinkScope, oneWayCut, partitionCut, type Undo } from './network-faults.js';
+import type { LinkScope, Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
 import type { NetworkEvent } from './network-options.js';
 import { RealWork } from './real-work.js';
 import { type CreateCore, createSimulatedCore, type SimulatedCore } from './simulated-core.js';
+import { SimulatedDns } from './simulated-dns.js';
 import type { Boot, NodeOptions, SimulatedHost } from './simulated-node.js';
 import { requireOption, SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import { checksum, Trace } from './trace.js';
@@ -16,16 +17,15 @@ import { VirtualClock } from './virtual-clock.js';
 import type { VirtualDisk } from './virtual-disk.js';
 import {
   requireCrash,
-  requireDegradation,
-  requireGroups,
   requireInstant,
   requireJump,
-  requireNames,
   requirePromise,
   requireWait,
 } from './world-checks.js';
-import { defaultAddress, describeNetworkEvent, networkObserver } from './world-network.js';
+import { WorldLinks } from './world-links.js';
+import { describeNetworkEvent, networkObserver } from './world-network.js';
 import { type CrashOptions, WorldNode } from './world-node.js';
+import { WorldNodes } from './world-nodes.js';
 import { checkWorldOptions, type WorldOptions } from './world-options.js';
 
 /**
@@ -49,10 +49,11 @@ export class World {
   readonly seed: number;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
+  readonly dns: SimulatedDns = new SimulatedDns((name) => this.#nodes.runningAt(name));
   readonly trace: Trace;
   readonly #options: WorldOptions;
-  readonly #nodes = new Map<string, WorldNode>();
-  readonly #nameOfAddress = new Map<string, string>();
+  readonly #nodes = new WorldNodes();
+  readonly #links: WorldLinks;
   readonly #checkers: { readonly name: string; readonly check: Checker }[] = [];
   readonly #realWork = new RealWork();
   readonly #trap: AmbientTrap | undefined;
@@ -70,14 +71,22 @@ export class World {
     const shufflesTies = options.shufflesTies ?? true;
     this.clock = new VirtualClock(shufflesTies ? { tieRng: this.rng('ties') } : {});
     const tracesNetwork = options.tracesNetwork ?? true;
+    const { nameOfAddress } = this.#nodes;
     const traceEvent = (event: NetworkEvent): void =>
-      this.note('net', describeNetworkEvent(event, this.#nameOfAddress));
+      this.note('net', describeNetworkEvent(event, nameOfAddress));
     this.network = new MemoryNetwork({
       ...options.network,
       clock: this.clock,
       rng: this.rng('network'),
+      resolve: (name, from) => this.dns.resolve(name, nameOfAddress.get(from)),
       ...(options.link === undefined ? {} : { link: options.link }),
       ...networkObserver(tracesNetwork ? traceEvent : undefined, options.observeNetwork),
+    });
+    this.#links = new WorldLinks({
+      network: this.network,
+      addressOf: (name) => this.addressOf(name),
+      nameOfAddress,
+      note: (text) => this.note('world', text),
     });
   }
 
@@ -96,10 +105,7 @@ export class World {
   addNode(name: string, boot: Boot<SimulatedHost>, options: NodeOptions = {}): void {
     requireOption('a text without blanks and | > / *', ['name', name], NODE_NAME.test(name));
     requireOption('a function', ['boot', boot], typeof boot === 'function');
-    const address = options.address ?? defaultAddress(this.#nodes.size);
-    if (this.#nodes.has(name) || this.#nameOfAddress.has(address)) {
-      throw new SimulationError('NODE_EXISTS', `there is already a node ${name} or ${address}`);
-    }
+    const address = this.#nodes.addressForNew(name, options.address);
     const node = new WorldNode({
       name,
       address,
@@ -109,12 +115,12 @@ export class World {
       clock: this.clock,
       network: this.network,
       realWork: this.#realWork,
+      resolve: (host) => this.dns.resolve(host, name),
       rng: (concern) => this.rng(`node/${name}/${concern}`),
       trace: (text) => this.note(name, text),
       fail: (error) => this.#fail('NODE_FAULT', `node ${name} threw`, error),
     });
-    this.#nodes.set(name, node);
-    this.#nameOfAddress.set(address, name);
+    this.#nodes.add(name, node);
     this.#trapped(() => node.start());
   }
 
@@ -131,80 +137,84 @@ export class World {
 
   /** The names of all nodes, in the order in which they were added. */
   nodeNames(): string[] {
-    return [...this.#nodes.keys()];
+    return this.#nodes.names();
   }
 
   /** Whether a node is running; a paused node counts as running. */
   isRunning(name: string): boolean {
-    return this.#node(name).isRunning;
+    return this.#nodes.get(name).isRunning;
   }
 
   addressOf(name: string): string {
-    return this.#node(name).address;
+    return this.#nodes.get(name).address;
   }
 
   /** A node's disk, to inject faults or to read its content. */
   disk(name: string): VirtualDisk {
-    return this.#node(name).disk;
+    return this.#nodes.get(name).disk;
   }
 
   /** Suspends a node's process while time goes on. Has no effect when the node is down or paused. */
   pause(name: string): void {
-    this.#node(name).pause();
+    this.#nodes.get(name).pause();
   }
 
   /** Resumes a node if it is paused. Its overdue timers run before its waiting messages arrive. */
   resume(name: string): void {
-    this.#node(name).resume();
+    this.#nodes.get(name).resume();
   }
 
   /** Ends a node's process without warning. Has no effect when the node is down. */
   crash(name: string, options: CrashOptions = {}): void {
     requireCrash(options);
-    this.#node(name).crash(options.type ?? 'power');
+    this.#nodes.get(name).crash(options.type ?? 'power');
   }
 
   /** Starts a node that is down, with its former disk. Has no effect when the node is running. */
   restart(name: string): void {
-    this.#trapped(() => this.#node(name).start());
+    this.#trapped(() => this.#nodes.get(name).start());
+  }
+
+  /**
+   * Cuts a node's power and gives it another address for its next `restart`; by default one that was
+   * never used. Nothing answers at the old address until another node moves there.
+   *
+   * @throws SimulationError `NODE_EXISTS` when another node has the address.
+   */
+  move(name: string, address?: string): void {
+    this.#nodes.move(name, address);
+    this.#links.followAddresses();
+  }
+
+  /** Cuts a node's power and gives it an empty disk for its next `restart`. */
+  loseDisk(name: string): void {
+    this.#nodes.get(name).loseDisk();
   }
 
   /** Makes a node's monotonic clock run faster or slower; 1 is the normal speed. */
   setClockRate(name: string, rate: number): void {
-    this.#node(name).setClockRate(rate);
+    this.#nodes.get(name).setClockRate(rate);
   }
 
   /** Moves a node's wall clock forward or back. */
   jumpWall(name: string, byMs: number): void {
     requireJump(byMs);
-    this.#node(name).jumpWall(byMs);
+    this.#nodes.get(name).jumpWall(byMs);
   }
 
   /** Cuts nodes in different groups off from each other. Nodes in no group reach all nodes. */
   partition(groups: readonly (readonly string[])[]): Undo {
-    requireGroups(groups);
-    const text = groups.map((names) => names.join(' ')).join(' | ');
-    const cut = partitionCut(groups.map((names) => this.#addresses(names)));
-    return this.#fault(`partition ${text}`, this.network.cut(cut));
+    return this.#links.partition(groups);
   }
 
   /** Cuts one direction: nothing gets from the first nodes to the second. */
   block(from: readonly string[], to: readonly string[]): Undo {
-    const cut = oneWayCut(this.#addresses(from), this.#addresses(to));
-    return this.#fault(`block ${from.join(' ')} > ${to.join(' ')}`, this.network.cut(cut));
+    return this.#links.block(from, to);
   }
 
   /** Changes the links between nodes. A side that is left out means all nodes. */
   degrade(link: LinkOptions, scope: LinkScope = {}): Undo {
-    requireDegradation(link, scope);
-    const from = scope.from === undefined ? undefined : [scope.from].flat();
-    const to = scope.to === undefined ? undefined : [scope.to].flat();
-    const undo = this.network.override(link, {
-      ...(from === undefined ? {} : { from: this.#addresses(from) }),
-      ...(to === undefined ? {} : { to: this.#addresses(to) }),
-    });
-    const sides = `${from?.join(' ') ?? '*'} > ${to?.join(' ') ?? '*'}`;
-    return this.#fault(`degrade ${sides} ${JSON.stringify(link)}`, undo);
+    return this.#links.degrade(link, scope);
   }
 
   /** Runs a checker after every event from now on. @throws SimulationError `OPTION_INVALID`. */
@@ -371,27 +381,5 @@ export class World {
       `${this.#where()}: ${what}: ${reason}\nlast events:\n${tail}`,
       { cause },
     );
-  }
-
-  #fault(text: string, undo: Undo): Undo {
-    this.note('world', text);
-    let isUndone = false;
-    return () => {
-      if (isUndone) return;
-      isUndone = true;
-      this.note('world', `end of ${text}`);
-      undo();
-    };
-  }
-
-  #node(name: string): WorldNode {
-    const node = this.#nodes.get(name);
-    if (node === undefined) throw new SimulationError('NODE_UNKNOWN', `there is no node ${name}`);
-    return node;
-  }
-
-  #addresses(names: readonly string[]): string[] {
-    requireNames(names);
-    return names.map((name) => this.addressOf(name));
   }
 }

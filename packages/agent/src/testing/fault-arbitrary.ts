@@ -1,5 +1,5 @@
 import { checkOptions, type OptionRules, option, seededRng } from '@konsul/runtime';
-import type { FaultPlan } from '@konsul/simulation';
+import { smallerPlans } from '@konsul/simulation';
 // biome-ignore lint/suspicious/noTsIgnore: the declarations must compile with and without the package.
 /** @ts-ignore fast-check is an optional peer. */
 import type * as FastCheck from 'fast-check';
@@ -34,8 +34,6 @@ const KINDS = Object.keys(INCIDENTS) as IncidentKind[];
  */
 const KIND_COUNT = 3;
 const SEED_MAX = 2 ** 31 - 1;
-/** Each step of shrinking costs a run, and shorter faults are no easier to understand. */
-const SHRUNK_MS_MIN = 200;
 
 const { datacenters, serverCount, clientCount, topology } = FEDERATION_RULES.optional;
 const RULES: OptionRules<FaultScriptOptions> = {
@@ -136,18 +134,4 @@ function lackOf(kind: IncidentKind, targets: FaultTargets): string | undefined {
   if (BETWEEN_DATACENTERS.includes(kind)) return 'two datacenters';
   const isAlone = targets.serverCount + targets.clientCount === 1;
   return isAlone && BETWEEN_AGENTS.includes(kind) ? 'two agents' : undefined;
-}
-
-/** The plan without all, half, a quarter and finally one of its faults; then with one fault halved. */
-function* smallerPlans(plan: FaultPlan): Generator<FaultPlan> {
-  for (let size = plan.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let start = 0; start < plan.length; start += size) {
-      yield [...plan.slice(0, start), ...plan.slice(start + size)];
-    }
-  }
-  for (const planned of plan) {
-    const durationMs = Math.floor(planned.durationMs / 2);
-    if (durationMs < SHRUNK_MS_MIN) continue;
-    yield plan.map((one) => (one === planned ? { ...one, durationMs } : one));
-  }
 }
