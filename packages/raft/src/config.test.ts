@@ -39,7 +39,7 @@ describe('settings', () => {
     ],
     [{ electionTimeoutMinMs: 60 }, 'at least twice heartbeatIntervalMs (50)'],
     [
-      { trailingEntries: 50_000 },
+      { trailingEntries: 50_000, laggingEntriesMax: 40_960 },
       'trailingEntries must be at most laggingEntriesMax (40960); it is 50000',
     ],
     [{ nonsense: 1 } as object, 'there is no option config.nonsense'],

@@ -12,6 +12,8 @@ export interface RaftConfig extends RaftCoreConfig {
   readonly timeMultiplier: number;
   /**
    * A snapshot is taken once this many entries were applied since the last one; 0 means never.
+   * Unless the program sets it, the snapshot also waits until those entries have a quarter of the
+   * last snapshot's size, so snapshots write at most four times the bytes of the log.
    * Default 8,192; 0 to 1,000,000,000.
    */
   readonly snapshotThresholdEntries: number;
@@ -21,6 +23,12 @@ export interface RaftConfig extends RaftCoreConfig {
    * 5.1.2. Default 4; 0 to 1,000.
    */
   readonly snapshotSizeFactor: number;
+  /**
+   * A snapshot is also taken once replaying the entries since the last one would take this long, and
+   * half as long as writing a snapshot. It keeps the start of a state in memory short; 0 means
+   * never. Default 0; 0 to 3,600,000.
+   */
+  readonly snapshotReplayMs: number;
   /** The number of snapshots kept on disk; older ones are removed. Default 2; 1 to 1,000. */
   readonly snapshotsKept: number;
   /**
@@ -37,10 +45,12 @@ export interface RaftConfig extends RaftCoreConfig {
 type ReloadableKey =
   | 'snapshotThresholdEntries'
   | 'snapshotSizeFactor'
+  | 'snapshotReplayMs'
   | 'snapshotsKept'
   | 'snapshotBytesPerSecond'
   | 'trailingEntries'
   | 'laggingEntriesMax'
+  | 'laggingBytesMax'
   | 'messageBytesMax'
   | 'inflightMessagesMax'
   | 'inflightBytesMax'
@@ -54,10 +64,12 @@ type ReloadableKey =
 const reloadableKeys: Readonly<Record<ReloadableKey, true>> = {
   snapshotThresholdEntries: true,
   snapshotSizeFactor: true,
+  snapshotReplayMs: true,
   snapshotsKept: true,
   snapshotBytesPerSecond: true,
   trailingEntries: true,
   laggingEntriesMax: true,
+  laggingBytesMax: true,
   messageBytesMax: true,
   inflightMessagesMax: true,
   inflightBytesMax: true,
@@ -131,11 +143,13 @@ const bounds: { readonly [Key in keyof RaftConfig]: readonly [min: number, max: 
   pendingReadsMax: [1, 16_777_216],
   trailingEntries: [0, 1_000_000_000],
   laggingEntriesMax: [0, 1_000_000_000],
+  laggingBytesMax: [0, 1_048_576 * mebibyte],
   catchUpLagEntriesMax: [0, 1_000_000_000],
   promotionRoundsMax: [1, 1_000],
   timeMultiplier: [0.01, 1_000],
   snapshotThresholdEntries: [0, 1_000_000_000],
   snapshotSizeFactor: [0, 1_000],
+  snapshotReplayMs: [0, hourMs],
   snapshotsKept: [1, 1_000],
   snapshotBytesPerSecond: [0, Number.MAX_SAFE_INTEGER],
 };
@@ -146,6 +160,7 @@ export const defaultConfig: RaftConfig = {
   timeMultiplier: 1,
   snapshotThresholdEntries: 8_192,
   snapshotSizeFactor: 4,
+  snapshotReplayMs: 0,
   snapshotsKept: 2,
   snapshotBytesPerSecond: 0,
 };

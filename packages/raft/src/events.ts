@@ -26,6 +26,10 @@ export type RaftEvents = {
   'promotion-failed': [failure: Details<'promotion-failed'>];
   /** A follower lost entries it had acknowledged: its disk cannot be trusted. */
   'peer-regressed': [regression: Details<'peer-regressed'>];
+  /** A follower needs more of the log than the leader keeps for it, so it needs a new snapshot. */
+  'peer-left-behind': [lag: Details<'peer-left-behind'>];
+  /** A follower that was left behind has caught up. */
+  'peer-caught-up': [recovery: Details<'peer-caught-up'>];
   /** A message of a peer was refused. */
   'message-rejected': [rejection: Details<'message-rejected'>];
   /** A snapshot of this node's state machine is durable. */
@@ -44,6 +48,8 @@ export const RAFT_EVENT_NAMES: EventNames<RaftEvents> = {
   'peer-state-changed': true,
   'promotion-failed': true,
   'peer-regressed': true,
+  'peer-left-behind': true,
+  'peer-caught-up': true,
   'message-rejected': true,
   'snapshot-taken': true,
   'snapshot-installed': true,

@@ -38,7 +38,7 @@ export type {
 export type { ClusterRecovery, RecoverClusterOptions } from './node/recover-cluster.js';
 export { recoverCluster } from './node/recover-cluster.js';
 export { isBackupId } from './node/restore-staging.js';
-export type { CommandEntry, StateMachine, StateMachineSnapshot } from './node/state-machine.js';
+export type { CommandEntry, StateMachine, StateMachineSnapshot, StateMachineStart } from './node/state-machine.js';
 export type {
   RaftTransportHost,
   StreamRaftHostOptions,
@@ -50,6 +50,7 @@ export type { SessionClient, SessionClientOptions } from './session/session-clie
 export { createSessionClient } from './session/session-client.js';
 export type { SessionCommand } from './session/session-command.js';
 export { decodeSessionCommand, encodeSessionCommand } from './session/session-command.js';
+export type { SessionChanges, SessionRecord, SessionStore } from './session/session-store.js';
 export type { ResultCodec, SessionBounds } from './session/session-table.js';
 export { defaultSessionBounds } from './session/session-table.js';
 export type { SessionOptions, SessionResult } from './session/with-sessions.js';

@@ -31,7 +31,6 @@ import type { PoolMember } from './gossip/pool-member.js';
 import { LeaderContact } from './leader-contact.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
 import { secretDisk } from './secret-disk.js';
-import { SnapshotSchedule } from './snapshot-schedule.js';
 
 const DIVERGED =
   'this server has committed writes that its leader lacks, as after a recovery, and cannot follow; save them with "konsul snapshot save -stale" here, then restart it with an empty data directory';
@@ -39,6 +38,8 @@ const DIVERGED =
 const ENTRY_OVERHEAD_BYTES = 64 * 1024;
 /** The time between two checks whether the log has been replayed. Raft has no event for that. */
 const POLL_MS = 10;
+/** A snapshot is taken early once replaying the log at the next start would take this long. */
+const REPLAY_MS = 500;
 
 /** The Raft group as one of its servers sees it, and the state that the group replicates. */
 export interface RaftGroup {
@@ -123,6 +124,7 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
     config: {
       timeMultiplier: config.performance.raftMultiplier,
       snapshotThresholdEntries: config.raftSnapshotThreshold,
+      snapshotReplayMs: options.dataDirectory === undefined ? 0 : REPLAY_MS,
       trailingEntries: config.raftTrailingLogCount,
       // The largest log entry: a value of the maximum size, plus its key, flags and encoding
       // overhead.
@@ -144,7 +146,6 @@ function lifeOf(
 ): Omit<RaftGroup, 'raft' | 'replicated' | 'address'> {
   const { clock, rng, logger } = context;
   let committedBefore: number | undefined;
-  let snapshots: SnapshotSchedule | undefined;
   let fault: unknown;
   raft.on('fault', (error) => {
     fault = error;
@@ -178,11 +179,6 @@ function lifeOf(
         await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + POLL_MS, resolve));
       }
       if (fault !== undefined) throw fault;
-      if (dataDirectory === undefined) return;
-      // Schedule snapshots only after the replay, since they would slow it down.
-      const schedule = new SnapshotSchedule({ raft, cost: replicated, clock, logger });
-      replicated.holder.onChanged(() => schedule.consider());
-      snapshots = schedule;
     },
     progress() {
       const share = replicated.restoredShare;
@@ -192,7 +188,9 @@ function lifeOf(
       const { appliedIndex } = raft.status();
       return `it has replayed its log up to entry ${appliedIndex} of ${committedBefore}`;
     },
-    lastSnapshot: async () => await snapshots?.beforeStop(),
+    async lastSnapshot() {
+      if (dataDirectory !== undefined) await raft.snapshotBeforeStop();
+    },
     async stop() {
       dataAge.stop();
       await contact.stop();

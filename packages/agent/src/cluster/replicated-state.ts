@@ -18,7 +18,6 @@ import { StateHolder } from '../store/state-holder.js';
 import type { StateSchema } from '../store/state-schema.js';
 import { StateTransaction } from '../store/state-transaction.js';
 import { entryCost } from './heap/heap-rule.js';
-import type { RestartCost } from './snapshot-schedule.js';
 
 /**
  * Maximum number of steps in one turn of the event loop. A step applies a log entry, or ends one of
@@ -48,10 +47,9 @@ type Step = number | undefined;
  * reads snapshots. Long work, such as applying a long log or reading a snapshot, is divided into
  * turns of the event loop.
  */
-export class ReplicatedState implements StateMachine<CommandResult>, RestartCost {
+export class ReplicatedState implements StateMachine<CommandResult> {
   readonly holder: StateHolder;
-  replayMs = 0;
-  snapshotMs = 0;
+  applyTimeMs = 0;
   /** The sum of `entryCost` over all entries that this process has applied. */
   appliedCost = 0;
   /** The number of backups that have replaced the state in this process. */
@@ -98,7 +96,6 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
    * while the snapshot is read.
    */
   snapshot(): StateMachineSnapshot {
-    this.replayMs = 0;
     return { data: this.#image(this.holder.state) };
   }
 
@@ -106,16 +103,13 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
     { id, index, sizeBytes = 0 }: Pick<SnapshotMetadata, 'id' | 'index'> & { sizeBytes?: number },
     data: AsyncIterable<Uint8Array>,
   ): Promise<void> {
-    const startedAtMs = this.#nowMs();
     const restored = await this.#read(data, (readBytes) => {
       this.restoredShare = readBytes / Math.max(sizeBytes, readBytes);
     }).finally(() => {
       this.restoredShare = undefined;
     });
-    this.snapshotMs = this.#nowMs() - startedAtMs;
     const isBackup = isBackupId(id);
     const state = isBackup ? await this.#stepThrough(this.#withDelays(restored, index)) : restored;
-    this.replayMs = 0;
     if (isBackup) this.backupCount += 1;
     this.holder.abandon(state, index);
   }
@@ -158,7 +152,7 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
     this.#budget.begin();
     let step = steps.next();
     while (step.done !== true && !this.#budget.spend(step.value)) step = steps.next();
-    this.replayMs += this.#nowMs() - startedAtMs;
+    this.applyTimeMs += this.#nowMs() - startedAtMs;
     return step.done === true ? step.value : undefined;
   }
 
@@ -171,14 +165,12 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
   }
 
   async *#image(state: State): AsyncGenerator<Uint8Array> {
-    const startedAtMs = this.#nowMs();
     for (const chunk of encodeSnapshot(this.#rules.schema, state, {
       chunkBytes: PART_WEIGHT_MAX,
     })) {
       yield chunk;
       await this.#turns.next();
     }
-    this.snapshotMs = this.#nowMs() - startedAtMs;
   }
 
   async #read(

@@ -41,6 +41,7 @@ export function giveToStateMachine(state: RaftState, entries: readonly Entry[]):
   state.applyingIndex = last.index;
   state.applyingBatches.push({ lastIndex: last.index, bytes });
   state.applyingBytes += bytes;
+  state.appliedSizes.add(last.index, bytes);
   state.outbox.emit({ type: 'apply', entries });
 }
 

@@ -102,9 +102,15 @@ export interface RaftCoreConfig {
   /**
    * The most entries kept in the log although a snapshot covers them, while a follower is catching
    * up.
-   * Default 40,960; 0 to 1,000,000,000.
+   * Default 1,000,000,000; 0 to 1,000,000,000.
    */
   readonly laggingEntriesMax: number;
+  /**
+   * The most bytes of log that a leader keeps for a follower that is catching up, checked at each
+   * snapshot. Entries that the leader had applied before its own start do not count. Beyond it the
+   * leader warns, and the follower needs a new snapshot. Default 1,024 MiB; 0 to 1,048,576 MiB.
+   */
+  readonly laggingBytesMax: number;
   /**
    * A request to make a learner a voter at once is refused if the learner is more than this many
    * entries behind. Automatic promotion uses catch-up rounds instead. Default 1,024; 0 to
@@ -140,7 +146,8 @@ export const defaultCoreConfig: RaftCoreConfig = {
   cacheBytesMax: 1024 * 1024,
   pendingReadsMax: 65_536,
   trailingEntries: 10_240,
-  laggingEntriesMax: 40_960,
+  laggingEntriesMax: 1_000_000_000,
+  laggingBytesMax: 1024 * 1024 * 1024,
   catchUpLagEntriesMax: 1_024,
   promotionRoundsMax: 10,
 };

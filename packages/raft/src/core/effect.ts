@@ -279,6 +279,10 @@ export type RaftNotification =
   | { readonly type: 'promotion-failed'; readonly peer: string; readonly roundCount: number }
   /** A peer that had acknowledged entries no longer has them: it lost its disk. */
   | { readonly type: 'peer-regressed'; readonly peer: string; readonly matchIndex: number }
+  /** The leader has dropped entries that a reachable follower needed: its log was at its limit. */
+  | { readonly type: 'peer-left-behind'; readonly peer: string }
+  /** A follower that was left behind has caught up. */
+  | { readonly type: 'peer-caught-up'; readonly peer: string }
   /** A peer's message was refused and had no effect. */
   | { readonly type: 'message-rejected'; readonly from: string; readonly reason: MessageRejection };
 

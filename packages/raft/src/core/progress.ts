@@ -82,6 +82,13 @@ export class Progress {
   snapshotSentRound = 0;
   /** No snapshot is offered before this instant. */
   snapshotRetryAtMs = 0;
+  /**
+   * While the follower catches up from a snapshot: the index of the first one offered. A later offer
+   * does not raise it, since the follower may still be installing the first.
+   */
+  catchUpIndex: number | undefined;
+  /** True from the compaction of entries that the follower needed until it has caught up. */
+  isLeftBehind = false;
   promotion: PromotionRounds | undefined;
 
   constructor(start: { id: string; session: number; nextIndex: number; contactAtMs: number }) {
@@ -116,6 +123,7 @@ export class Progress {
   becomeSnapshot(snapshotIndex: number): void {
     this.state = 'snapshot';
     this.snapshotIndex = snapshotIndex;
+    this.catchUpIndex ??= snapshotIndex;
     this.inflight.clear();
     this.loadId = undefined;
     this.snapshotDeadlineMs = undefined;

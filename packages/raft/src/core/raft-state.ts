@@ -1,4 +1,5 @@
 import { invariant, type Rng, randomBetween } from '@konsul/runtime/core';
+import { AppliedSizes } from './applied-sizes.js';
 import { decodeConfiguration } from './configuration-codec.js';
 import { ConfigurationStack } from './configuration-stack.js';
 import type { RaftCoreConfig } from './core-config.js';
@@ -118,6 +119,7 @@ export class RaftState {
   /** Invariant: the sum of the bytes in `applyingBatches`. */
   applyingBytes = 0;
   applyLoadId: number | undefined;
+  readonly appliedSizes: AppliedSizes = new AppliedSizes();
 
   readonly loads: Map<number, OpenLoad> = new Map();
   lastLoadId = 0;

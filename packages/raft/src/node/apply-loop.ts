@@ -1,10 +1,11 @@
 import type { Clock, Metrics } from '@konsul/runtime';
 import { nameOf, releaseChunks } from '../bytes.js';
 import type { IndexedConfiguration } from '../core/configuration-stack.js';
-import type { Entry, SnapshotMetadata } from '../core/entry.js';
+import { type Entry, entryBytes, type SnapshotMetadata } from '../core/entry.js';
 import { RaftError } from '../errors.js';
 import type { LogPosition, SnapshotStore } from '../storage/raft-storage.js';
 import { backupIdAt, RestoreStaging, type StagingOutcome } from './restore-staging.js';
+import type { AppliedWork } from './snapshot-schedule.js';
 import type { CommandEntry, StateMachine, StateMachineSnapshot } from './state-machine.js';
 
 export interface ApplyLoopOptions<Result> {
@@ -24,8 +25,8 @@ export interface ApplyLoopOptions<Result> {
   /** A backup has replaced the state. */
   readonly onRestored: () => void;
   readonly configurationAt: (index: number) => IndexedConfiguration;
-  readonly onApplied: (position: LogPosition) => void;
-  readonly onInstalled: (metadata: SnapshotMetadata) => void;
+  readonly onApplied: (index: number, work: AppliedWork) => void;
+  readonly onInstalled: (metadata: SnapshotMetadata, durationMs: number) => void;
   readonly onFault: (error: unknown) => void;
 }
 
@@ -55,8 +56,8 @@ export class ApplyLoop<Result> {
   /** Settles when the present job has ended, if that job is asynchronous. Never rejects. */
   #pending: Promise<void> = Promise.resolve();
   #applied: LogPosition;
-  /** Bytes of entries applied since the owner of this loop last reset this counter to 0. */
-  appliedBytes = 0;
+  /** The state machine's `applyTimeMs` after the last batch. */
+  #applyTimeMs = 0;
 
   constructor(options: ApplyLoopOptions<Result>) {
     this.#options = options;
@@ -175,21 +176,26 @@ export class ApplyLoop<Result> {
   #onResults(entries: readonly Entry[], results: readonly Result[], startedAtMs: number): void {
     if (this.#isStopped) return;
     let next = 0;
+    let bytes = 0;
     for (const entry of entries) {
       const result = isShown(entry) ? results[next] : undefined;
       if (isShown(entry)) next += 1;
-      this.appliedBytes += entry.data.length;
+      bytes += entryBytes(entry);
       this.#options.onResult(entry.index, entry.term, result);
     }
     const last = entries[entries.length - 1];
     if (last === undefined) return;
-    const { clock, metrics } = this.#options;
+    const { clock, metrics, stateMachine } = this.#options;
     metrics.sample('raft.commitNumLogs', entries.length);
     // Consul has a gauge of this name.
     metrics.gauge('raft.commitNumLogs', entries.length);
-    metrics.sample('raft.fsm.apply', clock.nowMs() - startedAtMs);
+    const elapsedMs = clock.nowMs() - startedAtMs;
+    metrics.sample('raft.fsm.apply', elapsedMs);
+    const { applyTimeMs = this.#applyTimeMs + elapsedMs } = stateMachine;
+    const durationMs = applyTimeMs - this.#applyTimeMs;
+    this.#applyTimeMs = applyTimeMs;
     this.#applied = { index: last.index, term: last.term };
-    this.#options.onApplied(this.#applied);
+    this.#options.onApplied(last.index, { count: entries.length, bytes, durationMs });
   }
 
   #stage(entry: Entry): Promise<void> | undefined {
@@ -199,7 +205,7 @@ export class ApplyLoop<Result> {
       const { index, term } = entry;
       this.#applied = { index, term };
       this.#options.onStaged(index, term, outcome);
-      this.#options.onApplied(this.#applied);
+      this.#options.onApplied(index, { count: 1, bytes: entryBytes(entry), durationMs: 0 });
       if (outcome.type === 'complete') this.#options.onRestored();
       this.#takeDeferred();
     };
@@ -242,7 +248,7 @@ export class ApplyLoop<Result> {
     metrics.sample('raft.fsm.restore', clock.nowMs() - startedAtMs);
     metrics.gauge('raft.fsm.lastRestoreDuration', clock.nowMs() - startedAtMs);
     this.#applied = { index: metadata.index, term: metadata.term };
-    this.#options.onInstalled(metadata);
+    this.#options.onInstalled(metadata, clock.nowMs() - startedAtMs);
   }
 
   #take(onTaken: (taken: TakenImage) => void): Promise<void> | undefined {

@@ -21,11 +21,9 @@ import type { IncomingSnapshot } from './raft-transport.js';
 import { Reads } from './reads.js';
 import { Requests } from './requests.js';
 import type { StagingOutcome } from './restore-staging.js';
+import { type AppliedWork, rulesOf, SnapshotSchedule } from './snapshot-schedule.js';
 import { SnapshotTaker } from './snapshot-taker.js';
 import { SnapshotTransfers } from './snapshot-transfers.js';
-
-/** The fewest bytes applied since the last snapshot that can trigger a new one by size. */
-const SNAPSHOT_LOG_BYTES_MIN = 64 * 1024 * 1024;
 
 /** The parts of a member that differ between starts of a node. */
 export interface MemberStart {
@@ -46,6 +44,7 @@ export class GroupMember<Result> {
   readonly reads: Reads;
   readonly requests: Requests;
   readonly snapshots: SnapshotTaker;
+  readonly schedule: SnapshotSchedule;
   readonly #environment: RaftEnvironment<Result>;
   readonly #events: EventHub<RaftEvents>;
   readonly #core: RaftCore;
@@ -59,8 +58,6 @@ export class GroupMember<Result> {
   #addresses = new Map<string, string>();
   #isLeader = false;
   #isRunning = true;
-  /** No automatic snapshot before this index is applied, so a failed one is not retried at once. */
-  #snapshotDueIndex = 0;
 
   constructor(environment: RaftEnvironment<Result>, { recovered, events, logId }: MemberStart) {
     const { id, settings, rng, clock, logger, metrics, transport } = environment;
@@ -85,7 +82,7 @@ export class GroupMember<Result> {
         return { configuration, index };
       },
     });
-    const { appliedIndex } = this.#core.status();
+    const { appliedIndex, commitIndex: replayIndex } = this.#core.status();
     this.#applyLoop = new ApplyLoop({
       stateMachine,
       snapshotStore,
@@ -100,10 +97,10 @@ export class GroupMember<Result> {
         this.proposals.onApplied(index, term, undefined);
         this.restores.onApplied(index, term, outcome);
       },
-      onRestored: () => this.#takeSnapshot(),
+      onRestored: () => void this.schedule.take(),
       configurationAt: (index) => this.#core.configurationAt(index),
-      onApplied: ({ index }) => this.#onApplied(index),
-      onInstalled: (metadata) => this.#onInstalled(metadata),
+      onApplied: (index, work) => this.#onApplied(index, work),
+      onInstalled: (metadata, durationMs) => this.#onInstalled(metadata, durationMs),
       onFault: (error) => this.#fail(error),
     });
     this.#backupCheck = new BackupCheck(stateMachine, clock);
@@ -117,10 +114,14 @@ export class GroupMember<Result> {
         clock,
         rng,
         metrics,
-        onTaken: (snapshot) => this.#onTaken(snapshot),
+        onImage: (index) => this.schedule.onImage(index),
+        onTaken: (snapshot, durationMs) => this.#onTaken(snapshot, durationMs),
       },
       recovered.snapshot,
     );
+    const { snapshots } = this;
+    const rules = rulesOf(environment);
+    this.schedule = new SnapshotSchedule({ snapshots, rules, replayIndex, clock, logger });
     const bytesPerSecond = (): number => this.#settings.snapshotBytesPerSecond;
     const store = snapshotStore;
     this.#transfers = new SnapshotTransfers({
@@ -158,9 +159,10 @@ export class GroupMember<Result> {
   }
 
   /** Replaces the settings from the next input on. */
-  configure(settings: RaftConfig): void {
-    this.#settings = settings;
-    this.input({ type: 'configure', config: settings });
+  configure(environment: RaftEnvironment<Result>): void {
+    this.#settings = environment.settings;
+    this.schedule.rules = rulesOf(environment);
+    this.input({ type: 'configure', config: this.#settings });
   }
 
   onMessage(message: RaftMessage): void {
@@ -340,33 +342,21 @@ export class GroupMember<Result> {
     this.#environment.logStore.compact(throughIndex).catch((error: unknown) => this.#fail(error));
   }
 
-  #onApplied(index: number): void {
+  #onApplied(index: number, work: AppliedWork): void {
     this.input({ type: 'applied', index });
-    const { snapshotThresholdEntries: threshold, snapshotSizeFactor } = this.#settings;
-    if (threshold === 0 || this.snapshots.isRunning || index < this.#snapshotDueIndex) return;
-    const { index: lastIndex, sizeBytes } = this.snapshots.last ?? { index: 0, sizeBytes: 0 };
-    const wornBytes = Math.max(snapshotSizeFactor * sizeBytes, SNAPSHOT_LOG_BYTES_MIN);
-    const isWorn = snapshotSizeFactor > 0 && this.#applyLoop.appliedBytes >= wornBytes;
-    if (index - lastIndex < threshold && !isWorn) return;
-    this.#snapshotDueIndex = index + (isWorn ? 1 : threshold);
-    this.#applyLoop.appliedBytes = 0;
-    this.#takeSnapshot();
+    this.schedule.onApplied(index, work);
   }
 
-  #takeSnapshot(): void {
-    this.snapshots.take().catch((error: unknown) => {
-      if (!this.#isRunning) return;
-      this.#environment.logger.error('a snapshot was not taken', { error });
-    });
-  }
-
-  #onTaken(snapshot: SnapshotMetadata): void {
+  #onTaken(snapshot: SnapshotMetadata, durationMs: number): void {
+    this.schedule.snapshotMs = durationMs;
     this.input({ type: 'snapshot-taken', snapshot });
     const { index, sizeBytes } = snapshot;
     this.#events.emit('snapshot-taken', { index, sizeBytes });
   }
 
-  #onInstalled(snapshot: SnapshotMetadata): void {
+  #onInstalled(snapshot: SnapshotMetadata, durationMs: number): void {
+    this.schedule.onImage(snapshot.index);
+    this.schedule.snapshotMs = durationMs;
     this.snapshots.onInstalled(snapshot);
     this.input({ type: 'snapshot-installed', snapshotId: snapshot.id });
     const { index, sizeBytes } = snapshot;

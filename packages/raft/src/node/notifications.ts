@@ -29,6 +29,12 @@ export function emitNotification(
     case 'peer-regressed':
       events.emit('peer-regressed', notification);
       return;
+    case 'peer-left-behind':
+      events.emit('peer-left-behind', notification);
+      return;
+    case 'peer-caught-up':
+      events.emit('peer-caught-up', notification);
+      return;
     case 'message-rejected':
       events.emit('message-rejected', notification);
       return;

@@ -282,10 +282,15 @@ class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
     return this.#running().snapshots.take();
   }
 
+  async snapshotBeforeStop(): Promise<void> {
+    if (this.#member?.isRunning === true) await this.#member.schedule.beforeStop();
+  }
+
   reload(changes: ReloadableRaftConfig): void {
     const settings = reloadConfig(this.#environment.settings, changes);
-    this.#environment = { ...this.#environment, settings };
-    this.#member?.configure(settings);
+    const config = { ...this.#environment.config, ...withoutUndefined(changes) };
+    this.#environment = { ...this.#environment, settings, config };
+    this.#member?.configure(this.#environment);
   }
 
   observe(options?: ObserveOptions): RaftObserver {
@@ -303,11 +308,13 @@ class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
 
   async #start(): Promise<void> {
     const log = await this.#open();
-    const { snapshotStore, stateMachine, logger } = this.#environment;
+    const { snapshotStore, stateMachine, logger, clock } = this.#environment;
+    const startedAtMs = clock.nowMs();
     const recovered = await recoverNode({ log, snapshotStore, stateMachine, logger });
     const events = this.#events;
     const { logId } = log;
     const member = new GroupMember(this.#environment, { recovered, events, logId });
+    if (recovered.snapshot !== undefined) member.schedule.snapshotMs = clock.nowMs() - startedAtMs;
     this.#member = member;
     await this.#startTransport({
       message: (message) => this.#member?.onMessage(message),

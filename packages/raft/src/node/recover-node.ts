@@ -60,10 +60,10 @@ export async function recoverNode(options: RecoverNodeOptions): Promise<Recovere
  * The last index that the state machine has applied and stored on its own disk, according to its
  * `lastApplied`. 0 if it has no such method.
  */
-async function durableIndex({ log, stateMachine }: RecoverNodeOptions): Promise<number> {
+async function durableIndex({ log, stateMachine, logger }: RecoverNodeOptions): Promise<number> {
   const index = await callStateMachine(async () => {
     if (stateMachine.lastApplied === undefined) return 0;
-    const answer: unknown = await stateMachine.lastApplied();
+    const answer: unknown = await stateMachine.lastApplied({ lastIndex: log.lastIndex, logger });
     const problem = anyIndex(answer, 'what lastApplied gives');
     if (problem !== undefined) throw new Error(problem);
     return Number(answer);

@@ -23,6 +23,7 @@ class Bench {
       clock: systemClock,
       rng: seededRng(1),
       metrics: silentMetrics,
+      onImage: () => undefined,
       onTaken: () => undefined,
     },
     undefined,

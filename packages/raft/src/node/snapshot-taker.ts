@@ -18,7 +18,9 @@ export interface SnapshotTakerOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly metrics: Metrics;
-  readonly onTaken: (metadata: SnapshotMetadata) => void;
+  /** The state machine has given an image of `index`, which is about to be written. */
+  readonly onImage: (index: number) => void;
+  readonly onTaken: (metadata: SnapshotMetadata, durationMs: number) => void;
 }
 
 /** Takes snapshots of this server's state machine, one at a time, while commands are applied. */
@@ -58,11 +60,13 @@ export class SnapshotTaker {
         taken.image.release?.();
         return;
       }
+      this.#options.onImage(taken.position.index);
+      // End the run first, so that a caller who gets the result can start the next one.
       this.#saving = this.#save(taken)
-        .then(call.resolve, (error: unknown) => call.reject(snapshotFailure(error)))
         .finally(() => {
           this.#running = undefined;
-        });
+        })
+        .then(call.resolve, (error: unknown) => call.reject(snapshotFailure(error)));
     });
     return call.promise;
   }
@@ -115,7 +119,7 @@ export class SnapshotTaker {
     const metadata = await sink.commit();
     if (metadata.index > (this.#last?.index ?? 0)) this.#last = metadata;
     metrics.sample('raft.snapshot.persist', clock.nowMs() - startedAtMs);
-    onTaken(metadata);
+    onTaken(metadata, clock.nowMs() - startedAtMs);
     await this.#prune();
     return metadata;
   }

@@ -1,3 +1,4 @@
+import type { Logger } from '@konsul/runtime';
 import type { SnapshotMetadata } from '../core/entry.js';
 
 /** A committed command on its way into the state machine. */
@@ -13,6 +14,13 @@ export interface StateMachineSnapshot {
   readonly data: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   /** Called once when the image has been written or given up. */
   readonly release?: () => void;
+}
+
+/** The facts about a starting node that `lastApplied` gets. */
+export interface StateMachineStart {
+  /** The last index of the node's log. A state that is further belongs to another log. */
+  readonly lastIndex: number;
+  readonly logger: Logger;
 }
 
 /**
@@ -54,5 +62,10 @@ export interface StateMachine<Result> {
    * at the start. The node applies the log from there, and restores a snapshot only if the log no
    * longer reaches back that far.
    */
-  lastApplied?(): number | Promise<number>;
+  lastApplied?(start?: StateMachineStart): number | Promise<number>;
+  /**
+   * The total time that `apply` has worked, for `snapshotReplayMs`. Without it the node measures
+   * each call, which overstates the replay of a state machine that yields to other work.
+   */
+  readonly applyTimeMs?: number;
 }

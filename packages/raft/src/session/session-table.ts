@@ -5,9 +5,43 @@ import { ByteWriter } from '../wire/byte-writer.js';
 /** Holds a command's result once the command has been applied. */
 export interface ResponseSlot<Result> {
   result: Result | undefined;
+  /** True when the command took effect before a restart that did not keep its result. */
+  isLost?: true;
 }
 
-interface Session<Result> {
+/** Stands in place of a result's length for a result that is lost. */
+const LOST = 0xffffffff;
+
+export function writeSlot<Result>(
+  writer: ByteWriter,
+  slot: ResponseSlot<Result>,
+  codec: ResultCodec<Result>,
+): void {
+  if (slot.isLost === true) {
+    writer.u32(LOST);
+    return;
+  }
+  const encoded = codec.encode(slot.result as Result);
+  // A codec that returns no bytes is a bug in the state machine: the node stops and reports this
+  // error.
+  if (!isBytes(encoded)) {
+    throw new Error(`an encoded result must be a Uint8Array; it is ${nameOf(encoded)}`);
+  }
+  writer.bytes32(encoded);
+}
+
+/** The slot has no meaning if `reader` has failed afterwards. */
+export function readSlot<Result>(
+  reader: ByteReader,
+  codec: ResultCodec<Result>,
+): ResponseSlot<Result> {
+  const length = reader.u32();
+  if (length === LOST) return { result: undefined, isLost: true };
+  const encoded = reader.bytes(length);
+  return { result: reader.failed ? undefined : codec.decode(encoded) };
+}
+
+export interface Session<Result> {
   readonly id: number;
   lastActiveMs: number;
   answeredThrough: number;
@@ -64,6 +98,8 @@ export class SessionTable<Result> {
   /** In order of last activity; the session that was silent longest comes first. */
   #sessions = new Map<number, Session<Result>>();
   #timeMs = 0;
+  /** The sessions that have changed or ended, in order of last activity, if they are tracked. */
+  #changed: Set<number> | undefined;
 
   constructor(bounds: SessionBounds) {
     this.#bounds = bounds;
@@ -73,26 +109,57 @@ export class SessionTable<Result> {
     return this.#sessions.size;
   }
 
+  get timeMs(): number {
+    return this.#timeMs;
+  }
+
+  get(id: number): Session<Result> | undefined {
+    return this.#sessions.get(id);
+  }
+
+  /** The sessions in order of last activity. */
+  ids(): Iterable<number> {
+    return this.#sessions.keys();
+  }
+
+  trackChanges(): void {
+    this.#changed = new Set();
+  }
+
+  /** The sessions that commands have changed or ended since the last call. */
+  takeChanged(): Iterable<number> {
+    const changed = this.#changed ?? [];
+    this.trackChanges();
+    return changed;
+  }
+
+  /** Replaces the whole table; `sessions` are in order of last activity. */
+  replace(timeMs: number, sessions: readonly Session<Result>[]): void {
+    this.#timeMs = timeMs;
+    this.#sessions = new Map(sessions.map((session) => [session.id, session]));
+  }
+
   /** Advances the table's clock to a command's timestamp, and drops expired sessions. */
   advance(timeMs: number): void {
     this.#timeMs = Math.max(this.#timeMs, timeMs);
     for (const session of this.#sessions.values()) {
       if (session.lastActiveMs + this.#bounds.timeoutMs >= this.#timeMs) return;
-      this.#sessions.delete(session.id);
+      this.close(session.id);
     }
   }
 
   open(id: number): void {
     for (const oldest of this.#sessions.keys()) {
       if (this.#sessions.size < this.#bounds.sessionsMax) break;
-      this.#sessions.delete(oldest);
+      this.close(oldest);
     }
     const lastActiveMs = this.#timeMs;
     this.#sessions.set(id, { id, lastActiveMs, answeredThrough: 0, responses: new Map() });
+    this.#changed?.add(id);
   }
 
   close(id: number): void {
-    this.#sessions.delete(id);
+    if (this.#sessions.delete(id)) this.#changed?.add(id);
   }
 
   closeAll(): void {
@@ -141,13 +208,7 @@ export class SessionTable<Result> {
       writer.u32(session.responses.size);
       for (const [serial, slot] of session.responses) {
         writer.u64(serial);
-        const encoded = codec.encode(slot.result as Result);
-        // A codec that returns no bytes is a bug in the state machine: the node stops and reports
-        // this error.
-        if (!isBytes(encoded)) {
-          throw new Error(`an encoded result must be a Uint8Array; it is ${nameOf(encoded)}`);
-        }
-        writer.bytes32(encoded);
+        writeSlot(writer, slot, codec);
       }
     }
     return writer.view();
@@ -161,7 +222,7 @@ export class SessionTable<Result> {
   restore(bytes: Uint8Array, codec: ResultCodec<Result>): boolean {
     const reader = new ByteReader(bytes);
     const timeMs = reader.u64();
-    const sessions = new Map<number, Session<Result>>();
+    const sessions: Session<Result>[] = [];
     const count = reader.u32();
     for (let at = 0; at < count && !reader.failed; at += 1) {
       const id = reader.u64();
@@ -171,14 +232,12 @@ export class SessionTable<Result> {
       const responseCount = reader.u32();
       for (let position = 0; position < responseCount && !reader.failed; position += 1) {
         const serial = reader.u64();
-        const encoded = reader.bytes32();
-        if (!reader.failed) responses.set(serial, { result: codec.decode(encoded) });
+        responses.set(serial, readSlot(reader, codec));
       }
-      sessions.set(id, { id, lastActiveMs, answeredThrough, responses });
+      sessions.push({ id, lastActiveMs, answeredThrough, responses });
     }
     if (reader.failed || reader.remaining > 0) return false;
-    this.#timeMs = timeMs;
-    this.#sessions = sessions;
+    this.replace(timeMs, sessions);
     return true;
   }
 
@@ -188,6 +247,8 @@ export class SessionTable<Result> {
     session.lastActiveMs = this.#timeMs;
     this.#sessions.delete(id);
     this.#sessions.set(id, session);
+    this.#changed?.delete(id);
+    this.#changed?.add(id);
     return session;
   }
 }

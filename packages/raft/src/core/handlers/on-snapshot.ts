@@ -1,5 +1,6 @@
 import { noteApplied } from '../apply.js';
 import { commitTo } from '../commit.js';
+import { compact } from '../compaction.js';
 import type { SnapshotMetadata } from '../entry.js';
 import type {
   SnapshotInstalledInput,
@@ -20,7 +21,6 @@ import {
   resetToSnapshot,
 } from '../snapshot-install.js';
 import { abandonSnapshot, notifyState } from '../snapshot-offers.js';
-import { isInContact } from '../step-down.js';
 import { followLeader } from './follow-leader.js';
 import { findContact, noteContact } from './leader-contact.js';
 import { noteMatch } from './on-append-response.js';
@@ -131,7 +131,7 @@ export function onSnapshotTaken(state: RaftState, input: SnapshotTakenInput): vo
   if (snapshot.index <= (state.snapshot?.index ?? 0) || snapshot.index > state.appliedIndex) return;
   if (state.log.termAt(snapshot.index) !== snapshot.term) return;
   state.snapshot = snapshot;
-  compact(state);
+  compact(state, snapshot.index);
 }
 
 /** Handles the end of sending a snapshot: all bytes were sent, or sending failed. */
@@ -159,29 +159,4 @@ export function onSnapshotResponse(state: RaftState, response: SnapshotResponse)
   if (progress.state !== 'snapshot' || response.index < progress.snapshotIndex) return;
   progress.becomeProbe(progress.matchIndex + 1);
   notifyState(state, progress);
-}
-
-/**
- * Drops the entries that a durable snapshot covers, but keeps the last `trailingEntries` of them,
- * so that a slightly slow follower needs no snapshot. Up to `laggingEntriesMax` are kept while a
- * follower still needs them to catch up.
- *
- * Source: dissertation, section 5.1.
- */
-function compact(state: RaftState): void {
-  const snapshot = state.snapshot;
-  if (snapshot === undefined) return;
-  const lowest = snapshot.index - state.config.laggingEntriesMax;
-  let throughIndex = snapshot.index - state.config.trailingEntries;
-  if (state.role.type === 'leader') {
-    for (const progress of state.role.progress.values()) {
-      if (!isInContact(state, progress)) continue;
-      const wanted = progress.state === 'snapshot' ? progress.snapshotIndex : progress.matchIndex;
-      throughIndex = Math.max(Math.min(throughIndex, wanted), lowest);
-    }
-  }
-  if (throughIndex <= state.log.baseIndex) return;
-  state.log.compactThrough(throughIndex);
-  state.configurations.compactThrough(throughIndex);
-  state.outbox.emit({ type: 'compact', throughIndex });
 }

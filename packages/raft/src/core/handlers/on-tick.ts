@@ -1,5 +1,6 @@
 import { mayCampaign, startPreVote } from '../campaign.js';
 import { advanceCommit, driveMembership } from '../commit.js';
+import { noteCaughtUp } from '../compaction.js';
 import { beginHeartbeatRound, sendCommitNotices } from '../heartbeats.js';
 import { quorumContactAtMs } from '../lease.js';
 import { promoteLearners } from '../promotion.js';
@@ -53,6 +54,7 @@ function onLeaderTick(state: RaftState, leader: LeaderRole): void {
   expireTransfer(state, leader);
   if (leader.heartbeatDueAtMs > state.nowMs) return;
   expireSnapshots(state, leader);
+  noteCaughtUp(state, leader);
   beginHeartbeatRound(state, leader);
   pursueTransfer(state, leader);
   advanceCommit(state);

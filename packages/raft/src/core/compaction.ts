@@ -1,0 +1,68 @@
+import type { Progress } from './progress.js';
+import type { RaftState } from './raft-state.js';
+import type { LeaderRole } from './roles.js';
+import { isInContact } from './step-down.js';
+
+/**
+ * Drops the entries that the snapshot of `snapshotIndex` covers, but keeps the last
+ * `trailingEntries` of them, so that a slightly slow follower needs no snapshot. A leader also keeps
+ * the entries that its followers still need, up to `laggingBytesMax` and `laggingEntriesMax`.
+ *
+ * Source: dissertation, section 5.1.
+ */
+export function compact(state: RaftState, snapshotIndex: number): void {
+  const { config, role, log } = state;
+  const followers = role.type === 'leader' ? [...role.progress.values()] : [];
+  const served = followers.filter((progress) => isWaitedFor(state, progress));
+  const lowest = Math.max(
+    snapshotIndex - config.laggingEntriesMax,
+    state.appliedSizes.indexWithin(config.laggingBytesMax),
+  );
+  const wanted = Math.max(lowest, Math.min(...served.map(neededAfter)));
+  const throughIndex = Math.min(snapshotIndex - config.trailingEntries, wanted);
+  if (throughIndex <= log.baseIndex) return;
+  for (const progress of followers) {
+    if (neededAfter(progress) >= throughIndex) continue;
+    const isCutOff = served.includes(progress) && neededAfter(progress) >= log.baseIndex;
+    progress.catchUpIndex = undefined;
+    if (isCutOff) noteLeftBehind(state, progress);
+  }
+  log.compactThrough(throughIndex);
+  state.appliedSizes.compactThrough(throughIndex);
+  state.configurations.compactThrough(throughIndex);
+  state.outbox.emit({ type: 'compact', throughIndex });
+}
+
+/** Ends the catch-up of the followers that have come close to the commit index. */
+export function noteCaughtUp(state: RaftState, leader: LeaderRole): void {
+  const closeIndex = state.commitIndex - state.config.catchUpLagEntriesMax;
+  for (const progress of leader.progress.values()) {
+    if (progress.state !== 'replicate' || progress.matchIndex < closeIndex) continue;
+    if (progress.matchIndex < state.log.baseIndex) continue;
+    progress.catchUpIndex = undefined;
+    if (!progress.isLeftBehind) continue;
+    progress.isLeftBehind = false;
+    state.outbox.notify({ type: 'peer-caught-up', peer: progress.id });
+  }
+}
+
+/**
+ * True while the log is kept for a follower. One that catches up from a snapshot may be silent for
+ * longer than others, since loading the snapshot can block its process.
+ */
+function isWaitedFor(state: RaftState, progress: Progress): boolean {
+  if (isInContact(state, progress)) return true;
+  const silentMs = state.nowMs - progress.contactAtMs;
+  return progress.catchUpIndex !== undefined && silentMs < state.config.snapshotTimeoutMs;
+}
+
+/** The follower needs the entries after this index. */
+function neededAfter(progress: Progress): number {
+  return Math.max(progress.matchIndex, progress.catchUpIndex ?? 0);
+}
+
+function noteLeftBehind(state: RaftState, progress: Progress): void {
+  if (progress.isLeftBehind) return;
+  progress.isLeftBehind = true;
+  state.outbox.notify({ type: 'peer-left-behind', peer: progress.id });
+}
