@@ -1,0 +1,220 @@
+import type {
+  CallMetadata,
+  ReceivedBody,
+  RpcHandler,
+  SentBody,
+  TlsCredentials,
+  TypedMethod,
+} from '@konsul/rpc';
+import type {
+  Clock,
+  Disk,
+  EventSource,
+  Logger,
+  Metrics,
+  Network,
+  Rng,
+  StandardSchema,
+} from '@konsul/runtime';
+import type { HostLookup } from '@konsul/swim';
+import type { ClusterError } from './errors.js';
+import type { Group, ReplicateOptions } from './group.js';
+
+/** A text, or its bytes as `readFileSync` gives them. */
+export type TextOrBytes = string | Uint8Array;
+
+/** Certificates of your own, in PEM. Every holder of a certificate of these authorities may join. */
+export interface ClusterCertificates {
+  readonly certificatePem: TextOrBytes;
+  readonly privateKeyPem: TextOrBytes;
+  readonly authorityPem: TextOrBytes;
+}
+
+/** The options of {@link startCluster}. All members may have the same ones. */
+export interface ClusterOptions {
+  /** Keeps clusters apart, also on one machine or at a reused address. At most 128 characters. */
+  readonly name: string;
+  /**
+   * DNS names or addresses of members, as a list or separated by commas. They are asked for as long
+   * as this member runs, and may include its own. Default none: the members are on this machine.
+   */
+  readonly peers?: string | readonly string[] | undefined;
+  /**
+   * 32 or more random characters, from which TLS is derived. While you change it, give the new one
+   * and the old one, in this order. Required unless `tls` is given.
+   */
+  readonly secret?: TextOrBytes | readonly (TextOrBytes | undefined)[] | undefined;
+  /** In place of `secret`. Credentials of `@konsul/rpc` can be reloaded while the member runs. */
+  readonly tls?: ClusterCertificates | TlsCredentials | undefined;
+  /** The handlers of calls, each made by `handle` of a method from `defineMethod`. */
+  readonly methods?: readonly (readonly [name: string, handler: RpcHandler])[] | undefined;
+  /** The IP address to listen on. Default: all, or loopback if no peer is on another machine. */
+  readonly host?: string | undefined;
+  /** The member takes the first free one of 64 ports from here. Default 7950; 0 for any port. */
+  readonly port?: number | string | undefined;
+  /**
+   * The IP address at which others reach this member, with a port if that is mapped. Default: `host`,
+   * or else the address of this machine that is nearest to the peers.
+   */
+  readonly advertise?: string | undefined;
+  /** Default: warnings and errors go to the standard error. */
+  readonly logger?: Logger | undefined;
+  readonly metrics?: Metrics | undefined;
+  readonly clock?: Clock | undefined;
+  readonly rng?: Rng | undefined;
+  readonly disk?: Disk | undefined;
+  /** A simulated network, for tests. It needs `host`, and carries no TLS. */
+  readonly network?: Network | undefined;
+  /** Resolves the names in `peers`. Default: the system. */
+  readonly lookup?: HostLookup | undefined;
+}
+
+/** A running process of the cluster. */
+export interface ClusterMember {
+  /** Its address, as `host:port`. */
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+  /** Differs for each start of a process, also at the same address. */
+  readonly run: string;
+}
+
+/** The events of a {@link Cluster}. They are about other members; `members` is already up to date. */
+export type ClusterEvents = {
+  /** A member has started, or is back after it was taken for failed. */
+  'member-joined': [member: ClusterMember];
+  /** A member has called `close`. */
+  'member-left': [member: ClusterMember];
+  /** A member has stopped answering. It may be dead, frozen or cut off. */
+  'member-failed': [member: ClusterMember];
+  /** A part of this member has stopped for good. Restart the process. */
+  fault: [error: unknown];
+};
+
+/** The limits of a wait. */
+export interface WaitOptions {
+  /** Default 15 s. */
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of a call. */
+export interface ClusterCallOptions extends WaitOptions {
+  /** Texts for the handler's `call.metadata`, such as the context of a trace. */
+  readonly metadata?: CallMetadata | undefined;
+}
+
+/** One member's part of the result of `callAll`. */
+export type MemberAnswer<Answer> =
+  | { readonly member: string; readonly answer: Answer; readonly error?: undefined }
+  | { readonly member: string; readonly answer?: undefined; readonly error: ClusterError };
+
+/** The sender of a message, or of messages that may be lost. */
+export interface MessageSource {
+  /** The member's name. */
+  readonly sender: string;
+}
+
+/** The options of {@link Topic.subscribe}. */
+export interface SubscribeOptions {
+  /** Called whenever a message since the subscription may have been lost. */
+  readonly onGap?: ((source: MessageSource) => unknown) | undefined;
+}
+
+/** Messages to all members. Those of one sender arrive in order, across all topics, and never twice. */
+export interface Topic<Input, Output = Input> {
+  /**
+   * Sends a value of at most 1 MiB of JSON to the subscribers of all members, this one included. It
+   * never waits, and delivers nothing before it returns.
+   *
+   * @throws ClusterError INVALID_VALUE, TOO_LARGE, CLOSED
+   */
+  publish(value: Input): void;
+  /**
+   * Errors of the listener are logged. A promise that it returns is not waited for.
+   *
+   * @returns a function that ends the subscription.
+   */
+  subscribe(
+    listener: (value: Output, source: MessageSource) => unknown,
+    options?: SubscribeOptions,
+  ): () => void;
+}
+
+/** The state of a member, for a probe or a page. */
+export interface ClusterStatus {
+  /**
+   * Turns true when `ready` resolves. It turns false only for a fault of this member or `close`, so
+   * that the failure of one member does not take all others out of a load balancer.
+   */
+  readonly isReady: boolean;
+  /** Says why this member is not ready, or why its group takes no commands. */
+  readonly problem: string | undefined;
+  readonly memberCount: number;
+}
+
+/** This process as a member of its cluster. `await using` closes it. */
+export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
+  /** The name of this member: its address, as `host:port`. */
+  readonly name: string;
+  /** The living members as this one sees them, itself included, ordered by name. */
+  members(): readonly ClusterMember[];
+  /** The member that owns a key. During a partition each side has an owner, so this is no lock. */
+  owner(key: string): ClusterMember;
+  /**
+   * Calls a method at one member, which may be this one.
+   *
+   * @throws ClusterError UNREACHABLE, REMOTE, TIMEOUT, UNKNOWN_METHOD, INVALID_VALUE and others
+   */
+  call<Request, Answer>(
+    member: ClusterMember | string,
+    method: TypedMethod<Request, Answer>,
+    request: NoInfer<Request>,
+    options?: ClusterCallOptions,
+  ): Promise<Answer>;
+  /**
+   * Calls a method at the owner of a key. While the owner changes, the call is tried again if it has
+   * certainly not run, or if the method is repeatable.
+   *
+   * @throws ClusterError as `call` does
+   */
+  callOwner<Request, Answer>(
+    key: string,
+    method: TypedMethod<Request, Answer>,
+    request: NoInfer<Request>,
+    options?: ClusterCallOptions,
+  ): Promise<Answer>;
+  /** Calls a method at every member, this one included, and gives an answer or an error for each. */
+  callAll<Request, Answer>(
+    method: TypedMethod<Request, Answer>,
+    request: NoInfer<Request>,
+    options?: ClusterCallOptions,
+  ): Promise<readonly MemberAnswer<Answer>[]>;
+  /** A topic, whose messages travel as JSON. Both ends check them against the schema. */
+  topic<Schema extends StandardSchema<unknown> | undefined = undefined>(
+    name: string,
+    schema?: Schema,
+  ): Topic<SentBody<Schema>, ReceivedBody<Schema>>;
+  /**
+   * Keeps a state equal on all members. Every member calls it, once. It resolves when the directory
+   * is open, and does not wait for other members.
+   *
+   * @throws ClusterError INVALID_CONFIG, DIRECTORY_UNUSABLE, CLOSED
+   */
+  replicate<Answer, Schema extends StandardSchema<unknown> | undefined = undefined, Saved = never>(
+    options: ReplicateOptions<Schema, Answer, Saved>,
+  ): Promise<Group<SentBody<Schema>, Answer>>;
+  /**
+   * Resolves when a deployment may stop the next member. After `replicate` that is when this member
+   * has the state and the leader hears from all voters. Without `timeoutMs` it waits for ever.
+   *
+   * @throws ClusterError TIMEOUT, ABORTED, STOPPED, CLOSED
+   */
+  ready(options?: WaitOptions): Promise<void>;
+  status(): ClusterStatus;
+  /**
+   * Hands over leadership, vote and keys, lets running calls and commands end, sends the waiting
+   * messages, and stops. Each step has a limit of a few seconds. Never rejects.
+   */
+  close(): Promise<void>;
+}

@@ -1,0 +1,129 @@
+import {
+  isAlive,
+  isServer,
+  type Member,
+  machineOf,
+  type Server,
+  STAGES,
+  serversOf,
+  someOf,
+} from './member.js';
+
+/** A founder waits until the members have not changed for this long. */
+export const STILL_MS = 2_000;
+
+/** The facts by which a server chooses its group. */
+export interface FoundingView {
+  readonly own: Server;
+  /** Members of every status, this one included. */
+  readonly members: readonly Member[];
+  /** The entries of `peers` at which no member is known. */
+  readonly silentPeers: readonly string[];
+  readonly stillForMs: number;
+}
+
+export type GroupChoice =
+  | { readonly type: 'stay' }
+  | { readonly type: 'enter'; readonly group: string }
+  /** Enter this new group, once each member has confirmed that it has none. */
+  | { readonly type: 'found'; readonly group: string }
+  | { readonly type: 'wait'; readonly reason: string };
+
+/** The rank of a group that takes commands, and of which a majority is here. */
+const RUNNING = STAGES.length;
+const WORKING = STAGES.indexOf('working');
+
+/**
+ * Decides which group a server belongs to.
+ *
+ * A group is named by its first voters, so it outlives its founder. It takes no command before that
+ * many disks hold its log, and a disk that a leader may have counted leaves only for a group that
+ * works. So two groups with commands need twice as many disks.
+ */
+export function chooseGroup(view: FoundingView): GroupChoice {
+  const { own, members } = view;
+  const [best, second] = rankedGroups(members);
+  if (best === undefined) return found(view);
+  if (own.group === undefined) {
+    if (second?.rank !== best.rank || best.rank < WORKING)
+      return { type: 'enter', group: best.group };
+    return { type: 'wait', reason: twoGroups(members, [best.group, second.group]) };
+  }
+  if (own.stage === 'working' || best.group === own.group) return { type: 'stay' };
+  const ownRank = rankOf(members, own.group);
+  const mayLeave = best.rank >= WORKING ? best.rank > ownRank : own.stage === 'new';
+  return mayLeave ? { type: 'enter', group: best.group } : { type: 'stay' };
+}
+
+/** Says why a server must refuse commands because another group runs; undefined if none does. */
+export function rivalProblem(members: readonly Member[], group: string): string | undefined {
+  const rival = rankedGroups(members).find((other) => other.group !== group);
+  if (rival?.rank !== RUNNING) return undefined;
+  if (rankOf(members, group) === RUNNING) return twoGroups(members, [group, rival.group]);
+  return (
+    `this server's directory is of another group than the one that runs at ${namesIn(members, rival.group)}. ` +
+    'Start it with an empty directory to join that group'
+  );
+}
+
+export function firstVotersOf(group: string): readonly string[] {
+  return group.split('.');
+}
+
+function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupChoice {
+  const wait = (reason: string): GroupChoice => ({ type: 'wait', reason });
+  const present = members.filter(isAlive);
+  const servers = present.filter(isServer).sort((a, b) => compare(a.server.id, b.server.id));
+  const expect = Math.max(...servers.map(({ server }) => server.expect));
+  const firstOnMachine = new Map<string, string>();
+  for (const member of servers) {
+    const machine = machineOf(member);
+    if (!firstOnMachine.has(machine)) firstOnMachine.set(machine, member.server.id);
+  }
+  const others = present.filter((member) => !isServer(member)).map(({ name }) => name);
+  if (others.length > 0) return wait(`${someOf(others)} must call replicate, too`);
+  const silence = silentPeers.length > 0 ? `no member answers at ${someOf(silentPeers)}` : '';
+  if (firstOnMachine.size < expect) {
+    const notes = [`${firstOnMachine.size} of ${expect} expected machines are here`, silence];
+    if (servers.length > firstOnMachine.size) notes.push('processes at one address count once');
+    return wait(notes.filter((note) => note !== '').join('; '));
+  }
+  if (silence !== '')
+    return wait(`${silence}, which may hold the data. Start it, or take it out of peers`);
+  if (servers[0]?.server.id !== own.id || stillForMs < STILL_MS)
+    return wait('the group is being founded');
+  return { type: 'found', group: [...firstOnMachine.values()].slice(0, expect).join('.') };
+}
+
+/** The groups that gossip shows, also on members that are gone, the furthest first. */
+function rankedGroups(members: readonly Member[]): { group: string; rank: number }[] {
+  const groups = new Set(members.flatMap(({ server }) => server?.group ?? []));
+  return [...groups]
+    .map((group) => ({ group, rank: rankOf(members, group) }))
+    .sort((a, b) => b.rank - a.rank || compare(a.group, b.group));
+}
+
+function rankOf(members: readonly Member[], group: string): number {
+  const servers = [...serversOf(members, group).values()];
+  const working = servers.filter((one) => isAlive(one) && one.server.stage === 'working');
+  const expect = Math.max(1, ...working.map(({ server }) => server.expect));
+  if (new Set(working.map(machineOf)).size * 2 > expect) return RUNNING;
+  return Math.max(0, ...servers.map(({ server }) => STAGES.indexOf(server.stage)));
+}
+
+function twoGroups(members: readonly Member[], groups: readonly string[]): string {
+  const [one, other] = groups.map((group) => namesIn(members, group));
+  return (
+    `there are two groups, one at ${one} and one at ${other}. Stop the servers of the group ` +
+    'whose data you give up, and start them with empty directories'
+  );
+}
+
+function namesIn(members: readonly Member[], group: string): string {
+  return someOf([...serversOf(members, group).values()].map(({ name }) => name).sort());
+}
+
+/** Unlike `localeCompare`, gives the same order on every machine. */
+function compare(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
+}

@@ -1,0 +1,111 @@
+import type { ProtocolCore } from '@konsul/runtime/core';
+import type { TopicBatch } from './topic-batch.js';
+
+/** A sender that is no living member has this long to send its last batch, or to become one. */
+const GRACE_MS = 15_000;
+/** A sender that is gone is remembered this long, so that a late batch is not delivered twice. */
+const FORGET_MS = 3_600_000;
+
+/** A process that publishes. */
+export interface Publisher {
+  readonly name: string;
+  readonly run: string;
+}
+
+export type ReceiverInput<Message> =
+  | { readonly type: 'batch'; readonly from: Publisher; readonly batch: TopicBatch<Message> }
+  | { readonly type: 'sender-up' | 'sender-left' | 'sender-failed'; readonly from: Publisher }
+  | { readonly type: 'tick' };
+
+export type ReceiverEffect<Message> =
+  | { readonly type: 'deliver'; readonly sender: string; readonly messages: readonly Message[] }
+  /** Messages that were published up to `untilMs` may be lost. */
+  | { readonly type: 'gap'; readonly sender: string; readonly untilMs: number };
+
+interface Sender {
+  readonly name: string;
+  next: number;
+  isMember: boolean;
+  hasFailed: boolean;
+  hasEnded: boolean;
+  gapAtMs: number | undefined;
+  forgetAtMs: number | undefined;
+}
+
+/** Delivers each sender's messages once and in order, and reports whatever may have been lost. */
+export class TopicReceiver<Message>
+  implements ProtocolCore<ReceiverInput<Message>, ReceiverEffect<Message>>
+{
+  readonly #senders = new Map<string, Sender>();
+  #deadlineMs: number | undefined;
+
+  step(input: ReceiverInput<Message>, nowMs: number): readonly ReceiverEffect<Message>[] {
+    if (input.type === 'tick') return this.#expire(nowMs);
+    const sender = this.#sender(input.from);
+    if (input.type === 'batch') return this.#take(sender, input.batch, nowMs);
+    const gap = { type: 'gap', sender: sender.name, untilMs: nowMs } as const;
+    const hadFailed = sender.hasFailed;
+    sender.isMember = input.type === 'sender-up';
+    sender.hasFailed = input.type === 'sender-failed';
+    this.#setTimes(sender, nowMs, input.type === 'sender-left');
+    // A failed sender may take its last messages with it. One that returns was cut off, and members
+    // that this one never saw may have published on its side.
+    return !sender.hasEnded && hadFailed !== sender.hasFailed ? [gap] : [];
+  }
+
+  nextDeadlineMs(): number | undefined {
+    return this.#deadlineMs;
+  }
+
+  #sender({ name, run }: Publisher): Sender {
+    const sender = this.#senders.get(run) ?? {
+      name,
+      next: 0,
+      isMember: false,
+      hasFailed: false,
+      hasEnded: false,
+      gapAtMs: undefined,
+      forgetAtMs: undefined,
+    };
+    this.#senders.set(run, sender);
+    return sender;
+  }
+
+  #take(sender: Sender, batch: TopicBatch<Message>, nowMs: number): ReceiverEffect<Message>[] {
+    const effects: ReceiverEffect<Message>[] = [];
+    const { first, skippedAgeMs } = batch;
+    if (first > sender.next)
+      effects.push({ type: 'gap', sender: sender.name, untilMs: nowMs - skippedAgeMs });
+    const messages = first < sender.next ? batch.messages.slice(sender.next - first) : batch.messages;
+    if (messages.length > 0) effects.push({ type: 'deliver', sender: sender.name, messages });
+    sender.next = Math.max(sender.next, first + batch.messages.length);
+    sender.hasEnded ||= batch.isLast;
+    this.#setTimes(sender, nowMs, true);
+    return effects;
+  }
+
+  #setTimes(sender: Sender, nowMs: number, maySendMore: boolean): void {
+    const isAwaited = maySendMore && !sender.isMember && !sender.hasEnded;
+    sender.gapAtMs = isAwaited ? nowMs + GRACE_MS : undefined;
+    sender.forgetAtMs = sender.isMember ? undefined : nowMs + FORGET_MS;
+    this.#wakeAt(sender.gapAtMs ?? sender.forgetAtMs);
+  }
+
+  #wakeAt(atMs: number | undefined): void {
+    if (atMs !== undefined) this.#deadlineMs = Math.min(atMs, this.#deadlineMs ?? atMs);
+  }
+
+  #expire(nowMs: number): ReceiverEffect<Message>[] {
+    const effects: ReceiverEffect<Message>[] = [];
+    this.#deadlineMs = undefined;
+    for (const [run, sender] of this.#senders) {
+      if (sender.gapAtMs !== undefined && sender.gapAtMs <= nowMs) {
+        sender.gapAtMs = undefined;
+        effects.push({ type: 'gap', sender: sender.name, untilMs: nowMs });
+      }
+      if (sender.forgetAtMs !== undefined && sender.forgetAtMs <= nowMs) this.#senders.delete(run);
+      else this.#wakeAt(sender.gapAtMs ?? sender.forgetAtMs);
+    }
+    return effects;
+  }
+}

@@ -1,0 +1,131 @@
+import type { RaftNodeStatus, StateMachineSnapshot } from '@konsul/raft';
+import type { ReceivedBody } from '@konsul/rpc';
+import type { WaitOptions } from './cluster.js';
+
+/** The facts about a command that are the same on every member. */
+export interface CommandContext {
+  /** The command's place in the log: unique, and higher for each later command. */
+  readonly index: number;
+  /** The leader's time, in milliseconds since 1970. It may step back when the leader changes. */
+  readonly nowMs: number;
+}
+
+/** A state in memory. */
+export interface MemoryMachine<Command, Answer, Saved> {
+  /**
+   * Changes the state, and returns the command's answer, which travels as JSON. It runs on every
+   * member, so it must depend on nothing but the state and its arguments, and must not be `async`.
+   * An error that it throws becomes the answer; changes before the throw stay.
+   */
+  apply(command: Command, context: CommandContext): Answer;
+  /** The whole state: JSON, and also Map, Set, Date, BigInt and Uint8Array. */
+  snapshot(): Saved;
+  /** Replaces the whole state. */
+  restore(saved: Saved): void;
+}
+
+/** The cluster's own records: the answers of recent commands, and the place in the log. */
+export interface MachineRecords {
+  entries(): Iterable<readonly [key: string, value: string]>;
+  set(key: string, value: string): void;
+  delete(key: string): void;
+}
+
+/** A state in a database with transactions. `sqliteMachine` makes one. */
+export interface DiskMachine<Command, Answer> {
+  /** Called first, once `directory` exists and is locked. Keep the database inside it. */
+  open(directory: string): void | Promise<void>;
+  /** As that of a {@link MemoryMachine}. It is called inside `transaction`. */
+  apply(command: Command, context: CommandContext): Answer;
+  /**
+   * Whether an error of `apply` comes from this machine, as a full disk does, and not from the
+   * command. This member's copy then stops, since it would differ from the others.
+   */
+  isFault(error: unknown): boolean;
+  /**
+   * Runs `work`. After a crash all its changes of the state and of `records` must be there, or
+   * none. The newest transactions may be lost, since the log repeats them.
+   */
+  transaction(work: () => void): void;
+  /** Stored in the same database as the state. */
+  readonly records: MachineRecords;
+  /** An image of the state and the records as they are now. It is read while commands go on. */
+  snapshot(): StateMachineSnapshot | Promise<StateMachineSnapshot>;
+  /** Replaces the state and the records by an image, wholly or not at all. */
+  restore(data: AsyncIterable<Uint8Array>): Promise<void>;
+  close(): void | Promise<void>;
+}
+
+/** The options of {@link Cluster.replicate}. */
+export interface ReplicateOptions<Schema, Answer, Saved> {
+  /** Holds the log and the server's id. It belongs to this process alone, and must never be copied. */
+  readonly directory: string;
+  /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
+  readonly expect: number | string;
+  /** The schema of commands, which travel as JSON. Default: any JSON. */
+  readonly commands?: Schema;
+  readonly machine:
+    | MemoryMachine<ReceivedBody<Schema>, Answer, Saved>
+    | DiskMachine<ReceivedBody<Schema>, Answer>;
+  /**
+   * Makes this server the only voter of a group that has lost its majority, and gives up the commands
+   * that it lacks. `status().problem` names the value. Other members ignore it, and it works once.
+   */
+  readonly recover?: string | undefined;
+}
+
+/** The options of {@link Group.submit}. */
+export interface SubmitOptions extends WaitOptions {
+  /**
+   * Names the command, in at most 256 characters. If one of the last 100,000 ids is the same, from
+   * whichever member, the command does not run, and gets the answer of that one.
+   */
+  readonly id?: string | undefined;
+}
+
+/** The state of this member's server. */
+export interface GroupStatus {
+  /** The server's id, which lives and dies with its directory. */
+  readonly id: string;
+  /** Undefined until the server has entered a group. */
+  readonly groupId: string | undefined;
+  /** Says why the group takes no commands, and what to do. */
+  readonly problem: string | undefined;
+  /** The name of the leading member. */
+  readonly leader: string | undefined;
+  readonly isLeader: boolean;
+  /** The names of the voting members; the id for a voter whose address is not known. */
+  readonly voters: readonly string[];
+  readonly raft: RaftNodeStatus | undefined;
+}
+
+/** A task of {@link Group.whileLeader}. */
+export type LeaderTask = (signal: AbortSignal, fencingToken: number) => unknown;
+
+/** A replicated state. Every member takes commands and answers reads. */
+export interface Group<Command, Answer> {
+  /**
+   * Runs a command of at most 1 MiB of JSON exactly once, and gives the answer of `apply`. It waits
+   * while there is no leader. After an error with `mayHaveRun`, submit it again only with an `id`.
+   *
+   * @throws ClusterError REMOTE (`apply` threw), TIMEOUT, INVALID_VALUE, TOO_LARGE, OVERLOADED,
+   * ABORTED, ANSWER_LOST, STOPPED, CLOSED
+   */
+  submit(command: Command, options?: SubmitOptions): Promise<Answer>;
+  /**
+   * Calls `query`, which reads this member's state, once that holds every command that was answered
+   * anywhere before. Errors of `query` pass through.
+   *
+   * @throws ClusterError TIMEOUT, ABORTED, STOPPED, CLOSED
+   */
+  read<Result>(query: () => Result, options?: WaitOptions): Promise<Awaited<Result>>;
+  /**
+   * Runs a task each time this member becomes the leader, and aborts its signal when that ends. A
+   * task that throws is run again after a second. A frozen leader learns of its end late, so pass the
+   * token, which is higher for each leader, to whatever must refuse a former one.
+   *
+   * @returns a function that ends the task for good.
+   */
+  whileLeader(task: LeaderTask): () => void;
+  status(): GroupStatus;
+}

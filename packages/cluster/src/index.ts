@@ -1,0 +1,31 @@
+export { type CallContext, defineMethod, methodError } from '@konsul/rpc';
+export { fromPino, fromPromClient, type Logger, silentLogger } from '@konsul/runtime';
+export type {
+  Cluster,
+  ClusterCallOptions,
+  ClusterCertificates,
+  ClusterEvents,
+  ClusterMember,
+  ClusterOptions,
+  ClusterStatus,
+  MemberAnswer,
+  MessageSource,
+  SubscribeOptions,
+  TextOrBytes,
+  Topic,
+  WaitOptions,
+} from './cluster.js';
+export type { ClusterErrorCode, ClusterErrorOptions } from './errors.js';
+export { ClusterError, isClusterError } from './errors.js';
+export type {
+  CommandContext,
+  DiskMachine,
+  Group,
+  GroupStatus,
+  LeaderTask,
+  MachineRecords,
+  MemoryMachine,
+  ReplicateOptions,
+  SubmitOptions,
+} from './group.js';
+export { startCluster } from './node/start-cluster.js';

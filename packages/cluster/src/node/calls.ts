@@ -1,0 +1,228 @@
+import {
+  isRpcError,
+  type RpcErrorCode,
+  type RpcHandler,
+  type TypedMethod,
+} from '@konsul/rpc';
+import { option } from '@konsul/runtime';
+import type { ClusterCallOptions, ClusterMember, ClusterOptions, MemberAnswer } from '../cluster.js';
+import type { Member } from '../core/member.js';
+import { ClusterError, type ClusterErrorCode, closedError, reasonOf } from '../errors.js';
+import { CALL_RULES, checkArgument, checked, DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
+import type { Host } from './host.js';
+import { type Attempt, isNotHere, type Links, notHere } from './links.js';
+import type { Membership } from './membership.js';
+import { abortedError, Changes } from './waiting.js';
+
+/** The metadata with the key of `callOwner`. */
+const KEY = `${OWN_PREFIX}key`;
+const RETRY_MS = 50;
+const DRAIN_MS = 5_000;
+/** Two members that disagree on an owner for this long exchange their lists. */
+const DISAGREEMENT_MS = 1_000;
+
+const KEY_RULE = option.rule(
+  'a text of at most 4096 characters',
+  (value) => typeof value === 'string' && value.length <= 4096,
+);
+const METHOD_RULE = option.rule(
+  'a method from defineMethod',
+  (value) => typeof (value as Partial<TypedMethod<never, never>>)?.encodeRequest === 'function',
+);
+
+const CODES: Partial<Record<RpcErrorCode, ClusterErrorCode>> = {
+  INVALID_CONFIG: 'INVALID_CONFIG',
+  INVALID_BODY: 'INVALID_VALUE',
+  FRAME_TOO_LARGE: 'TOO_LARGE',
+  TOO_MANY_CALLS: 'OVERLOADED',
+  UNKNOWN_METHOD: 'UNKNOWN_METHOD',
+  DEADLINE_EXCEEDED: 'TIMEOUT',
+  REMOTE: 'REMOTE',
+  CLOSED: 'CLOSED',
+};
+
+export interface CallsParts {
+  readonly methods: NonNullable<ClusterOptions['methods']>;
+  readonly links: Links;
+  readonly membership: Membership;
+  readonly host: Host;
+}
+
+/** The calls of the program, and its handlers. */
+export class Calls {
+  readonly #parts: CallsParts;
+  readonly #changes: Changes;
+  #state: 'starting' | 'running' | 'draining' | 'closed' = 'starting';
+  #runningCount = 0;
+  #exchangedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: CallsParts) {
+    this.#parts = parts;
+    this.#changes = new Changes(parts.host.clock, RETRY_MS);
+    parts.membership.onChange(() => this.#changes.notify());
+    for (const [name, handler] of parts.methods) parts.links.handle(name, this.#guarded(handler));
+  }
+
+  /** Handlers run from here on. They may use the result of `startCluster`, so they wait for it. */
+  open(): void {
+    if (this.#state === 'starting') this.#state = 'running';
+    this.#changes.notify();
+  }
+
+  /** Refuses further calls of other members, and waits for the running handlers. */
+  async drain(): Promise<void> {
+    this.#state = 'draining';
+    await this.#changes.until(() => this.#runningCount === 0, DRAIN_MS);
+  }
+
+  close(): void {
+    this.#state = 'closed';
+    this.#changes.notify();
+  }
+
+  owner(key: string): Member {
+    checkArgument('key', key, KEY_RULE);
+    const owner = this.#parts.membership.owner(key);
+    if (owner === undefined) throw closedError();
+    return owner;
+  }
+
+  async call<Request, Answer>(
+    to: ClusterMember | string,
+    method: TypedMethod<Request, Answer>,
+    request: Request,
+    options?: ClusterCallOptions,
+  ): Promise<Answer> {
+    const name = typeof to === 'string' ? to : to?.name;
+    checkArgument('member', name, option.text);
+    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata } = checked(options, CALL_RULES);
+    const body = encode(method, request);
+    const member = this.#parts.membership.member(name);
+    if (this.#state === 'closed') throw closedError();
+    if (member?.status !== 'alive')
+      throw new ClusterError('UNREACHABLE', `${name} is no living member`);
+    return this.#attempt(member, method, body, { timeoutMs, signal, metadata });
+  }
+
+  async callAll<Request, Answer>(
+    method: TypedMethod<Request, Answer>,
+    request: Request,
+    options?: ClusterCallOptions,
+  ): Promise<readonly MemberAnswer<Answer>[]> {
+    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata } = checked(options, CALL_RULES);
+    const body = encode(method, request);
+    if (this.#state === 'closed') throw closedError();
+    const ask = (member: Member): Promise<MemberAnswer<Answer>> =>
+      this.#attempt(member, method, body, { timeoutMs, signal, metadata }).then(
+        (answer) => ({ member: member.name, answer }),
+        (error: ClusterError) => ({ member: member.name, error }),
+      );
+    return Promise.all(this.#parts.membership.living().map(ask));
+  }
+
+  async callOwner<Request, Answer>(
+    key: string,
+    method: TypedMethod<Request, Answer>,
+    request: Request,
+    options?: ClusterCallOptions,
+  ): Promise<Answer> {
+    const { clock } = this.#parts.host;
+    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata: given } = checked(options, CALL_RULES);
+    const body = encode(method, request);
+    const metadata = { ...given, [KEY]: key };
+    const startMs = clock.nowMs();
+    let mayHaveRun = false;
+    for (let leftMs = timeoutMs; ; ) {
+      const owner = this.owner(key);
+      try {
+        return await this.#attempt(owner, method, body, { timeoutMs: leftMs, signal, metadata });
+      } catch (thrown) {
+        const error = thrown as ClusterError;
+        mayHaveRun ||= error.mayHaveRun;
+        const isRepeated = error.code === 'UNREACHABLE' && (!mayHaveRun || method.isRepeatable);
+        if (!isRepeated) throw mayHaveRun === error.mayHaveRun ? error : withMayHaveRun(error);
+        if (isNotHere(error.cause)) this.#exchangeLists(owner, startMs);
+        await this.#changes.next();
+        leftMs = startMs + timeoutMs - clock.nowMs();
+        if (leftMs >= 1) continue;
+        const detail = `no owner of the key has answered in ${timeoutMs} ms: ${error.detail}`;
+        throw new ClusterError('TIMEOUT', detail, { mayHaveRun, cause: error });
+      }
+    }
+  }
+
+  async #attempt<Answer>(
+    member: Member,
+    method: TypedMethod<never, Answer>,
+    body: Uint8Array,
+    attempt: Attempt,
+  ): Promise<Answer> {
+    const { signal } = attempt;
+    if (this.#state === 'closed') throw closedError();
+    if (signal?.aborted === true) throw abortedError(signal);
+    try {
+      return await method.decodeAnswer(await this.#parts.links.call(member, method.name, body, attempt));
+    } catch (cause) {
+      throw this.#errorOf(cause, `${method.name} at ${member.name}`, attempt);
+    }
+  }
+
+  #errorOf(cause: unknown, subject: string, { signal, timeoutMs }: Attempt): ClusterError {
+    const { mayHaveRun = true, remote, code = 'REMOTE' } = isRpcError(cause) ? cause : {};
+    const error = (own: ClusterErrorCode, reason: string): ClusterError =>
+      new ClusterError(own, `${subject}: ${reason}`, {
+        mayHaveRun,
+        cause,
+        remote: own === 'REMOTE' ? remote : undefined,
+      });
+    if (isNotHere(cause)) return error('UNREACHABLE', remote?.message ?? '');
+    if (remote?.code === 'INVALID_BODY') return error('INVALID_VALUE', remote.message);
+    if (code === 'UNKNOWN_METHOD')
+      return error('UNKNOWN_METHOD', 'the member has no handler for it in its option methods');
+    if (code === 'DEADLINE_EXCEEDED') return error('TIMEOUT', `no answer in ${Math.ceil(timeoutMs)} ms`);
+    const mapped = CODES[code];
+    if (mapped !== undefined) return error(mapped, remote?.message ?? reasonOf(cause));
+    if (signal?.aborted === true) return abortedError(signal, mayHaveRun);
+    if (this.#state === 'closed') return closedError(mayHaveRun);
+    return error('UNREACHABLE', code === 'CANCELLED' ? 'the member has failed' : reasonOf(cause));
+  }
+
+  #exchangeLists(other: Member, sinceMs: number): void {
+    const { host, membership } = this.#parts;
+    const nowMs = host.clock.nowMs();
+    if (nowMs - Math.max(sinceMs, this.#exchangedAtMs) < DISAGREEMENT_MS) return;
+    this.#exchangedAtMs = nowMs;
+    if (other.name !== membership.name) membership.join(other).catch(() => undefined);
+  }
+
+  #guarded(handler: RpcHandler): RpcHandler {
+    const { membership } = this.#parts;
+    return async (context, body) => {
+      while (this.#state === 'starting') await this.#changes.next();
+      if (this.#state !== 'running') throw notHere('the member is closing');
+      const key = context.metadata?.[KEY];
+      if (key !== undefined && membership.owner(key)?.name !== membership.name)
+        throw notHere('the member sees another owner of the key');
+      this.#runningCount += 1;
+      try {
+        return (await handler(context, body)) as Uint8Array;
+      } finally {
+        this.#runningCount -= 1;
+      }
+    };
+  }
+}
+
+function encode<Request>(method: TypedMethod<Request, unknown>, request: Request): Uint8Array {
+  checkArgument('method', method, METHOD_RULE);
+  try {
+    return method.encodeRequest(request);
+  } catch (cause) {
+    throw new ClusterError('INVALID_VALUE', reasonOf(cause), { cause });
+  }
+}
+
+/** An earlier attempt may have run, although the last one has not. */
+function withMayHaveRun({ code, detail, remote, cause }: ClusterError): ClusterError {
+  return new ClusterError(code, detail, { mayHaveRun: true, remote, cause });
+}

@@ -1,0 +1,179 @@
+import { isIP } from 'node:net';
+import { isRpcError } from '@konsul/rpc';
+import { Cancellation, type Endpoint, FaultLog, formatEndpoint, shuffle } from '@konsul/runtime';
+import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim';
+import { type Alias, type PeersView, placesToAsk, silentAddresses } from '../core/peer-addresses.js';
+import { ClusterError, reasonOf } from '../errors.js';
+import type { Host } from './host.js';
+import type { Membership } from './membership.js';
+import type { Port } from './port.js';
+import { sleep, within } from './waiting.js';
+
+const ROUND_MS = 5_000;
+/** Members that start together find each other sooner. */
+const EARLY_ROUND_MS = 500;
+const EARLY_ROUND_COUNT = 10;
+const LOOKUP_TIMEOUT_MS = 5_000;
+const ADDRESS_COUNT_PER_ROUND = 32;
+const FAILED_COUNT_PER_ROUND = 3;
+
+/** The addresses of the entries of `peers`, and the entries that have none. */
+export interface ResolvedPeers {
+  readonly addresses: readonly Endpoint[];
+  readonly unresolved: readonly string[];
+}
+
+export interface DiscoveryParts {
+  readonly peers: readonly Endpoint[];
+  readonly firstPort: number;
+  readonly lookup: HostLookup;
+  readonly port: Port;
+  readonly membership: Membership;
+  readonly host: Host;
+}
+
+/** Looks for members for as long as this one runs, so that islands merge. */
+export class Discovery {
+  readonly #parts: DiscoveryParts;
+  readonly #faults: FaultLog;
+  readonly #stopping = new Cancellation();
+  #aliases = new Map<string, Alias>();
+  #resolved: ResolvedPeers = { addresses: [], unresolved: [] };
+  /** Joins run one by one, since the first usually makes the others needless. */
+  #lastJoin: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: DiscoveryParts) {
+    this.#parts = parts;
+    this.#faults = new FaultLog(parts.host);
+  }
+
+  /** @throws ClusterError WRONG_SECRET when all members that were found refuse this one. */
+  async start(resolved: ResolvedPeers): Promise<void> {
+    const [refusal] = await this.#round(resolved, false);
+    if (refusal !== undefined && this.#parts.membership.living().length === 1) throw refusal;
+    void this.#run();
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+  }
+
+  /** The entries of `peers` at which no living member is known. */
+  silentPeers(): readonly string[] {
+    const unresolved = this.#resolved.unresolved.map((name) => `${name} (it does not resolve)`);
+    return [...unresolved, ...silentAddresses(this.#view()).map(formatEndpoint)];
+  }
+
+  async #run(): Promise<void> {
+    const { peers, lookup, host } = this.#parts;
+    for (let count = 0; ; count += 1) {
+      const isEarly = count < EARLY_ROUND_COUNT;
+      await sleep(host.clock, isEarly ? EARLY_ROUND_MS : ROUND_MS, this.#stopping);
+      if (this.#stopping.aborted) return;
+      await this.#round(await resolvePeers(peers, lookup, host), !isEarly);
+    }
+  }
+
+  /** @returns the errors of members that refuse this one's certificate. */
+  async #round(resolved: ResolvedPeers, isSilenceLogged: boolean): Promise<ClusterError[]> {
+    const { membership, host, port } = this.#parts;
+    if (this.#stopping.aborted) return [];
+    this.#resolved = { ...resolved, addresses: ofOwnFamily(resolved.addresses, port.endpoint) };
+    const living = new Set(membership.living().map(({ name }) => name));
+    this.#aliases = new Map([...this.#aliases].filter(([, { name }]) => living.has(name)));
+    const [beside = [], ...silent] = placesToAsk(this.#view(), host.clock.nowMs());
+    const failed = membership.all().filter(({ status }) => status === 'failed');
+    const places = [
+      ...beside,
+      ...shuffle(host.rng, silent).slice(0, ADDRESS_COUNT_PER_ROUND).flat(),
+      ...shuffle(host.rng, failed).slice(0, FAILED_COUNT_PER_ROUND),
+    ];
+    const distinct = new Map(places.map((place) => [formatEndpoint(place), place]));
+    const refusals = await Promise.all([...distinct.values()].map((place) => this.#ask(place)));
+    if (isSilenceLogged && !this.#stopping.aborted) this.#logLoneliness();
+    return refusals.filter((refusal) => refusal !== undefined);
+  }
+
+  async #ask(place: Endpoint): Promise<ClusterError | undefined> {
+    const { port, host, membership } = this.#parts;
+    const address = formatEndpoint(place);
+    const found = await port.ask(place, false).catch(() => undefined);
+    if (found === undefined) return undefined;
+    const { clusterName, memberName } = found;
+    if (clusterName !== port.pool.identity.datacenter) {
+      // Other clusters on the own machine are ordinary.
+      if (place.host === port.endpoint.host) return undefined;
+      const message = 'a member of another cluster answers at a peer; check name and peers';
+      this.#faults.raise(address, 'stranger', message, { address, clusterName });
+      return undefined;
+    }
+    if (memberName !== address)
+      this.#aliases.set(address, { name: memberName, atMs: host.clock.nowMs() });
+    const join = this.#lastJoin.then(async () => {
+      if (this.#stopping.aborted || membership.member(memberName)?.status === 'alive') return;
+      await membership.join(place);
+    });
+    this.#lastJoin = join.catch(() => undefined);
+    return join.then(
+      () => void this.#faults.clear(address, 'a peer has accepted this member', { address }),
+      () => this.#explainRefusal(place),
+    );
+  }
+
+  /** TLS has failed for good if the peer still answers without it; otherwise it is just stopping. */
+  async #explainRefusal(place: Endpoint): Promise<ClusterError | undefined> {
+    const { port } = this.#parts;
+    if (this.#stopping.aborted) return undefined;
+    const cause = await port.ask(place, true).catch((error: unknown) => error);
+    if (!isRpcError(cause, 'HANDSHAKE_FAILED')) return undefined;
+    if ((await port.ask(place, false).catch(() => undefined)) === undefined) return undefined;
+    const address = formatEndpoint(place);
+    const cure =
+      'Give all members the same secret, or certificates of one authority. ' +
+      'To change a secret, deploy [new, old] first';
+    const message = `a member of this cluster has another secret or other certificates. ${cure}`;
+    this.#faults.raise(address, 'secret', message, { address, reason: reasonOf(cause) });
+    const detail = `the member at ${address} has another secret or other certificates. ${cure}`;
+    return new ClusterError('WRONG_SECRET', detail, { cause });
+  }
+
+  #logLoneliness(): void {
+    const silent = this.silentPeers();
+    if (this.#parts.membership.living().length > 1 || silent.length === 0) {
+      this.#faults.clear('peers', 'this member has found its peers');
+      return;
+    }
+    const message = 'no member answers at the peers; check peers, port and the firewall';
+    this.#faults.raise('peers', 'silent', message, { peers: silent.slice(0, 10).join(', ') });
+  }
+
+  #view(): PeersView {
+    const { port, firstPort, membership } = this.#parts;
+    const { addresses } = this.#resolved;
+    const members = membership.all();
+    return { own: port.endpoint, firstPort, addresses, members, aliases: this.#aliases };
+  }
+}
+
+/** Never rejects, and does not wait long for a name server. */
+export async function resolvePeers(
+  peers: readonly Endpoint[],
+  lookup: HostLookup,
+  { clock }: Host,
+): Promise<ResolvedPeers> {
+  const resolve = async ({ host, port }: Endpoint): Promise<Endpoint[]> => {
+    const texts = isIP(host) === 0 ? await within(clock, LOOKUP_TIMEOUT_MS, lookup(host)) : [host];
+    const addresses = (texts ?? []).flatMap((text) => parseAddress(text) ?? []);
+    return addresses.map((address) => ({ host: formatAddress(address), port, name: host }));
+  };
+  const lists = await Promise.all(peers.map((peer) => resolve(peer).catch(() => [])));
+  const unresolved = peers.filter((_, at) => lists[at]?.length === 0).map(({ host }) => host);
+  return { addresses: lists.flat(), unresolved };
+}
+
+/** A name with addresses of both families lists each machine twice, so one family is dropped. */
+function ofOwnFamily(addresses: readonly Endpoint[], own: Endpoint): readonly Endpoint[] {
+  const isAlike = ({ host }: Endpoint): boolean => isIP(host) === isIP(own.host);
+  const names = new Set(addresses.filter(isAlike).map(({ name }) => name));
+  return addresses.filter((address) => isAlike(address) || !names.has(address.name));
+}

@@ -1,0 +1,99 @@
+import { reasonOf } from '../../errors.js';
+import { OWN_PREFIX } from '../../options.js';
+import {
+  type CommandBatch,
+  decodeCommands,
+  decodeEntry,
+  encodeCommands,
+  encodeEntry,
+  encodeFailure,
+  SEND_AGAIN,
+} from '../../wire/command-codec.js';
+import { type Schema, textOfBytes, validated } from '../../wire/json.js';
+import type { Host } from '../host.js';
+import { type Attempt, type Links, notHere, passOn } from '../links.js';
+import type { Member } from '../../core/member.js';
+import type { GroupServer } from './group-server.js';
+
+const SUBMIT_METHOD = `${OWN_PREFIX}submit`;
+/** Passes commands on to the leader, for a member whose own link to it is broken. */
+const RELAY_METHOD = `${OWN_PREFIX}relay`;
+const PART_LENGTH = 64 * 1024;
+
+export interface CommandServiceParts {
+  readonly server: GroupServer;
+  readonly commands: Schema;
+  readonly links: Links;
+  readonly host: Host;
+}
+
+/** Brings batches of commands into the leader's log. Outcomes return as lists in JSON, in order. */
+export class CommandService {
+  readonly #parts: CommandServiceParts;
+
+  constructor(parts: CommandServiceParts) {
+    this.#parts = parts;
+    parts.links.handle(SUBMIT_METHOD, (_, body) => bytesOf(this.#propose(decodeCommands(body))));
+    parts.links.handle(RELAY_METHOD, ({ deadlineMs, cancellation }, body) =>
+      bytesOf(this.#relay(decodeCommands(body), { timeoutMs: deadlineMs, signal: cancellation })),
+    );
+  }
+
+  /** Sends a batch to the leader, or through `relay`. Throws an RpcError. */
+  send(batch: CommandBatch, attempt: Attempt, relay?: Member): AsyncIterable<string> {
+    const { server, links } = this.#parts;
+    if (server.isLeading) return this.#propose(batch);
+    const to = relay ?? server.leader;
+    if (to === undefined) throw notHere(server.problem?.text ?? 'no leader is known');
+    const method = relay === undefined ? SUBMIT_METHOD : RELAY_METHOD;
+    return textsOf(links.stream(to, method, encodeCommands(batch), attempt));
+  }
+
+  async *#relay(batch: CommandBatch, attempt: Attempt): AsyncGenerator<string> {
+    try {
+      yield* this.send(batch, attempt);
+    } catch (error) {
+      passOn(error);
+    }
+  }
+
+  async *#propose(batch: CommandBatch): AsyncGenerator<string> {
+    const { server, host } = this.#parts;
+    if (batch.group !== server.own.group) throw notHere('the leader is of another group');
+    if (server.problem !== undefined) throw notHere(server.problem.text);
+    if (!server.isLeading) throw notHere('the leader has changed');
+    const nowMs = host.clock.wallMs();
+    const proposals = batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs)));
+    let part: string[] = [];
+    let length = 0;
+    for (const outcome of await Promise.all(proposals)) {
+      if (length >= PART_LENGTH) {
+        yield `[${part.join(',')}]`;
+        [part, length] = [[], 0];
+      }
+      part.push(outcome);
+      length += outcome.length;
+    }
+    yield `[${part.join(',')}]`;
+  }
+
+  #proposeOne(entry: string): string | Promise<string> {
+    const { server, commands } = this.#parts;
+    try {
+      // A command that does not fit stops a server, so the leader keeps it out of the log.
+      validated(commands, decodeEntry(entry).command, 'the command');
+    } catch (error) {
+      const message = `the leader, which may run an older program, says: ${reasonOf(error)}`;
+      return encodeFailure({ code: 'INVALID_VALUE', message });
+    }
+    return server.raft?.propose(Buffer.from(entry)).catch(() => SEND_AGAIN) ?? SEND_AGAIN;
+  }
+}
+
+async function* bytesOf(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
+  for await (const text of texts) yield Buffer.from(text);
+}
+
+async function* textsOf(parts: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  for await (const bytes of parts) yield textOfBytes(bytes);
+}

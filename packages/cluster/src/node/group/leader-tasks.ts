@@ -1,0 +1,83 @@
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import type { LeaderTask } from '../../group.js';
+import type { Host } from '../host.js';
+import { sleep, within } from '../waiting.js';
+import type { GroupServer } from './group-server.js';
+
+const RESTART_MS = 1_000;
+const END_MS = 2_000;
+
+interface Entry {
+  readonly task: LeaderTask;
+  /** Aborts the present run. */
+  controller: AbortController | undefined;
+  /** Never rejects. */
+  lastRun: Promise<void>;
+}
+
+/** Runs the tasks of `whileLeader` for as long as this server leads a group that works. */
+export class LeaderTasks {
+  readonly #server: GroupServer;
+  readonly #host: Host;
+  readonly #occasionalLog: OccasionalLog;
+  readonly #entries = new Set<Entry>();
+  /** The term in which the tasks run. */
+  #term: number | undefined;
+  #isClosed = false;
+
+  constructor(server: GroupServer, host: Host) {
+    this.#server = server;
+    this.#host = host;
+    this.#occasionalLog = createOccasionalLog(host);
+    server.onChange(() => this.#follow());
+  }
+
+  add(task: LeaderTask): () => void {
+    const entry: Entry = { task, controller: undefined, lastRun: Promise.resolve() };
+    this.#entries.add(entry);
+    this.#restart(entry);
+    return () => {
+      this.#entries.delete(entry);
+      entry.controller?.abort();
+    };
+  }
+
+  /** Aborts the tasks, and gives them a short time to end before another member begins. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#follow();
+    await within(this.#host.clock, END_MS, Promise.all([...this.#entries].map(({ lastRun }) => lastRun)));
+  }
+
+  #follow(): void {
+    const { isLeading, problem, status } = this.#server;
+    const term = isLeading && problem === undefined && !this.#isClosed ? status?.term : undefined;
+    if (term === this.#term) return;
+    this.#term = term;
+    for (const entry of this.#entries) this.#restart(entry);
+  }
+
+  #restart(entry: Entry): void {
+    entry.controller?.abort();
+    entry.controller = undefined;
+    if (this.#term === undefined) return;
+    entry.controller = new AbortController();
+    entry.lastRun = this.#run(entry.task, entry.controller.signal, this.#term);
+  }
+
+  async #run(task: LeaderTask, signal: AbortSignal, term: number): Promise<void> {
+    while (!signal.aborted) {
+      // The task finds every earlier command in the state.
+      const isCurrent = await this.#server.raft?.readIndex({ signal }).then(
+        () => true,
+        () => false,
+      );
+      try {
+        if (isCurrent === true && !signal.aborted) return void (await task(signal, term));
+      } catch (error) {
+        if (!signal.aborted) this.#occasionalLog.warn('task', 'a task of whileLeader threw', { error });
+      }
+      await sleep(this.#host.clock, RESTART_MS, signal);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+import {
+  createRaft,
+  createStreamRaftTransport,
+  isRaftError,
+  type Raft,
+  recoverCluster,
+  type StateMachine,
+} from '@konsul/raft';
+import { createProtocolStreamTransport } from '@konsul/rpc';
+import { firstVotersOf } from '../../core/founding.js';
+import { livingCount } from '../../core/group-problem.js';
+import { type Server, serversOf } from '../../core/member.js';
+import type { Host } from '../host.js';
+import type { Membership } from '../membership.js';
+import { DIAL_TIMEOUT_MS, type Port } from '../port.js';
+import { groupIdOf, type ServerDirectory } from './server-directory.js';
+
+/** Elections begin after 0.5 to 1 s, so that a pause of the program's own code starts none. */
+const TIME_MULTIPLIER = 2;
+
+/** The parts that every piece of a replicated state works with. */
+export interface ServerParts {
+  readonly directory: ServerDirectory;
+  readonly port: Port;
+  readonly membership: Membership;
+  readonly host: Host;
+}
+
+/** A server that has entered a group. */
+export type GroupedServer = Server & { readonly group: string };
+
+/** Starts the Raft node of a server. Its log holds ids only, and gossip says where each one is. */
+export async function startRaftNode(
+  { id, group, stage }: GroupedServer,
+  stateMachine: StateMachine<string>,
+  { directory, port, membership, host }: ServerParts,
+): Promise<Raft<string>> {
+  const { clock, rng, logger, metrics } = host;
+  const { listener, pool, endpoint: localEndpoint, admission } = port;
+  const transport = createStreamRaftTransport({
+    streams: createProtocolStreamTransport({ protocol: 'raft', listener, pool, localEndpoint, ...admission }),
+    nodeId: id,
+    address: id,
+    addressOf: (peer) => serversOf(membership.all(), group).get(peer)?.name ?? null,
+    clusterId: groupIdOf(group),
+    connectTimeoutMs: DIAL_TIMEOUT_MS,
+    backoffMaxMs: 500,
+    clock,
+    rng,
+    logger,
+    metrics,
+  });
+  const raft = createRaft({
+    id,
+    address: id,
+    stateMachine,
+    transport,
+    ...directory.storesOf(id, group),
+    config: { timeMultiplier: TIME_MULTIPLIER },
+    clock,
+    rng,
+    logger,
+    metrics,
+  });
+  const firstVoters = firstVotersOf(group);
+  try {
+    if (stage === 'new' && firstVoters.includes(id)) {
+      await raft.bootstrap(configurationOf(firstVoters)).catch((error: unknown) => {
+        if (!isRaftError(error, 'ALREADY_BOOTSTRAPPED')) throw error;
+      });
+    }
+    await raft.start();
+    return raft;
+  } catch (error) {
+    await raft.stop().catch(() => undefined);
+    throw error;
+  }
+}
+
+/**
+ * Makes a stopped server the only voter of its group, unless a majority of the voters is here.
+ *
+ * @returns whether it has done so.
+ */
+export async function recoverGroup(
+  { id, group }: GroupedServer,
+  { directory, membership, host }: ServerParts,
+): Promise<boolean> {
+  const options = { id, configuration: configurationOf([id]), isLearnerAllowed: true, rng: host.rng };
+  const found = await recoverCluster({ ...options, ...directory.storesOf(id, group), isDryRun: true });
+  const voters = found.previousConfiguration.voters.map((voter) => voter.id);
+  const others = voters.filter((voter) => voter !== id);
+  const otherCount = livingCount(others, serversOf(membership.all(), group));
+  if (otherCount > 0 && (otherCount + voters.length - others.length) * 2 > voters.length) {
+    host.logger.warn('recover has no effect, since a majority of the voters is here; remove it');
+    return false;
+  }
+  const { lastIndex } = await recoverCluster({ ...options, ...directory.storesOf(id, group) });
+  const message = "the group is recovered from this server's log; later commands are lost";
+  host.logger.warn(message, { id, lastIndex });
+  return true;
+}
+
+function configurationOf(ids: readonly string[]): { voters: { id: string; address: string }[] } {
+  return { voters: ids.map((id) => ({ id, address: id })) };
+}

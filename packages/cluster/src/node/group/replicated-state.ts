@@ -1,0 +1,156 @@
+import type { CommandEntry, StateMachine } from '@konsul/raft';
+import { AnswerTable } from '../../core/answer-table.js';
+import { failureOf, reasonOf, refuseOption } from '../../errors.js';
+import type { CommandContext, DiskMachine, MemoryMachine } from '../../group.js';
+import { isOnDisk } from '../../options.js';
+import { decodeEntry, encodeFailure } from '../../wire/command-codec.js';
+import { encodeValue, type Schema, textOfBytes, validated } from '../../wire/json.js';
+import { decodeState, encodeState } from '../../wire/state-json.js';
+import { type Host, randomId } from '../host.js';
+
+const SNAPSHOT_FORMAT = 1;
+const CHUNK_BYTES = 1024 * 1024;
+/** A snapshot that blocks the process for longer may cost a leader its leadership. */
+const SLOW_SNAPSHOT_MS = 400;
+/** The record with the index of the last entry that a state on disk holds. */
+const APPLIED = 'applied';
+
+const FORGOTTEN = encodeFailure({
+  code: 'ANSWER_LOST',
+  message: 'the command was sent again after its answer had been dropped for lack of room',
+});
+
+export type Machine = MemoryMachine<unknown, unknown, unknown> | DiskMachine<unknown, unknown>;
+
+/** A program's machine as Raft needs it. Results are outcomes in JSON. */
+export interface ReplicatedState {
+  readonly stateMachine: StateMachine<string>;
+  /** Whether the state holds a command, or a snapshot. */
+  hasCommands(): boolean;
+  close(): Promise<void>;
+}
+
+export async function openState(
+  machine: Machine,
+  parts: { readonly commands: Schema; readonly directory: string; readonly host: Host },
+): Promise<ReplicatedState> {
+  if (!isOnDisk(machine)) return inMemory(machine, parts.commands, parts.host);
+  await machine.open(parts.directory);
+  return onDisk(machine, parts.commands);
+}
+
+function inMemory(
+  machine: MemoryMachine<unknown, unknown, unknown>,
+  commands: Schema,
+  { clock, rng, logger }: Host,
+): ReplicatedState {
+  // The first snapshot comes after thousands of commands, which is late to find a mistake.
+  if (machine.snapshot() === undefined) refuseOption('machine.snapshot must return the state');
+  let table = new AnswerTable();
+  let hasCommands = false;
+  const stateMachine: StateMachine<string> = {
+    apply(entries) {
+      hasCommands = true;
+      return entries.map((entry) => applyOnce(entry, { table, commands, machine }));
+    },
+    snapshot() {
+      const startMs = clock.nowMs();
+      const { text, mark } = encodeState(machine.snapshot(), `$${randomId(rng)}`);
+      const head = JSON.stringify({ format: SNAPSHOT_FORMAT, mark, records: [...table.records()] });
+      const durationMs = Math.round(clock.nowMs() - startMs);
+      if (durationMs > SLOW_SNAPSHOT_MS)
+        logger.warn('a snapshot has blocked the process; keep so large a state on disk', { durationMs });
+      return { data: chunksOf([`${head}\n`, text]) };
+    },
+    async restore(_, data) {
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of data) chunks.push(chunk);
+      const bytes = Buffer.concat(chunks);
+      const lineEnd = bytes.indexOf('\n');
+      type Head = { format: number; mark?: string; records: [string, string][] };
+      const { format, mark, records } = JSON.parse(bytes.toString('utf8', 0, lineEnd)) as Head;
+      if (format !== SNAPSHOT_FORMAT) throw new Error('a newer release wrote the snapshot');
+      machine.restore(decodeState({ text: bytes.toString('utf8', lineEnd + 1), mark }));
+      table = new AnswerTable(records);
+      hasCommands = true;
+    },
+  };
+  return { stateMachine, hasCommands: () => hasCommands, close: () => Promise.resolve() };
+}
+
+function onDisk(machine: DiskMachine<unknown, unknown>, commands: Schema): ReplicatedState {
+  const changes = new Map<string, string | undefined>();
+  let appliedIndex = 0;
+  const load = (): AnswerTable => {
+    const records = new Map(machine.records.entries());
+    appliedIndex = Number(records.get(APPLIED) ?? 0);
+    records.delete(APPLIED);
+    return new AnswerTable(records, (key, value) => changes.set(key, value));
+  };
+  const store = (index: number): void => {
+    appliedIndex = index;
+    changes.set(APPLIED, String(index));
+    for (const [key, value] of changes) {
+      if (value === undefined) machine.records.delete(key);
+      else machine.records.set(key, value);
+    }
+    changes.clear();
+  };
+  let table = load();
+  const stateMachine: StateMachine<string> = {
+    lastApplied: () => appliedIndex,
+    apply(entries) {
+      let outcomes: string[] = [];
+      machine.transaction(() => {
+        outcomes = entries.map((entry) => applyOnce(entry, { table, commands, machine }));
+        store(entries.at(-1)?.index ?? appliedIndex);
+      });
+      return outcomes;
+    },
+    snapshot: () => machine.snapshot(),
+    async restore({ index }, data) {
+      await machine.restore(data);
+      table = load();
+      machine.transaction(() => store(index));
+    },
+  };
+  return { stateMachine, hasCommands: () => appliedIndex > 0, close: async () => machine.close() };
+}
+
+/** Throws if this server cannot do what the others do; to skip the entry would fork the state. */
+function applyOnce(
+  { index, data }: CommandEntry,
+  parts: { readonly table: AnswerTable; readonly commands: Schema; readonly machine: Machine },
+): string {
+  const entry = decodeEntry(textOfBytes(data));
+  const run = (): string => {
+    const subject = `the command at index ${index}, perhaps of a newer program,`;
+    const command = validated(parts.commands, entry.command, subject);
+    return outcomeOf(parts.machine, command, { index, nowMs: entry.nowMs });
+  };
+  return parts.table.once(entry, index, run) ?? FORGOTTEN;
+}
+
+function outcomeOf(machine: Machine, command: unknown, context: CommandContext): string {
+  let answer: unknown;
+  try {
+    answer = machine.apply(command, context);
+  } catch (error) {
+    if (isOnDisk(machine) && machine.isFault(error)) throw error;
+    const { code, message } = failureOf(error);
+    const remote = { code, message: message.slice(0, 4096) };
+    return encodeFailure({ code: 'REMOTE', message: `apply threw: ${remote.message}`, remote });
+  }
+  try {
+    return encodeValue(answer, 'its answer').text;
+  } catch (error) {
+    return encodeFailure({ code: 'ANSWER_LOST', message: `the command has run, but ${reasonOf(error)}` });
+  }
+}
+
+function* chunksOf(texts: readonly string[]): Generator<Uint8Array> {
+  for (const text of texts) {
+    const bytes = Buffer.from(text);
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
+  }
+}

@@ -1,0 +1,153 @@
+import { createHash } from 'node:crypto';
+import { createFileSnapshotStore, createWalLogStore, type LogStore, type SnapshotStore } from '@konsul/raft';
+import { type CancelSignal, type DiskLock, writeFileAtomically } from '@konsul/runtime';
+import { type Server, STAGES } from '../../core/member.js';
+import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
+import { textOfBytes } from '../../wire/json.js';
+import { type Host, randomId } from '../host.js';
+import { sleep } from '../waiting.js';
+
+const FORMAT = 1;
+const FILE = 'server.json';
+const LOG_PREFIX = 'raft-';
+/** A process manager may start a process before it stops the one that it replaces. */
+const LOCK_WAIT_MS = 60_000;
+const LOCK_RETRY_MS = 100;
+const START_EMPTY = 'Empty the directory to start this member as a new server';
+
+export interface DirectoryOptions {
+  readonly path: string;
+  readonly clusterName: string;
+  readonly host: Host;
+}
+
+/** The short name of a group, which is Raft's `clusterId`. */
+export function groupIdOf(group: string): string {
+  return createHash('sha256').update(group).digest('hex').slice(0, 12);
+}
+
+/**
+ * The directory of a server: its id and its group in `server.json`, and a folder for the log of each
+ * group that it has entered. A log stays when the server leaves its group, so no vote is forgotten.
+ */
+export class ServerDirectory {
+  readonly #options: DirectoryOptions;
+  readonly #lock: DiskLock;
+  #lastWrite: Promise<unknown> = Promise.resolve();
+
+  constructor(options: DirectoryOptions, lock: DiskLock) {
+    this.#options = options;
+    this.#lock = lock;
+  }
+
+  get path(): string {
+    return this.#options.path;
+  }
+
+  /** Reads the server for a further start, or makes a new one. */
+  async load(expect: number): Promise<Server> {
+    const { path, clusterName, host } = this.#options;
+    const names = await host.disk.list(path);
+    if (!names.includes(FILE)) {
+      if (names.some((name) => name.startsWith(LOG_PREFIX)))
+        throw this.unusable(`it has a log but no ${FILE}. ${START_EMPTY}`);
+      const id = randomId(host.rng);
+      return { id, startCount: 1, expect, group: undefined, stage: 'new', recovery: undefined };
+    }
+    const saved = parse(await host.disk.readFile(`${path}/${FILE}`));
+    if (saved === undefined) throw this.unusable(`${FILE} is damaged. ${START_EMPTY}`);
+    if (saved.format !== FORMAT) throw this.unusable('a newer release of @konsul/cluster wrote it');
+    if (saved.cluster !== clusterName)
+      throw this.unusable(`it belongs to the cluster "${saved.cluster}", not to "${clusterName}"`);
+    const { id, startCount, group, stage, recovery } = saved;
+    const isLogDue = group !== undefined && stage !== 'new';
+    // A voter that has forgotten its log could elect a leader that lacks acknowledged commands.
+    if (isLogDue && (await host.disk.list(`${this.#folderOf(group)}/log`)).length === 0)
+      throw this.unusable(`its log is missing. ${START_EMPTY}`);
+    return { id, startCount: startCount + 1, expect, group, stage, recovery };
+  }
+
+  /** Writes happen in the order of the calls. */
+  save({ id, startCount, group, stage, recovery }: Server): Promise<void> {
+    const { path, clusterName: cluster, host } = this.#options;
+    const saved = { format: FORMAT, cluster, id, startCount, group, stage, recovery };
+    const bytes = Buffer.from(`${JSON.stringify(saved, undefined, 2)}\n`);
+    const write = this.#lastWrite.then(() => writeFileAtomically(host.disk, path, FILE, bytes));
+    this.#lastWrite = write.catch(() => undefined);
+    return write;
+  }
+
+  storesOf(nodeId: string, group: string): { logStore: LogStore; snapshotStore: SnapshotStore } {
+    const { disk, rng, metrics } = this.#options.host;
+    const common = { clusterId: groupIdOf(group), nodeId, disk };
+    const folder = this.#folderOf(group);
+    return {
+      logStore: createWalLogStore({ ...common, directory: `${folder}/log`, rng, metrics }),
+      snapshotStore: createFileSnapshotStore({ ...common, directory: `${folder}/snapshots` }),
+    };
+  }
+
+  /** The error for a state on disk that is further than this directory. */
+  foreignState(): ClusterError {
+    return this.unusable(`the machine holds a state, but there is no log of it. ${START_EMPTY}`);
+  }
+
+  unusable(reason: string, cause?: unknown): ClusterError {
+    return unusable(this.path, reason, cause);
+  }
+
+  async close(): Promise<void> {
+    await this.#lastWrite;
+    await this.#lock.release();
+  }
+
+  #folderOf(group: string): string {
+    return `${this.path}/${LOG_PREFIX}${groupIdOf(group)}`;
+  }
+}
+
+/**
+ * Makes and locks a directory, and waits a while for another process to release it.
+ *
+ * @throws ClusterError DIRECTORY_UNUSABLE, CLOSED
+ */
+export async function lockDirectory(
+  options: DirectoryOptions,
+  closing: CancelSignal,
+): Promise<ServerDirectory> {
+  const { path, host } = options;
+  const { clock, disk, logger } = host;
+  const cure = 'each process needs a directory of its own';
+  const endMs = clock.nowMs() + LOCK_WAIT_MS;
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      if (closing.aborted) throw closedError();
+      if (isFirst) await disk.makeDirectory(path);
+      return new ServerDirectory(options, await disk.lock(`${path}/lock`));
+    } catch (cause) {
+      if (isClusterError(cause)) throw cause;
+      const reason = reasonOf(cause);
+      if (failureOf(cause).code !== 'LOCKED') throw unusable(path, reason, cause);
+      if (clock.nowMs() >= endMs) throw unusable(path, `${reason}; ${cure}`, cause);
+      if (isFirst) logger.warn(`waiting for another process to release the directory; ${cure}`, { reason });
+      await sleep(clock, LOCK_RETRY_MS, closing);
+    }
+  }
+}
+
+function unusable(path: string, reason: string, cause: unknown): ClusterError {
+  return new ClusterError('DIRECTORY_UNUSABLE', `cannot use ${path}: ${reason}`, { cause });
+}
+
+type Saved = Omit<Server, 'expect'> & { readonly format: number; readonly cluster: string };
+
+function parse(bytes: Uint8Array): Saved | undefined {
+  try {
+    const saved = JSON.parse(textOfBytes(bytes)) as Saved;
+    if (saved.format > FORMAT) return saved;
+    const isSound = typeof saved.id === 'string' && saved.startCount > 0 && STAGES.includes(saved.stage);
+    return isSound ? saved : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,227 @@
+import { isRpcError } from '@konsul/rpc';
+import { type Cancel, Cancellation, pick } from '@konsul/runtime';
+import { isAlive, type Member } from '../../core/member.js';
+import { ClusterError, type ClusterErrorCode, reasonOf } from '../../errors.js';
+import type { SubmitOptions } from '../../group.js';
+import { DEFAULT_TIMEOUT_MS } from '../../options.js';
+import { encodeLine, errorOf, type Outcome } from '../../wire/command-codec.js';
+import type { Json } from '../../wire/json.js';
+import type { Host } from '../host.js';
+import { isNotHere } from '../links.js';
+import type { Membership } from '../membership.js';
+import { abortedError } from '../waiting.js';
+import type { CommandService } from './command-service.js';
+import type { GroupServer } from './group-server.js';
+
+const OPEN_COUNT_MAX = 100_000;
+const OPEN_BYTES_MAX = 64 * 1024 * 1024;
+const BATCH_COUNT_MAX = 512;
+const BATCH_BYTES = 256 * 1024;
+const IN_FLIGHT_BATCH_COUNT_MAX = 8;
+const ATTEMPT_TIMEOUT_MS = 5_000;
+/** The open commands are searched for timeouts at most this often. */
+const EXPIRY_STEP_MS = 20;
+
+export interface SubmitterParts {
+  readonly server: GroupServer;
+  readonly service: CommandService;
+  readonly membership: Membership;
+  readonly host: Host;
+}
+
+interface OpenCommand {
+  readonly number: number;
+  readonly line: string;
+  readonly bytes: number;
+  readonly timeoutMs: number;
+  readonly endMs: number;
+  readonly resolve: (answer: unknown) => void;
+  readonly reject: (error: ClusterError) => void;
+  stopListening: (() => void) | undefined;
+  isInFlight: boolean;
+  /** An attempt that has ended may have brought it into the log. */
+  mayHaveRun: boolean;
+}
+
+/**
+ * Sends this member's commands to the leader in batches, until each has an answer. A repeat is always
+ * safe, since the answer table knows each command by its number.
+ */
+export class Submitter {
+  readonly #parts: SubmitterParts;
+  readonly #open = new Map<number, OpenCommand>();
+  #unsent: OpenCommand[] = [];
+  #openBytes = 0;
+  #nextNumber = 0;
+  #floor = 0;
+  #inFlightCount = 0;
+  #isSendDue = false;
+  #isRelayed = false;
+  #lastFailure = 'the leader has not answered';
+  #leaderId: string | undefined;
+  #leaderChange = new Cancellation();
+  #expiry: { readonly atMs: number; readonly cancel: Cancel } | undefined;
+
+  constructor(parts: SubmitterParts) {
+    this.#parts = parts;
+    parts.server.onChange(() => this.#followLeader());
+  }
+
+  get openCount(): number {
+    return this.#open.size;
+  }
+
+  submit({ text, bytes }: Json, options: SubmitOptions): Promise<unknown> {
+    const { id, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+    if (signal?.aborted === true) throw abortedError(signal);
+    if (this.#open.size >= OPEN_COUNT_MAX || this.#openBytes + bytes > OPEN_BYTES_MAX) {
+      const open = `${this.#open.size} commands with ${this.#openBytes} bytes are open`;
+      throw new ClusterError('OVERLOADED', `${open}; wait for some before you submit more`);
+    }
+    return new Promise((resolve, reject) => {
+      const number = this.#nextNumber++;
+      const command: OpenCommand = {
+        number,
+        line: encodeLine(number, id, text),
+        bytes,
+        timeoutMs,
+        endMs: this.#parts.host.clock.nowMs() + timeoutMs,
+        resolve,
+        reject,
+        stopListening: undefined,
+        isInFlight: false,
+        mayHaveRun: false,
+      };
+      if (signal !== undefined) {
+        const onAbort = (): void => this.#end(command).reject(abortedError(signal, mayHaveRun(command)));
+        signal.addEventListener('abort', onAbort);
+        command.stopListening = () => signal.removeEventListener('abort', onAbort);
+      }
+      this.#open.set(number, command);
+      this.#openBytes += bytes;
+      this.#unsent.push(command);
+      this.#expireAt(command.endMs);
+      this.#sendSoon();
+    });
+  }
+
+  /** Rejects all open commands. */
+  failAll(code: ClusterErrorCode, detail: string): void {
+    for (const command of this.#open.values())
+      this.#end(command).reject(new ClusterError(code, detail, { mayHaveRun: mayHaveRun(command) }));
+    this.#unsent = [];
+    this.#expiry?.cancel();
+    this.#expiry = undefined;
+    this.#leaderChange.abort();
+  }
+
+  #followLeader(): void {
+    const leaderId = this.#parts.server.status?.leader?.id;
+    if (leaderId === this.#leaderId) return;
+    this.#leaderId = leaderId;
+    this.#isRelayed = false;
+    // The former leader may be frozen, and would hold its batches until their timeout.
+    this.#leaderChange.abort();
+    this.#leaderChange = new Cancellation();
+  }
+
+  #sendSoon(): void {
+    if (this.#isSendDue) return;
+    this.#isSendDue = true;
+    this.#parts.host.clock.defer(() => {
+      this.#isSendDue = false;
+      while (this.#unsent.length > 0 && this.#inFlightCount < IN_FLIGHT_BATCH_COUNT_MAX)
+        void this.#send(this.#nextBatch());
+    });
+  }
+
+  #nextBatch(): OpenCommand[] {
+    let count = 0;
+    for (let bytes = 0; count < BATCH_COUNT_MAX && bytes < BATCH_BYTES; count += 1)
+      bytes += this.#unsent[count]?.bytes ?? BATCH_BYTES;
+    return this.#unsent.splice(0, count);
+  }
+
+  async #send(commands: readonly OpenCommand[]): Promise<void> {
+    const isOpen = ({ number }: OpenCommand): boolean => this.#open.has(number);
+    this.#inFlightCount += 1;
+    // The batch keeps its place while it waits, so an outage costs the same for any number of commands.
+    for (let rest = commands.filter(isOpen); rest.length > 0; rest = rest.filter(isOpen)) {
+      const leaderChange = this.#leaderChange;
+      if (!this.#parts.server.isBarred) await this.#attempt(rest);
+      if (rest.some(isOpen) && leaderChange === this.#leaderChange) await this.#parts.server.changes.next();
+    }
+    this.#inFlightCount -= 1;
+    if (this.#unsent.length > 0) this.#sendSoon();
+  }
+
+  async #attempt(commands: readonly OpenCommand[]): Promise<void> {
+    const { server, service, membership } = this.#parts;
+    while (this.#floor < this.#nextNumber && !this.#open.has(this.#floor)) this.#floor += 1;
+    const lines = commands.map(({ line }) => line);
+    const batch = { group: server.own.group ?? '', sender: membership.run, floor: this.#floor, lines };
+    const attempt = { timeoutMs: ATTEMPT_TIMEOUT_MS, signal: this.#leaderChange };
+    const relay = this.#isRelayed || server.leader === undefined ? this.#pickRelay() : undefined;
+    let hasReachedLog = true;
+    for (const command of commands) command.isInFlight = true;
+    try {
+      let at = 0;
+      for await (const part of service.send(batch, attempt, relay))
+        for (const outcome of JSON.parse(part) as Outcome[]) this.#settle(commands[at++], outcome);
+    } catch (error) {
+      hasReachedLog = !isRpcError(error) || error.mayHaveRun;
+      this.#lastFailure = reasonOf(error);
+      if (!attempt.signal.aborted) this.#isRelayed = relay === undefined && !isNotHere(error);
+    }
+    for (const command of commands) {
+      command.isInFlight = false;
+      command.mayHaveRun ||= hasReachedLog;
+    }
+  }
+
+  #pickRelay(): Member | undefined {
+    const { server, membership, host } = this.#parts;
+    const isOther = (member: Member): boolean => member !== server.leader && member.name !== membership.name;
+    return pick(host.rng, [...server.servers.values()].filter(isAlive).filter(isOther));
+  }
+
+  #settle(command: OpenCommand | undefined, outcome: Outcome): void {
+    if (command === undefined || outcome === null || !this.#open.has(command.number)) return;
+    if ('code' in outcome)
+      this.#end(command).reject(errorOf(outcome, command.mayHaveRun || outcome.code !== 'INVALID_VALUE'));
+    else this.#end(command).resolve(outcome[0]);
+  }
+
+  #end(command: OpenCommand): OpenCommand {
+    if (this.#open.delete(command.number)) this.#openBytes -= command.bytes;
+    command.stopListening?.();
+    return command;
+  }
+
+  #expireAt(atMs: number): void {
+    if (this.#expiry !== undefined && this.#expiry.atMs <= atMs) return;
+    this.#expiry?.cancel();
+    this.#expiry = { atMs, cancel: this.#parts.host.clock.schedule(atMs, () => this.#expire()) };
+  }
+
+  #expire(): void {
+    const { server, host } = this.#parts;
+    const nowMs = host.clock.nowMs();
+    const reason = server.problem?.text ?? this.#lastFailure;
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const command of this.#open.values()) {
+      if (command.endMs > nowMs) nextMs = Math.min(nextMs, command.endMs);
+      else {
+        const detail = `the command has no answer after ${command.timeoutMs} ms: ${reason}`;
+        this.#end(command).reject(new ClusterError('TIMEOUT', detail, { mayHaveRun: mayHaveRun(command) }));
+      }
+    }
+    this.#unsent = this.#unsent.filter(({ number }) => this.#open.has(number));
+    this.#expiry = undefined;
+    if (this.#open.size > 0) this.#expireAt(Math.max(nextMs, nowMs + EXPIRY_STEP_MS));
+  }
+}
+
+function mayHaveRun(command: OpenCommand): boolean {
+  return command.isInFlight || command.mayHaveRun;
+}

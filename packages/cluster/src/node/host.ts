@@ -1,0 +1,52 @@
+import {
+  type Clock,
+  createSystemRng,
+  type Disk,
+  escapeControls,
+  hostOutputs,
+  type LogFields,
+  type Logger,
+  type Metrics,
+  nodeDisk,
+  type Rng,
+  systemClock,
+} from '@konsul/runtime';
+import type { ClusterOptions } from '../cluster.js';
+
+/** The parts that a member hands to the packages below it. */
+export interface Host {
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly disk: Disk;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/** A group that waits for a person must be able to say so, also in a program without a logger. */
+const standardErrorLogger: Logger = {
+  debug: () => undefined,
+  info: () => undefined,
+  warn: (message, fields) => writeLine('warn', message, fields),
+  error: (message, fields) => writeLine('error', message, fields),
+};
+
+export function hostOf(options: ClusterOptions): Host {
+  const { clock = systemClock, rng = createSystemRng(), disk = nodeDisk } = options;
+  const { logger = standardErrorLogger, metrics } = options;
+  return { clock, rng, disk, ...hostOutputs({ logger, metrics }) };
+}
+
+/** Twelve random hexadecimal digits. */
+export function randomId(rng: Rng): string {
+  const half = (): string => (rng.uint32() >>> 8).toString(16).padStart(6, '0');
+  return half() + half();
+}
+
+function writeLine(level: string, message: string, fields: LogFields = {}): void {
+  const values = Object.entries(fields).map(([key, value]) => {
+    // Only a stack keeps its lines. Other texts may come from a peer.
+    const lines = value instanceof Error ? String(value.stack).split('\n') : [String(value)];
+    return ` ${key}=${lines.map((line) => escapeControls(line)).join('\n  ')}`;
+  });
+  process.stderr.write(`cluster ${level}: ${message}${values.join('')}\n`);
+}

@@ -1,0 +1,173 @@
+import { createAreaTransport } from '@konsul/area-transport';
+import { Cancellation, type CancelSignal, type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { createHashRing, createSerf, type HashRing, type Serf } from '@konsul/serf';
+import { isAlive, type Member, type Server } from '../core/member.js';
+import { decodeMember, encodeTags } from '../wire/tags.js';
+import { type Host, randomId } from './host.js';
+import { DIAL_TIMEOUT_MS, type Port } from './port.js';
+
+/** A change of one process. A restart at the same address is the end of one and the start of another. */
+export interface MemberChange {
+  readonly type: 'joined' | 'left' | 'failed';
+  readonly member: Member;
+}
+
+/** The members, as gossip over the port shows them. */
+export class Membership {
+  readonly name: string;
+  readonly run: string;
+  /** The time of the last change of any member or its tags. */
+  changedAtMs: number;
+  readonly #port: Port;
+  readonly #host: Host;
+  readonly #serf: Serf;
+  readonly #ring: HashRing;
+  readonly #members = new Map<string, Member>();
+  /** By the member's name. */
+  readonly #failures = new Map<string, Cancellation>();
+  readonly #listeners: ((changes: readonly MemberChange[]) => void)[] = [];
+  #list: readonly Member[] | undefined;
+  #server: Server | undefined;
+
+  constructor(port: Port, host: Host, onFault: (error: unknown) => void) {
+    const { clock, rng, logger, metrics } = host;
+    const { pool, listener, endpoint } = port;
+    this.#port = port;
+    this.#host = host;
+    this.name = formatEndpoint(endpoint);
+    this.run = randomId(rng);
+    this.changedAtMs = clock.nowMs();
+    const transport = createAreaTransport({
+      pool,
+      listener,
+      localEndpoint: endpoint,
+      dialTimeoutMs: DIAL_TIMEOUT_MS,
+      keepAliveIntervalMs: 3_000,
+      keepAliveTimeoutMs: 3_000,
+      clock,
+      logger,
+      metrics,
+    });
+    this.#serf = createSerf({
+      name: this.name,
+      tags: encodeTags(this.run, undefined),
+      transport,
+      advertise: endpoint,
+      tuning: {
+        isCoordinatesEnabled: false,
+        broadcastTimeoutMs: 2_000,
+        leavePropagateDelayMs: 100,
+        reconnectTimeoutMs: 3_600_000,
+        tombstoneTimeoutMs: 300_000,
+      },
+      // A stream ping costs a TLS handshake, just when a late probe shows that the CPU is short.
+      swim: { isStreamPingEnabled: false },
+      clock,
+      rng,
+      logger,
+      metrics,
+    });
+    this.#ring = createHashRing(this.#serf, { logger });
+    this.#serf.on('fault', onFault);
+    this.#serf.on('members-changed', (events) => {
+      this.#follow(events.flatMap(({ members }) => members.map(({ name }) => name)));
+    });
+  }
+
+  async start(): Promise<void> {
+    await this.#serf.start();
+    this.#follow([this.name]);
+  }
+
+  /** The listener is also called, without changes, when only tags have changed. */
+  onChange(listener: (changes: readonly MemberChange[]) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Members of every status, ordered by name. */
+  all(): readonly Member[] {
+    this.#list ??= [...this.#members.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+    return this.#list;
+  }
+
+  living(): readonly Member[] {
+    return this.all().filter(isAlive);
+  }
+
+  member(name: string): Member | undefined {
+    return this.#members.get(name);
+  }
+
+  /** Undefined only after this member has left, if it was the last one. */
+  owner(key: string): Member | undefined {
+    return this.#members.get(this.#ring.owner(key)?.name ?? '');
+  }
+
+  /** Fires when the member fails or restarts, long before TCP would give a connection up. */
+  failureOf({ name }: Member): CancelSignal | undefined {
+    return this.#failures.get(name);
+  }
+
+  /** Exchanges the lists of members with a peer. Rejects if it does not accept. */
+  async join(peer: Endpoint): Promise<void> {
+    await this.#serf.join([formatEndpoint(peer)]);
+  }
+
+  /** Tells the others of this member's server. This member's own list shows it at once. */
+  announce(server: Server | undefined): void {
+    this.#server = server;
+    this.#follow([this.name]);
+    // Gossip goes on spreading the tags after a timeout, and a member that has left needs none.
+    this.#serf.setTags(encodeTags(this.run, server)).catch(() => undefined);
+  }
+
+  async leave(): Promise<void> {
+    await this.#serf.leave();
+  }
+
+  async stop(): Promise<void> {
+    for (const failure of this.#failures.values()) failure.abort();
+    await this.#serf.stop();
+  }
+
+  #follow(names: readonly string[]): void {
+    const changes = [...new Set(names)].flatMap((name) => this.#update(name));
+    this.#list = undefined;
+    this.changedAtMs = this.#host.clock.nowMs();
+    this.#host.metrics.gauge('cluster.members', this.living().length);
+    for (const listener of this.#listeners) listener(changes);
+  }
+
+  #update(name: string): MemberChange[] {
+    const before = this.#members.get(name);
+    const shown = this.#serf.member(name);
+    const decoded = shown === undefined ? undefined : decodeMember(shown);
+    const now = decoded && name === this.name ? { ...decoded, server: this.#server } : decoded;
+    if (now === undefined) this.#members.delete(name);
+    else this.#members.set(name, now);
+
+    const isSameRun = now !== undefined && now.run === before?.run;
+    const changes: MemberChange[] = [];
+    if (!isSameRun || now.status === 'failed') {
+      this.#failures.get(name)?.abort();
+      if (now === undefined) this.#failures.delete(name);
+    }
+    if (before?.status === 'alive' && !(isSameRun && isAlive(now))) {
+      const type = isSameRun && now.status === 'left' ? 'left' : 'failed';
+      changes.push({ type, member: before });
+    }
+    if (now?.status === 'alive' && !(isSameRun && before?.status === 'alive')) {
+      this.#failures.set(name, new Cancellation());
+      changes.push({ type: 'joined', member: now });
+      // After dropped packets TCP may stay silent for as long again, so replace the old connections.
+      if (before?.status === 'failed') void this.renew(now);
+    }
+    return changes;
+  }
+
+  /** Replaces the connections to a member if they are silent while a new one works. */
+  async renew({ host, port }: Member): Promise<void> {
+    const { pool } = this.#port;
+    await pool.renew({ host, port, datacenter: pool.identity.datacenter });
+  }
+}

@@ -1,0 +1,158 @@
+import {
+  type ConnectionPool,
+  createConnectionPool,
+  createPortListener,
+  type DialledConnection,
+  dial,
+  type PortListener,
+  type ProtocolRoute,
+  type TlsCredentials,
+} from '@konsul/rpc';
+import { type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
+import { PORT_COUNT } from '../core/peer-addresses.js';
+import { ClusterError, failureOf } from '../errors.js';
+import type { Host } from './host.js';
+import type { OwnAddress } from './own-address.js';
+
+export const DIAL_TIMEOUT_MS = 3_000;
+/** Gives only the hello, which names the cluster and the member. It alone works without TLS. */
+const NAME_PROTOCOL = 'cluster-name';
+
+export interface PortOptions extends OwnAddress {
+  readonly clusterName: string;
+  readonly firstPort: number;
+  readonly tls: TlsCredentials | undefined;
+  readonly network: Network | undefined;
+  readonly host: Host;
+}
+
+/** The one port of a member, and its connections to others. */
+export interface Port {
+  readonly endpoint: Endpoint;
+  readonly listener: PortListener;
+  readonly pool: ConnectionPool;
+  /** The rule of every route that carries data. */
+  readonly admission: Required<Pick<ProtocolRoute, 'fromDatacenters' | 'isEncrypted'>>;
+  /**
+   * Asks who listens at an address. Without TLS it is cheap, and tells another cluster from a wrong
+   * secret, but proves nothing. Rejects with an RpcError.
+   */
+  ask(at: Endpoint, useTls: boolean): Promise<{ clusterName: string; memberName: string }>;
+  close(): Promise<void>;
+}
+
+/** @throws ClusterError PORT_UNAVAILABLE */
+export async function openPort(options: PortOptions): Promise<Port> {
+  const { clusterName, listenHost, tls, network } = options;
+  const { clock, rng, logger, metrics } = options.host;
+  const { listener, identity, endpoint } = await listen(options);
+  const pool = createConnectionPool({
+    identity,
+    tls,
+    network,
+    localHost: listenHost,
+    dialTimeoutMs: DIAL_TIMEOUT_MS,
+    keepAliveIntervalMs: 5_000,
+    keepAliveTimeoutMs: 10_000,
+    reconnect: { delayMsMax: 500 },
+    clock,
+    rng,
+    logger,
+    metrics,
+  });
+  listener.handle({ protocol: NAME_PROTOCOL }, ({ stream }) => {
+    const cancel = clock.schedule(clock.nowMs() + DIAL_TIMEOUT_MS, () => stream.destroy());
+    stream.setHandlers({ data: () => stream.destroy(), close: cancel });
+    stream.end();
+  });
+  const closing = new Set<AbortController>();
+  const dialForName = async (at: Endpoint, useTls: boolean): Promise<DialledConnection> => {
+    const giveUp = new AbortController();
+    closing.add(giveUp);
+    return dial({
+      peer: { host: at.host, port: at.port },
+      protocol: NAME_PROTOCOL,
+      identity: pool.identity,
+      tls: useTls ? tls : undefined,
+      localHost: listenHost,
+      timeoutMs: DIAL_TIMEOUT_MS,
+      signal: giveUp.signal,
+      clock,
+      network,
+    }).finally(() => closing.delete(giveUp));
+  };
+  return {
+    endpoint,
+    listener,
+    pool,
+    admission: { fromDatacenters: [clusterName], isEncrypted: tls !== undefined },
+    async ask(at, useTls) {
+      const { stream, identity: other } = await dialForName(at, useTls);
+      stream.destroy();
+      return { clusterName: other.datacenter, memberName: other.nodeName };
+    },
+    async close() {
+      for (const giveUp of closing) giveUp.abort();
+      await Promise.all([pool.close(), listener.close()]);
+    },
+  };
+}
+
+/** Takes the first free port. The address is the member's name, so no dead process holds that. */
+async function listen(options: PortOptions): Promise<{
+  readonly listener: PortListener;
+  readonly identity: { readonly datacenter: string; readonly nodeName: string };
+  readonly endpoint: Endpoint;
+}> {
+  const { clusterName, firstPort, listenHost, announced } = options;
+  // A mapped port leads to one port only.
+  const lastPort = Math.min(firstPort + (announced.port === 0 ? PORT_COUNT - 1 : 0), 65_535);
+  for (let tried = firstPort; ; tried += 1) {
+    try {
+      const port = firstPort === 0 ? await freePort(options) : tried;
+      const endpoint = { host: announced.host, port: announced.port || port };
+      const identity = { datacenter: clusterName, nodeName: formatEndpoint(endpoint) };
+      const listener = await listenAt(port, identity.nodeName, options);
+      return { listener, identity, endpoint };
+    } catch (cause) {
+      const { code, message } = failureOf(cause);
+      if (code === 'EADDRINUSE' && tried < lastPort) continue;
+      const ports = firstPort === lastPort ? `port ${firstPort} is` : `ports ${firstPort} to ${lastPort} are`;
+      const reason = code === 'EADDRINUSE' ? `${ports} in use; choose another port` : message;
+      throw new ClusterError('PORT_UNAVAILABLE', `cannot listen on ${listenHost}: ${reason}`, { cause });
+    }
+  }
+}
+
+/** A listener needs its name before it listens, so the system's choice is made with another one. */
+async function freePort(options: PortOptions): Promise<number> {
+  const listener = await listenAt(0, 'starting', options);
+  const port = listener.endpoint?.port ?? 0;
+  await listener.close();
+  return port;
+}
+
+async function listenAt(port: number, nodeName: string, options: PortOptions): Promise<PortListener> {
+  const { clock, logger, metrics } = options.host;
+  const listener = createPortListener({
+    host: options.listenHost,
+    port,
+    isExclusive: true,
+    identity: { datacenter: options.clusterName, nodeName },
+    tls: options.tls,
+    isTlsRequired: false,
+    // The workers of a machine share an address.
+    connectionCountPerSourceMax: 1024,
+    network: options.network,
+    clock,
+    logger,
+    metrics,
+  });
+  try {
+    await listener.listen();
+    return listener;
+  } catch (error) {
+    await listener.close();
+    throw error;
+  }
+}

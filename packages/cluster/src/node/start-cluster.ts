@@ -1,0 +1,232 @@
+import {
+  Cancellation,
+  createEventHub,
+  disposable,
+  type EventHub,
+  HubSource,
+} from '@konsul/runtime';
+import { systemLookup } from '@konsul/swim';
+import type {
+  Cluster,
+  ClusterEvents,
+  ClusterMember,
+  ClusterOptions,
+  ClusterStatus,
+  WaitOptions,
+} from '../cluster.js';
+import type { Member } from '../core/member.js';
+import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
+import type { Group, ReplicateOptions } from '../group.js';
+import {
+  checked,
+  checkedClusterOptions,
+  checkReplicateOptions,
+  DEFAULT_PORT,
+  peersOf,
+  WAIT_RULES,
+} from '../options.js';
+import type { Schema } from '../wire/json.js';
+import { Calls } from './calls.js';
+import { Discovery, type DiscoveryParts, type ResolvedPeers, resolvePeers } from './discovery.js';
+import { openReplica, type Replica } from './group/replica.js';
+import { type Host, hostOf } from './host.js';
+import { Links } from './links.js';
+import { Membership } from './membership.js';
+import { ownAddressOf } from './own-address.js';
+import { openPort, type Port } from './port.js';
+import { credentialsOf } from './tls.js';
+import { Topics } from './topics.js';
+import { abortedError, Changes } from './waiting.js';
+
+const READY_POLL_MS = 50;
+
+/**
+ * Makes this process a member of a cluster. It resolves once the peers have been asked, whether any
+ * has answered or not, and goes on looking for members in the background.
+ *
+ * @example
+ * ```ts
+ * await using cluster = await startCluster({ name: 'shop', peers: 'shop.internal', secret });
+ * cluster.topic('stale').publish('prices');
+ * ```
+ * @throws ClusterError INVALID_CONFIG, PORT_UNAVAILABLE, WRONG_SECRET
+ */
+export async function startCluster(given: ClusterOptions): Promise<Cluster> {
+  const options = checkedClusterOptions(given);
+  const { name: clusterName, network, lookup = systemLookup, methods = [] } = options;
+  const host = hostOf(options);
+  const firstPort = Number(options.port ?? DEFAULT_PORT);
+  const peers = peersOf(options, firstPort);
+  const tls = credentialsOf(options);
+  const resolved = await resolvePeers(peers, lookup, host);
+  const address = ownAddressOf(options, peers, resolved.addresses);
+  const port = await openPort({ ...address, clusterName, firstPort, tls, network, host });
+  const member = new RunningMember({ peers, firstPort, lookup, port, host }, methods);
+  await member.start(resolved);
+  host.logger.info('this member has started', { cluster: clusterName, member: member.api.name });
+  return member.api;
+}
+
+/** Puts the parts of a member together, and ends them in the right order. */
+class RunningMember {
+  readonly api: Cluster;
+  readonly #port: Port;
+  readonly #host: Host;
+  readonly #events: EventHub<ClusterEvents>;
+  readonly #membership: Membership;
+  readonly #discovery: Discovery;
+  readonly #links: Links;
+  readonly #calls: Calls;
+  readonly #topics: Topics;
+  readonly #changes: Changes;
+  readonly #closing = new Cancellation();
+  #opening: Promise<Replica> | undefined;
+  #replica: Replica | undefined;
+  #fault: string | undefined;
+  #closed: Promise<void> | undefined;
+
+  constructor(parts: Omit<DiscoveryParts, 'membership'>, methods: NonNullable<ClusterOptions['methods']>) {
+    const { port, host } = parts;
+    const membership = new Membership(port, host, this.#onFault);
+    const links = new Links(port, membership, host);
+    this.#port = port;
+    this.#host = host;
+    this.#events = createEventHub<ClusterEvents>(host.logger, {
+      'member-joined': true,
+      'member-left': true,
+      'member-failed': true,
+      fault: true,
+    });
+    this.#membership = membership;
+    this.#links = links;
+    this.#discovery = new Discovery({ ...parts, membership });
+    this.#calls = new Calls({ methods, links, membership, host });
+    this.#topics = new Topics({ links, membership, host, onFault: this.#onFault });
+    this.#changes = new Changes(host.clock, READY_POLL_MS);
+    membership.onChange((changes) => {
+      for (const { type, member } of changes)
+        if (member.name !== membership.name) this.#events.emit(`member-${type}`, shown(member));
+    });
+    this.api = this.#createApi();
+  }
+
+  async start(resolved: ResolvedPeers): Promise<void> {
+    try {
+      await this.#membership.start();
+      await this.#discovery.start(resolved);
+    } catch (error) {
+      await this.#stop();
+      throw error;
+    }
+    this.#host.clock.defer(() => this.#calls.open());
+  }
+
+  #createApi(): Cluster {
+    const calls = this.#calls;
+    return disposable<Omit<Cluster, keyof AsyncDisposable>>({
+      ...new HubSource<ClusterEvents>(this.#events),
+      name: this.#membership.name,
+      members: () => this.#membership.living().map(shown),
+      owner: (key) => shown(calls.owner(key)),
+      call: (member, method, request, options) => calls.call(member, method, request, options),
+      callOwner: (key, method, request, options) => calls.callOwner(key, method, request, options),
+      callAll: (method, request, options) => calls.callAll(method, request, options),
+      // The parts below take any value, and check it against the schema that gives these types.
+      topic: ((name: string, schema: Schema) => this.#topics.topic(name, schema)) as Cluster['topic'],
+      replicate: ((options: ReplicateOptions<Schema, unknown, unknown>) =>
+        this.#replicate(options)) as Cluster['replicate'],
+      ready: (options) => this.#ready(options),
+      status: () => this.#status(),
+      close: () => {
+        this.#closed ??= this.#close();
+        return this.#closed;
+      },
+    });
+  }
+
+  readonly #onFault = (error: unknown): void => {
+    this.#fault ??= `a part of this member has stopped: ${reasonOf(error)}`;
+    this.#host.logger.error('a part of this member has stopped; restart the process', { error });
+    this.#events.emit('fault', error);
+  };
+
+  async #replicate(options: ReplicateOptions<Schema, unknown, unknown>): Promise<Group<unknown, unknown>> {
+    checkReplicateOptions(options);
+    if (this.#closing.aborted) throw closedError();
+    if (this.#opening !== undefined)
+      refuseOption('a cluster has one replicated state, and replicate has been called already');
+    this.#opening = openReplica(options, {
+      port: this.#port,
+      membership: this.#membership,
+      links: this.#links,
+      host: this.#host,
+      closing: this.#closing,
+      silentPeers: () => this.#discovery.silentPeers(),
+      onFault: this.#onFault,
+    });
+    try {
+      this.#replica = await this.#opening;
+      return this.#replica.group;
+    } catch (error) {
+      this.#opening = undefined;
+      throw error;
+    }
+  }
+
+  #status(): ClusterStatus {
+    const replica = this.#replica;
+    const opening = this.#opening === undefined ? undefined : 'the directory is being opened';
+    const closed = this.#closing.aborted ? closedError().detail : undefined;
+    const obstacle = closed ?? this.#fault ?? (replica === undefined ? opening : replica.obstacle);
+    const problem = closed ?? replica?.problem ?? obstacle;
+    return { isReady: obstacle === undefined, problem, memberCount: this.#membership.living().length };
+  }
+
+  async #ready(options: WaitOptions | undefined): Promise<void> {
+    const { signal, timeoutMs = Number.POSITIVE_INFINITY } = checked(options, WAIT_RULES);
+    const isDone = (): boolean =>
+      this.#status().isReady || this.#closing.aborted || this.#fault !== undefined || signal?.aborted === true;
+    await this.#changes.until(isDone, timeoutMs);
+    const { isReady, problem } = this.#status();
+    if (isReady) return;
+    if (this.#closing.aborted) throw closedError();
+    if (this.#fault !== undefined) throw new ClusterError('STOPPED', this.#fault);
+    if (signal?.aborted === true) throw abortedError(signal);
+    throw new ClusterError('TIMEOUT', `this member is not ready after ${timeoutMs} ms: ${problem}`);
+  }
+
+  async #close(): Promise<void> {
+    this.#closing.abort();
+    this.#discovery.stop();
+    const replica = await this.#opening?.catch(() => undefined);
+    const steps = [
+      () => replica?.handOverLeadership(),
+      // The keys move first, so that callers do not wait for the handlers that still run here.
+      () => this.#membership.leave(),
+      () => this.#calls.drain(),
+      () => replica?.close(),
+      () => this.#topics.close(),
+      () => this.#links.close(),
+      () => this.#stop(),
+    ];
+    for (const step of steps) {
+      try {
+        await step();
+      } catch (error) {
+        this.#host.logger.warn('a step of closing has failed', { error });
+      }
+    }
+  }
+
+  async #stop(): Promise<void> {
+    this.#discovery.stop();
+    this.#calls.close();
+    this.#topics.stop();
+    await this.#membership.stop();
+    await this.#port.close();
+  }
+}
+
+function shown({ name, host, port, run }: Member): ClusterMember {
+  return { name, host, port, run };
+}

@@ -1,0 +1,201 @@
+import { isIP } from 'node:net';
+import {
+  checkOptions,
+  decodeText,
+  type Endpoint,
+  type OptionRule,
+  type OptionRules,
+  option,
+  parseEndpoint,
+  type StandardSchema,
+} from '@konsul/runtime';
+import type { ClusterCallOptions, ClusterOptions, TextOrBytes, WaitOptions } from './cluster.js';
+import { refuseOption } from './errors.js';
+import type { DiskMachine, MemoryMachine, ReplicateOptions, SubmitOptions } from './group.js';
+
+export const DEFAULT_PORT = 7950;
+export const DEFAULT_TIMEOUT_MS = 15_000;
+/** The cluster's own methods and metadata begin with this. */
+export const OWN_PREFIX = '$';
+const SECRET_LENGTH_MIN = 32;
+const MAKE_SECRET = 'make one with "openssl rand -hex 32", and give it to every member';
+
+export const schemaRule: OptionRule = option.rule(
+  'a Standard Schema, such as one of zod or valibot',
+  (value) => '~standard' in Object(value),
+);
+
+export function shortText(lengthMax: number): OptionRule {
+  return option.rule(
+    `a text of 1 to ${lengthMax} characters`,
+    (value) => typeof value === 'string' && value.length > 0 && value.length <= lengthMax,
+  );
+}
+
+/** Numbers often come from the environment, as texts. */
+function integerOrDigits(min: number, max: number): OptionRule {
+  const rule = option.integer(min, max);
+  const isDigits = (value: unknown): boolean => typeof value === 'string' && /^\s*\d+\s*$/.test(value);
+  return (value, key) => rule(isDigits(value) ? Number(value) : value, key);
+}
+
+const CLUSTER_RULES: OptionRules<ClusterOptions> = {
+  required: { name: shortText(128) },
+  optional: {
+    peers: (value, key) => (typeof value === 'string' ? undefined : option.texts(value, key)),
+    secret: option.anything,
+    tls: option.group,
+    methods: option.rule('a list of handlers, each from handle of a method', isHandlerList),
+    host: option.rule('an IP address', (value) => typeof value === 'string' && isIP(value) !== 0),
+    port: integerOrDigits(0, 65_535),
+    advertise: option.rule('an IP address, with or without a port', isIpWithPort),
+    logger: option.logger,
+    metrics: option.metrics,
+    clock: option.clock,
+    rng: option.rng,
+    disk: option.disk,
+    network: option.network,
+    lookup: option.callback,
+  },
+};
+
+const REPLICATE_RULES: OptionRules<ReplicateOptions<unknown, unknown, unknown>> = {
+  required: { directory: option.text, expect: integerOrDigits(1, 9), machine: machineProblem },
+  optional: {
+    commands: schemaRule,
+    recover: option.rule('a text', (value) => typeof value === 'string'),
+  },
+};
+
+export const WAIT_RULES: OptionRules<WaitOptions> = {
+  required: {},
+  optional: {
+    timeoutMs: option.number(1, 2 ** 31 - 1),
+    signal: option.methods<AbortSignal>('addEventListener', 'removeEventListener'),
+  },
+};
+
+export const CALL_RULES: OptionRules<ClusterCallOptions> = {
+  required: {},
+  optional: { ...WAIT_RULES.optional, metadata: option.dictionary },
+};
+
+export const SUBMIT_RULES: OptionRules<SubmitOptions> = {
+  required: {},
+  optional: { ...WAIT_RULES.optional, id: shortText(256) },
+};
+
+/** Checks the options of one call, which are often left out. */
+export function checked<Options extends object>(
+  options: Options | undefined,
+  rules: OptionRules<Options>,
+): Partial<Options> {
+  if (options === undefined) return {};
+  checkOptions(options, rules, refuseOption);
+  return options;
+}
+
+export function checkArgument(name: string, value: unknown, rule: OptionRule): void {
+  const problem = rule(value, name);
+  if (problem !== undefined) refuseOption(problem);
+}
+
+/** Checks the options of a cluster. An empty text, as of an unset variable, counts as left out. */
+export function checkedClusterOptions(given: ClusterOptions): ClusterOptions {
+  checkArgument('options', given, option.dictionary);
+  const entries = Object.entries(given).filter(([key, value]) => value !== '' || key === 'name');
+  const options = Object.fromEntries(entries) as unknown as ClusterOptions;
+  checkOptions(options, CLUSTER_RULES, refuseOption);
+  if (options.network !== undefined && options.host === undefined)
+    refuseOption("network needs host, this member's address in that network");
+  const names = new Set<string>();
+  for (const [name] of options.methods ?? []) {
+    if (names.has(name)) refuseOption(`methods has two handlers for "${name}"`);
+    if (name.startsWith(OWN_PREFIX))
+      refuseOption(`the name of the method "${name}" must not begin with ${OWN_PREFIX}`);
+    names.add(name);
+  }
+  return options;
+}
+
+export function checkReplicateOptions(
+  options: ReplicateOptions<StandardSchema<unknown> | undefined, unknown, unknown>,
+): void {
+  checkOptions<ReplicateOptions<unknown, unknown, unknown>>(options, REPLICATE_RULES, refuseOption);
+}
+
+/** The entries of `peers`, not yet resolved. */
+export function peersOf({ peers = [] }: ClusterOptions, defaultPort: number): readonly Endpoint[] {
+  const texts = [peers].flat().flatMap((text) => text.split(/[\s,;]+/));
+  return [...new Set(texts.filter((text) => text !== ''))].map((text) => {
+    const peer = text.includes('/') ? undefined : parseEndpoint(text, defaultPort);
+    if (peer !== undefined && peer.port !== 0) return peer;
+    const wanted = defaultPort === 0 ? 'host:port, since port is 0' : 'host or host:port';
+    // A URL may hold a password.
+    const shown = text.includes('@') ? 'a URL' : JSON.stringify(text);
+    return refuseOption(`each entry of peers must be ${wanted}; one is ${shown}`);
+  });
+}
+
+/** The secrets, the current one first. Blanks around each are dropped, as a file's last newline. */
+export function secretsOf({ secret }: ClusterOptions): readonly string[] {
+  const given = [secret].flat().filter((one) => one !== undefined);
+  const secrets = given.map((one) => textOf(one, 'secret').trim()).filter((one) => one !== '');
+  if (secrets.length === 0) refuseOption(`secret is missing or empty; ${MAKE_SECRET}`);
+  if (secrets.length > 2)
+    refuseOption(`secret takes a new one and an old one; it has ${secrets.length}`);
+  for (const { length } of secrets) {
+    if (length >= SECRET_LENGTH_MIN) continue;
+    refuseOption(
+      `secret needs ${SECRET_LENGTH_MIN} or more random characters, and has ${length}; ${MAKE_SECRET}`,
+    );
+  }
+  return [...new Set(secrets)];
+}
+
+/** The error does not show the value, which may be a key. */
+export function textOf(value: TextOrBytes | undefined, name: string): string {
+  if (typeof value === 'string') return value;
+  if (!ArrayBuffer.isView(value))
+    refuseOption(`${name} must be a text or its bytes; it is of type ${typeof value}`);
+  try {
+    return decodeText(value);
+  } catch {
+    return refuseOption(`${name} holds bytes that are no text; write a random secret as hex`);
+  }
+}
+
+export function isOnDisk<Command, Answer>(
+  machine: MemoryMachine<Command, Answer, unknown> | DiskMachine<Command, Answer>,
+): machine is DiskMachine<Command, Answer> {
+  return 'transaction' in machine;
+}
+
+function machineProblem(value: unknown, key: string): string | undefined {
+  const machine = value as MemoryMachine<unknown, unknown, unknown>;
+  const problem = option.methods<typeof machine>('apply', 'snapshot', 'restore')(value, key);
+  if (problem !== undefined) return problem;
+  const synchronous = isOnDisk(machine) ? ['apply'] : ['apply', 'snapshot', 'restore'];
+  const late = synchronous.find((name) => isAsync(Reflect.get(machine, name)));
+  if (late !== undefined)
+    return `${key}.${late} must not be async: it runs on every member, between two commands`;
+  if (!isOnDisk(machine)) return undefined;
+  return (
+    option.methods<DiskMachine<unknown, unknown>>('open', 'isFault', 'close')(value, key) ??
+    option.methods<typeof machine.records>('entries', 'set', 'delete')(machine.records, `${key}.records`)
+  );
+}
+
+function isAsync(value: unknown): boolean {
+  return Object.prototype.toString.call(value) === '[object AsyncFunction]';
+}
+
+function isHandlerList(value: unknown): boolean {
+  const isEntry = (entry: unknown): boolean =>
+    Array.isArray(entry) && typeof entry[0] === 'string' && typeof entry[1] === 'function';
+  return Array.isArray(value) && value.every(isEntry);
+}
+
+function isIpWithPort(value: unknown): boolean {
+  return typeof value === 'string' && isIP(parseEndpoint(value, 0)?.host ?? '') !== 0;
+}

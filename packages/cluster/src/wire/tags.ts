@@ -1,0 +1,31 @@
+import type { SerfMember, Tags } from '@konsul/serf';
+import { type Member, type Recovery, type Server, STAGES } from '../core/member.js';
+
+/** The gossip tags of a member. */
+export function encodeTags(run: string, server: Server | undefined): Tags {
+  if (server === undefined) return { run };
+  const { id, startCount, expect, group = '', stage } = server;
+  const recovery = server.recovery === undefined ? '' : JSON.stringify(server.recovery);
+  return { run, id, starts: String(startCount), expect: String(expect), group, stage, recovery };
+}
+
+export function decodeMember({ name, endpoint, status, tags }: SerfMember): Member {
+  const { run = '', id, starts, expect, group, stage, recovery } = tags;
+  const server = (id: string): Server => ({
+    id,
+    startCount: Number(starts),
+    expect: Number(expect),
+    group: group || undefined,
+    stage: STAGES.find((known) => known === stage) ?? 'new',
+    recovery: recovery ? (JSON.parse(recovery) as Recovery) : undefined,
+  });
+  return {
+    name,
+    host: endpoint.host,
+    port: endpoint.port,
+    run,
+    // A member that is leaving still answers, and still owns its keys.
+    status: status === 'leaving' ? 'alive' : status,
+    server: id === undefined ? undefined : server(id),
+  };
+}
