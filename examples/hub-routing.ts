@@ -6,6 +6,7 @@ import {
   REACH_METHOD,
 } from '@konsul/federation-router';
 import {
+  type CallMetadata,
   createConnectionPool,
   createPortListener,
   createRpcServer,
@@ -34,20 +35,22 @@ async function startSite(datacenter: string, mayRelay: MayRelay = () => false) {
   const reach = createReach({ localDatacenter: datacenter, router, pool, mayRelay });
 
   /** Sends an order to the first datacenter on the best route. */
-  async function send(order: Order): Promise<Uint8Array> {
+  async function send(order: Order, metadata?: CallMetadata): Promise<Uint8Array> {
     const next = reach.routesTo(order.to, order.passed)[0]?.path[0];
     if (next === undefined) throw methodError('NO_ROUTE', `no route to ${order.to}`);
     const passed = [...order.passed, datacenter];
-    return await router.call(next, 'order', Buffer.from(JSON.stringify({ ...order, passed })));
+    return await router.call(next, 'order', JSON.stringify({ ...order, passed }), { metadata });
   }
 
-  const takeOrder: RpcHandler = async ({ peer }, body) => {
+  const takeOrder: RpcHandler = async ({ peer, metadata }, body) => {
     const order = JSON.parse(Buffer.from(body).toString()) as Order;
     if (order.to === datacenter) {
-      return Buffer.from(`${order.text}: ${[...order.passed, datacenter].join(' > ')}`);
+      return Buffer.from(
+        `${order.text} for ${metadata?.['user']}: ${[...order.passed, datacenter].join(' > ')}`,
+      );
     }
     // Adverts only tell neighbours what they may ask for, so the hub checks each call, too.
-    if (mayRelay(peer.datacenter, order.to)) return await send(order);
+    if (mayRelay(peer.datacenter, order.to)) return await send(order, metadata);
     throw methodError('DENIED', `${peer.datacenter} may not call ${order.to}`);
   };
   const methods = new Map<string, RpcHandler>([
@@ -106,9 +109,10 @@ for (const site of [east, west]) {
 }
 await routeFound;
 
-const answer = Buffer.from(await east.send({ to: 'west', text: 'deploy', passed: [] })).toString();
+const order = { to: 'west', text: 'deploy', passed: [] };
+const answer = Buffer.from(await east.send(order, { user: 'ann' })).toString();
 console.log(answer);
-if (answer !== 'deploy: east > hub > west') throw new Error('the order must pass the hub');
+if (answer !== 'deploy for ann: east > hub > west') throw new Error('the order must pass the hub');
 
 // The hub relays nothing for west, so it advertises no route to it.
 console.log(`west has ${west.reach.routesTo('east').length} routes to east`);

@@ -9,7 +9,7 @@ import { z } from 'zod';
 const add = defineMethod({ name: 'add', request: z.array(z.number()), response: z.number() });
 const methods = [add.handle((numbers) => numbers.reduce((sum, n) => sum + n, 0))];
 
-const identity = { datacenter: 'dc1', nodeName: 'alpha' };
+const identity = { nodeName: 'alpha' };
 await using listener = createPortListener({ host: '127.0.0.1', port: 0, identity });
 listener.handle({ protocol: 'rpc' }, createRpcServer({ methods }).accept);
 await using pool = createConnectionPool({ identity });

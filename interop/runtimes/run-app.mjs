@@ -1,10 +1,11 @@
 // Runs the application of `app/` on each runtime, against a real agent with access control. Its
 // network has only loopback, so that no name reaches a name server even if a runtime ignores a mock.
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { startTestAgent } from '@konsul/agent/testing';
 import { build } from 'esbuild';
@@ -56,6 +57,21 @@ async function commands() {
   ]);
 }
 
+/** Writes the files that `app/tls-checks.mjs` reads into the project. */
+async function writeCertificates() {
+  const source = fileURLToPath(
+    new URL('../../test-support/certificate-authority.ts', import.meta.url),
+  );
+  const path = await bundle(source, 'authority.cjs', { format: 'cjs' });
+  const { createAuthority } = createRequire(import.meta.url)(path);
+  const authority = await createAuthority('Application CA');
+  const issued = await authority.issue({ dnsName: 'server.consul', ip: '127.0.0.1' });
+  writeFileSync(join(project, 'authority.pem'), authority.pem);
+  writeFileSync(join(project, 'certificate.pem'), issued.certificatePem);
+  writeFileSync(join(project, 'key.pem'), issued.privateKeyPem);
+  writeFileSync(join(project, 'other.pem'), (await createAuthority('Other CA')).pem);
+}
+
 /** Starts and registers the services that the application calls. */
 async function startServices({ client }) {
   const grpc = createRequire(join(project, 'package.json'))('@grpc/grpc-js');
@@ -81,7 +97,14 @@ if (isInOwnNetwork()) {
   ip('link set lo up');
   const agent = await startTestAgent({ acl: true });
   await startServices(agent);
-  const env = { ...agent.env, DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1', NO_PROXY: '*' };
+  await writeCertificates();
+  const env = {
+    ...agent.env,
+    TLS_FOLDER: project,
+    DENO_NO_UPDATE_CHECK: '1',
+    DO_NOT_TRACK: '1',
+    NO_PROXY: '*',
+  };
   let hasFailed = false;
   for (const [title, command] of await commands()) {
     // `timeout` fails an application that does not end by itself.

@@ -71,6 +71,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/area-transport/test/transport-contract.test.ts',
   'packages/client/test/changing-credentials.test.ts',
   'packages/discovery/test/service-agents.test.ts',
+  'packages/federation-router/src/node/federated-server.test.ts',
   'packages/mesh/src/core/admission.property.test.ts',
   'packages/mesh/test/http-traffic.test.ts',
   'packages/mesh/test/proxy-rules.test.ts',

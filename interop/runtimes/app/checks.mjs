@@ -8,6 +8,7 @@ import { createClient } from '@konsul/client';
 import { createServiceFetch, useServiceNames } from '@konsul/discovery/fetch';
 import { createServiceAgents } from '@konsul/discovery/http';
 import { createSerf } from '@konsul/serf';
+import { tlsChecks } from './tls-checks.mjs';
 
 export const WEB = 'http://web.service.global.consul/';
 
@@ -23,6 +24,8 @@ export async function expectEchoes(send, close) {
 const postWith = (fetch) => async (body) => (await fetch(WEB, { method: 'POST', body })).text();
 
 export const checks = {
+  ...tlsChecks,
+
   async client() {
     const konsul = createClient();
     const key = `runs/${process.pid}`;

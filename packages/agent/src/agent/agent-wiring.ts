@@ -120,6 +120,7 @@ export function createAgentConnections(
     localHost: config.bindAddress,
     keepAliveIntervalMs: KEEP_ALIVE_INTERVAL_MS,
     reconnect: { delayMsMax: REDIAL_DELAY_MS_MAX, scale },
+    areDialFaultsLogged: false,
     network,
     clock,
     rng,

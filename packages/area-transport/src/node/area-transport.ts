@@ -11,6 +11,7 @@ import {
   type DatagramHandler,
   type DatagramTransport,
   type Endpoint,
+  FaultLog,
   formatEndpoint,
   hostOutputs,
   type Logger,
@@ -188,6 +189,7 @@ class AreaDatagrams implements DatagramTransport {
   readonly #links = new Map<string, PacketLink>();
   readonly #labels: Readonly<Record<string, string>>;
   readonly #announce: Uint8Array;
+  readonly #faults: FaultLog;
   #ingest: PacketIngest | undefined;
   #stopHandling: (() => void) | undefined;
   #pooledCount = 0;
@@ -195,6 +197,7 @@ class AreaDatagrams implements DatagramTransport {
 
   constructor(context: AreaContext) {
     this.#context = context;
+    this.#faults = new FaultLog(context);
     this.#labels = { area: context.key };
     this.#announce = encodeAnnounce(formatEndpoint(context.localEndpoint));
   }
@@ -216,12 +219,12 @@ class AreaDatagrams implements DatagramTransport {
     // Drop an oversized packet here: the peer would reject its frame and close the connection, and
     // all later packets would be lost.
     if (bytes.length > this.#context.tuning.packetBytesMax) {
-      this.#onDropped('oversize', 1);
+      this.#onRefused(to, 'oversize', 'raise packetBytesMax at both ends');
       return;
     }
     const link = this.#link(to);
     if (link === undefined) {
-      this.#onDropped('too-many-peers', 1);
+      this.#onRefused(to, 'too-many-peers', 'raise linkCountMax');
       return;
     }
     this.#context.metrics.increment('area.packets.sent', 1, this.#labels);
@@ -268,6 +271,14 @@ class AreaDatagrams implements DatagramTransport {
 
   #forgetIdle(): void {
     for (const [key, link] of this.#links) if (link.isIdle) this.#links.delete(key);
+  }
+
+  /** Drops a packet because of a limit of our own. The pool logs the faults of connections. */
+  #onRefused(to: Endpoint, reason: PacketDropReason, cure: string): void {
+    this.#onDropped(reason, 1);
+    const address = formatEndpoint(to);
+    const fields = { area: this.#context.key, address, reason, cure };
+    this.#faults.raise(address, reason, 'packets to a member are dropped', fields);
   }
 
   #onDropped(reason: PacketDropReason, count: number): void {

@@ -61,6 +61,10 @@ class FakePool implements GossipPool {
     return this.coordinates.get(name);
   }
 
+  claim(existing: SerfMember, other: SerfMember): void {
+    this.#hub.emit('name-conflict', existing, other);
+  }
+
   tell(...changes: readonly MemberEvent[]): void {
     this.#hub.emit('members-changed', changes);
   }
@@ -104,6 +108,27 @@ describe('an attached pool', () => {
       return names()[0];
     });
     expect(new Set(firsts)).toEqual(new Set(['a', 'b', 'c']));
+  });
+
+  test('follows a second claim to a name only while the first address is silent', async () => {
+    const first = memberOf('a');
+    const second = { ...first, endpoint: { host: '10.0.0.2', port: 8302 } };
+    const pool = new FakePool(first);
+    const alive = new Set(['10.0.0.1', '10.0.0.2']);
+    const clock = new VirtualClock();
+    const ping = async ({ endpoint }: RouterServer) => alive.has(endpoint.host);
+    const router = createFederationRouter({ localDatacenter: 'dc1', ping, clock });
+    attachPool({ router, areaId: 'wan', pool, toServer });
+    const hostAfter = async (act: () => void) => {
+      act();
+      await new Promise((resolve) => setImmediate(resolve));
+      return router.servers('wan', 'dc2').map(({ endpoint }) => endpoint.host);
+    };
+    expect(await hostAfter(() => pool.claim(first, second))).toEqual(['10.0.0.1']);
+    alive.delete('10.0.0.1');
+    expect(await hostAfter(() => pool.claim(first, second))).toEqual(['10.0.0.2']);
+    alive.delete('10.0.0.2');
+    expect(await hostAfter(() => router.findRoute('dc2').reportFailure())).toEqual(['10.0.0.1']);
   });
 
   test('adds the present members, but none that left or takes no calls', () => {

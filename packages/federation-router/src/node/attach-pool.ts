@@ -3,6 +3,7 @@ import type { MemberEvent, Serf, SerfMember } from '@konsul/serf';
 import { distanceSeconds } from '@konsul/serf';
 import type { RouterServer } from '../core/router-server.js';
 import type { FederationRouter } from './federation-router.js';
+import { followMovedServers } from './moved-servers.js';
 
 /** The part of a gossip pool that the router needs; any `Serf` has it. */
 export type GossipPool = Pick<
@@ -28,7 +29,8 @@ export interface AttachPoolOptions {
 
 /**
  * Makes a gossip pool an area of the router. The pool's members become servers, its coordinates
- * give the distances, and its failure reports are treated as hints.
+ * give the distances, and its failure reports are treated as hints. A member that returns at a new
+ * address gets calls there once the old address has failed a ping.
  *
  * @returns a function that removes the area again.
  */
@@ -69,7 +71,9 @@ export function attachPool(options: AttachPoolOptions): () => void {
     if (member.status === 'alive' || member.status === 'leaving') report(member, 'member-join');
   }
   router.resizeArea(areaId, pool.memberCount);
+  const stopFollowing = followMovedServers(options);
   return () => {
+    stopFollowing();
     pool.off('members-changed', onChanged);
     router.removeArea(areaId);
   };

@@ -1,4 +1,5 @@
 import { createTlsCredentials, defineMethod } from '@konsul/rpc';
+import { silentLogger } from '@konsul/runtime';
 import { World } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
@@ -10,6 +11,7 @@ import {
 } from '../index.js';
 
 const whoAmI = defineMethod({ name: 'whoAmI', isRepeatable: true });
+const trace = defineMethod({ name: 'trace' });
 
 /** The answer or the error's code of each datacenter. */
 async function askAll(server: FederatedServer): Promise<Record<string, unknown>> {
@@ -95,7 +97,7 @@ test('a datacenter that has left is joined again when it returns without a list'
 
 const bind = { host: '127.0.0.1', port: 0 };
 
-test('two datacenters call each other with TLS and a gossip key, and one leaves', async () => {
+test('two datacenters call each other with TLS, a gossip key and metadata, and one leaves', async () => {
   const authority = await createAuthority('Test CA');
   const start = async (datacenter: string, peers: FederatedServerOptions['peers']) =>
     startFederatedServer({
@@ -103,13 +105,24 @@ test('two datacenters call each other with TLS and a gossip key, and one leaves'
       name: 'a',
       bind,
       peers,
-      methods: [whoAmI.handle((_, call) => call.isEncrypted && datacenter)],
+      methods: [
+        whoAmI.handle((_, call) => call.isEncrypted && datacenter),
+        trace.handle((_, call) => call.metadata),
+      ],
       tls: createTlsCredentials(await authority.issue({ dnsName: `server.${datacenter}.consul` })),
       gossip: { keyring: Buffer.alloc(32, 7), profile: 'local' },
     });
   await using berlin = await start('berlin', { oslo: [] });
   await using oslo = await start('oslo', { berlin: [`127.0.0.1:${berlin.endpoint.port}`] });
   await expect.poll(() => askAll(berlin)).toEqual({ berlin: 'berlin', oslo: 'oslo' });
+  const metadata = { traceparent: '00-ab' };
+  expect(await berlin.call('oslo', trace, 0, { metadata })).toEqual(metadata);
+  expect(await berlin.callAll(trace, 0, { metadata })).toMatchObject([
+    { value: metadata },
+    { value: metadata },
+  ]);
+  const tooLarge = { metadata: { a: 'x'.repeat(20_000) } };
+  await expect(berlin.callAll(trace, 0, tooLarge)).rejects.toThrow('at most 16384 bytes');
   await oslo.leave();
   await expect.poll(() => askAll(berlin)).toMatchObject({ oslo: 'NO_PATH_TO_DATACENTER' });
 });
@@ -137,3 +150,57 @@ test('wrong options are refused, and leave the port free', async () => {
   await using server = await startFederatedServer(options);
   expect(server.endpoint).toEqual(options.bind);
 });
+
+test.each([
+  { seed: 1, crash: 'process', downMs: 15_000 },
+  { seed: 2, crash: 'power', downMs: 1_000 },
+] as const)(
+  'a server that returns under its name at a new address gets calls at once: %o',
+  async ({ seed, crash, downMs }) => {
+    const world = new World({ seed });
+    const servers = new Map<string, FederatedServer>();
+    const lines: string[] = [];
+    const note = (message: string): void => void lines.push(message);
+    const add = (host: string, name: string, datacenter: string): void =>
+      world.addNode(
+        host,
+        async ({ network, clock, rng }) => {
+          const peers = { berlin: ['10.0.1.1:8300'], oslo: [] };
+          const methods = [whoAmI.handle(() => host)];
+          const logger = name === 'a' ? { ...silentLogger, warn: note, info: note } : silentLogger;
+          const options = { datacenter, name, peers, methods, network, clock, rng, logger };
+          servers.set(host, await startFederatedServer({ ...options, bind: { host, port: 8300 } }));
+        },
+        { address: host },
+      );
+    const wait = (ms: number) => world.runAsync(world.clock.nowMs() + ms);
+    const berlin = [...'abcde'].map((name, at) => ({ name, host: `10.0.1.${at + 1}` }));
+    const ask = () => {
+      const calls = berlin.map(({ host }) =>
+        servers
+          .get(host)
+          ?.call('oslo', whoAmI, 0, { timeoutMs: 500 })
+          .catch(({ code }) => code),
+      );
+      return world.complete(Promise.all(calls), 60_000);
+    };
+    for (const { host, name } of berlin) add(host, name, 'berlin');
+    add('10.0.2.1', 'o', 'oslo');
+    await wait(10_000);
+
+    for (const round of [1, 2, 3]) {
+      world.crash(`10.0.2.${round}`, { type: crash });
+      await ask();
+      await wait(downMs);
+      const host = `10.0.2.${round + 1}`;
+      add(host, 'o', 'oslo');
+      await wait(4_000);
+      expect(await ask()).toEqual(berlin.map(() => host));
+      // The last return comes before gossip has accepted the one before it.
+      if (round === 1) await wait(90_000);
+      expect(await ask()).toEqual(berlin.map(() => host));
+    }
+    expect(lines).toContain('no server of a datacenter answers');
+    expect(lines).toContain('calls go to the datacenter again');
+  },
+);

@@ -15,6 +15,7 @@ import {
   checkOptions,
   createSystemRng,
   type Endpoint,
+  FaultLog,
   formatEndpoint,
   hostOutputs,
   type Logger,
@@ -184,6 +185,7 @@ export async function startFederatedServer(
   const router = createFederationRouter({ localDatacenter: datacenter, pool, rng, ...host });
   const areas = new Map<string, Serf>();
   listener.handle({ protocol: 'rpc' }, calls.accept);
+  logOfflineDatacenters(router, new FaultLog(host));
 
   let closing: Promise<void> | undefined;
   const closeParts = async (): Promise<void> => {
@@ -279,6 +281,22 @@ function readOptions(given: FederatedServerOptions): FederatedServerOptions {
   return options;
 }
 
+function logOfflineDatacenters(router: FederationRouter, faults: FaultLog): void {
+  router.on('datacenter-offline', ({ areaId, datacenter }) => {
+    const addresses = router
+      .servers(areaId, datacenter)
+      .map(({ endpoint }) => formatEndpoint(endpoint));
+    const cure = 'check that these servers run, and that their port can be reached';
+    const fields = { datacenter, addresses, cure };
+    faults.raise(`${areaId} ${datacenter}`, 'offline', 'no server of a datacenter answers', fields);
+  });
+  router.on('datacenter-online', ({ areaId, datacenter }) => {
+    faults.clear(`${areaId} ${datacenter}`, 'calls go to the datacenter again', {
+      datacenter,
+    });
+  });
+}
+
 interface JoinTarget {
   readonly datacenter: string;
   readonly addresses: readonly string[];
@@ -311,8 +329,15 @@ async function stayJoined(
       else checkLater();
     });
   };
+  // While our name is listed at a former address, nobody passes the new one on. So tell each member.
+  const onNameHeld = (): void => {
+    for (const { name, status, endpoint } of serf.members()) {
+      if (status !== 'alive' || name === serf.config.swim.name) continue;
+      serf.join([`${name}/${formatEndpoint(endpoint)}`]).catch(() => undefined);
+    }
+  };
   const join = (): void => {
-    serf.retryJoin(addresses).then(checkLater, (error: unknown) => {
+    serf.retryJoin(addresses, { onNameHeld }).then(checkLater, (error: unknown) => {
       if (!isSerfError(error, 'NOT_RUNNING')) logger.error('the join has ended', { error });
     });
   };

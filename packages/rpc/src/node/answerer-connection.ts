@@ -9,7 +9,7 @@ import {
 import { FRAME_OVERHEAD_BYTES } from '../wire/frame-codec.js';
 import { type Body, bytesOf } from './body.js';
 import { type MethodHandler, RunningCallContext } from './call-context.js';
-import { describeFailure } from './call-failure.js';
+import { describeFailure, isHandlerFault, originOf } from './call-failure.js';
 import { FrameChannel } from './frame-channel.js';
 import type { AcceptedConnection } from './protocol-route.js';
 
@@ -203,8 +203,19 @@ export class AnswererConnection {
   }
 
   #fail(id: number, error: unknown): void {
-    if (!this.#calls.delete(id)) return;
+    const context = this.#calls.get(id)?.context;
+    if (context === undefined) return;
+    this.#calls.delete(id);
     this.#options.metrics.increment('rpc.server.failed_calls');
+    if (isHandlerFault(error, context.cancellation)) {
+      const { method, peer } = context;
+      const fields = { method, caller: peer.nodeName, error };
+      this.#options.occasionalLog.warn(
+        `${method} ${originOf(error)}`,
+        'an rpc handler threw',
+        fields,
+      );
+    }
     this.#driver.input({ type: 'error', id, error: describeFailure(error) });
   }
 

@@ -88,6 +88,9 @@ export class Arrival implements WaitingDial {
     this.#early = new Uint8Array(0);
     this.#phase = 'tls';
     this.#cancelTimer = this.#startTimer();
+    // A caller that refuses our certificate only ends its half of the connection. That must close
+    // ours, or the fault would show as a timeout.
+    socket.allowHalfOpen = false;
     startTls(socket);
   }
 
@@ -101,6 +104,8 @@ export class Arrival implements WaitingDial {
   onSecured(socket: Socket): void {
     if (this.#phase !== 'tls') return;
     this.#phase = 'secured';
+    socket.allowHalfOpen = true;
+    this.#options.socket.allowHalfOpen = true;
     this.#options.gate.leave(this);
     this.#handshake = this.#newHandshake(true);
     this.#listen(socket);

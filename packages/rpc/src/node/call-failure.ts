@@ -1,3 +1,4 @@
+import type { CancelSignal } from '@konsul/runtime';
 import type { CallError } from '../core/index.js';
 import { isRpcError, RpcError } from '../errors.js';
 
@@ -45,4 +46,28 @@ export function describeFailure(error: unknown): CallError {
   const hasCode = error instanceof Error && 'code' in error && typeof error.code === 'string';
   const code = hasCode ? String(error.code) : 'INTERNAL';
   return { code, message, isNotRun: false, isByProtocol: false };
+}
+
+/**
+ * Whether a handler's error is a fault of the program, and not one of its method's answers. An answer
+ * is a `methodError`, the failure of a nested call, an error with a `code` of the program's own, or
+ * the end of a cancelled call.
+ */
+export function isHandlerFault(error: unknown, cancellation: CancelSignal): boolean {
+  if (isRpcError(error)) return error.code === 'INVALID_BODY' || error.code === 'INVALID_CONFIG';
+  if (!(error instanceof Error)) return true;
+  if (cancellation.aborted && (error === cancellation.reason || error.name === 'AbortError')) {
+    return false;
+  }
+  if (!('code' in error) || typeof error.code !== 'string') return true;
+  // These codes come from Node or the operating system.
+  return error.code.startsWith('ERR_') || 'syscall' in error;
+}
+
+/**
+ * The place at which an error was made. Unlike its message, it does not vary with the request, so it
+ * tells repeated faults from new ones.
+ */
+export function originOf(error: unknown): string {
+  return error instanceof Error ? (/^ +at .*$/m.exec(String(error.stack))?.[0] ?? '') : '';
 }

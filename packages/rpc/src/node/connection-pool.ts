@@ -21,6 +21,7 @@ import { callTimeoutMs, optionsOf } from './call-options.js';
 import type { CallOptions, StreamingCallOptions } from './caller-connection.js';
 import type { ConnectionSlot, PoolableConnection } from './connection-slot.js';
 import { isOthersCertificate } from './dial-error.js';
+import { DialLog } from './dial-log.js';
 import type { DialledConnection, Peer } from './dialer.js';
 import { type Gateways, PeerPaths } from './peer-paths.js';
 import type { ConnectionOptions, TypedConnectionPool } from './pool.js';
@@ -60,6 +61,7 @@ class Pool implements TypedConnectionPool {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #occasionalLog: OccasionalLog;
+  readonly #dialLog: DialLog | undefined;
   readonly #metrics: Metrics;
   readonly #callSlots: SlotMap<CallConnection>;
   readonly #rawSlots: SlotMap<RawConnection>;
@@ -80,6 +82,8 @@ class Pool implements TypedConnectionPool {
     const { logger, metrics } = hostOutputs(options);
     this.#logger = logger;
     this.#occasionalLog = createOccasionalLog({ logger, clock: this.#clock });
+    const { areDialFaultsLogged = true } = options;
+    this.#dialLog = areDialFaultsLogged ? new DialLog({ logger, clock: this.#clock }) : undefined;
     this.#metrics = metrics;
     const { rng = createSystemRng() } = options;
     this.#paths = new PeerPaths(this.#clock, rng, metrics);
@@ -181,7 +185,7 @@ class Pool implements TypedConnectionPool {
     this.#assertOpen();
     const peer = this.#paths.addressed(to);
     const slot = this.#rawSlots.slot(peer, protocol, options.area, async () => {
-      const dialled = await this.open(peer, protocol, options);
+      const dialled = await this.#open(peer, protocol, options, true);
       const { writeStallTimeoutMs } = this.#limits;
       const connection = new RawConnection({ dialled, writeStallTimeoutMs, clock: this.#clock });
       this.#add(connection);
@@ -196,7 +200,19 @@ class Pool implements TypedConnectionPool {
     protocol: ProtocolName,
     given?: ConnectionOptions,
   ): Promise<DialledConnection> {
-    const options = optionsOf('open', given);
+    return await this.#open(to, protocol, optionsOf('open', given), false);
+  }
+
+  /**
+   * The owner of a connection that is not pooled, such as Raft, reports an unreachable peer itself.
+   * So only a failed handshake is logged for it.
+   */
+  async #open(
+    to: Peer,
+    protocol: ProtocolName,
+    options: ConnectionOptions,
+    isPooled: boolean,
+  ): Promise<DialledConnection> {
     this.#assertOpen();
     const peer = this.#paths.addressed(to);
     const { area = '', dialTimeoutMs: timeoutMs = this.#limits.dialTimeoutMs } = options;
@@ -214,15 +230,18 @@ class Pool implements TypedConnectionPool {
       if (this.#isClosed) dialled.stream.destroy();
       this.#assertOpen();
       this.#metrics.sample('rpc.pool.dial_ms', clock.nowMs() - startedAtMs, { protocol });
+      this.#dialLog?.onConnected({ peer, protocol, area });
       return dialled;
     } catch (error) {
       this.#assertOpen();
       this.#metrics.increment('rpc.pool.dial_failures', 1, { protocol });
       const fields = { peer: peer.name ?? formatEndpoint(peer), protocol, error };
       this.#logger.debug('dial failed', fields);
-      // Warn here if the peer's certificate names another server. Some protocols retry without
-      // reporting anything, and the fault lasts until an operator corrects the certificate.
-      if (isOthersCertificate(error))
+      if (isPooled || isRpcError(error, 'HANDSHAKE_FAILED'))
+        this.#dialLog?.onFailed({ peer, protocol, area }, error);
+      // Warn in any case if the peer's certificate names another server. Some protocols retry
+      // without reporting anything, and the fault lasts until an operator corrects the certificate.
+      if (this.#dialLog === undefined && isOthersCertificate(error))
         this.#occasionalLog.warn(
           fields.peer,
           'a peer shows the certificate of another one',
@@ -309,11 +328,11 @@ class Pool implements TypedConnectionPool {
   async #dialForCalls(
     peer: Peer,
     slot: ConnectionSlot<CallConnection>,
-    options?: ConnectionOptions,
+    options: ConnectionOptions = {},
   ): Promise<CallConnection> {
     const { callProtocol = 'rpc' } = this.#options;
     const { requestBytesMax, callCountMax, keepAlive } = this.#limits;
-    const connection = callConnection(await this.open(peer, callProtocol, options), {
+    const connection = callConnection(await this.#open(peer, callProtocol, options, true), {
       frameBytesMax: this.identity.frameBytesMax,
       callCountMax,
       requestBytesMax,

@@ -61,6 +61,11 @@ export interface PoolOptions {
   readonly requestBytesMax?: number;
   /** The waiting times after failed dials. Defaults: 100 ms, doubling to 5 s. */
   readonly reconnect?: ReconnectPolicyOptions;
+  /**
+   * Whether `logger` gets a warning for each peer that cannot be dialled, and a line when that ends.
+   * Turn it off if the program reports such peers itself. Default true.
+   */
+  readonly areDialFaultsLogged?: boolean;
   /** The network to dial on, such as a simulated one. Default: the machine's TCP. */
   readonly network?: Network | undefined;
   readonly clock?: Clock;
@@ -100,6 +105,7 @@ export const POOL_RULES: OptionRules<PoolOptions> = {
     callCountMax: option.anything,
     requestBytesMax: option.anything,
     reconnect: nestedOptions(RECONNECT_RULES),
+    areDialFaultsLogged: option.flag,
     network: option.network,
     clock: option.clock,
     rng: option.rng,

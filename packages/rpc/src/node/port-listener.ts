@@ -34,6 +34,7 @@ import type { DialledConnection } from './dialer.js';
 import { HandshakeGate } from './handshake-gate.js';
 import { watchIdle } from './idle-socket.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
+import { RefusalLog } from './refusal-log.js';
 import { type Refusal, refusalOf, routeKey, unknownProtocol } from './route-rule.js';
 import { listening, prepareSocket, remoteOf, socketKey, socketOf, streamOf } from './sockets.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
@@ -135,17 +136,6 @@ const RULES: OptionRules<PortListenerOptions> = {
   },
 };
 
-/**
- * Reasons for a rejection that are not logged. Health checks routinely connect and close early. In
- * the other two cases, the peer learns the reason from our answer: it dialled a network area that
- * is not served yet, or the route does not expect it.
- */
-const UNREMARKABLE: ReadonlySet<AcceptRejectReason> = new Set([
-  'closed-early',
-  'unknown-protocol',
-  'unexpected-peer',
-]);
-
 const DEFAULT_CONNECTION_COUNT_PER_SOURCE_MAX = 100;
 const DEFAULT_CONNECTION_COUNT_MAX = 4096;
 
@@ -168,6 +158,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #occasionalLog: OccasionalLog;
+  readonly #refusals: RefusalLog;
   readonly #metrics: Metrics;
   readonly #handshakeTimeoutMs: number;
   readonly #connectionCountMax: number;
@@ -190,6 +181,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     const { logger, metrics } = hostOutputs(options);
     this.#logger = logger;
     this.#occasionalLog = createOccasionalLog({ logger, clock: this.#clock });
+    this.#refusals = new RefusalLog({ logger, clock: this.#clock });
     this.#metrics = metrics;
     this.#gate = new HandshakeGate(this.#clock, metrics);
     const { handshakeTimeoutMs, connectionCountPerSourceMax, connectionCountMax } = options;
@@ -283,11 +275,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     });
     server.on('tlsClientError', (error, { authorizationError }) => {
       this.#logger.debug('tls handshake failed', { error });
-      if (!authorizationError) return;
-      // OpenSSL's name of the reason, such as CERT_HAS_EXPIRED. The peer's address is no longer
-      // known here.
-      const reason = String(authorizationError);
-      this.#occasionalLog.warn(reason, 'a certificate on the server port was refused', { reason });
+      this.#refusals.onTlsError(error, authorizationError);
     });
     this.#stopReloading = tls.onReload(() => server.setSecureContext(tls.acceptOptions()));
     this.#tlsServer = server;
@@ -374,6 +362,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
       return;
     }
     this.#metrics.increment('rpc.port.accepted', 1, { protocol });
+    this.#refusals.onAccepted(remote.host);
     if (route.isCountedBySource === false) uncount();
     accept(greeting, this.#identity);
     try {
@@ -388,15 +377,11 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     const { nodeName, datacenter, protocol } = hello;
     this.#logger.debug('hello refused', { nodeName, datacenter, protocol, reason: ack.message });
     refuse(socket, encodeFrame(handshakeCodec.encodeHelloAck(ack)));
-    this.#reject(reason, remote.host);
+    this.#reject(reason, remote.host, ack.message);
   }
 
-  #reject(reason: AcceptRejectReason, address = ''): void {
+  #reject(reason: AcceptRejectReason, address = '', detail?: string): void {
     this.#metrics.increment('rpc.port.rejected', 1, { reason });
-    if (UNREMARKABLE.has(reason)) return;
-    const message = 'a connection to the server port was refused';
-    // A busy port refuses thousands of addresses, for a reason that none of them has caused.
-    const key = reason === 'too-many-handshakes' ? reason : `${reason} ${address}`;
-    this.#occasionalLog.warn(key, message, { reason, address });
+    this.#refusals.onRefused(reason, address, detail);
   }
 }

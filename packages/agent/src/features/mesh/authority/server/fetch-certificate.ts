@@ -37,6 +37,7 @@ export async function fetchCertificate(
     // Send no client certificate: ours may have expired or come from another authority.
     tls: loadTrust(config),
     callProtocol: CERTIFICATE_PROTOCOL,
+    areDialFaultsLogged: false,
     clock,
     rng,
     logger,

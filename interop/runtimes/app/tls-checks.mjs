@@ -1,0 +1,60 @@
+// TLS with an authority of the application's own. `TLS_FOLDER` has the files.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import { join } from 'node:path';
+import { createClient } from '@konsul/client';
+import {
+  createConnectionPool,
+  createPortListener,
+  createRpcServer,
+  createTlsCredentials,
+} from '@konsul/rpc';
+
+const host = '127.0.0.1';
+const pathOf = (name) => join(process.env.TLS_FOLDER, name);
+const read = (name) => readFileSync(pathOf(name), 'utf8');
+
+export const tlsChecks = {
+  async 'rpc with TLS'() {
+    const own = { certificatePem: read('certificate.pem'), privateKeyPem: read('key.pem') };
+    const trusting = (file) => ({
+      identity: { nodeName: 'app' },
+      tls: createTlsCredentials({ ...own, authorityPem: read(file) }),
+    });
+    const listener = createPortListener({ host, port: 0, ...trusting('authority.pem') });
+    const methods = [['whose', ({ isEncrypted, metadata }) => `${metadata.user} ${isEncrypted}`]];
+    listener.handle({ protocol: 'rpc' }, createRpcServer({ methods }).accept);
+    const peer = await listener.listen();
+    const pools = ['authority.pem', 'other.pem'].map((file) =>
+      createConnectionPool(trusting(file)),
+    );
+    const call = (pool) => pool.call(peer, 'whose', '', { metadata: { user: 'ann' } });
+    try {
+      assert.equal(String(Buffer.from(await call(pools[0]))), 'ann true');
+      await assert.rejects(call(pools[1]), { code: 'HANDSHAKE_FAILED' });
+    } finally {
+      await Promise.all([...pools, listener].map((part) => part.close()));
+    }
+  },
+
+  async 'client with caFile'() {
+    const own = { cert: read('certificate.pem'), key: read('key.pem') };
+    const server = createServer(own, (_, response) => {
+      response.setHeader('Content-Type', 'application/json').end('"leader"');
+    });
+    await once(server.listen(0, host), 'listening');
+    const address = `https://${host}:${server.address().port}`;
+    const clients = ['authority.pem', 'other.pem'].map((file) =>
+      createClient({ address, tls: { caFile: pathOf(file) } }),
+    );
+    try {
+      assert.equal(await clients[0].call('GET /v1/status/leader'), 'leader');
+      await assert.rejects(clients[1].call('GET /v1/status/leader'));
+    } finally {
+      await Promise.all(clients.map((client) => client.close()));
+      server.close();
+    }
+  },
+};

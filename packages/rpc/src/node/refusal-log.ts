@@ -1,0 +1,76 @@
+import {
+  type Clock,
+  createOccasionalLog,
+  escapeControls,
+  FaultLog,
+  type Logger,
+  type OccasionalLog,
+} from '@konsul/runtime';
+import type { AcceptRejectReason } from '../core/index.js';
+import { certificateCure } from './tls-cures.js';
+
+const REFUSED = 'a connection to the server port was refused';
+/** A detail can quote the peer's hello. */
+const DETAIL_LENGTH_MAX = 500;
+
+/**
+ * Reasons for a rejection that are not logged. Health checks routinely connect and close early. In
+ * the other two cases, the peer learns the reason from our answer: it dialled a network area that
+ * is not served yet, or the route does not expect it.
+ */
+const UNREMARKABLE: ReadonlySet<AcceptRejectReason> = new Set([
+  'closed-early',
+  'unknown-protocol',
+  'unexpected-peer',
+]);
+
+/** The faults that last until somebody changes a setting. */
+const CURES: Partial<Record<AcceptRejectReason, string>> = {
+  'tls-failed':
+    "one end does not trust the other's certificate: check that both have the same authority, or the same secret, and that the names in the certificates fit",
+  'plaintext-refused': 'this port demands TLS: give the caller certificates',
+  'tls-not-configured': 'the caller uses TLS: give this port certificates',
+  'tls-refused': 'use the same TLS settings at both ends',
+  'wrong-datacenter': "check the caller's datacenter, and the address that it dials",
+  'wrong-certificate': 'give the caller a certificate with the wanted name',
+};
+
+/** Logs the connections that a port refuses, without flooding the log. */
+export class RefusalLog {
+  readonly #faults: FaultLog;
+  readonly #occasional: OccasionalLog;
+
+  constructor(parts: { readonly logger: Logger; readonly clock: Clock }) {
+    this.#faults = new FaultLog(parts);
+    this.#occasional = createOccasionalLog(parts);
+  }
+
+  onRefused(reason: AcceptRejectReason, address: string, detail?: string): void {
+    if (UNREMARKABLE.has(reason)) return;
+    const cure = CURES[reason];
+    if (cure === undefined) {
+      // A busy port refuses thousands of addresses, for a reason that none of them has caused.
+      const key = reason === 'too-many-handshakes' ? reason : `${reason} ${address}`;
+      this.#occasional.warn(key, REFUSED, { reason, address });
+      return;
+    }
+    const said = detail && { detail: escapeControls(detail.slice(0, DETAIL_LENGTH_MAX)) };
+    this.#faults.raise(address, reason, REFUSED, { reason, address, cure, ...said });
+  }
+
+  onAccepted(address: string): void {
+    this.#faults.clear(address, 'a connection from a refused address was accepted', { address });
+  }
+
+  /**
+   * Logs OpenSSL's name of the reason, such as CERT_HAS_EXPIRED. It comes after the connection has
+   * closed, when the peer's address is unknown.
+   */
+  onTlsError(error: NodeJS.ErrnoException, authorizationError: unknown): void {
+    const reason = String(authorizationError || error.code);
+    const cure = certificateCure(reason);
+    if (!authorizationError && cure === undefined) return;
+    const fields = cure === undefined ? { reason } : { reason, cure };
+    this.#occasional.warn(reason, 'a certificate on the server port was refused', fields);
+  }
+}
