@@ -48,12 +48,7 @@ export class Servers {
     const endpoint = await listener.listen();
     const pool = createConnectionPool({ identity, tls, metrics, ...clock });
     const transport = createAreaTransport({
-      area:
-        datacenter === undefined
-          ? undefined
-          : peerDatacenter === undefined
-            ? { datacenter }
-            : { datacenter, peerDatacenter },
+      area: datacenter === undefined ? undefined : { datacenter, peerDatacenter },
       pool,
       listener,
       metrics,

@@ -30,14 +30,8 @@ import { PacketIngest } from './packet-ingest.js';
 import { type PacketDropReason, PacketLink } from './packet-link.js';
 
 export interface AreaTransportOptions extends AreaTransportTuning {
-  /**
-   * The two datacenters of the area, ours first. Their order does not matter on the wire. Without
-   * `peerDatacenter`, all members are in ours. Default: the datacenter of the pool's identity, or none.
-   */
-  readonly area?:
-    | AreaPair
-    | { readonly datacenter: string; readonly peerDatacenter?: undefined }
-    | undefined;
+  /** The two datacenters of the area, ours first. Their order does not matter on the wire. */
+  readonly area: AreaPair;
   /**
    * The connection pool, which opens connections and identifies this server to its peers. One pool
    * serves the whole process.
@@ -57,6 +51,14 @@ export interface AreaTransportOptions extends AreaTransportTuning {
   readonly metrics?: Metrics;
 }
 
+/** The options for gossip whose members are all in one datacenter, or in none. */
+export interface LocalAreaTransportOptions extends Omit<AreaTransportOptions, 'area'> {
+  /** Default: the datacenter of the pool's identity, if it has one. */
+  readonly area?:
+    | { readonly datacenter: string; readonly peerDatacenter?: string | undefined }
+    | undefined;
+}
+
 export interface AreaPair {
   readonly datacenter: string;
   readonly peerDatacenter: string;
@@ -69,7 +71,7 @@ const AREA_RULES: OptionRules<
   optional: { peerDatacenter: option.text },
 };
 
-const RULES: OptionRules<AreaTransportOptions> = {
+const RULES: OptionRules<LocalAreaTransportOptions> = {
   required: {
     pool: option.methods<ConnectionPool>('acquire', 'open'),
     listener: option.methods<PortListener>('handle'),
@@ -96,9 +98,9 @@ const RULES: OptionRules<AreaTransportOptions> = {
  * @throws AreaTransportError `INVALID_CONFIG`, `NOT_LISTENING`.
  */
 export function createAreaTransport(
-  options: AreaTransportOptions,
+  options: AreaTransportOptions | LocalAreaTransportOptions,
 ): SwimTransport & AsyncDisposable {
-  checkOptions(options, RULES, refuseOption);
+  checkOptions<LocalAreaTransportOptions>(options, RULES, refuseOption);
   const { listener, pool, useTls = true } = options;
   const datacenters = datacentersOf(options);
   const [datacenter, peerDatacenter] = datacenters;
@@ -143,7 +145,7 @@ interface AreaContext {
 }
 
 /** The one or two datacenters of an area, ours first. The empty text stands for none. */
-function datacentersOf({ area, pool }: AreaTransportOptions): [string] | [string, string] {
+function datacentersOf({ area, pool }: LocalAreaTransportOptions): [string] | [string, string] {
   if (area === undefined) return [pool.identity.datacenter];
   const { datacenter, peerDatacenter } = area;
   if (pool.identity?.datacenter === '')

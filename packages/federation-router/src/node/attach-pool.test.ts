@@ -122,6 +122,7 @@ describe('an attached pool', () => {
     const hostAfter = async (act: () => void) => {
       act();
       await new Promise((resolve) => setImmediate(resolve));
+      clock.advanceBy(1);
       return router.servers('wan', 'dc2').map(({ endpoint }) => endpoint.host);
     };
     expect(await hostAfter(() => pool.claim(first, second))).toEqual(['10.0.0.1']);

@@ -50,6 +50,7 @@ export function followMovedServers({
     void answers(old).then((isAlive) => {
       pinged.delete(old.name);
       if (isAlive || isEnded || listed(old) !== old) return;
+      for (const [name, server] of moved) if (listed(server) !== server) moved.delete(name);
       moved.set(old.name, claimant);
       router.serverJoined(areaId, claimant);
     });
@@ -59,7 +60,7 @@ export function followMovedServers({
   const onOffline = (event: { readonly areaId: string; readonly datacenter: string }): void => {
     if (event.areaId !== areaId) return;
     for (const [name, server] of moved) {
-      if (server.datacenter !== event.datacenter) continue;
+      if (server.datacenter !== event.datacenter || pinged.has(name)) continue;
       moved.delete(name);
       const member = pool.members().find((one) => one.name === name && one.status === 'alive');
       const original = member && toServer(member);
