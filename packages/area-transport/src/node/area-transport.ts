@@ -11,6 +11,7 @@ import {
   type DatagramHandler,
   type DatagramTransport,
   type Endpoint,
+  FaultLog,
   formatEndpoint,
   hostOutputs,
   type Logger,
@@ -29,14 +30,8 @@ import { PacketIngest } from './packet-ingest.js';
 import { type PacketDropReason, PacketLink } from './packet-link.js';
 
 export interface AreaTransportOptions extends AreaTransportTuning {
-  /**
-   * The two datacenters of the area, ours first. Their order does not matter on the wire. Without
-   * `peerDatacenter`, all members are in ours. Default: the datacenter of the pool's identity, or none.
-   */
-  readonly area?:
-    | AreaPair
-    | { readonly datacenter: string; readonly peerDatacenter?: undefined }
-    | undefined;
+  /** The two datacenters of the area, ours first. Their order does not matter on the wire. */
+  readonly area: AreaPair;
   /**
    * The connection pool, which opens connections and identifies this server to its peers. One pool
    * serves the whole process.
@@ -56,6 +51,14 @@ export interface AreaTransportOptions extends AreaTransportTuning {
   readonly metrics?: Metrics;
 }
 
+/** The options for gossip whose members are all in one datacenter, or in none. */
+export interface LocalAreaTransportOptions extends Omit<AreaTransportOptions, 'area'> {
+  /** Default: the datacenter of the pool's identity, if it has one. */
+  readonly area?:
+    | { readonly datacenter: string; readonly peerDatacenter?: string | undefined }
+    | undefined;
+}
+
 export interface AreaPair {
   readonly datacenter: string;
   readonly peerDatacenter: string;
@@ -68,7 +71,7 @@ const AREA_RULES: OptionRules<
   optional: { peerDatacenter: option.text },
 };
 
-const RULES: OptionRules<AreaTransportOptions> = {
+const RULES: OptionRules<LocalAreaTransportOptions> = {
   required: {
     pool: option.methods<ConnectionPool>('acquire', 'open'),
     listener: option.methods<PortListener>('handle'),
@@ -95,9 +98,9 @@ const RULES: OptionRules<AreaTransportOptions> = {
  * @throws AreaTransportError `INVALID_CONFIG`, `NOT_LISTENING`.
  */
 export function createAreaTransport(
-  options: AreaTransportOptions,
+  options: AreaTransportOptions | LocalAreaTransportOptions,
 ): SwimTransport & AsyncDisposable {
-  checkOptions(options, RULES, refuseOption);
+  checkOptions<LocalAreaTransportOptions>(options, RULES, refuseOption);
   const { listener, pool, useTls = true } = options;
   const datacenters = datacentersOf(options);
   const [datacenter, peerDatacenter] = datacenters;
@@ -142,7 +145,7 @@ interface AreaContext {
 }
 
 /** The one or two datacenters of an area, ours first. The empty text stands for none. */
-function datacentersOf({ area, pool }: AreaTransportOptions): [string] | [string, string] {
+function datacentersOf({ area, pool }: LocalAreaTransportOptions): [string] | [string, string] {
   if (area === undefined) return [pool.identity.datacenter];
   const { datacenter, peerDatacenter } = area;
   if (pool.identity?.datacenter === '')
@@ -188,6 +191,7 @@ class AreaDatagrams implements DatagramTransport {
   readonly #links = new Map<string, PacketLink>();
   readonly #labels: Readonly<Record<string, string>>;
   readonly #announce: Uint8Array;
+  readonly #faults: FaultLog;
   #ingest: PacketIngest | undefined;
   #stopHandling: (() => void) | undefined;
   #pooledCount = 0;
@@ -195,6 +199,7 @@ class AreaDatagrams implements DatagramTransport {
 
   constructor(context: AreaContext) {
     this.#context = context;
+    this.#faults = new FaultLog(context);
     this.#labels = { area: context.key };
     this.#announce = encodeAnnounce(formatEndpoint(context.localEndpoint));
   }
@@ -216,12 +221,12 @@ class AreaDatagrams implements DatagramTransport {
     // Drop an oversized packet here: the peer would reject its frame and close the connection, and
     // all later packets would be lost.
     if (bytes.length > this.#context.tuning.packetBytesMax) {
-      this.#onDropped('oversize', 1);
+      this.#onRefused(to, 'oversize', 'raise packetBytesMax at both ends');
       return;
     }
     const link = this.#link(to);
     if (link === undefined) {
-      this.#onDropped('too-many-peers', 1);
+      this.#onRefused(to, 'too-many-peers', 'raise linkCountMax');
       return;
     }
     this.#context.metrics.increment('area.packets.sent', 1, this.#labels);
@@ -268,6 +273,14 @@ class AreaDatagrams implements DatagramTransport {
 
   #forgetIdle(): void {
     for (const [key, link] of this.#links) if (link.isIdle) this.#links.delete(key);
+  }
+
+  /** Drops a packet because of a limit of our own. The pool logs the faults of connections. */
+  #onRefused(to: Endpoint, reason: PacketDropReason, cure: string): void {
+    this.#onDropped(reason, 1);
+    const address = formatEndpoint(to);
+    const fields = { area: this.#context.key, address, reason, cure };
+    this.#faults.raise(address, reason, 'packets to a member are dropped', fields);
   }
 
   #onDropped(reason: PacketDropReason, count: number): void {
