@@ -11,6 +11,12 @@ export type { TermRun } from './core/term-runs.js';
 export type { RaftErrorCode, RaftErrorDetails, RaftErrorReason } from './errors.js';
 export { isRaftError, RaftError } from './errors.js';
 export type { RaftEvents } from './events.js';
+// Founding a group once, and replacing servers that have lost their disks.
+export type { FormGroupOptions, GroupFormation } from './founding/form-group.js';
+export { formGroup } from './founding/form-group.js';
+export type { ServerReport } from './founding/founding-rules.js';
+export type { ServerIdOptions } from './founding/server-id.js';
+export { loadServerId } from './founding/server-id.js';
 export type { BackupMetadata, RaftBackup } from './node/backup.js';
 export type { FoundingConfiguration } from './node/membership-request.js';
 // Connections between servers.
@@ -27,7 +33,7 @@ export type {
   ReadConsistency,
   ReadOptions,
 } from './node/raft.js';
-export { createRaft } from './node/raft-node.js';
+export { createRaft } from './node/create-raft.js';
 export type {
   IncomingSnapshot,
   RaftTransport,

@@ -1,5 +1,4 @@
 import {
-  type Configuration,
   createFileSnapshotStore,
   createMemoryLogStore,
   createMemorySnapshotStore,
@@ -11,15 +10,8 @@ import {
   type SnapshotStore,
   type WalLogStoreOptions,
 } from '@konsul/raft';
-import { allMembers } from '@konsul/raft/core';
 import { type ConnectionPool, createProtocolStreamTransport, type PortListener } from '@konsul/rpc';
-import {
-  createOccasionalLog,
-  type Endpoint,
-  formatEndpoint,
-  type Metrics,
-  type Rng,
-} from '@konsul/runtime';
+import { formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
 import { LOG_ENTRY_BYTES_MAX } from '../config/cross-checks.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { dialsWithTls } from '../config/tls-material.js';
@@ -29,12 +21,10 @@ import { DataAge } from './data-age.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import { LeaderContact } from './leader-contact.js';
+import { raftLogger } from './raft-logger.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
 import { secretDisk } from './secret-disk.js';
 import { SnapshotSchedule } from './snapshot-schedule.js';
-
-const DIVERGED =
-  'this server has committed writes that its leader lacks, as after a recovery, and cannot follow; save them with "konsul snapshot save -stale" here, then restart it with an empty data directory';
 
 const ENTRY_OVERHEAD_BYTES = 64 * 1024;
 /** The time between two checks whether the log has been replayed. Raft has no event for that. */
@@ -84,7 +74,8 @@ export interface RaftGroupOptions {
  */
 export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
   const { context, rules, listener, connections, lanServers } = options;
-  const { config, nodeId, clock, rng, logger, metrics } = context;
+  const { config, nodeId, clock, rng, metrics } = context;
+  const logger = raftLogger(context.logger);
   const address = formatEndpoint({ host: config.advertiseAddress, port: config.ports.server });
   const { datacenter } = config;
   const useTls = dialsWithTls(config);
@@ -98,15 +89,12 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
       // Accept only members of this datacenter: certificates of other datacenters may come from the
       // same authority.
       fromDatacenters: [datacenter],
-      peerOf: (endpoint) => ({
-        ...presentEndpoint(endpoint, raft.configuration(), lanServers()),
-        datacenter,
-        useTls,
-      }),
+      peerOf: (endpoint) => ({ ...endpoint, datacenter, useTls }),
     }),
     nodeId,
     address,
     clusterId: config.datacenter,
+    addressOf: (id) => gossipedAddress(id, lanServers()),
     portDefault: config.ports.server,
     clock,
     rng,
@@ -148,10 +136,6 @@ function lifeOf(
   let fault: unknown;
   raft.on('fault', (error) => {
     fault = error;
-  });
-  const occasionalLog = createOccasionalLog(context);
-  raft.on('message-rejected', ({ reason, from }) => {
-    if (reason === 'conflict-below-commit') occasionalLog.warn(reason, DIVERGED, { leader: from });
   });
   const isReplayed = (): boolean =>
     committedBefore !== undefined && raft.status().appliedIndex >= committedBefore;
@@ -250,23 +234,13 @@ export function createDiskStores(
 }
 
 /**
- * Translates a server's address in the Raft configuration to its current address, as gossip reports
- * it for alive servers. Returns the address unchanged if gossip reports no other. Only a leader can
- * store new addresses in the configuration. If all servers move at once, as containers do, they
- * need this translation to elect a leader.
+ * The address of an alive server as gossip reports it. If two members claim the id, the address in
+ * the log decides.
  */
-function presentEndpoint(
-  endpoint: Endpoint,
-  configuration: Configuration,
-  members: readonly PoolMember[],
-): Endpoint {
-  const address = formatEndpoint(endpoint);
-  const id = allMembers(configuration).find((server) => server.address === address)?.id;
-  if (id === undefined) return endpoint;
-  const places = members.flatMap((member): readonly Endpoint[] => {
+function gossipedAddress(id: string, members: readonly PoolMember[]): string | undefined {
+  const addresses = members.flatMap((member): readonly string[] => {
     const tags = member.status === 'alive' ? decodeServerTags(member.tags) : undefined;
-    return tags?.id === id ? [{ host: member.endpoint.host, port: tags.rpcPort }] : [];
+    return tags?.id === id ? [formatEndpoint({ host: member.endpoint.host, port: tags.rpcPort })] : [];
   });
-  const isThere = places.some((place) => formatEndpoint(place) === address);
-  return isThere ? endpoint : (places[0] ?? endpoint);
+  return new Set(addresses).size === 1 ? addresses[0] : undefined;
 }

@@ -5,6 +5,7 @@ import { firstProtocol, isCompatible, ownProtocol } from '../wire/capability.js'
 import { FrameDecoder, type FrameFault, writeFrame } from '../wire/frame.js';
 import { decodeHello, encodeHello, type Hello, helloBytesMax } from '../wire/hello-codec.js';
 import { type DecodeRejection, decodeMessage, groupOf } from '../wire/message-codec.js';
+import { encodeRefusal, type Refusal } from '../wire/refusal-codec.js';
 import type { IncomingSnapshot } from './raft-transport.js';
 import { SnapshotReceiver } from './snapshot-receiver.js';
 import { Watchdog } from './watchdog.js';
@@ -50,8 +51,15 @@ export interface InboundConnectionOptions {
  */
 const FRAME_BYTES_MAX = 96 * 1024 * 1024;
 
+const HELLO_REJECTIONS = {
+  'other-cluster': 'hello-other-cluster',
+  'other-id': 'hello-not-for-us',
+  'no-member': 'hello-not-for-us',
+  'other-version': 'hello-other-version',
+} as const;
+
 /** How often to confirm to a peer that its bytes are arriving. */
-const RECEIPT_INTERVAL_MS = 1000;
+export const RECEIPT_INTERVAL_MS = 1000;
 
 /**
  * A connection that a peer dialled. It starts with a hello, which must come before a deadline;
@@ -64,6 +72,7 @@ export class InboundConnection {
   #hello: Hello | undefined;
   #snapshot: SnapshotReceiver | undefined;
   #answeredAtMs = 0;
+  #refusedAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(options: InboundConnectionOptions) {
@@ -72,7 +81,7 @@ export class InboundConnection {
     this.#handshake = new Watchdog({
       clock,
       timeoutMs: handshakeTimeoutMs,
-      onExpire: () => this.#close('handshake-timeout'),
+      onExpire: () => (this.#isClosed ? this.close() : this.#close('handshake-timeout')),
     });
     // Until its hello is accepted, limit an unknown peer's frames to the size of a hello.
     this.#decoder = new FrameDecoder(helloBytesMax, (body, isOwned) => {
@@ -98,6 +107,15 @@ export class InboundConnection {
     this.#options.stream.destroy();
   }
 
+  /** Tells the peer, at most once a second, that this server does not accept it as its leader. */
+  refuseLeader(): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (this.#isClosed || this.#hello?.kind !== 'messages') return;
+    if (nowMs - this.#refusedAtMs < RECEIPT_INTERVAL_MS) return;
+    this.#refusedAtMs = nowMs;
+    this.#writeRefusal('other-group');
+  }
+
   #onFrame(body: Uint8Array, isOwned: boolean): void {
     if (this.#hello === undefined) this.#onHello(body);
     else if (this.#snapshot !== undefined) this.#snapshot.frame(isOwned ? body : body.slice());
@@ -105,15 +123,16 @@ export class InboundConnection {
   }
 
   #onHello(body: Uint8Array): void {
-    this.#handshake.stop();
     const { clusterId, nodeId, hasGroup } = this.#options;
     const hello = decodeHello(body);
     if (hello === undefined) this.#close('hello-malformed');
-    else if (hello.clusterId !== clusterId) this.#close('hello-other-cluster', hello);
-    else if (hello.to !== nodeId || !hasGroup(hello.group)) this.#close('hello-not-for-us', hello);
+    else if (hello.clusterId !== clusterId) this.#refuse(hello, 'other-cluster');
+    else if (hello.to !== nodeId) this.#refuse(hello, 'other-id');
+    else if (!hasGroup(hello.group)) this.#refuse(hello, 'no-member');
     else if (!isCompatible(hello.protocol ?? firstProtocol, ownProtocol)) {
-      this.#close('hello-other-version', hello);
+      this.#refuse(hello, 'other-version');
     } else {
+      this.#handshake.stop();
       this.#hello = hello;
       this.#decoder.limitTo(FRAME_BYTES_MAX);
       if (hello.kind === 'messages') this.#answer(hello);
@@ -122,8 +141,29 @@ export class InboundConnection {
   }
 
   /**
-   * Answers a hello with this node's protocol. This node writes nothing but such answers on the
-   * connection. Peers of the first release ignore them.
+   * Refuses a hello and tells the peer why. A reset could overtake that answer, so the peer closes
+   * the connection, or else the deadline of the handshake does.
+   */
+  #refuse(hello: Hello, refusal: keyof typeof HELLO_REJECTIONS): void {
+    this.#isClosed = true;
+    this.#options.onRejected(HELLO_REJECTIONS[refusal], hello);
+    if (hello.kind !== 'messages') {
+      this.close();
+      return;
+    }
+    this.#writeRefusal(refusal);
+    this.#options.stream.end();
+  }
+
+  #writeRefusal(refusal: Refusal): void {
+    const writer = new ByteWriter(64);
+    writeFrame(writer, () => encodeRefusal(writer, refusal));
+    this.#options.stream.write(writer.detach(1));
+  }
+
+  /**
+   * Answers a hello with this node's protocol. This node writes nothing but such answers and
+   * refusals on the connection. Peers of the first release ignore them.
    */
   #answer({ from, group }: Hello): void {
     const { stream, clock, clusterId, nodeId, address } = this.#options;
@@ -194,11 +234,11 @@ export class InboundConnection {
     else this.#close(reason);
   }
 
-  #close(reason: InboundRejection, hello?: Hello): void {
+  #close(reason: InboundRejection): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#handshake.stop();
-    this.#options.onRejected(reason, hello);
+    this.#options.onRejected(reason);
     this.#options.stream.destroy();
   }
 

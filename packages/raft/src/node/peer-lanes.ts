@@ -1,8 +1,9 @@
-import type { Endpoint } from '@konsul/runtime';
 import type { RaftMessage } from '../core/message.js';
 import { PeerLink, type PeerLinkOptions } from './peer-link.js';
 
 export interface PeerLanesOptions extends PeerLinkOptions {
+  /** The address in the configuration, or else the one that the peer has announced. */
+  readonly address: string;
   /** Whether the peer confirms the receipt of bytes. */
   readonly hasReceipts: () => boolean;
 }
@@ -26,8 +27,12 @@ export class PeerLanes {
     this.#entries = new PeerLink(options);
   }
 
-  get endpoint(): Endpoint {
-    return this.#main.endpoint;
+  get address(): string {
+    return this.#options.address;
+  }
+
+  get provenAddress(): string | undefined {
+    return this.#main.provenAddress;
   }
 
   /** The Raft group for which the connections were opened. */
@@ -50,8 +55,10 @@ export class PeerLanes {
 
   /** Notes a message from the peer. */
   heard(message: RaftMessage): void {
-    this.#main.heard();
-    if (message.type === 'append-response') this.#entries.heard();
+    // A request does not prove that ours arrive: the peer may have moved. It must do as evidence
+    // only for a peer that sends no receipts.
+    this.#main.heard(!this.#options.hasReceipts() || message.type.endsWith('-response'));
+    if (message.type === 'append-response') this.#entries.heard(true);
   }
 
   close(): void {

@@ -1,21 +1,17 @@
 import {
   checkOptions,
   createEventHub,
-  createSystemRng,
   type EventHub,
   HubSource,
-  hostOutputs,
   type OptionRules,
   option,
-  systemClock,
-  withoutUndefined,
 } from '@konsul/runtime';
-import { type ReloadableRaftConfig, reloadConfig, resolveConfig } from '../config.js';
+import { type ReloadableRaftConfig, reloadConfig } from '../config.js';
 import { bootstrapState } from '../core/bootstrap.js';
 import type { SnapshotMetadata } from '../core/entry.js';
 import { type Configuration, emptyConfiguration, type ServerAddress } from '../core/membership.js';
 import type { MembershipChange } from '../core/membership-change.js';
-import { isRaftError, RaftError, reasonOf, refuseCall, refuseOption } from '../errors.js';
+import { isRaftError, RaftError, reasonOf, refuseCall } from '../errors.js';
 import { RAFT_EVENT_NAMES, type RaftEvents } from '../events.js';
 import type { LogState } from '../storage/raft-storage.js';
 import {
@@ -26,6 +22,7 @@ import {
   sendBackup,
 } from './backup.js';
 import { aborted, type Call, openCall } from './call.js';
+import { GroupLog } from './group-log.js';
 import { GroupMember } from './group-member.js';
 import {
   type FoundingConfiguration,
@@ -36,9 +33,7 @@ import { type ObserveOptions, Observers, type RaftObserver } from './observer.js
 import {
   CALL_RULES,
   CHANGE_RULES,
-  RAFT_OPTION_RULES,
   READ_RULES,
-  refuseForeignParts,
 } from './option-rules.js';
 import { ownSnapshots } from './own-snapshots.js';
 import { notLeader, requireCommand } from './proposals.js';
@@ -47,35 +42,18 @@ import type {
   ChangeMembershipOptions,
   Raft,
   RaftNodeStatus,
-  RaftOptions,
   ReadOptions,
 } from './raft.js';
 import type { RaftEnvironment } from './raft-environment.js';
 import type { RaftTransportHandlers } from './raft-transport.js';
 import { recoverNode } from './recover-node.js';
 
-/**
- * Creates one server of a Raft group. It does nothing before `start`.
- *
- * @throws RaftError INVALID_CONFIG
- */
-export function createRaft<Result>(options: RaftOptions<Result>): Raft<Result> {
-  checkOptions(options, RAFT_OPTION_RULES, refuseOption);
-  refuseForeignParts(options);
-  return new RaftNode({
-    clock: systemClock,
-    rng: createSystemRng(),
-    ...withoutUndefined(options),
-    ...hostOutputs(options),
-    settings: resolveConfig(options.config),
-  });
-}
-
-class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
+export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
   readonly id: string;
   #environment: RaftEnvironment<Result>;
   readonly #events: EventHub<RaftEvents>;
   readonly #observers: Observers;
+  readonly #log: GroupLog;
   #isStarted = false;
   #isRestoring = false;
   #opening: Promise<LogState> | undefined;
@@ -92,6 +70,7 @@ class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
     this.id = environment.id;
     this.#events = events;
     this.#observers = new Observers(this.#events);
+    this.#log = new GroupLog(this, environment);
     this.on('fault', () => this.#stopWaiting());
   }
 
@@ -314,6 +293,7 @@ class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
       snapshot: (incoming) => this.#member?.onSnapshotOffered(incoming),
       unreachable: (peer) => this.#member?.input({ type: 'peer-unreachable', peer }),
     });
+    this.#log.begin();
     member.begin();
   }
 
@@ -379,6 +359,7 @@ class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
     await this.#lastTurn;
     await halting;
     await this.#member?.stop(this.#stopped());
+    this.#log.end();
     this.#observers.end();
     try {
       await this.#environment.transport.close();

@@ -86,6 +86,13 @@ export interface RaftTransport {
    * connects only servers of one release.
    */
   peerProtocol?(peer: string): PeerProtocol | undefined;
+  /** The address that a connected peer has announced, for log lines. */
+  peerAddress?(peer: string): string | undefined;
+  /**
+   * Tells a peer that this server takes it for the leader of another group, so that the peer can log
+   * that. It is called for each refused message.
+   */
+  refuseLeader?(peer: string): void;
   /** Stops; resolves when no handler will be called any more. */
   close(): Promise<void>;
 }

@@ -2,7 +2,6 @@ import {
   type ByteStream,
   type Clock,
   disposable,
-  type Endpoint,
   type Logger,
   type Metrics,
   parseEndpoint,
@@ -27,6 +26,7 @@ import type {
   SendSnapshotOptions,
 } from './raft-transport.js';
 import { streamSnapshot } from './snapshot-sender.js';
+import { TransportLog } from './transport-log.js';
 
 /** The settings of a host. Durations are in milliseconds. */
 export interface StreamHostSettings {
@@ -34,6 +34,7 @@ export interface StreamHostSettings {
   readonly nodeId: string;
   readonly address: string;
   readonly clusterId: string;
+  readonly addressOf: (id: string) => string | null | undefined;
   readonly portDefault: number;
   readonly connectTimeoutMs: number;
   readonly handshakeTimeoutMs: number;
@@ -66,6 +67,7 @@ const groupMax = 0xffff_ffff;
 export class StreamRaftHost {
   readonly #settings: StreamHostSettings;
   readonly #isShared: boolean;
+  readonly #log: TransportLog;
   readonly #groups = new Map<number, GroupPort>();
   /**
    * `#links` has the outgoing link to each peer. A peer that supports only one group per connection
@@ -86,6 +88,7 @@ export class StreamRaftHost {
   constructor(settings: StreamHostSettings, isShared: boolean) {
     this.#settings = settings;
     this.#isShared = isShared;
+    this.#log = new TransportLog(settings);
   }
 
   transport(group: number): RaftTransport & AsyncDisposable {
@@ -115,6 +118,8 @@ export class StreamRaftHost {
       flush: () => this.#flush(port),
       sendSnapshot: (offer, open, options) => this.#sendSnapshot(port, { offer, open, options }),
       peerProtocol: (peer) => this.peerProtocol(peer),
+      peerAddress: (peer) => this.peerAddress(peer),
+      refuseLeader: (peer) => this.refuseLeader(peer),
       close: async () => {
         port.handlers = undefined;
         this.#groups.delete(group);
@@ -124,6 +129,14 @@ export class StreamRaftHost {
 
   peerProtocol(peer: string): PeerProtocol | undefined {
     return this.#protocols.get(peer);
+  }
+
+  peerAddress(peer: string): string | undefined {
+    return this.#learned.get(peer);
+  }
+
+  refuseLeader(peer: string): void {
+    for (const connection of this.#inbound) if (connection.peer === peer) connection.refuseLeader();
   }
 
   async close(): Promise<void> {
@@ -163,7 +176,9 @@ export class StreamRaftHost {
   ): Promise<boolean> {
     const { streams, connectTimeoutMs: timeoutMs, clock, stallTimeoutMs } = this.#settings;
     const { offer, open, options } = transfer;
-    const endpoint = this.#endpointOf(offer.to);
+    // A peer that answers is where its link has found it, whatever `addressOf` says meanwhile.
+    const address = this.#links.get(offer.to)?.provenAddress ?? this.#locate(offer.to);
+    const endpoint = parseEndpoint(address ?? '', this.#settings.portDefault);
     if (endpoint === undefined) throw new Error(`no address is known for ${offer.to}`);
     const stream = await streams.connect(endpoint, { timeoutMs });
     const hello = this.#hello('snapshot', offer.to, port.group);
@@ -177,11 +192,13 @@ export class StreamRaftHost {
       isShared: this.#isShared,
       stream,
       onHello: (hello) => {
+        this.#log.callerAccepted(stream.remote, hello);
         this.#learned.set(hello.from, hello.address);
         this.#noteProtocol(hello);
         this.#align(hello.from, hello.group);
       },
       onMessage: (message, group) => {
+        this.#log.heard(message.from);
         this.#links.get(message.from)?.heard(message);
         this.#extraLinks.get(message.from)?.get(group)?.heard(message);
         this.#groups.get(group)?.handlers?.message(message);
@@ -206,7 +223,7 @@ export class StreamRaftHost {
     if (link === undefined || link.group === group || this.#isManyGroups(peer)) return link;
     const extra = this.#extraLinks.get(peer) ?? new Map<number, PeerLanes>();
     this.#extraLinks.set(peer, extra);
-    const own = extra.get(group) ?? this.#createLink(peer, group, link.endpoint);
+    const own = extra.get(group) ?? this.#createLink(peer, group, link.address);
     extra.set(group, own);
     return own;
   }
@@ -224,25 +241,30 @@ export class StreamRaftHost {
    * replaced if the address has changed. Returns undefined if no address is known.
    */
   #align(peer: string, group: number): PeerLanes | undefined {
-    const endpoint = this.#endpointOf(peer);
+    const address = this.#knownAddress(peer);
     const current = this.#links.get(peer);
-    const isSame =
-      current?.endpoint.host === endpoint?.host && current?.endpoint.port === endpoint?.port;
-    if (isSame) return current;
+    if (current?.address === address) return current;
     current?.close();
     this.#closeExtraLinks(peer);
     this.#links.delete(peer);
-    if (endpoint === undefined) return undefined;
-    const link = this.#createLink(peer, current?.group ?? group, endpoint);
+    if (address === undefined) {
+      this.#log.forget(peer);
+      return undefined;
+    }
+    const link = this.#createLink(peer, current?.group ?? group, address);
     this.#links.set(peer, link);
     return link;
   }
 
-  #createLink(peer: string, group: number, endpoint: Endpoint): PeerLanes {
+  #createLink(peer: string, group: number, address: string): PeerLanes {
     return new PeerLanes({
       ...this.#settings,
       hello: this.#hello('messages', peer, group),
-      endpoint,
+      address,
+      locate: () => this.#locate(peer),
+      isMember: () => [...this.#groups.values()].some(({ addresses }) => addresses.has(peer)),
+      onFault: (fault) => this.#log.linkFailed(peer, fault),
+      onReached: (reachedAt) => this.#log.linkWorks(peer, reachedAt),
       onUnreachable: () => {
         for (const port of this.#groups.values()) this.#reportUnreachable(port, peer);
       },
@@ -260,11 +282,23 @@ export class StreamRaftHost {
    * The address of a peer: from a group's configuration if one lists it, or else the address that
    * the peer announced.
    */
-  #endpointOf(peer: string): Endpoint | undefined {
+  #knownAddress(peer: string): string | undefined {
     let address = this.#learned.get(peer);
     for (const port of this.#groups.values()) address = port.addresses.get(peer) ?? address;
-    if (address === undefined || peer === this.#settings.nodeId) return undefined;
-    return parseEndpoint(address, this.#settings.portDefault);
+    return peer === this.#settings.nodeId ? undefined : address;
+  }
+
+  /** The address to dial now; undefined if the peer is nowhere. */
+  #locate(peer: string): string | undefined {
+    try {
+      const answer = this.#settings.addressOf(peer);
+      if (answer === undefined) return this.#knownAddress(peer);
+      if (answer === null || typeof answer === 'string') return answer ?? undefined;
+      throw new TypeError('addressOf must return a text, null or undefined, and no promise');
+    } catch (error) {
+      this.#log.linkFailed(peer, { reason: 'no-address', address: undefined, error });
+      return undefined;
+    }
   }
 
   /** Forgets the address that a peer announced once its last connection has closed. */
@@ -285,18 +319,7 @@ export class StreamRaftHost {
 
   #onRejected(stream: ByteStream, reason: InboundRejection, hello: Hello | undefined): void {
     this.#settings.metrics.increment('raft.transport.rejected', 1, { reason });
-    const { clusterId, nodeId, logger } = this.#settings;
-    logger.warn('a peer was refused', {
-      reason,
-      remote: stream.remote,
-      ...(hello !== undefined && {
-        peer: hello.from,
-        peerClusterId: hello.clusterId,
-        ownClusterId: clusterId,
-        wantedId: hello.to,
-        ownId: nodeId,
-      }),
-    });
+    this.#log.callerRefused(stream.remote, reason, hello);
   }
 
   #reportUnreachable(port: GroupPort, peer: string): void {

@@ -31,6 +31,13 @@ export interface StreamRaftTransportOptions {
   readonly address: string;
   /** Peers of another cluster are refused. */
   readonly clusterId: string;
+  /**
+   * Says where a peer is at present, for example by gossip, so that a group survives when all its
+   * servers move at once. It returns `host:port`; or undefined, and then the address in the log
+   * counts; or null for "nowhere", and then nothing is dialled. It is asked at each dial, and twice
+   * a second while the peer does not answer; a changed answer replaces the connection.
+   */
+  readonly addressOf?: (id: string) => string | null | undefined;
   /** Distinguishes the groups of one cluster. Default 0. */
   readonly group?: number;
   /** The port of addresses that name none. Default 8300. */
@@ -54,6 +61,7 @@ export interface StreamRaftTransportOptions {
   readonly queueBytesMax?: number;
   readonly clock?: Clock;
   readonly rng?: Rng;
+  /** Gets each lasting fault of a connection once, with its likely cure, and its end. */
   readonly logger?: Logger;
   /** Counts `raft.transport.dropped`, `.rejected` (by reason) and `.unanswered`. */
   readonly metrics?: Metrics;
@@ -70,6 +78,7 @@ const HOST_RULES: OptionRules<StreamRaftHostOptions> = {
     clusterId: identityText,
   },
   optional: {
+    addressOf: option.callback,
     portDefault: option.integer(0, 65_535),
     connectTimeoutMs: option.number(1, HOUR_MS),
     handshakeTimeoutMs: option.number(1, HOUR_MS),
@@ -113,6 +122,8 @@ export function createStreamRaftTransport(
     flush: () => transport.flush(),
     sendSnapshot: (offer, open, limits) => transport.sendSnapshot(offer, open, limits),
     peerProtocol: (peer) => host.peerProtocol(peer),
+    peerAddress: (peer) => host.peerAddress(peer),
+    refuseLeader: (peer) => host.refuseLeader(peer),
     close: () => host.close(),
   });
 }
@@ -150,6 +161,7 @@ export function createStreamRaftHost(
 
 function resolve(options: StreamRaftHostOptions): StreamHostSettings {
   return {
+    addressOf: () => undefined,
     portDefault: 8300,
     connectTimeoutMs: 10_000,
     handshakeTimeoutMs: 5_000,

@@ -8,14 +8,18 @@ import {
   withoutUndefined,
 } from '@konsul/runtime';
 import { requireBytes } from '../bytes.js';
-import { isRaftError, RaftError, type RaftErrorCode, refuseOption } from '../errors.js';
+import { RaftError, reasonOf, refuseOption } from '../errors.js';
+import { judgeFailure } from './failed-attempt.js';
 import { encodeSessionCommand } from './session-command.js';
 import { defaultSessionBounds } from './session-table.js';
 import type { SessionResult } from './with-sessions.js';
 
 /** Options of {@link createSessionClient}. */
 export interface SessionClientOptions<Result> {
-  /** Proposes a command to the leader, whichever server that is; rejects with a `RaftError`. */
+  /**
+   * Proposes a command to the leader, whichever server that is. It rejects with a `RaftError`, or
+   * with a forwarder's error that has `mayHaveRun`, as an `RpcError` has. Others end the command.
+   */
   readonly propose: (command: Uint8Array) => Promise<SessionResult<Result>>;
   readonly clock?: Clock;
   /** Pause before a command is sent again, in milliseconds. Default 50. */
@@ -47,19 +51,6 @@ export interface SessionClient<Result> {
    */
   close(): Promise<void>;
 }
-
-/**
- * The error codes after which a command may be retried. The value is true if the failed attempt may
- * have taken effect.
- */
-const isPossiblyDone: Partial<Record<RaftErrorCode, boolean>> = {
-  NOT_LEADER: false,
-  OVERLOADED: false,
-  DROPPED: false,
-  OUTCOME_UNKNOWN: true,
-  ABORTED: true,
-  STOPPED: true,
-};
 
 const HOUR_MS = 3_600_000;
 const RULES: OptionRules<SessionClientOptions<unknown>> = {
@@ -234,17 +225,18 @@ class Client<Result> implements SessionClient<Result> {
       try {
         return await propose(encodeSessionCommand(said(Math.floor(clock.wallMs()))));
       } catch (error) {
-        const isDone = isRaftError(error) ? isPossiblyDone[error.code] : undefined;
-        if (isDone === undefined) throw error;
-        sent.isPossiblyDone ||= isDone;
-        if (clock.nowMs() + retryDelayMs < deadlineMs) {
+        const failure = judgeFailure(error);
+        if (failure === undefined) throw error;
+        sent.isPossiblyDone ||= failure.isPossiblyDone;
+        if (failure.mayRetry && clock.nowMs() + retryDelayMs < deadlineMs) {
           await new Promise<void>((resolve) => {
             clock.schedule(clock.nowMs() + retryDelayMs, resolve);
           });
           continue;
         }
         if (!sent.isPossiblyDone) throw error;
-        throw new RaftError('OUTCOME_UNKNOWN', 'no answer could be had in time', { cause: error });
+        const problem = failure.mayRetry ? 'no answer could be had in time' : reasonOf(error);
+        throw new RaftError('OUTCOME_UNKNOWN', problem, { cause: error });
       }
     }
   }

@@ -1,4 +1,5 @@
 import type { ByteStream, ByteStreamHandlers, StreamTransport } from '@konsul/runtime';
+import { decodeRefusal } from '../../src/wire/refusal-codec.js';
 import { ByteWriter } from '../../src/wire/byte-writer.js';
 import { FrameDecoder, writeFrame } from '../../src/wire/frame.js';
 import { type FirstHello, readFirstHello, readFirstMessage } from './version-one.js';
@@ -78,9 +79,9 @@ class FirstReleaseStream implements ByteStream {
       if (this.#check('said', body, true)) this.#canWrite = this.#stream.write(framed(body));
     } else if (hello?.isSnapshot === true) {
       this.#canWrite = this.#stream.write(framed(body));
-    } else if (readFirstHello(body) === undefined) {
+    } else if (readFirstHello(body) === undefined && decodeRefusal(body) === undefined) {
       // The peer dialled this connection, and the first release sends nothing on it, so this frame
-      // is an error. Only an answer to the hello is tolerated: it skips this branch and is dropped.
+      // is an error. Only an answer to the hello or a refusal skips this branch, and is dropped.
       this.#refuse('said something on a connection of its peer');
     }
   }
