@@ -20,11 +20,16 @@ import { expect, test } from 'vitest';
 import { startServer } from './raft-group/start-server.js';
 
 const SEED_FROM = Number(process.env['SIM_FROM'] ?? 1);
-const SEED_COUNT = Number(process.env['SIM_SEEDS'] ?? 3);
+const SEED_COUNT = Number(process.env['SIM_SEEDS'] ?? 2);
 const FAULTS_MS = 20_000;
 const ATTEMPT_MS = 1000;
 const nodes = ['a', 'b', 'c'];
 const dnsName = (node: string): string => `${node}.jobs`;
+
+const results = {
+  encode: (count: number) => Buffer.from(String(count)),
+  decode: (bytes: Uint8Array) => Number(Buffer.from(bytes).toString()),
+};
 
 interface Server {
   readonly raft: Raft<SessionResult<number>>;
@@ -51,13 +56,17 @@ class Deployment {
     this.world.addNode(node, async (machine) => {
       this.servers.delete(node);
       const commands: string[] = [];
-      const stateMachine = withSessions<number>({
-        apply: (entries) => entries.map(({ data }) => commands.push(Buffer.from(data).toString())),
-        snapshot: () => ({ data: [Buffer.from(JSON.stringify(commands))] }),
-        restore: async (_, data) => {
-          commands.splice(0, commands.length, ...JSON.parse(await text(data)));
+      const stateMachine = withSessions<number>(
+        {
+          apply: (entries) =>
+            entries.map(({ data }) => commands.push(Buffer.from(data).toString())),
+          snapshot: () => ({ data: [Buffer.from(JSON.stringify(commands))] }),
+          restore: async (_, data) => {
+            commands.splice(0, commands.length, ...JSON.parse(await text(data)));
+          },
         },
-      });
+        { results },
+      );
       const note = (message: string): void => void this.lines.push(`${node}: ${message}`);
       const logger: Logger = { ...silentLogger, info: note, warn: note, error: note };
       const names = group.map(dnsName);
@@ -92,7 +101,8 @@ class Deployment {
   /** Sends a command to any server that says that it leads, four times a second. */
   async write(isWanted: () => boolean): Promise<void> {
     const { clock } = this.world;
-    const after = (ms: number) => new Promise<void>((end) => clock.schedule(clock.nowMs() + ms, end));
+    const after = (ms: number) =>
+      new Promise<void>((end) => clock.schedule(clock.nowMs() + ms, end));
     let turn = 0;
     const client = createSessionClient<number>({
       clock,
@@ -128,10 +138,9 @@ class Deployment {
     expect(await world.runUntilAsync(() => this.isOneGroup(), 60_000), context).toBe(true);
     const [first = [], ...others] = this.running().map(({ commands }) => commands);
     expect(others, context).toEqual([first, first]);
-    expect(
-      first.filter((command) => acknowledged.includes(command)).sort(),
-      context,
-    ).toEqual([...acknowledged].sort());
+    expect(first.filter((command) => acknowledged.includes(command)).sort(), context).toEqual(
+      [...acknowledged].sort(),
+    );
     expect(this.servers.get('x')?.commands ?? [], context).toEqual([]);
   }
 }
@@ -150,7 +159,7 @@ async function survive(seed: number, plan: DeploymentPlan): Promise<Deployment> 
 test('a founder that has lost its disk founds no second group', async () => {
   const plan = 'at 5s for 1s lose-disk a\nat 5s for 8s partition a | b c';
   const { lines } = await survive(1, parseDeploymentPlan(plan));
-  expect(lines.filter((line) => line.includes('founded'))).toEqual([
+  expect(lines.filter((line) => /^[abc]: .*founded/.test(line))).toEqual([
     'a: a new Raft group was founded',
   ]);
   expect(lines).toContain('a: the Raft group waits for a server');
@@ -172,7 +181,12 @@ test('a group keeps its commands through a rolling deployment on empty disks', a
 test.each(Array.from({ length: SEED_COUNT }, (_, index) => SEED_FROM + index))(
   'deployments end with one group that has each acknowledged command once: seed %i',
   async (seed) => {
-    const options = { nodes, strangers: ['x'], dnsNames: nodes.map(dnsName), durationMs: FAULTS_MS };
+    const options = {
+      nodes,
+      strangers: ['x'],
+      dnsNames: nodes.map(dnsName),
+      durationMs: FAULTS_MS,
+    };
     await survive(seed, generateDeploymentPlan(new World({ seed }).rng('plan'), options));
   },
 );

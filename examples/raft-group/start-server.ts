@@ -25,6 +25,8 @@ export interface ServerOptions<Result> {
   readonly stateMachine: StateMachine<Result>;
   readonly logger: Logger;
   readonly tls?: TlsCredentials;
+  /** The address to listen on. Default: all of IPv4. */
+  readonly host?: string;
 }
 
 const port = 8300;
@@ -34,7 +36,7 @@ const system = { clock: systemClock, rng: createSystemRng(), disk: nodeDisk };
 
 /** Runs at every start of every server. A test passes a simulated node as `machine`. */
 export async function startServer<Result>(
-  { name, names, directory, stateMachine, logger, tls }: ServerOptions<Result>,
+  { name, names, directory, stateMachine, logger, tls, host = '0.0.0.0' }: ServerOptions<Result>,
   machine: typeof system & { readonly network?: Network } = system,
 ) {
   const { clock, rng, disk, network } = machine;
@@ -42,12 +44,13 @@ export async function startServer<Result>(
   const address = `${name}:${port}`;
   const identity = { datacenter: clusterId, nodeName: name };
   const ports = { identity, tls, network, clock, logger };
-  const listener = createPortListener({ ...ports, host: '0.0.0.0', port });
+  const listener = createPortListener({ ...ports, host, port });
   const pool = createConnectionPool({ ...ports, rng });
   await listener.listen();
 
   const owner = { clusterId, nodeId: id, rng };
-  const streams = createProtocolStreamTransport({ protocol: 'raft', listener, pool });
+  const route = { protocol: 'raft', fromDatacenters: [clusterId] };
+  const streams = createProtocolStreamTransport({ ...route, listener, pool });
   const raft = createRaft({
     id,
     address,
@@ -69,7 +72,7 @@ export async function startServer<Result>(
   const formation = formGroup({
     raft,
     address,
-    addresses: names.map((host) => `${host}:${port}`),
+    addresses: names.map((peer) => `${peer}:${port}`),
     ask: (peer) => pool.call({ host: peer.replace(/:\d+$/, ''), port }, report, undefined),
     clock,
     logger,

@@ -18,6 +18,7 @@ export type { ServerReport } from './founding/founding-rules.js';
 export type { ServerIdOptions } from './founding/server-id.js';
 export { loadServerId } from './founding/server-id.js';
 export type { BackupMetadata, RaftBackup } from './node/backup.js';
+export { createRaft } from './node/create-raft.js';
 export type { FoundingConfiguration } from './node/membership-request.js';
 // Connections between servers.
 export type { MemoryRaftNetwork } from './node/memory-transport.js';
@@ -33,7 +34,6 @@ export type {
   ReadConsistency,
   ReadOptions,
 } from './node/raft.js';
-export { createRaft } from './node/create-raft.js';
 export type {
   IncomingSnapshot,
   RaftTransport,

@@ -240,7 +240,9 @@ export function createDiskStores(
 function gossipedAddress(id: string, members: readonly PoolMember[]): string | undefined {
   const addresses = members.flatMap((member): readonly string[] => {
     const tags = member.status === 'alive' ? decodeServerTags(member.tags) : undefined;
-    return tags?.id === id ? [formatEndpoint({ host: member.endpoint.host, port: tags.rpcPort })] : [];
+    return tags?.id === id
+      ? [formatEndpoint({ host: member.endpoint.host, port: tags.rpcPort })]
+      : [];
   });
   return new Set(addresses).size === 1 ? addresses[0] : undefined;
 }

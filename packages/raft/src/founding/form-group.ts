@@ -10,7 +10,13 @@ import {
   option,
   systemClock,
 } from '@konsul/runtime';
-import { isRaftError, type RaftErrorCode, type RaftErrorReason, reasonOf, refuseOption } from '../errors.js';
+import {
+  isRaftError,
+  type RaftErrorCode,
+  type RaftErrorReason,
+  reasonOf,
+  refuseOption,
+} from '../errors.js';
 import { serverText } from '../node/option-rules.js';
 import type { Raft, RaftNodeStatus } from '../node/raft.js';
 import { admission, isServerReport, mayFound, type ServerReport } from './founding-rules.js';
@@ -125,7 +131,12 @@ class Formation implements GroupFormation {
     } catch (error) {
       if (!isPassing(error)) {
         const fields = { error: reasonOf(error) };
-        this.#faults.raise(GROUP, fields.error, 'the members of the Raft group cannot be set', fields);
+        this.#faults.raise(
+          GROUP,
+          fields.error,
+          'the members of the Raft group cannot be set',
+          fields,
+        );
       }
     }
     this.#after(ROUND_MS, () => void this.#round());

@@ -1,10 +1,4 @@
-import {
-  type Cancel,
-  FaultLog,
-  type LogFields,
-  silentLogger,
-  warnOnce,
-} from '@konsul/runtime';
+import { type Cancel, FaultLog, type LogFields, silentLogger, warnOnce } from '@konsul/runtime';
 import { allMembers } from '../core/membership.js';
 import { reasonOf } from '../errors.js';
 import type { RaftEvents } from '../events.js';

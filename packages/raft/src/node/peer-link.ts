@@ -251,7 +251,8 @@ export class PeerLink {
 
   #onAnswer(body: Uint8Array): void {
     const refusal = decodeRefusal(body);
-    if (refusal === 'other-group') this.#options.onFault({ reason: refusal, address: this.#address });
+    if (refusal === 'other-group')
+      this.#options.onFault({ reason: refusal, address: this.#address });
     else if (refusal !== undefined) this.#onLost(this.#attempt, refusal);
     const answer = decodeHello(body);
     // Ignore any frame that is not the expected peer's answer to our hello: a newer peer may send

@@ -30,11 +30,7 @@ import {
   requireChanges,
 } from './membership-request.js';
 import { type ObserveOptions, Observers, type RaftObserver } from './observer.js';
-import {
-  CALL_RULES,
-  CHANGE_RULES,
-  READ_RULES,
-} from './option-rules.js';
+import { CALL_RULES, CHANGE_RULES, READ_RULES } from './option-rules.js';
 import { ownSnapshots } from './own-snapshots.js';
 import { notLeader, requireCommand } from './proposals.js';
 import type {

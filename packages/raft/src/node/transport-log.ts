@@ -39,7 +39,8 @@ const LINK_CURES: Readonly<Record<LinkFault['reason'] | DialReason, string>> = {
   'name-not-found': 'correct the name, or publish it in DNS before the server is ready',
   'dial-failed':
     'read the error; with TLS, both servers need valid certificates of one authority, for the names that it states',
-  'no-address': 'the address must be host:port; if addressOf is set, it must know where the peer is',
+  'no-address':
+    'the address must be host:port; if addressOf is set, it must know where the peer is',
   closed:
     'the other end closed the connection without an answer; check the port, that both ends use TLS or neither, and the log of that server',
   'not-raft': 'another program answers there; correct the port',

@@ -57,3 +57,34 @@ it.each<[keyof SessionClientOptions<number>, unknown]>([
     new RegExp(`^\\[INVALID_CONFIG\\] ${key} must`),
   );
 });
+
+/** Runs a command whose first attempts fail as a forwarder over `@konsul/rpc` does. */
+async function forwarded(...failures: object[]) {
+  const clock = new VirtualClock();
+  const client = createSessionClient<number>({
+    clock,
+    propose: async (bytes) => {
+      if (decodeSessionCommand(bytes)?.type === 'open') return { type: 'opened', sessionId: 3 };
+      if (failures.length === 0) return { type: 'done', result: 7 };
+      throw Object.assign(new Error('failed'), { name: 'RpcError' }, failures.shift());
+    },
+  });
+  const outcome = client.run(Uint8Array.of(1)).catch((error) => error.code);
+  do for (let turn = 0; turn < 20; turn += 1) await undefined;
+  while (clock.runNext());
+  return await outcome;
+}
+
+const unreached = { code: 'DIAL_FAILED', mayHaveRun: false };
+const broken = { code: 'CONNECTION_CLOSED', mayHaveRun: true };
+const remote = (code: string) => ({ code: 'REMOTE', mayHaveRun: true, remote: { code } });
+
+it("a command is sent again after a forwarder's error", async () => {
+  expect(await forwarded(unreached, broken, remote('NOT_LEADER'), remote('STOPPED'))).toBe(7);
+});
+
+it('a forwarded command ends at an error that every attempt would get', async () => {
+  expect(await forwarded({ code: 'FRAME_TOO_LARGE', mayHaveRun: false })).toBe('FRAME_TOO_LARGE');
+  expect(await forwarded(remote('NOT_LEADER'), remote('REFUSED'))).toBe('REMOTE');
+  expect(await forwarded(broken, { code: 'CLOSED', mayHaveRun: false })).toBe('OUTCOME_UNKNOWN');
+});

@@ -96,7 +96,8 @@ class Encounter extends VirtualTime {
     const { from: to, to: from } = sampleGreeting;
     return new PeerLink({
       hello: { ...sampleGreeting, kind: 'messages', from, to, protocol: ownProtocol },
-      endpoint: this.firstAt,
+      locate: () => this.firstAt.host,
+      portDefault: this.firstAt.port,
       streams: this.present,
       clock: this.clock,
       rng: seededRng(3),
@@ -107,6 +108,9 @@ class Encounter extends VirtualTime {
       queueBytesMax: 1_000_000,
       unansweredMs: 5_000,
       onUnreachable: () => this.faults.push('unreachable'),
+      isMember: () => false,
+      onFault: () => undefined,
+      onReached: () => undefined,
       onAnswer: () => this.faults.push('answered'),
     });
   }

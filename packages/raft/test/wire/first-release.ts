@@ -1,7 +1,7 @@
 import type { ByteStream, ByteStreamHandlers, StreamTransport } from '@konsul/runtime';
-import { decodeRefusal } from '../../src/wire/refusal-codec.js';
 import { ByteWriter } from '../../src/wire/byte-writer.js';
 import { FrameDecoder, writeFrame } from '../../src/wire/frame.js';
+import { decodeRefusal } from '../../src/wire/refusal-codec.js';
 import { type FirstHello, readFirstHello, readFirstMessage } from './version-one.js';
 
 const frameBytesMax = 96 * 1024 * 1024;

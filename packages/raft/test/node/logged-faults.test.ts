@@ -1,0 +1,109 @@
+import { describe, expect, it, vi } from 'vitest';
+import { command } from './key-value-machine.js';
+import { named, StreamGroup } from './stream-group.js';
+import { VirtualCluster } from './virtual-cluster.js';
+
+describe('a peer that cannot be reached is logged once, with its address and a cure', () => {
+  it.each([
+    ['b:8301', 'connection-refused'],
+    ['gone', 'name-not-found'],
+    ['off', 'timeout'],
+    ['c', 'other-id'],
+    ['stranger', 'other-cluster'],
+    ['web:80', 'not-raft'],
+    ['web:81', 'closed'],
+    ['web:82', 'unanswered'],
+    ['http://b', 'no-address'],
+  ])('%s: %s', async (address, reason) => {
+    const group = new StreamGroup();
+    const { world } = group;
+    group.add('a', [...named('a'), { id: 'b', address }], { connectTimeoutMs: 2000 });
+    for (const id of ['b', 'c', 'off']) group.add(id);
+    group.add('stranger', [], { clusterId: 'other' });
+    world.partition([['a'], ['off']]);
+    world.dns.set('gone', []);
+    world.dns.set('web', ['web']);
+    world.addNode('web', async ({ stream }) => {
+      await stream(80).listen((peer) => peer.write(Buffer.from('HTTP/1.1 400 Bad Request\r\n')));
+      await stream(81).listen((peer) => peer.end());
+      await stream(82).listen(() => undefined);
+    });
+    await group.pass(20_000);
+    const lines = group.takeLines('a').filter(({ peer }) => peer === 'b');
+    expect(lines).toMatchObject([{ level: 'warn', address, reason, cure: expect.any(String) }]);
+    const refusals = ['c', 'stranger'].flatMap((id) => group.takeLines(id));
+    expect(refusals.filter(({ peer }) => peer === 'a')).toHaveLength(
+      reason.startsWith('other') ? 1 : 0,
+    );
+  });
+});
+
+it('logs an election, a lost quorum, and the end of each fault', async () => {
+  const group = new StreamGroup();
+  const ids = ['a', 'b', 'c'];
+  for (const id of ids) group.add(id, named(...ids));
+  await group.pass(6000);
+  const leader = group.leader() ?? '';
+  for (const id of ids) {
+    expect(group.takeLines(id)).toMatchObject([{ message: 'a Raft leader was elected', leader }]);
+  }
+  const others = ids.filter((id) => id !== leader);
+  for (const id of others) group.world.crash(id, { type: 'process' });
+  await group.pass(20_000);
+  expect(group.takeLines(leader).map(({ reason }) => reason)).toEqual([
+    'quorum-lost',
+    'name-not-found',
+    'name-not-found',
+    'no-leader',
+  ]);
+  for (const id of others) group.world.restart(id);
+  await group.pass(6000);
+  const ends = group.takeLines(leader).map(({ message }) => message);
+  expect(ends.sort()).toEqual([
+    'a Raft leader was elected',
+    'a Raft peer is reached again',
+    'a Raft peer is reached again',
+    'this server has a Raft leader again',
+  ]);
+});
+
+it('logs a server that nobody has added', async () => {
+  const group = new StreamGroup();
+  group.add('a');
+  await group.pass(20_000);
+  expect(group.takeLines('a')).toMatchObject([{ level: 'warn', reason: 'no-group' }]);
+});
+
+it('logs an error on both sides when a founder without its disk founds a second group', async () => {
+  const group = new StreamGroup();
+  const { world } = group;
+  group.add('a', named('a'));
+  for (const id of ['b', 'c']) group.add(id);
+  await group.pass(1000);
+  for (const server of named('b', 'c')) await world.complete(group.raft('a').addVoter(server));
+  await world.complete(group.raft('a').transferLeadership('b'));
+  await group.pass(1000);
+  world.loseDisk('a');
+  const heal = world.partition([['a'], ['b', 'c']]);
+  world.restart('a');
+  await group.pass(1000);
+  heal();
+  await group.pass(15_000);
+  const errors = (id: string) => group.takeLines(id).filter(({ level }) => level === 'error');
+  expect(errors('a')).toMatchObject([{ peer: 'b', address: 'b', reason: 'other-group' }]);
+  expect(errors('b')).toMatchObject([{ peer: 'a', address: 'a', reason: 'other-group' }]);
+});
+
+it('a server without a logger or a listener says why it has stopped', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const cluster = new VirtualCluster();
+  const { raft, machine } = await cluster.found(['lonely']);
+  machine.apply = () => {
+    throw new Error('no such column');
+  };
+  await cluster.until(raft.propose(command('k', 'v')).catch(() => undefined));
+  const warnings = warn.mock.calls.map(([text]) => text);
+  warn.mockRestore();
+  expect(warnings).toEqual([expect.stringMatching(/lonely has stopped .*no such column/)]);
+  await cluster.stop();
+});
