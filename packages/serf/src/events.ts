@@ -22,6 +22,11 @@ export type SerfEvents = {
   'members-changed': [changes: readonly MemberEvent[]];
   /** A member sent a user event; it may be this member. */
   'user-event': [event: UserEvent];
+  /**
+   * At least `count` further user events will never reach this member, because it was cut off or too
+   * slow. Reload the state that the events keep up to date.
+   */
+  'events-missed': [count: number];
   /** A member sent a query; it may be this member. */
   query: [query: IncomingQuery];
   /** Two members use the same name. `existing` stays a member, `other` is rejected. */
@@ -45,6 +50,7 @@ export const SERF_EVENT_NAMES: EventNames<SerfEvents> = {
   'member-reap': true,
   'members-changed': true,
   'user-event': true,
+  'events-missed': true,
   query: true,
   'name-conflict': true,
   'name-lost': true,

@@ -11,6 +11,7 @@ import {
   lanConfig,
   RETRY_JOIN_OPTION_RULES,
   type RetryJoinOptions,
+  SEED_OPTION_RULES,
   transportRule,
   tuningRule,
   wireRule,
@@ -111,6 +112,7 @@ export const JOIN_OPTION_RULES: OptionRules<JoinOptions> = {
   required: {},
   optional: {
     ignoreOldEvents: option.flag,
+    isNameChecked: option.flag,
     onNameHeld: option.callback,
     onTurnedAway: option.callback,
   },
@@ -164,6 +166,7 @@ export const SERF_OPTION_RULES: OptionRules<SerfOptions> = {
     reapTimeoutMs: option.callback,
     clock: option.clock,
     rng: option.rng,
+    ...SEED_OPTION_RULES,
     lookup: option.callback,
     logger: option.logger,
     metrics: option.metrics,

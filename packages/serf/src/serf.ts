@@ -6,6 +6,7 @@ import type {
   KeyringSource,
   MemberlistCodecOptions,
   RetryJoinOptions,
+  SeedOptions,
   SwimConfig,
   SwimProfile,
   SwimTransport,
@@ -19,7 +20,7 @@ import type { SerfStats } from './core/stats.js';
 import type { SerfEvents } from './events.js';
 
 /** The options of a member. Only the name is required. */
-export interface SerfOptions {
+export interface SerfOptions extends SeedOptions {
   /** Unique within the pool, 1 to 255 bytes. */
   readonly name: string;
   /** Labels that all members see; at most 512 bytes when encoded. Default none. */
@@ -30,7 +31,10 @@ export interface SerfOptions {
   readonly tuning?: Partial<Omit<SerfConfig, 'swim'>>;
   /** Gossip options that differ from the profile. */
   readonly swim?: Partial<Omit<SwimConfig, 'name' | 'delegateVersions'>>;
-  /** The address to bind. Default `0.0.0.0:7946`; port 0 lets the system choose. Ignored with `transport`. */
+  /**
+   * The address to bind. Default `0.0.0.0:7946`; port 0 lets the system choose. `0.0.0.0` serves
+   * IPv6 too if an IPv6 address is announced. Ignored with `transport`.
+   */
   readonly bind?: Endpoint;
   /**
    * The address to announce instead of the bound one: an IP address and a port; port 0
@@ -38,7 +42,7 @@ export interface SerfOptions {
    */
   readonly advertise?: Endpoint;
   /**
-   * The port that `join` uses for peers given without a port. Default: the port of `bind`, or 7946.
+   * The port that `join` and `seeds` use for peers given without a port. Default: the port of `bind`, or 7946.
    */
   readonly defaultPort?: number;
   /** The transport for gossip. Default: UDP and TCP on the `bind` address. */
@@ -92,7 +96,7 @@ export interface SerfOptions {
   readonly reapTimeoutMs?: (member: SerfMember, timeoutMs: number) => number;
   readonly clock?: Clock;
   readonly rng?: Rng;
-  /** Resolves names for `join`. Default: the system. */
+  /** Resolves names for `join` and `seeds`. Default: the system. */
   readonly lookup?: HostLookup;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
@@ -102,6 +106,11 @@ export interface SerfOptions {
 export interface JoinOptions {
   /** Ignore user events from before the join. Default false. */
   readonly ignoreOldEvents?: boolean;
+  /**
+   * Join a peer that is given as `name/host:port` only if the member with that name answers there.
+   * Set it for remembered addresses, which another pool may have got since. Default false.
+   */
+  readonly isNameChecked?: boolean;
   /**
    * Called before the join resolves if the pool already has a member with our name at another
    * address. The pool accepts us only once it has declared that member dead. That takes a few

@@ -53,6 +53,7 @@ const BOUNDS: Readonly<Record<NumberField, readonly [number, number]>> = {
   eagerGossipBurstCount: [1, 1_000],
   pushPullIntervalMs: [0, DURATION_MS_MAX],
   catchUpDelayMs: [0, DURATION_MS_MAX],
+  reconnectTimeoutMs: [0, Number.MAX_SAFE_INTEGER],
   streamTimeoutMs: [1, DURATION_MS_MAX],
   acceptedStreamCountMax: [1, 65_536],
   acceptedStreamBytesMax: [65_536, Number.MAX_SAFE_INTEGER],

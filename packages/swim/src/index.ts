@@ -11,16 +11,23 @@ export {
   announcedPlace,
   readAddress,
   resolveAddress,
+  resolveEach,
   resolvePeers,
   systemLookup,
 } from './node/addresses.js';
 export { describeJoinFailures } from './node/command-result.js';
+export { JoinLog } from './node/join-log.js';
+export type { AddressChoice } from './node/machine-address.js';
+export { advertisableAddresses, announcedHost, listeningHost } from './node/machine-address.js';
 export type { NetworkTransportOptions } from './node/network-transport.js';
 export { createNetworkTransport } from './node/network-transport.js';
 export type { RejectionLog, RejectionLogOptions } from './node/rejection-log.js';
 export { createRejectionLog } from './node/rejection-log.js';
+export { warnOfStop } from './node/report-stop.js';
 export type { RetryJoin, RetryJoinOptions } from './node/retry-join.js';
 export { othersAmong, quietOnAbort, retryJoin } from './node/retry-join.js';
+export type { SeedOptions, SeedsParts } from './node/seeds.js';
+export { askSeeds, checkSeeds, SEED_OPTION_RULES } from './node/seeds.js';
 export type { SwimIoEffect, SwimIoOptions } from './node/swim-io.js';
 export { SwimIo } from './node/swim-io.js';
 export { createSwim } from './node/swim-node.js';

@@ -2,13 +2,14 @@ import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsu
 import type { SwimCodec } from './core/codec.js';
 import { lanConfig } from './core/config.js';
 import type { RetryJoinOptions } from './node/retry-join.js';
+import { SEED_OPTION_RULES } from './node/seeds.js';
 import type { SwimOptions } from './swim.js';
 import type { SwimTransport } from './transport.js';
 import { wireRule } from './wire/memberlist-codec.js';
 
 const TRANSPORT_RULES: OptionRules<SwimTransport> = {
   required: { datagrams: option.datagrams, streams: option.streams },
-  optional: {},
+  optional: { isAuthenticated: option.flag },
 };
 
 /**
@@ -68,6 +69,7 @@ export const SWIM_OPTION_RULES: OptionRules<SwimOptions> = {
     transport: transportRule,
     clock: option.clock,
     rng: option.rng,
+    ...SEED_OPTION_RULES,
     lookup: option.callback,
     logger: option.logger,
     metrics: option.metrics,

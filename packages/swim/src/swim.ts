@@ -8,18 +8,22 @@ import type { Member } from './core/member.js';
 import type { SwimEvents } from './events.js';
 import type { HostLookup } from './node/addresses.js';
 import type { RetryJoinOptions } from './node/retry-join.js';
+import type { SeedOptions } from './node/seeds.js';
 import type { SwimTransport } from './transport.js';
 import type { MemberlistCodecOptions } from './wire/memberlist-codec.js';
 
 /** The options of a member. Only the name is required. */
-export interface SwimOptions {
+export interface SwimOptions extends SeedOptions {
   /** Unique within the cluster, 1 to 255 bytes. */
   readonly name: string;
   /** The profile for all other defaults. Default `lan`. */
   readonly profile?: SwimProfile;
   /** Values that differ from the profile. */
   readonly tuning?: Partial<Omit<SwimConfig, 'name'>>;
-  /** The address to bind. Default `0.0.0.0:7946`; port 0 lets the system choose. */
+  /**
+   * The address to bind. Default `0.0.0.0:7946`; port 0 lets the system choose. `0.0.0.0` serves
+   * IPv6 too if an IPv6 address is announced.
+   */
   readonly bind?: Endpoint;
   /**
    * The address to announce instead of the bound one: an IP address and a port; port 0
@@ -41,7 +45,7 @@ export interface SwimOptions {
   readonly transport?: SwimTransport;
   readonly clock?: Clock;
   readonly rng?: Rng;
-  /** Resolves names given to `join`. Default the system's. */
+  /** Resolves names given to `join` and `seeds`. Default the system's. */
   readonly lookup?: HostLookup;
   /** Gets warnings of problems in the background. Default silent. */
   readonly logger?: Logger;

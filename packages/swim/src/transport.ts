@@ -10,6 +10,11 @@ import type { DatagramTransport, StreamTransport } from '@konsul/runtime';
 export interface SwimTransport {
   readonly datagrams: DatagramTransport;
   readonly streams: StreamTransport;
+  /**
+   * Whether only peers that prove to belong to the cluster get through, as with mutual TLS. The
+   * option `seeds` then needs no label or keyring. Default false.
+   */
+  readonly isAuthenticated?: boolean;
 }
 
 /** Lets `await using` close both parts of a transport. A member closes its transport when it stops. */

@@ -64,25 +64,9 @@ export const STEPS: Readonly<Record<string, Step>> = {
     input.map((entry) => attribute(entry, String(name))).join(String(separator)),
 };
 
-/**
- * The addresses that an agent on a wildcard address could advertise, with their description. These
- * are the private IPv4 addresses, unless the wildcard is `::` or the machine has no IPv4. Of IPv6
- * addresses, private ones are preferred; global ones count too, as many networks have no others.
- * If that leaves several, as temporary addresses do, a single private IPv4 address is the choice.
- */
-export function advertisableAddresses(
-  host: ConfigHost,
-  wildcard: string,
-): { readonly kind: string; readonly addresses: readonly string[] } {
-  const ipv4 = routed(host).filter(({ isIpv6 }) => !isIpv6);
-  const ipv6 = routed(host).filter(({ isIpv6 }) => isIpv6);
-  const texts = (entries: readonly HostAddress[]): string[] => entries.map((one) => one.address);
-  const four = texts(ipv4.filter(isPrivate));
-  const six = texts(ipv6.some(isPrivate) ? ipv6.filter(isPrivate) : ipv6);
-  const wantsIpv6 = six.length > 0 && (wildcard === '::' || ipv4.length === 0);
-  return wantsIpv6 && (six.length === 1 || four.length !== 1)
-    ? { kind: 'IPv6', addresses: six }
-    : { kind: 'private IPv4', addresses: four };
+/** The addresses that other machines can reach, those of the default route's interface first. */
+export function routedAddresses(host: ConfigHost): readonly string[] {
+  return routed(host).map(({ address }) => address);
 }
 
 /** Lists the machine's addresses, for an error about a template that matches none of them. */

@@ -1,3 +1,5 @@
+import { jsonMistakeOffset, placeInText } from '@konsul/runtime';
+
 /**
  * Parses JSON that a person wrote.
  *
@@ -8,7 +10,7 @@ export function parseJsonDocument(text: string): unknown {
   const document = parse(text);
   const repeated = findRepeatedKey(text);
   if (repeated === undefined) return document;
-  throw new Error(`key ${repeated.key} is given twice ${placeOf(text, repeated.offset)}`);
+  throw new Error(`key ${repeated.key} is given twice ${placeInText(text, repeated.offset)}`);
 }
 
 /** Tells JSON from HCL: whether a text begins with a brace, after any comments. */
@@ -26,42 +28,11 @@ function parse(text: string): unknown {
       / (?:in JSON )?at position \d[\s\S]*$|, (?:\.\.\.)?"[\s\S]*$/,
       '',
     );
-    const offset = mistakeOffset(text);
+    const offset = jsonMistakeOffset(text);
     const isComment = /^(?:#|\/[/*])/.test(text.slice(offset, offset + 2));
     const description = isComment ? 'JSON allows no comments' : reason;
-    throw new SyntaxError(`${description} ${placeOf(text, offset)}`, { cause });
+    throw new SyntaxError(`${description} ${placeInText(text, offset)}`, { cause });
   }
-}
-
-/**
- * Finds the position of a syntax error: the length of the longest prefix of the text that could
- * still be completed to valid JSON.
- */
-function mistakeOffset(text: string): number {
-  let low = 0;
-  let high = text.length;
-  while (low < high) {
-    const middle = Math.ceil((low + high) / 2);
-    if (isBeginning(text.slice(0, middle))) low = middle;
-    else high = middle - 1;
-  }
-  return low;
-}
-
-function isBeginning(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch (error) {
-    const message = error instanceof Error ? error.message : '';
-    const position = /at position (\d+)/.exec(message)?.[1];
-    return /end of JSON input|Unterminated/.test(message) || Number(position) === text.length;
-  }
-}
-
-function placeOf(text: string, offset: number): string {
-  const before = text.slice(0, offset).split(/\r\n?|\n/);
-  return `(line ${before.length} column ${(before.at(-1)?.length ?? 0) + 1})`;
 }
 
 interface RepeatedKey {

@@ -1,7 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { isIP } from 'node:net';
 import { type Endpoint, parseEndpoint } from '@konsul/runtime';
-import { advertisableAddresses, describeAddresses } from './address-functions.js';
+import { advertisableAddresses } from '@konsul/swim';
+import { describeAddresses, routedAddresses } from './address-functions.js';
 import { fillAddressTemplate } from './address-template.js';
 import { hostAndPort, type NameLookups } from './advertised-names.js';
 import type { ClientListeners, SegmentConfig } from './agent-config.js';
@@ -179,7 +180,7 @@ function advertised(context: Context, bindAddress: string): string {
   ]);
   if (given !== undefined) return given;
   if (!isAnyAddress(bindAddress)) return bindAddress;
-  const { kind, addresses } = advertisableAddresses(context.host, bindAddress);
+  const { kind, addresses } = advertisableAddresses(routedAddresses(context.host), bindAddress);
   const [only, ...others] = addresses;
   if (only !== undefined && others.length === 0) return only;
   const reason =

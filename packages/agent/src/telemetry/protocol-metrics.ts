@@ -98,6 +98,7 @@ const serf: readonly MetricDescription[] = [
     ['serf.coordinate.rejected', 'Network coordinates that were rejected as implausible.'],
     ['serf.coordinate.zero-rtt', 'Round trips too short to measure.'],
     ['serf.events', 'User events received.'],
+    ['serf.events.missed', 'User events that never reached this agent; a lower bound.'],
     ['serf.member.conflict', 'Times that two machines had one name.', 'pool'],
     ['serf.member.failed', 'Members that failed.'],
     ['serf.member.flap', 'Members that came back soon after they had failed.'],

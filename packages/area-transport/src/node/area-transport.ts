@@ -114,6 +114,7 @@ export function createAreaTransport(
   return disposableTransport({
     datagrams: new AreaDatagrams(context),
     streams: createAreaStreams(context),
+    isAuthenticated: context.admission.isEncrypted === true,
   });
 }
 

@@ -126,11 +126,12 @@ export class Commands {
     this.#parts.snapshot.begin(recovered);
   }
 
-  #join({ commandId, peers, isIgnoringOldEvents }: CommandOf<'join'>): void {
+  #join(command: CommandOf<'join'>): void {
+    const { commandId, peers, isIgnoringOldEvents, isNameChecked = false } = command;
     const { exchange, intents } = this.#parts;
     if (isIgnoringOldEvents) exchange.beginIgnoringOldEvents();
     this.#context.commandSwim(
-      (swimCommandId) => ({ type: 'join', commandId: swimCommandId, peers }),
+      (swimCommandId) => ({ type: 'join', commandId: swimCommandId, peers, isNameChecked }),
       (outcome) => {
         if (isIgnoringOldEvents) exchange.endIgnoringOldEvents();
         if (outcome.type === 'joined' && this.#context.state === 'running') intents.announceJoin();

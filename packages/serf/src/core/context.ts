@@ -18,6 +18,7 @@ import { LamportClock } from './lamport-clock.js';
 import type { SerfMember } from './member.js';
 import { MemberTable } from './member-table.js';
 import type { QueryMessage, StoredEvent } from './messages.js';
+import { MissedEvents } from './missed-events.js';
 import { createEventRing, createQueryRing } from './recent-messages.js';
 import type { RecentRing } from './recent-ring.js';
 
@@ -68,6 +69,7 @@ export class SerfContext {
   readonly members: MemberTable = new MemberTable();
   readonly intents: IntentBuffer = new IntentBuffer();
   readonly events: RecentRing<StoredEvent>;
+  readonly missed: MissedEvents;
   readonly queries: RecentRing<number>;
   readonly broadcasts: Broadcasts;
   readonly deadlines: DeadlineQueue<SerfTimer> = new DeadlineQueue();
@@ -92,6 +94,7 @@ export class SerfContext {
     this.codec = options.codec;
     this.rng = options.rng;
     this.events = createEventRing(config.eventBufferCount);
+    this.missed = new MissedEvents(config.eventBufferCount);
     this.queries = createQueryRing(config.queryBufferCount);
     this.broadcasts = new Broadcasts({
       multiplier: config.swim.retransmitMultiplier,

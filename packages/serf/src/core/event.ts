@@ -50,6 +50,8 @@ export type SerfEvent =
   | MemberEvent
   | UserEvent
   | QueryEvent
+  /** At least `count` further user events will never be delivered to this member. */
+  | { readonly type: 'events-missed'; readonly count: number }
   /** Two members use the same name. `existing` stays in the table, `other` is rejected. */
   | { readonly type: 'name-conflict'; readonly existing: SerfMember; readonly other: SerfMember }
   /**

@@ -26,6 +26,8 @@ export type SerfCommand =
       readonly peers: readonly Endpoint[];
       /** Whether user events from before the join are ignored. */
       readonly isIgnoringOldEvents: boolean;
+      /** Join a peer that has a `name` only if it answers to that name. Default false. */
+      readonly isNameChecked?: boolean;
     }
   /** Ping `to` once. The outcome's `isOwn` tells whether `to` leads back to this member. */
   | { readonly type: 'ping'; readonly commandId: CommandId; readonly to: Endpoint }

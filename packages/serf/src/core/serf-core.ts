@@ -1,4 +1,4 @@
-import type { ProtocolCore } from '@konsul/runtime/core';
+import type { Endpoint, ProtocolCore } from '@konsul/runtime/core';
 import { SwimCore, type SwimDelegate, type SwimEffect, type SwimInput } from '@konsul/swim/core';
 import { admissionHooks } from './admission.js';
 import { Commands } from './commands.js';
@@ -139,6 +139,16 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
     return this.#context.members.size;
   }
 
+  /** Number of members that answer or are only suspected, including ourselves. */
+  get liveMemberCount(): number {
+    return this.#swim.liveMemberCount;
+  }
+
+  /** Whether such a member, which may be this one, has announced this address. */
+  isLiveAt(endpoint: Endpoint): boolean {
+    return this.#swim.isLiveAt(endpoint);
+  }
+
   /** Our own entry; undefined before the start. */
   get localMember(): SerfMember | undefined {
     return this.member(this.#context.localName);
@@ -173,6 +183,7 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
       memberTime: memberClock.time,
       eventTime: eventClock.time,
       queryTime: queryClock.time,
+      missedEventCount: this.#context.missed.count,
       intentQueueCount: broadcasts.countOf('intent'),
       eventQueueCount: broadcasts.countOf('event'),
       queryQueueCount: broadcasts.countOf('query'),
@@ -196,6 +207,7 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
     this.#context.nowMs = nowMs;
     this.#pass(this.#swim.flush(nowMs));
     this.#stepSwim();
+    this.#userEvents.reportMissed();
     this.#snapshot.onTurnEnd();
     return this.#context.takeEffects();
   }

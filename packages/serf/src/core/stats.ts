@@ -13,6 +13,8 @@ export interface SerfStats {
   readonly memberTime: number;
   readonly eventTime: number;
   readonly queryTime: number;
+  /** The sum of the counts of all `events-missed` events. */
+  readonly missedEventCount: number;
   /** Messages that wait to be gossiped. */
   readonly intentQueueCount: number;
   readonly eventQueueCount: number;

@@ -17,6 +17,9 @@ export function emitEvents(
       case 'user-event':
         hub.emit('user-event', event);
         break;
+      case 'events-missed':
+        hub.emit('events-missed', event.count);
+        break;
       case 'query':
         hub.emit('query', openQuery(event));
         break;

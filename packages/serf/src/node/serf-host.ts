@@ -19,8 +19,8 @@ import {
   createRejectionLog,
   type Keyring,
   keyringOf,
-  type RejectionLog,
   SwimIo,
+  warnOfStop,
 } from '@konsul/swim';
 import { asSerf } from '../config.js';
 import type { SerfCodec } from '../core/codec.js';
@@ -40,6 +40,7 @@ import { commandResult, type SerfSuccess } from './command-result.js';
 import { emitEvents } from './emit-events.js';
 import { guardedChecks } from './host-checks.js';
 import { adaptKeyring } from './keyring-adapter.js';
+import { KeyringSaver } from './keyring-saver.js';
 import { ReplyCollector } from './outgoing-query.js';
 import { measure, prefixedMetrics } from './prefixed-metrics.js';
 import { recoverSnapshot } from './recover-snapshot.js';
@@ -49,6 +50,7 @@ import { SnapshotFile } from './snapshot-file.js';
 export const DEFAULT_BIND: Endpoint = { host: '0.0.0.0', port: 7_946 };
 
 const ONE_START = 'start was called before, and a member starts once; make a new one';
+const NAME_LOST = 'another member has its name; give each member its own';
 const TICK: SerfInput = { type: 'tick' };
 
 /** The parts of a host. */
@@ -68,15 +70,15 @@ export class SerfHost {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #metrics: Metrics;
-  readonly #logRejection: RejectionLog;
+  readonly #logRejection: ReturnType<typeof createRejectionLog>;
   readonly #keyring: Keyring | undefined;
+  readonly #keyringSaver: KeyringSaver;
   readonly #io: SwimIo;
   readonly #snapshot: SnapshotFile | undefined;
   readonly #commands = new PendingCommands<SerfSuccess>();
   readonly #stopped = new AbortController();
   readonly #queries = new Map<QueryId, ReplyCollector>();
   #events: SerfEvent[] = [];
-  #savingKeyring: Promise<void> = Promise.resolve();
   #driver: Driver<SerfInput, SerfEffect> | undefined;
   #phase: 'new' | 'running' | 'stopped' = 'new';
   #starting: Promise<void> | undefined;
@@ -96,6 +98,12 @@ export class SerfHost {
       unremarkable: ['serf-event-too-old', 'serf-query-too-old'],
     });
     this.#keyring = options.keyring === undefined ? undefined : keyringOf(options.keyring);
+    this.#keyringSaver = new KeyringSaver({
+      keyring: this.#keyring,
+      onKeyringChange: options.onKeyringChange,
+      logger: this.#logger,
+      input: (input) => this.#driver?.input(input),
+    });
     this.core = this.#createCore();
     this.#io = this.#createIo();
     this.#snapshot = this.#createSnapshot();
@@ -198,9 +206,10 @@ export class SerfHost {
 
   #createIo(): SwimIo {
     const metrics = prefixedMetrics(this.#metrics, 'memberlist.');
-    const bind = this.#options.bind ?? DEFAULT_BIND;
+    const { bind = DEFAULT_BIND, advertise, transport } = this.#options;
     return new SwimIo({
-      transport: this.#options.transport ?? createNetworkTransport({ ...bind, metrics }),
+      transport:
+        transport ?? createNetworkTransport({ ...bind, advertisedHost: advertise?.host, metrics }),
       clock: this.#clock,
       metrics,
       logger: this.#logger,
@@ -268,7 +277,7 @@ export class SerfHost {
         this.#queries.delete(effect.queryId);
         break;
       case 'keyring-changed':
-        this.#saveKeyring(effect.changeId);
+        this.#keyringSaver.save(effect.changeId);
         break;
       case 'append-snapshot':
         this.#snapshot?.append(effect.text);
@@ -296,6 +305,7 @@ export class SerfHost {
 
   #endTurn(): void {
     this.#io.endTurn();
+    this.#logRejection.reportEnds();
     if (this.#events.length === 0) return;
     const events = this.#events;
     this.#events = [];
@@ -303,7 +313,7 @@ export class SerfHost {
     const { name } = this.#parts.config.swim;
     if (isNameLost) this.#logger.error('another member has this name', { name });
     emitEvents(this.#parts.hub, events, (event) => this.#incomingQuery(event));
-    if (isNameLost && this.#options.onNameLost !== 'report') this.#stopByItself();
+    if (isNameLost && this.#options.onNameLost !== 'report') this.#stopByItself(NAME_LOST);
   }
 
   #incomingQuery({ key, ...query }: QueryEvent): IncomingQuery {
@@ -336,25 +346,6 @@ export class SerfHost {
     return collector;
   }
 
-  /** Saves one keyring change at a time, so that an older keyring never overwrites a newer one. */
-  #saveKeyring(changeId: number): void {
-    const { onKeyringChange } = this.#options;
-    const keyring = this.#keyring;
-    if (keyring === undefined || onKeyringChange === undefined) {
-      this.#driver?.input({ type: 'keyring-saved', changeId });
-      return;
-    }
-    const saving = this.#savingKeyring.then(() => onKeyringChange(keyring));
-    this.#savingKeyring = saving.then(
-      () => this.#driver?.input({ type: 'keyring-saved', changeId }),
-      (error: unknown) => {
-        this.#logger.error('keyring was changed, but not saved', { error });
-        const failure = error instanceof Error ? error.message : String(error);
-        this.#driver?.input({ type: 'keyring-saved', changeId, failure });
-      },
-    );
-  }
-
   #onFault(error: unknown): void {
     const detail = `the member stopped by a defect: ${String(error)}`;
     const fault = new SerfError('INTERNAL_FAULT', detail, { cause: error });
@@ -362,11 +353,12 @@ export class SerfHost {
     this.#logger.error('serf member stopped by a defect', { error });
     this.#commands.abort(fault);
     this.#parts.hub.emit('fault', fault);
-    this.#stopByItself();
+    this.#stopByItself(detail);
   }
 
   /** Stops the member on its own initiative. Logs errors, because no caller waits for them. */
-  #stopByItself(): void {
+  #stopByItself(reason: string): void {
+    warnOfStop(this.#options, reason);
     this.stop().catch((error: unknown) => {
       this.#logger.error('serf member did not stop in order', { error });
     });
@@ -388,7 +380,7 @@ export class SerfHost {
       await this.#io.close();
     } finally {
       await this.#snapshot?.close();
-      await this.#savingKeyring;
+      await this.#keyringSaver.settled();
     }
   }
 }

@@ -10,12 +10,16 @@ import {
 } from '@konsul/runtime';
 import { compilePattern } from '@konsul/runtime/core';
 import {
+  askSeeds,
+  checkSeeds,
   isSwimError,
+  type JoinFailure,
+  JoinLog,
   othersAmong,
   quietOnAbort,
   type RetryJoinOptions,
   readAddress,
-  resolvePeers,
+  resolveEach,
   retryJoin,
   systemLookup,
 } from '@konsul/swim';
@@ -80,6 +84,8 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     const outputs = hostOutputs(options);
     const hub = createEventHub<SerfEvents>(outputs.logger, SERF_EVENT_NAMES);
     super(hub);
+    const { wire, keyring = [] } = options;
+    checkSeeds(options, { ...wire, keyring });
     this.#options = options;
     this.#logger = outputs.logger;
     this.config = resolveConfig(options);
@@ -100,6 +106,22 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     const tags = this.#options.tags ?? {};
     checkTagsSize(tags, this.#codec);
     await this.#host.start(tags);
+    const { core, stopped } = this.#host;
+    askSeeds({
+      options: this.#options,
+      defaultPort: this.#defaultPort,
+      liveCount: () => core.liveMemberCount,
+      isLiveAt: (endpoint) => core.isLiveAt(endpoint),
+      join: (peers) =>
+        this.#exchange(peers, {}).catch((error: unknown) => {
+          if (isSerfError(error, 'JOIN_FAILED')) return error.joinFailures;
+          throw error;
+        }),
+      signals: [stopped, this.#left.signal],
+      clock: this.#options.clock ?? systemClock,
+      rng: this.#options.rng ?? createSystemRng(),
+      logger: this.#logger,
+    });
   }
 
   stop(): Promise<void> {
@@ -136,18 +158,22 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
       RETRY_OPTION_RULES,
     );
     checkAddresses(peers, this.#defaultPort);
+    const { clock = systemClock } = this.#options;
+    const log = new JoinLog({ logger: this.#logger, clock });
     return await retryJoin({
       ...(intervalMs === undefined ? {} : { intervalMs }),
       attempt: async () => {
-        const agreed = await this.#join(peers, joinOptions);
+        const agreed = await this.#join(peers, joinOptions, log);
         const others = await othersAmong(agreed, (peer) => this.#isOwn(peer));
-        return others.length === 0 ? undefined : others.length;
+        if (others.length === 0) return undefined;
+        log.joined();
+        return others.length;
       },
       isPassing: (error) =>
         isSerfError(error, 'JOIN_FAILED') || isSerfError(error, 'INVALID_ADDRESS'),
       signals: [this.#host.stopped, ...(signal === undefined ? [] : [signal])],
       leaving: { signal: this.#left.signal, result: 0 },
-      clock: this.#options.clock ?? systemClock,
+      clock,
       rng: this.#options.rng ?? createSystemRng(),
     });
   }
@@ -158,20 +184,41 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     return outcome?.type === 'pong' && outcome.isOwn;
   }
 
-  /** @returns the peers that accepted. */
-  async #join(peers: readonly string[], options: JoinOptions): Promise<readonly Endpoint[]> {
-    const endpoints = await this.#resolve(peers);
+  /**
+   * @param log - gets the failures, if the join is repeated.
+   * @returns the peers that accepted.
+   */
+  async #join(
+    peers: readonly string[],
+    options: JoinOptions,
+    log?: JoinLog,
+  ): Promise<readonly Endpoint[]> {
+    const endpoints = await this.#resolve(peers, log);
+    const failures = await this.#exchange(endpoints, options).catch((error: unknown) => {
+      if (isSerfError(error, 'JOIN_FAILED')) log?.failed(error.joinFailures);
+      throw error;
+    });
+    log?.failed(failures);
+    const failed = new Set(failures.map(({ peer }) => peer));
+    return endpoints.filter((peer) => !failed.has(peer));
+  }
+
+  /** @returns the peers that failed. @throws SerfError JOIN_FAILED if all did. */
+  async #exchange(
+    peers: readonly Endpoint[],
+    options: JoinOptions,
+  ): Promise<readonly JoinFailure[]> {
     const outcome = await this.#host.run((commandId) => ({
       type: 'join',
       commandId,
-      peers: endpoints,
+      peers,
       isIgnoringOldEvents: options.ignoreOldEvents ?? false,
+      isNameChecked: options.isNameChecked ?? false,
     }));
     if (outcome.type !== 'joined') return [];
     if (outcome.nameHeldBy !== undefined) options.onNameHeld?.(outcome.nameHeldBy);
     if (outcome.turnedAwayCount !== undefined) options.onTurnedAway?.(outcome.turnedAwayCount);
-    const failed = new Set(outcome.failures.map(({ peer }) => peer));
-    return endpoints.filter((peer) => !failed.has(peer));
+    return outcome.failures;
   }
 
   async leave(): Promise<void> {
@@ -259,18 +306,17 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     return this.#options.defaultPort ?? ownPort;
   }
 
-  async #resolve(peers: readonly string[]): Promise<readonly Endpoint[]> {
+  async #resolve(peers: readonly string[], log: JoinLog | undefined): Promise<readonly Endpoint[]> {
     const { lookup = systemLookup } = this.#options;
     const defaultPort = this.#defaultPort;
-    try {
-      const { endpoints, failures } = await resolvePeers(peers, { defaultPort, lookup });
-      for (const { detail } of failures) {
-        this.#logger.warn('a peer was left out of the join', { detail });
-      }
-      return endpoints;
-    } catch (error) {
-      throw addressError(error);
+    const { endpoints, failures, firstReason } = await resolveEach(peers, { defaultPort, lookup });
+    log?.failed(failures);
+    if (endpoints.length === 0 && failures.length > 0) throw addressError(firstReason);
+    if (log !== undefined) return endpoints;
+    for (const { detail } of failures) {
+      this.#logger.warn('a peer was left out of the join', { detail });
     }
+    return endpoints;
   }
 
   async #requestKeys(request: KeyRequestOptions): Promise<KeyResult> {

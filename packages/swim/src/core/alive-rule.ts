@@ -187,6 +187,7 @@ function move(
   }
   context.delegate.onConflict?.(record.view, other);
   context.notify({ type: 'member-conflict', existing: record.view, other });
+  context.emit({ type: 'name-conflict', existing: record.endpoint, other });
   context.reject(source.from, 'name-conflict');
 }
 
@@ -265,8 +266,11 @@ function accept(
   context.table.take(record, message);
   if (record.state !== 'alive') context.table.setState(record, 'alive', context.nowMs);
   const member = record.view;
-  if (!isLive(before.state)) context.notifyMember({ type: 'member-joined', member });
-  else if (!isSameBytes(before.meta, message.meta)) {
+  if (!isLive(before.state)) {
+    context.lost.delete(record.name);
+    context.faults.end('address-reused', record.endpoint);
+    context.notifyMember({ type: 'member-joined', member });
+  } else if (!isSameBytes(before.meta, message.meta)) {
     context.notifyMember({ type: 'member-updated', member });
   }
   if (before.state === 'suspect') context.notifyMember({ type: 'member-recovered', member });

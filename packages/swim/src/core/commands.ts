@@ -74,7 +74,7 @@ export class Commands {
 
   join(command: CommandOf<'join'>): void {
     if (this.#isReady(command.commandId)) {
-      this.#parts.joins.begin(command.commandId, command.peers);
+      this.#parts.joins.begin(command);
     }
   }
 

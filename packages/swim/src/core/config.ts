@@ -110,8 +110,8 @@ export interface SwimConfig {
   /** Members that get a packet in each round. Default 3 (WAN 4). */
   readonly gossipFanoutCount: number;
   /**
-   * How long a dead member still gets gossip, so that it can refute. Default 30,000
-   * (WAN 60,000, local 15,000).
+   * How long a dead member stays in the table, and is told of its death so that it can refute.
+   * Default 30,000 (WAN 60,000, local 15,000).
    */
   readonly gossipToTheDeadMs: number;
   /**
@@ -151,10 +151,12 @@ export interface SwimConfig {
    */
   readonly catchUpDelayMs: number;
   /**
-   * With each exchange, also try a member that is dead but not forgotten, so that the two sides of
-   * a healed partition find each other again. Default true. Not in SWIM or memberlist.
+   * With each exchange, also try a failed member, so that the two sides of a healed partition find
+   * each other again. Default true. Not in SWIM or memberlist.
    */
   readonly isReconnectEnabled: boolean;
+  /** How long a failed member is still tried. Default a day. Needs `isReconnectEnabled`. */
+  readonly reconnectTimeoutMs: number;
   /**
    * Time limit for opening a stream, and again for the messages on it. Default 10,000
    * (WAN 30,000, local 1,000).
@@ -256,6 +258,7 @@ export function lanConfig(name: string): SwimConfig {
     pushPullIntervalMs: 30_000,
     catchUpDelayMs: 500,
     isReconnectEnabled: true,
+    reconnectTimeoutMs: 86_400_000,
     streamTimeoutMs: 10_000,
     acceptedStreamCountMax: 128,
     acceptedStreamBytesMax: 64 * 1024 * 1024,

@@ -8,8 +8,10 @@ import type { SwimEffect, SwimMeasurement, SwimOutcome, SwimRejectReason } from 
 import type { MemberEvent, SwimEvent } from './event.js';
 import type { CommandId } from './input.js';
 import { LocalHealth } from './local-health.js';
+import { LostMembers } from './lost-members.js';
 import { type MemberRecord, MembershipTable } from './membership-table.js';
 import type { AckMessage, PacketMessage, ProbeSource } from './messages.js';
+import { PeerFaults } from './peer-faults.js';
 import { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 import type { SwimTimer } from './timer.js';
 
@@ -55,6 +57,8 @@ export class SwimContext {
   readonly delegate: SwimDelegate;
   readonly filter: AddressFilter;
   readonly table: MembershipTable = new MembershipTable();
+  readonly lost: LostMembers = new LostMembers();
+  readonly faults: PeerFaults = new PeerFaults((effect) => this.emit(effect));
   readonly deadlines: DeadlineQueue<SwimTimer> = new DeadlineQueue();
   readonly health: LocalHealth;
   /** The waiters for acks, by sequence number. */

@@ -2,6 +2,7 @@ import type { Endpoint } from '@konsul/runtime/core';
 import type { RejectReason } from './codec.js';
 import type { SwimEvent } from './event.js';
 import type { CommandId, StreamId } from './input.js';
+import type { PeerFaultKind } from './peer-faults.js';
 
 /** The reason to reject input from a peer. Rejects are counted by reason and never stop the member. */
 export type SwimRejectReason =
@@ -98,5 +99,14 @@ export type SwimEffect =
   | { readonly type: 'close-stream'; readonly streamId: StreamId }
   | { readonly type: 'notify'; readonly event: SwimEvent }
   | { readonly type: 'reject'; readonly peer: Endpoint; readonly reason: SwimRejectReason }
+  /** A lasting fault has occurred once more, or is over. For the log. */
+  | {
+      readonly type: 'peer-fault';
+      readonly kind: PeerFaultKind;
+      readonly peer: Endpoint;
+      readonly isOver: boolean;
+    }
+  /** Two members use the same name. For the log. */
+  | { readonly type: 'name-conflict'; readonly existing: Endpoint; readonly other: Endpoint }
   | { readonly type: 'complete'; readonly commandId: CommandId; readonly outcome: SwimOutcome }
   | { readonly type: 'measure'; readonly measurement: SwimMeasurement };

@@ -1,4 +1,5 @@
 import { type Deadline, randomRatio, TokenBucket } from '@konsul/runtime/core';
+import { accusationOf } from './accusation.js';
 import { nextBeatMs } from './beat.js';
 import type { BroadcastQueue } from './broadcast-queue.js';
 import type { SwimContext } from './context.js';
@@ -81,7 +82,7 @@ export class Gossiper {
 
   /** Sends the next updates to random members that do not have them yet. */
   #round(): void {
-    const { config, table, rng, queues } = this.#context;
+    const { codec, config, table, rng, queues } = this.#context;
     // If there is no member to gossip to, keep the updates until one arrives.
     if (!table.order.some((record) => this.#isListener(record))) return;
     dropUnsendable(this.#context);
@@ -95,8 +96,13 @@ export class Gossiper {
       (record) => this.#isListener(record) && isWanting(record),
     );
     for (const target of targets) {
-      const parts = takeUpdates(this.#context, budgetBytes, target);
-      if (parts.length === 0) continue;
+      const updates = takeUpdates(this.#context, budgetBytes, target);
+      if (updates.length === 0) continue;
+      // Another cluster may have got a dead member's address, and must not learn of our members.
+      // A member that is alive after all refutes, and then fetches the full state.
+      const parts = isLive(target.state)
+        ? updates
+        : [codec.encodeMessage(accusationOf(this.#context, target))];
       sendParts(this.#context, target.endpoint, { parts, protocolMax: target.protocolMax });
     }
   }
@@ -115,7 +121,7 @@ export class Gossiper {
   }
 
   /**
-   * Whether a member gets gossip. Members that died recently get it too, so that they can refute.
+   * Whether a member gets gossip. Members that died recently are told so, so that they can refute.
    */
   #isListener(record: MemberRecord): boolean {
     const { local, nowMs, config } = this.#context;

@@ -8,6 +8,7 @@ import { isMemberName } from './member.js';
 import type { AckMessage, PacketMessage, PingMessage, UserMessage } from './messages.js';
 import { isForOther, onPing } from './ping.js';
 import type { PushPull } from './push-pull.js';
+import type { Reachability } from './reachability.js';
 import type { Relays } from './relay.js';
 import type { InboundRequest } from './streams.js';
 import { applySuspect } from './suspect-rule.js';
@@ -19,6 +20,7 @@ export interface InboxParts {
   readonly context: SwimContext;
   readonly relays: Relays;
   readonly pushPull: PushPull;
+  readonly reachability: Reachability;
 }
 
 /**
@@ -29,12 +31,14 @@ export class Inbox {
   readonly #context: SwimContext;
   readonly #relays: Relays;
   readonly #pushPull: PushPull;
+  readonly #reachability: Reachability;
   readonly #handOff: HandOff;
 
   constructor(parts: InboxParts) {
     this.#context = parts.context;
     this.#relays = parts.relays;
     this.#pushPull = parts.pushPull;
+    this.#reachability = parts.reachability;
     this.#handOff = new HandOff(parts.context.config.handOffCountMax);
   }
 
@@ -43,7 +47,11 @@ export class Inbox {
     const { from, receivedAtMs = this.#context.nowMs } = input;
     const { messages, rejects } = this.#context.codec.decodePacket(input.bytes);
     for (const reason of rejects) this.#context.reject(from, reason);
-    for (const message of messages) this.#onPacketMessage(message, from, receivedAtMs);
+    for (const message of messages) {
+      this.#onPacketMessage(message, from, receivedAtMs);
+      // The updates behind a ping for another member may be those of another cluster.
+      if (message.type === 'ping' && isForOther(this.#context, message)) return;
+    }
   }
 
   /** Handles the first message on an accepted stream. */
@@ -55,6 +63,7 @@ export class Inbox {
         this.#pushPull.onRequest(request, message);
         break;
       case 'ping':
+        this.#notePing(message);
         this.#onStreamPing(request, message);
         break;
       case 'user':
@@ -74,6 +83,7 @@ export class Inbox {
   #onPacketMessage(message: PacketMessage, from: Endpoint, receivedAtMs: number): void {
     switch (message.type) {
       case 'ping':
+        this.#notePing(message);
         onPing(this.#context, message, from);
         break;
       case 'indirect-ping':
@@ -88,6 +98,10 @@ export class Inbox {
       default:
         if (!this.#handOff.push({ message, from })) this.#context.reject(from, 'hand-off-full');
     }
+  }
+
+  #notePing({ node }: PingMessage): void {
+    if (this.#context.isLocal(node)) this.#reachability.onPing();
   }
 
   #onAck(ack: AckMessage, receivedAtMs: number): void {

@@ -70,7 +70,13 @@ export type SwimCommand =
       readonly meta: Uint8Array;
     }
   /** Exchange state with each of these peers. Succeeds when at least one of them accepts. */
-  | { readonly type: 'join'; readonly commandId: CommandId; readonly peers: readonly Endpoint[] }
+  | {
+      readonly type: 'join';
+      readonly commandId: CommandId;
+      readonly peers: readonly Endpoint[];
+      /** Join a peer that has a `name` only if it answers to that name. Default false. */
+      readonly isNameChecked?: boolean;
+    }
   /** Announce that we leave, and wait until this was sent often enough. */
   | { readonly type: 'leave'; readonly commandId: CommandId; readonly timeoutMs: number }
   /** Announce new meta, and wait until it was sent often enough. */

@@ -1,14 +1,17 @@
 import type { Endpoint } from '@konsul/runtime/core';
 import type { SwimContext } from './context.js';
 import type { JoinFailure } from './effect.js';
-import type { CommandId } from './input.js';
+import type { CommandId, SwimCommand } from './input.js';
 import type { PushPull } from './push-pull.js';
 
 /** Peers that one join contacts at the same time. */
 const PARALLEL_COUNT_MAX = 8;
 
+type JoinCommand = Extract<SwimCommand, { readonly type: 'join' }>;
+
 interface Join {
   readonly commandId: CommandId;
+  readonly isNameChecked: boolean;
   readonly waiting: Endpoint[];
   readonly failures: JoinFailure[];
   readonly startedAtMs: number;
@@ -31,9 +34,10 @@ export class Joins {
     this.#pushPull = pushPull;
   }
 
-  begin(commandId: CommandId, peers: readonly Endpoint[]): void {
+  begin({ commandId, peers, isNameChecked = false }: JoinCommand): void {
     const join: Join = {
       commandId,
+      isNameChecked,
       waiting: [...peers],
       failures: [],
       startedAtMs: this.#context.nowMs,
@@ -57,6 +61,7 @@ export class Joins {
   #contact(join: Join, peer: Endpoint): void {
     this.#pushPull.exchange(peer, {
       isJoin: true,
+      isNameChecked: join.isNameChecked,
       handlers: {
         onDone: (turnedAwayCount) => {
           join.contactedCount += 1;

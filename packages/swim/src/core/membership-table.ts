@@ -39,6 +39,8 @@ export class MemberRecord {
   suspicionDeadline: Deadline<SwimTimer> | undefined;
   /** Whether we have probed this member since it was added. */
   isProbed = false;
+  /** The latest probes in a row that the member has answered over a stream only. */
+  streamOnlyCount = 0;
   /** When we last answered an outdated announcement of this member. */
   answeredStaleAtMs: number | undefined;
   /** Only the table uses it. Invariant: `table.order[place]` is this record. */

@@ -11,6 +11,7 @@ const USER_TYPE_BYTES = 1;
 const COMPOUND_PART_COUNT_MAX = 255;
 /** Peers that support checksums announce this protocol or a newer one. */
 const CHECKSUM_PROTOCOL = 5;
+const CHECKSUM_BYTES = 5;
 
 /** The bytes available for updates in a packet that carries nothing else. */
 export function gossipBudgetBytes(context: SwimContext): number {
@@ -50,7 +51,7 @@ export function sendWithPiggyback(
   ...messages: readonly PacketMessage[]
 ): void {
   const parts = messages.map((message) => context.codec.encodeMessage(message));
-  let limitBytes = gossipBudgetBytes(context) - COMPOUND_PART_BYTES * (parts.length - 1);
+  let limitBytes = gossipBudgetBytes(context) - COMPOUND_PART_BYTES * parts.length;
   for (const part of parts) limitBytes -= part.length;
   const receiver = context.hasBroadcasts() ? context.table.at(to) : undefined;
   const updates = receiver === undefined ? [] : takeUpdates(context, limitBytes, receiver);
@@ -73,15 +74,24 @@ export function sendParts(context: SwimContext, to: Endpoint, packet: PacketPart
     context.reject(to, 'name-required');
     return;
   }
-  const checksum = packet.protocolMax >= CHECKSUM_PROTOCOL;
   const { parts } = packet;
   for (let start = 0; start < parts.length; start += COMPOUND_PART_COUNT_MAX) {
     const chunk =
       parts.length <= COMPOUND_PART_COUNT_MAX
         ? parts
         : parts.slice(start, start + COMPOUND_PART_COUNT_MAX);
+    const checksum = packet.protocolMax >= CHECKSUM_PROTOCOL && !isFilledBy(context, chunk);
     context.emit({ type: 'send', to, bytes: context.codec.encodePacket(chunk, { checksum }) });
   }
+}
+
+/** Whether the parts fit into a packet only without the checksum, which is optional. */
+function isFilledBy(context: SwimContext, parts: readonly Uint8Array[]): boolean {
+  // A single part needs no compound.
+  let roomBytes = gossipBudgetBytes(context);
+  roomBytes += parts.length === 1 ? COMPOUND_HEADER_BYTES : -COMPOUND_PART_BYTES * parts.length;
+  for (const part of parts) roomBytes -= part.length;
+  return roomBytes >= 0 && roomBytes < CHECKSUM_BYTES;
 }
 
 /**

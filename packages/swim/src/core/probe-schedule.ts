@@ -49,10 +49,14 @@ export class ProbeSchedule {
   #restart(): void {
     const { table, config, nowMs, rng } = this.#context;
     this.#index = 0;
-    table.purgeAndShuffle(
+    const forgotten = table.purgeAndShuffle(
       (record) =>
         !isLive(record.state) && nowMs - record.stateChangedAtMs > config.gossipToTheDeadMs,
       rng,
     );
+    if (!config.isReconnectEnabled) return;
+    for (const { name, state, endpoint, stateChangedAtMs: failedAtMs } of forgotten) {
+      if (state === 'dead') this.#context.lost.add(name, { endpoint, failedAtMs });
+    }
   }
 }

@@ -4,13 +4,12 @@ import type { SwimContext } from './context.js';
 import { askHelpers, type Look, looksOf, newLook, pingOf, pingTarget } from './look.js';
 import { isLive } from './member.js';
 import type { AckMessage } from './messages.js';
+import { STREAM_PING_PROTOCOL } from './name-check.js';
 import { ProbeSchedule } from './probe-schedule.js';
+import type { Reachability } from './reachability.js';
 import type { StreamFailure, Streams } from './streams.js';
 import { applySuspect } from './suspect-rule.js';
 import type { SwimTimer } from './timer.js';
-
-/** Peers that answer pings on streams announce this protocol or a newer one. */
-const STREAM_PING_PROTOCOL = 3;
 
 /**
  * Probes one member per interval: first directly, then through other members and over a stream. One
@@ -23,6 +22,7 @@ const STREAM_PING_PROTOCOL = 3;
 export class Prober {
   readonly #context: SwimContext;
   readonly #streams: Streams;
+  readonly #reachability: Reachability;
   readonly #schedule: ProbeSchedule;
   /** The current look. */
   #look: Look | undefined;
@@ -34,7 +34,8 @@ export class Prober {
    */
   #isRoundDue = false;
 
-  constructor(context: SwimContext, streams: Streams) {
+  constructor(context: SwimContext, streams: Streams, reachability: Reachability) {
+    this.#reachability = reachability;
     this.#context = context;
     this.#streams = streams;
     this.#schedule = new ProbeSchedule(context);
@@ -122,6 +123,7 @@ export class Prober {
       // The member answered over a stream but not by datagrams. It is alive, and the fault lies in
       // the network or a firewall.
       this.#context.count('probe.stream_only');
+      this.#reachability.onStreamAnswer(look.record);
       this.#succeed();
       return;
     }
@@ -222,6 +224,7 @@ export class Prober {
       this.#context.measure('sample', 'probeNode', rttMs);
       this.#context.delegate.onPingComplete?.(look.record.view, rttMs, ack.payload);
     }
+    this.#reachability.onDatagramAnswer(look.record);
     this.#succeed();
   }
 

@@ -7,6 +7,7 @@ import { LARGE_MEMBER_COUNT, type LongWork, type Steps } from './long-work.js';
 import { isLive, type Member, type MemberState } from './member.js';
 import type { MemberRecord } from './membership-table.js';
 import type { NodeStateRecord, PushPullMessage, StreamMessage } from './messages.js';
+import { checkName } from './name-check.js';
 import { findIncompatibility } from './protocol-versions.js';
 import type { InboundRequest, StreamFailure, Streams } from './streams.js';
 import { applySuspect } from './suspect-rule.js';
@@ -40,6 +41,14 @@ export interface ExchangeHandlers {
   /** `turnedAwayCount` is the number of the peer's live members that had no place in our table. */
   onDone(turnedAwayCount: number): void;
   onFailure(failure: StreamFailure): void;
+}
+
+/** The options of an exchange that we start. */
+export interface ExchangeOptions {
+  readonly isJoin: boolean;
+  /** Whether the peer must first answer to its name, as is right for every remembered address. */
+  readonly isNameChecked?: boolean;
+  readonly handlers?: ExchangeHandlers;
 }
 
 /**
@@ -76,9 +85,21 @@ export class PushPull {
       return;
     }
     this.exchangeWithAny();
-    // A dead member may be alive behind a partition that has healed. Each side considers the other
-    // dead, so without this exchange neither would contact the other (memberlist#222).
-    if (this.#context.config.isReconnectEnabled) this.#exchangeWithAny('dead');
+    if (this.#context.config.isReconnectEnabled) this.#reconnect();
+  }
+
+  /**
+   * A dead member may be alive behind a partition that has healed. Each side considers the other
+   * dead, so without these exchanges neither would contact the other (memberlist#222). The whole
+   * cluster tries each forgotten member about once per interval, whatever its size.
+   */
+  #reconnect(): void {
+    const { lost, table, config, nowMs, rng, isLeaving } = this.#context;
+    this.#exchangeWithAny('dead');
+    lost.dropFailedBefore(nowMs - config.reconnectTimeoutMs);
+    if (isLeaving || lost.count === 0 || randomRatio(rng) * table.liveCount > lost.count) return;
+    const peer = lost.pick(rng);
+    if (peer !== undefined) this.exchange(peer, { isJoin: true, isNameChecked: true });
   }
 
   /** Exchanges state with a random member in the state `alive`, if there is one. */
@@ -90,12 +111,22 @@ export class PushPull {
     const { table, rng, local } = this.#context;
     if (table.countOf(state) === 0) return;
     const [peer] = table.pickRandom(1, rng, (record) => record !== local && record.state === state);
-    if (peer !== undefined) this.exchange(peer.endpoint, { isJoin: false });
+    if (peer !== undefined) this.exchange(peer.endpoint, { isJoin: false, isNameChecked: true });
   }
 
   /** Exchanges state with one peer. */
-  exchange(to: Endpoint, options: { isJoin: boolean; handlers?: ExchangeHandlers }): void {
-    const { isJoin, handlers } = options;
+  exchange(to: Endpoint, options: ExchangeOptions): void {
+    if (options.isNameChecked !== true) {
+      this.#open(to, options);
+      return;
+    }
+    checkName({ context: this.#context, streams: this.#streams }, to, {
+      onConfirmed: () => this.#open(to, options),
+      onFailure: (failure) => options.handlers?.onFailure(failure),
+    });
+  }
+
+  #open(to: Endpoint, { isJoin, handlers }: ExchangeOptions): void {
     const { config, nowMs } = this.#context;
     this.#streams.open({
       to,

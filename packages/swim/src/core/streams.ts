@@ -32,6 +32,8 @@ export interface StreamRequest {
   onAnswer?(message: StreamMessage): void;
   /** Called when the peer has closed the stream cleanly, if no answer is expected. */
   onDone?(): void;
+  /** Called before `onFailure` if the peer has ended the stream in order, but without an answer. */
+  onUnanswered?(): void;
   /** Called at most once, and never together with `onAnswer` or `onDone`. */
   onFailure(failure: StreamFailure): void;
 }
@@ -233,6 +235,7 @@ export class Streams {
     if (stream === undefined) return;
     this.#afterBacklog(stream, () => {
       if (stream.phase !== 'listening') return;
+      stream.request?.onUnanswered?.();
       this.#fail(stream, { reason: 'unreachable', detail: 'peer ended the stream unanswered' });
     });
   }

@@ -1,4 +1,4 @@
-import type { Deadline, ProtocolCore } from '@konsul/runtime/core';
+import type { Deadline, Endpoint, ProtocolCore } from '@konsul/runtime/core';
 import { SHARED_WAKE_LATE_MS_MAX, unreachable } from '@konsul/runtime/core';
 import { CatchUp } from './catch-up.js';
 import { Commands } from './commands.js';
@@ -12,11 +12,12 @@ import { Inbox } from './inbox.js';
 import type { SwimCommand, SwimInput } from './input.js';
 import { Joins } from './joins.js';
 import { LongWork } from './long-work.js';
-import type { Member } from './member.js';
+import { isLive, type Member } from './member.js';
 import { NameClaim } from './name-claim.js';
 import { broadcastBytesMax } from './packets.js';
 import { Prober } from './probe.js';
 import { PushPull } from './push-pull.js';
+import { Reachability } from './reachability.js';
 import { Relays } from './relay.js';
 import { Streams } from './streams.js';
 import { isFailureTimer, isProbeStep, type SwimTimer } from './timer.js';
@@ -59,13 +60,19 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     this.#streams = new Streams(context, this.#longWork, (request) =>
       this.#inbox.onStreamRequest(request),
     );
-    this.#prober = new Prober(context, this.#streams);
+    const reachability = new Reachability(context);
+    this.#prober = new Prober(context, this.#streams, reachability);
     this.#relays = new Relays(context);
     this.#gossiper = new Gossiper(context);
     this.#pushPull = new PushPull(context, this.#streams, this.#longWork);
     this.#catchUp = new CatchUp(context, this.#pushPull);
     this.#nameClaim = new NameClaim(context, this.#pushPull);
-    this.#inbox = new Inbox({ context, relays: this.#relays, pushPull: this.#pushPull });
+    this.#inbox = new Inbox({
+      context,
+      relays: this.#relays,
+      pushPull: this.#pushPull,
+      reachability,
+    });
     this.#commands = new Commands({
       context,
       streams: this.#streams,
@@ -121,6 +128,12 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
 
   member(name: string): Member | undefined {
     return this.#context.table.get(name)?.view;
+  }
+
+  /** Whether an alive or suspected member, which may be this one, has announced this address. */
+  isLiveAt(endpoint: Endpoint): boolean {
+    const record = this.#context.table.at(endpoint);
+    return record !== undefined && isLive(record.state);
   }
 
   step(input: SwimInput, nowMs: number): readonly SwimEffect[] {

@@ -1,10 +1,10 @@
 import { lookup } from 'node:dns/promises';
-import { networkInterfaces } from 'node:os';
 import { type Endpoint, parseEndpoint } from '@konsul/runtime';
 import { isOfOneMachine, parseAddress } from '../core/address.js';
 import type { JoinFailure } from '../core/effect.js';
 import type { AddressBytes } from '../core/messages.js';
 import { isSwimError, SwimError } from '../errors.js';
+import { announcedHost } from './machine-address.js';
 
 const PORT_MAX = 65_535;
 
@@ -69,6 +69,16 @@ export async function resolvePeers(
   peers: readonly string[],
   options: ResolveOptions,
 ): Promise<PeerResolution> {
+  const { endpoints, failures, firstReason } = await resolveEach(peers, options);
+  if (endpoints.length === 0 && failures.length > 0) throw firstReason;
+  return { endpoints, failures };
+}
+
+/** Like {@link resolvePeers}, but never rejects. `firstReason` is the error of the first failure. */
+export async function resolveEach(
+  peers: readonly string[],
+  options: ResolveOptions,
+): Promise<PeerResolution & { readonly firstReason: unknown }> {
   const resolutions = await Promise.allSettled(peers.map((peer) => resolveAddress(peer, options)));
   const endpoints: Endpoint[] = [];
   const failures: JoinFailure[] = [];
@@ -83,8 +93,7 @@ export async function resolvePeers(
     const peer = parseEndpoint(text, options.defaultPort) ?? { host: text, port: 0 };
     failures.push({ peer, reason: 'unreachable', detail: detailOf(resolution.reason) });
   }
-  if (endpoints.length === 0 && failures.length > 0) throw firstReason;
-  return { endpoints, failures };
+  return { endpoints, failures, firstReason };
 }
 
 function detailOf(reason: unknown): string {
@@ -101,11 +110,7 @@ async function resolveHost(host: string, lookupHost: HostLookup): Promise<readon
 
 /**
  * The address that a member announces: `advertise` if given, with the bound port in place of port
- * 0; otherwise the bound address.
- *
- * A member that is bound to all addresses announces the first private IPv4 address of this machine.
- * If there is none, it announces the first address that is not a loopback address, and as a last
- * resort the loopback address.
+ * 0; otherwise the bound address, with {@link announcedHost} in place of a wildcard.
  */
 export function announcedEndpoint(bound: Endpoint, advertise: Endpoint | undefined): Endpoint {
   if (advertise === undefined) return { host: announcedHost(bound.host), port: bound.port };
@@ -136,21 +141,4 @@ export function announcedPlace(bound: Endpoint, advertise: Endpoint | undefined)
     throw new SwimError('INVALID_ADDRESS', detail);
   }
   return { address, port };
-}
-
-function announcedHost(boundHost: string): string {
-  if (boundHost !== '0.0.0.0' && boundHost !== '::') return boundHost;
-  const addresses = Object.values(networkInterfaces())
-    .flatMap((list) => list ?? [])
-    .filter((address) => !address.internal && !address.address.startsWith('fe80:'));
-  const ipv4 = addresses.filter((address) => address.family === 'IPv4');
-  const found = ipv4.find((address) => isPrivate(address.address)) ?? ipv4[0] ?? addresses[0];
-  return found?.address ?? (boundHost === '::' ? '::1' : '127.0.0.1');
-}
-
-/** Whether the host is a private IPv4 address. Source: RFC 1918 and RFC 6598. */
-function isPrivate(host: string): boolean {
-  return /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.)/.test(
-    host,
-  );
 }

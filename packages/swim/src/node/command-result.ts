@@ -41,6 +41,11 @@ export function joinError(error: unknown, before: readonly JoinFailure[]): unkno
 const HINTS: readonly (readonly [trouble: RegExp, hint: string])[] = [
   [/\b(not-encrypted|decrypt-failed|encrypted-without-key)\b/, 'have both sides the same key?'],
   [/\bunanswered$/, 'is it a member, and its label the same?'],
+  [/^label-mismatch$/, 'have both sides the same label?'],
+  [/^not-allowed$/, 'is its address in allowedCidrs?'],
+  [/^member-limit$/, 'raise memberCountMax'],
+  [/^incompatible$/, 'do both sides run the same protocol, such as Serf, in versions that fit?'],
+  [/^(unknown-type|malformed)$/, 'is it a member, and have both sides the same key?'],
 ];
 
 /** The hint for this reason, if there is one. */

@@ -12,12 +12,18 @@ import {
 } from '@konsul/runtime';
 import { refuseOption } from '../errors.js';
 import { disposableTransport, type SwimTransport } from '../transport.js';
+import { listeningHost } from './machine-address.js';
 
 export interface NetworkTransportOptions {
   /** Address to bind, for example `0.0.0.0`. */
   readonly host: string;
   /** 0 lets the system choose a port that is free for UDP and TCP. */
   readonly port: number;
+  /**
+   * The host that the member announces. With an IPv6 address, `0.0.0.0` serves IPv6 too. Default: the
+   * one that a member chooses on this machine.
+   */
+  readonly advertisedHost?: string | undefined;
   readonly metrics?: Metrics;
 }
 
@@ -36,7 +42,7 @@ interface Binding {
 
 const RULES: OptionRules<NetworkTransportOptions> = {
   required: { host: option.text, port: option.integer(0, 65_535) },
-  optional: { metrics: option.metrics },
+  optional: { advertisedHost: option.anything, metrics: option.metrics },
 };
 
 /**
@@ -99,7 +105,9 @@ interface Handlers {
   readonly reportWritable: (isWritable: boolean) => void;
 }
 
-async function bind(options: NetworkTransportOptions, handlers: Handlers): Promise<Binding> {
+async function bind(given: NetworkTransportOptions, handlers: Handlers): Promise<Binding> {
+  const { advertisedHost, ...place } = given;
+  const options = { ...place, host: listeningHost(place.host, advertisedHost) };
   const attemptCount = options.port === 0 ? ATTEMPT_COUNT_MAX : 1;
   for (let attempt = 1; ; attempt += 1) {
     const streams = createTcpTransport(options);

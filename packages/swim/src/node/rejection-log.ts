@@ -1,14 +1,9 @@
-import {
-  type Clock,
-  createOccasionalLog,
-  type Endpoint,
-  formatEndpoint,
-  type Logger,
-} from '@konsul/runtime';
+import { type Clock, type Endpoint, formatEndpoint, type Logger } from '@konsul/runtime';
 import { hintAt } from './command-result.js';
+import { RecurringFaults } from './recurring-faults.js';
 
 /**
- * Reject reasons that are not logged: they are normal, or the refusing side logs them with more
+ * Reject reasons that are not logged: they are normal, or another line reports them with more
  * details.
  */
 const UNREMARKABLE = ['wrong-node', 'vetoed', 'name-conflict', 'remote-error'];
@@ -27,21 +22,24 @@ export interface RejectionLogOptions {
 export type RejectionLog = (reason: string, peer?: Endpoint) => void;
 
 /**
- * Warns operators of rejected gossip: of each reason at most once a minute, with the address of one
- * peer. The limit is per reason and not per peer; otherwise an attacker with forged addresses could
- * push other peers out of the log.
+ * Warns operators of rejected gossip, once for each machine and reason. The port does not count,
+ * since each stream comes from another one. Call `reportEnds` regularly: it logs the machines of
+ * which nothing was rejected for five minutes.
  */
-export function createRejectionLog(options: RejectionLogOptions): RejectionLog {
-  const log = createOccasionalLog(options);
+export function createRejectionLog(
+  options: RejectionLogOptions,
+): RejectionLog & { reportEnds(): void } {
+  const faults = new RecurringFaults(options, 'no gossip was refused for five minutes');
   const unremarkable = new Set([...UNREMARKABLE, ...(options.unremarkable ?? [])]);
-  return (reason, peer) => {
+  const log: RejectionLog = (reason, peer) => {
     if (unremarkable.has(reason)) return;
     const hint = hintAt(reason);
-    log.warn(reason, 'gossip was refused', {
+    faults.raise(reason, peer?.host ?? '', 'gossip was refused', {
       reason,
       // Leave out the address if the rejected announcement is our own, which has no sender address.
       ...(peer === undefined || peer.host === '' ? {} : { from: formatEndpoint(peer) }),
       ...(hint === undefined ? {} : { hint }),
     });
   };
+  return Object.assign(log, { reportEnds: () => faults.reportEnds() });
 }

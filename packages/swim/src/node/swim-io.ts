@@ -11,7 +11,8 @@ import type { SwimEffect } from '../core/effect.js';
 import type { StreamId, StreamOpenFailure, SwimWorldInput } from '../core/input.js';
 import { SwimError } from '../errors.js';
 import type { SwimTransport } from '../transport.js';
-import { createRejectionLog, type RejectionLog } from './rejection-log.js';
+import { PeerLog } from './peer-log.js';
+import { createRejectionLog } from './rejection-log.js';
 
 export interface SwimIoOptions {
   readonly transport: SwimTransport;
@@ -19,7 +20,7 @@ export interface SwimIoOptions {
   /** Called with the events of the transport; pass them to the driver. */
   readonly input: (input: SwimWorldInput) => void;
   readonly metrics?: Metrics;
-  /** Gets a warning for each reason to reject input, at most once a minute. Default silent. */
+  /** Gets each lasting fault once for each peer and reason, and its end. Default silent. */
   readonly logger?: Logger;
   /**
    * Datagrams that are handled per turn of the event loop. Further ones are dropped and counted as
@@ -43,7 +44,8 @@ const DEFAULT_DATAGRAM_COUNT_PER_TURN_MAX = 4_096;
 export class SwimIo {
   readonly #options: SwimIoOptions;
   readonly #metrics: Metrics;
-  readonly #logRejection: RejectionLog;
+  readonly #logRejection: ReturnType<typeof createRejectionLog>;
+  readonly #peerLog: PeerLog;
   readonly #datagramCountMax: number;
   readonly #streams = new Map<StreamId, ByteStream>();
   /** Requested streams that are not open yet. */
@@ -57,6 +59,7 @@ export class SwimIo {
     this.#metrics = options.metrics ?? silentMetrics;
     const { clock, logger = silentLogger } = options;
     this.#logRejection = createRejectionLog({ clock, logger });
+    this.#peerLog = new PeerLog({ clock, logger });
     this.#datagramCountMax = options.datagramCountPerTurnMax ?? DEFAULT_DATAGRAM_COUNT_PER_TURN_MAX;
   }
 
@@ -87,11 +90,13 @@ export class SwimIo {
   }
 
   /**
-   * Resets the count of datagrams that `datagramCountPerTurnMax` limits. Call this after the inputs
-   * of a turn were handled.
+   * Resets the count of datagrams that `datagramCountPerTurnMax` limits, and logs the faults that
+   * have ended. Call this after the inputs of a turn were handled.
    */
   endTurn(): void {
     this.#datagramCount = 0;
+    this.#logRejection.reportEnds();
+    this.#peerLog.reportEnds();
   }
 
   execute(effect: SwimIoEffect): void {
@@ -116,6 +121,12 @@ export class SwimIo {
       case 'reject':
         this.#metrics.increment('reject', 1, { reason: effect.reason });
         this.#logRejection(effect.reason, effect.peer);
+        break;
+      case 'peer-fault':
+        this.#peerLog.onFault(effect);
+        break;
+      case 'name-conflict':
+        this.#peerLog.onConflict(effect);
         break;
       case 'measure':
         this.#measure(effect);

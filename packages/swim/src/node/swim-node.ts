@@ -9,14 +9,13 @@ import {
   type HostOutputs,
   HubSource,
   hostOutputs,
-  option,
   PendingCommands,
   type Rng,
   systemClock,
 } from '@konsul/runtime';
 import { resolveConfig } from '../config.js';
-import { META_BYTES_MAX, type SwimConfig } from '../core/config.js';
-import type { SwimEffect } from '../core/effect.js';
+import type { SwimConfig } from '../core/config.js';
+import type { JoinFailure, SwimEffect } from '../core/effect.js';
 import type { SwimEvent } from '../core/event.js';
 import type { CommandId, SwimInput } from '../core/input.js';
 import type { Member } from '../core/member.js';
@@ -30,11 +29,15 @@ import {
 } from '../option-rules.js';
 import type { JoinResult, Swim, SwimOptions } from '../swim.js';
 import { createMemberlistCodec } from '../wire/memberlist-codec.js';
-import { announcedPlace, readAddress, resolvePeers, systemLookup } from './addresses.js';
+import { announcedPlace, readAddress, resolveEach, systemLookup } from './addresses.js';
+import { checkMeta, checkPeers } from './check-arguments.js';
 import { commandResult, joinError, type SwimSuccess } from './command-result.js';
 import { emitEvents } from './emit-events.js';
+import { JoinLog } from './join-log.js';
 import { createNetworkTransport } from './network-transport.js';
+import { warnOfStop } from './report-stop.js';
 import { othersAmong, quietOnAbort, type RetryJoinOptions, retryJoin } from './retry-join.js';
+import { askSeeds, checkSeeds } from './seeds.js';
 import { SwimIo } from './swim-io.js';
 
 const DEFAULT_BIND: Endpoint = { host: '0.0.0.0', port: 7_946 };
@@ -50,6 +53,7 @@ const TICK: SwimInput = { type: 'tick' };
  */
 export function createSwim(options: SwimOptions): Swim {
   checkOptions(options, SWIM_OPTION_RULES, refuseOption);
+  checkSeeds(options, options.codec === undefined ? options.wire : {});
   return new SwimNode(options);
 }
 
@@ -93,8 +97,10 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
       rng: this.#rng,
       ...(options.delegate === undefined ? {} : { delegate: options.delegate }),
     });
+    const { bind = DEFAULT_BIND, advertise } = options;
     const transport =
-      options.transport ?? createNetworkTransport({ ...(options.bind ?? DEFAULT_BIND), metrics });
+      options.transport ??
+      createNetworkTransport({ ...bind, advertisedHost: advertise?.host, metrics });
     this.#io = new SwimIo({
       transport,
       clock: this.#clock,
@@ -128,10 +134,32 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     }
     await new Promise<void>((resolve) => this.#clock.defer(resolve));
     this.#requireRunning();
-    if (this.#core.localMember !== undefined) return;
-    await this.stop();
-    const reason = 'allowedCidrs or the delegate refuse what this member announces of itself';
-    throw new SwimError('INVALID_CONFIG', reason);
+    if (this.#core.localMember === undefined) {
+      await this.stop();
+      const reason = 'allowedCidrs or the delegate refuse what this member announces of itself';
+      throw new SwimError('INVALID_CONFIG', reason);
+    }
+    askSeeds({
+      options: this.#options,
+      defaultPort: this.#defaultPort,
+      liveCount: () => this.#core.liveMemberCount,
+      isLiveAt: (endpoint) => this.#core.isLiveAt(endpoint),
+      join: (peers) => this.#joinSeeds(peers),
+      signals: [this.#stopped.signal, this.#left.signal],
+      clock: this.#clock,
+      rng: this.#rng,
+      logger: this.#outputs.logger,
+    });
+  }
+
+  async #joinSeeds(peers: readonly Endpoint[]): Promise<readonly JoinFailure[]> {
+    try {
+      const outcome = await this.#run((commandId) => ({ type: 'join', commandId, peers }));
+      return outcome.type === 'joined' ? outcome.failures : [];
+    } catch (error) {
+      if (isSwimError(error, 'JOIN_FAILED')) return error.joinFailures;
+      throw error;
+    }
   }
 
   async stop(): Promise<void> {
@@ -166,10 +194,11 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     checkOptions(options, RETRY_JOIN_OPTION_RULES, refuseOption);
     for (const peer of peers) readAddress(peer, this.#defaultPort);
     const { signal, ...timing } = options;
+    const log = new JoinLog({ logger: this.#outputs.logger, clock: this.#clock });
     return await retryJoin({
       ...timing,
       leaving: { signal: this.#left.signal, result: { contactedCount: 0, failures: [] } },
-      attempt: () => this.#joinOthers(peers),
+      attempt: () => this.#joinOthers(peers, log),
       isPassing: (error) =>
         isSwimError(error, 'JOIN_FAILED') || isSwimError(error, 'INVALID_ADDRESS'),
       signals: [this.#stopped.signal, ...(signal === undefined ? [] : [signal])],
@@ -178,10 +207,15 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     });
   }
 
-  async #joinOthers(peers: readonly string[]): Promise<JoinResult | undefined> {
-    const { agreed, result } = await this.#join(peers);
+  async #joinOthers(peers: readonly string[], log: JoinLog): Promise<JoinResult | undefined> {
+    const { agreed, result } = await this.#join(peers, log);
     const others = await othersAmong(agreed, (peer) => this.#isOwn(peer));
-    return others.length === 0 ? undefined : { ...result, contactedCount: others.length };
+    if (others.length === 0) {
+      log.failed(result.failures);
+      return undefined;
+    }
+    log.joined();
+    return { ...result, contactedCount: others.length };
   }
 
   async #isOwn(to: Endpoint): Promise<boolean> {
@@ -196,15 +230,21 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
 
   async #join(
     peers: readonly string[],
+    log?: JoinLog,
   ): Promise<{ readonly agreed: readonly Endpoint[]; readonly result: JoinResult }> {
     const lookup = this.#options.lookup ?? systemLookup;
     const options = { defaultPort: this.#defaultPort, lookup };
-    const { endpoints, failures } = await resolvePeers(peers, options);
+    const { endpoints, failures, firstReason } = await resolveEach(peers, options);
+    if (endpoints.length === 0 && failures.length > 0) {
+      log?.failed(failures);
+      throw firstReason;
+    }
     const outcome = await this.#run((commandId) => ({
       type: 'join',
       commandId,
       peers: endpoints,
     })).catch((error: unknown) => {
+      if (isSwimError(error, 'JOIN_FAILED')) log?.failed([...failures, ...error.joinFailures]);
       throw joinError(error, failures);
     });
     if (outcome.type !== 'joined') return { agreed: [], result: { contactedCount: 0, failures } };
@@ -308,6 +348,7 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     const detail = `the member stopped by a defect: ${String(error)}`;
     const fault = new SwimError('INTERNAL_FAULT', detail, { cause: error });
     this.#outputs.logger.error('swim member stopped by a defect', { error });
+    warnOfStop(this.#options, detail);
     this.#commands.abort(fault);
     this.#hub.emit('fault', fault);
     this.stop().catch((stopError: unknown) => {
@@ -342,21 +383,4 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     }
     return { host: member.host, port: member.port, name };
   }
-}
-
-/**
- * Checks that the peers are a list. They may come from a configuration file, where a single address
- * instead of a list is a common mistake.
- */
-function checkPeers(peers: readonly string[]): void {
-  const problem = option.texts(peers, 'peers');
-  if (problem !== undefined) throw new SwimError('INVALID_ADDRESS', problem);
-}
-
-function checkMeta(meta: Uint8Array | undefined): void {
-  if (meta === undefined || meta.length <= META_BYTES_MAX) return;
-  throw new SwimError(
-    'INVALID_CONFIG',
-    `meta must have at most ${META_BYTES_MAX} bytes; it has ${meta.length}`,
-  );
 }

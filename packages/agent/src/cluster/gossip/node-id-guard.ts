@@ -91,14 +91,14 @@ export class NodeIdGuard {
     const peers = members
       .filter((member) => isLiving(member) && member !== other)
       .slice(0, REJOIN_PEER_COUNT)
-      .map(({ endpoint }) => formatEndpoint(endpoint));
+      .map(({ name, endpoint }) => `${name}/${formatEndpoint(endpoint)}`);
     if (peers.length === 0 || this.#cancelRejoin || this.#rejoinCount === REJOIN_COUNT_MAX) return;
     const { clock, logger } = this.#context;
     this.#rejoinCount += 1;
     this.#cancelRejoin = clock.schedule(clock.nowMs() + REJOIN_PAUSE_MS, () => {
       this.#cancelRejoin = undefined;
       if (pool.memberCount > 1) return;
-      pool.join(peers, { ignoreOldEvents: true }).catch((error: unknown) => {
+      pool.join(peers, { ignoreOldEvents: true, isNameChecked: true }).catch((error: unknown) => {
         logger.debug('a repeated join has failed', { error });
       });
     });

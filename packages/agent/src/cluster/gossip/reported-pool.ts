@@ -25,7 +25,7 @@ export interface PoolReporting {
 }
 
 /**
- * Creates a gossip pool and reports two events that gossip itself does not log: members that were
+ * Creates a gossip pool and reports two events in the agent's words: members that were
  * refused, with the reason, and two machines that use one name. Name conflicts are counted as
  * `serf.member.conflict` by pool.
  *
@@ -78,12 +78,17 @@ function hostOptions(
   return { ...(disk && { disk }), ...(transport && { transport }) };
 }
 
-/** A logger that adds the pool's name to every line. */
+/**
+ * A logger that adds the pool's name to every line. It leaves out the pool's own warning of a name
+ * conflict, since `reportConflict` words one for the agent.
+ */
 function poolLogger({ logger, poolName }: PoolReporting): Logger {
   const write =
     (level: keyof Logger): Logger['warn'] =>
-    (message, fields) =>
+    (message, fields) => {
+      if (level === 'warn' && fields?.['reason'] === 'name-conflict') return;
       logger[level](message, { pool: poolName, ...fields });
+    };
   return { debug: write('debug'), info: write('info'), warn: write('warn'), error: write('error') };
 }
 

@@ -114,7 +114,8 @@ export class ServerPools {
     for (const [name, pool] of segments) {
       missing.set(pool, serversForSegment(lan, pool.members(), name));
     }
-    await allDone([...missing].flatMap(([pool, all]) => (all.length > 0 ? [pool.join(all)] : [])));
+    const joins = [...missing].filter(([, all]) => all.length > 0);
+    await allDone(joins.map(([pool, all]) => pool.join(all, { isNameChecked: true })));
   }
 
   /** Tells the other members of the datacenter to which cluster this server belongs. */

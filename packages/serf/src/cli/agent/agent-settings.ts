@@ -13,6 +13,7 @@ export interface AgentSettings {
   readonly advertise: string | undefined;
   readonly encryptKey: string | undefined;
   readonly keyringFile: string | undefined;
+  readonly label: string | undefined;
   readonly logLevel: LogLevel;
   readonly rpcAddress: string;
   readonly rpcAuthKey: string | undefined;
@@ -29,6 +30,8 @@ export interface AgentSettings {
    * up.
    */
   readonly retryCountMax: number;
+  readonly seeds: readonly string[];
+  readonly seedIntervalMs: number | undefined;
   readonly eventHandlers: readonly EventScript[];
   readonly leavesOnTerminate: boolean;
   readonly skipsLeaveOnInterrupt: boolean;
@@ -59,6 +62,7 @@ export const defaultAgentSettings: AgentSettings = {
   advertise: undefined,
   encryptKey: undefined,
   keyringFile: undefined,
+  label: undefined,
   logLevel: 'INFO',
   rpcAddress: '127.0.0.1:7373',
   rpcAuthKey: undefined,
@@ -71,6 +75,8 @@ export const defaultAgentSettings: AgentSettings = {
   retryJoin: [],
   retryIntervalMs: 30_000,
   retryCountMax: 0,
+  seeds: [],
+  seedIntervalMs: undefined,
   eventHandlers: [],
   leavesOnTerminate: false,
   skipsLeaveOnInterrupt: false,

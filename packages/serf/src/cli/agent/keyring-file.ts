@@ -1,9 +1,10 @@
 import { Keyring, SwimError } from '@konsul/swim';
 import { SerfError } from '../../errors.js';
 import { parseBase64 } from '../../ipc/base64-key.js';
-import { reasonOf, unquotedReasonOf } from '../../ipc/reason-of.js';
+import { reasonOf } from '../../ipc/reason-of.js';
 import type { AgentHost } from './agent-host.js';
 import type { AgentSettings } from './agent-settings.js';
+import { parseJson } from './parse-json.js';
 
 /**
  * The keys of an agent, from its settings or its keyring file; undefined when it has none.
@@ -20,9 +21,9 @@ export async function loadKeyring(
   if (encryptKey !== '') fail('Encryption key not allowed while using a keyring');
   let keys: unknown;
   try {
-    keys = JSON.parse(await host.readFile(keyringFile));
+    keys = parseJson(await host.readFile(keyringFile));
   } catch (error) {
-    return fail(`Failed to read keyring file ${keyringFile}: ${unquotedReasonOf(error)}`);
+    return fail(`Failed to read keyring file ${keyringFile}: ${reasonOf(error)}`);
   }
   if (!isTextList(keys)) {
     return fail(`Failed to decode keyring file: ${keyringFile} holds no list of keys`);

@@ -1,13 +1,14 @@
 import { suggestion } from '@konsul/runtime';
 import type { FlagSpec } from '@konsul/runtime/command-line';
 import { SerfError } from '../../errors.js';
-import { reasonOf, unquotedReasonOf } from '../../ipc/reason-of.js';
+import { reasonOf } from '../../ipc/reason-of.js';
 import type { AgentHost } from './agent-host.js';
 import {
   type AgentSettings,
   defaultAgentSettings,
   type SettingsFragment,
 } from './agent-settings.js';
+import { parseJson } from './parse-json.js';
 import {
   type RefusedFlag,
   refusedFlags,
@@ -109,9 +110,9 @@ function readDocument(text: string, path: string): SettingsFragment {
 function parseDocument(text: string, path: string): object {
   let document: unknown;
   try {
-    document = JSON.parse(text);
+    document = parseJson(text);
   } catch (error) {
-    throw new SerfError('INVALID_CONFIG', `Error decoding '${path}': ${unquotedReasonOf(error)}`);
+    throw new SerfError('INVALID_CONFIG', `Error decoding '${path}': ${reasonOf(error)}`);
   }
   if (document !== null && typeof document === 'object' && !Array.isArray(document))
     return document;
@@ -134,7 +135,7 @@ function readFlags(flags: ReadonlyMap<string, readonly string[]>): SettingsFragm
 }
 
 function merge(base: AgentSettings, over: SettingsFragment): AgentSettings {
-  const joined = (name: 'startJoin' | 'retryJoin'): readonly string[] => [
+  const joined = (name: 'startJoin' | 'retryJoin' | 'seeds'): readonly string[] => [
     ...base[name],
     ...(over[name] ?? []),
   ];
@@ -144,6 +145,7 @@ function merge(base: AgentSettings, over: SettingsFragment): AgentSettings {
     tags: { ...base.tags, ...over.tags },
     startJoin: joined('startJoin'),
     retryJoin: joined('retryJoin'),
+    seeds: joined('seeds'),
     eventHandlers: [...base.eventHandlers, ...(over.eventHandlers ?? [])],
   };
 }

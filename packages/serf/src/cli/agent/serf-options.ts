@@ -1,6 +1,7 @@
 import type { Clock } from '@konsul/runtime';
 import type { Keyring } from '@konsul/swim';
 import type { Tags } from '../../core/messages.js';
+import { SerfError } from '../../errors.js';
 import type { LogBook } from '../../ipc/log-book.js';
 import type { SerfOptions } from '../../serf.js';
 import type { AgentHost } from './agent-host.js';
@@ -26,6 +27,13 @@ export interface SerfOptionsParts {
 export function serfOptionsOf(parts: SerfOptionsParts): SerfOptions {
   const { settings, host, clock, logBook, addresses, tags, keyring } = parts;
   const { keyringFile } = settings;
+  if (settings.seeds.length > 0 && !settings.label && keyring === undefined) {
+    const reason = "a member of another cluster may get a seed's address";
+    throw new SerfError(
+      'INVALID_CONFIG',
+      `-seed needs -label, -encrypt or -keyring-file: ${reason}`,
+    );
+  }
   return {
     name: settings.nodeName ?? host.hostname(),
     tags,
@@ -34,7 +42,9 @@ export function serfOptionsOf(parts: SerfOptionsParts): SerfOptions {
     defaultPort: addresses.bind.port === 0 ? 7_946 : addresses.bind.port,
     clock,
     logger: logBook.logger('serf'),
-    wire: { compression: settings.isCompressionEnabled },
+    wire: { compression: settings.isCompressionEnabled, ...given('label', settings.label) },
+    seeds: settings.seeds,
+    ...given('seedIntervalMs', settings.seedIntervalMs),
     isRejoinAfterLeave: settings.isRejoinAfterLeave,
     ...given('advertise', addresses.advertise),
     ...given('keyring', keyring),

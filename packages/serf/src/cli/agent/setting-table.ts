@@ -40,7 +40,7 @@ function flag(name: string, help: string): { readonly flag: Setting<unknown>['fl
   return { flag: { name, help } };
 }
 
-/** All settings. The names of flags and keys are those of Serf's agent. */
+/** All settings. The names of flags and keys are those of Serf's agent, which has no label and no seeds. */
 export const settingTable: SettingTable = {
   nodeName: {
     kind: textKind,
@@ -78,6 +78,11 @@ export const settingTable: SettingTable = {
     kind: textKind,
     key: 'keyring_file',
     ...flag('keyring-file', 'File that keeps the keys over restarts; not with -encrypt.'),
+  },
+  label: {
+    kind: textKind,
+    key: 'label',
+    ...flag('label', 'Name of the cluster; members with another label are refused.'),
   },
   logLevel: {
     kind: choiceKind(LOG_LEVELS),
@@ -138,6 +143,16 @@ export const settingTable: SettingTable = {
     kind: countKind(0, COUNT_MAX),
     key: 'retry_max_attempts',
     ...flag('retry-max', 'The agent ends after this many retries; default 0: never.'),
+  },
+  seeds: {
+    kind: listKind,
+    key: 'seeds',
+    ...flag('seed', 'Address or DNS name that is joined again and again; needs -label or a key.'),
+  },
+  seedIntervalMs: {
+    kind: durationKind(DAY_HOURS),
+    key: 'seed_interval',
+    ...flag('seed-interval', 'Time between two lookups of the seeds; default 10s.'),
   },
   eventHandlers: {
     kind: scriptsKind,

@@ -2,6 +2,7 @@ import type { Tags } from '../../core/messages.js';
 import { SerfError } from '../../errors.js';
 import { reasonOf } from '../../ipc/reason-of.js';
 import type { AgentHost } from './agent-host.js';
+import { parseJson } from './parse-json.js';
 
 /**
  * The tags that were saved before the last stop; undefined when the file does not exist yet.
@@ -46,7 +47,7 @@ async function readIfThere(
 
 function parse(path: string, text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch (error) {
     throw new SerfError('INVALID_CONFIG', `Failed to decode tags file ${path}: ${reasonOf(error)}`);
   }

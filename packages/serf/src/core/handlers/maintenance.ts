@@ -73,7 +73,7 @@ export class Maintenance {
     if (record === undefined) return;
     const peers = [record.view.endpoint];
     this.#context.commandSwim(
-      (commandId) => ({ type: 'join', commandId, peers }),
+      (commandId) => ({ type: 'join', commandId, peers, isNameChecked: true }),
       () => undefined,
     );
   }

@@ -60,10 +60,18 @@ export class StateExchange {
   }
 
   #merge(message: SerfPushPullMessage, isJoin: boolean): void {
-    const { events } = this.#context;
+    const { events, missed, eventClock, swim } = this.#context;
     const isBelieved = this.#witnessClocks(message);
     this.#mergeIntents(message);
-    if (isBelieved && isJoin && this.#ignoringJoinCount > 0) events.raiseTimeMin(message.eventTime);
+    const isIgnoringOld = isBelieved && isJoin && this.#ignoringJoinCount > 0;
+    if (isIgnoringOld) events.raiseTimeMin(message.eventTime);
+    // Events from before the first join are not missed. An exchange with ourselves is no join.
+    if (!missed.hasStarted) {
+      if (swim.liveMemberCount > 1) missed.startAt(eventClock.time);
+    } else if (isIgnoringOld) {
+      missed.skipTo(message.eventTime);
+    }
+    missed.advance(eventClock.time);
     for (const slot of message.events) {
       for (const event of slot?.events ?? []) {
         const time = slot?.time ?? 0;

@@ -6,6 +6,10 @@ import type { UserEventMessage } from '../messages.js';
 /** Largest user event that any configuration allows. Source: Serf. */
 export const USER_EVENT_BYTES_MAX = 9_216;
 
+const WARNING_INTERVAL_MS = 60_000;
+const MISSED_HINT =
+  'this member was cut off or too slow; a larger eventBufferCount on all members bridges more';
+
 type UserEventCommand = Extract<SerfCommand, { readonly type: 'user-event' }>;
 
 /**
@@ -21,6 +25,8 @@ export class UserEvents {
   readonly #pipeline: EventPipeline;
   readonly #waiting: UserEventCommand[] = [];
   #lastSentAtMs = Number.NEGATIVE_INFINITY;
+  #reportedMissedCount = 0;
+  #warnedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: SerfContext, pipeline: EventPipeline) {
     this.#context = context;
@@ -103,15 +109,36 @@ export class UserEvents {
    * @returns whether it is new and must be gossiped further.
    */
   apply(message: UserEventMessage): boolean {
-    const { eventClock, events } = this.#context;
+    const { eventClock, events, missed } = this.#context;
     const { time, name, payload, canCoalesce } = message;
     if (!this.#context.hasWitnessed(eventClock, time)) return false;
+    missed.advance(eventClock.time);
     const admission = events.admit(time, { name, payload }, eventClock.time);
-    if (admission === 'too-old') this.#context.reject('serf-event-too-old');
-    else if (admission === 'slot-full') this.#context.reject('serf-event-slot-full');
+    if (admission === 'too-old') {
+      // Late copies of a delivered event are normal in a burst.
+      if (missed.onRefused(time, message) !== 'known') this.#context.reject('serf-event-too-old');
+    } else if (admission === 'slot-full') {
+      missed.onRefused(time, message);
+      this.#context.reject('serf-event-slot-full');
+    }
     if (admission !== 'new') return false;
+    missed.onDelivered(time, message);
     this.#context.count('events');
     this.#pipeline.onUserEvent({ type: 'user-event', time, name, payload, canCoalesce });
     return true;
+  }
+
+  /** Tells the host of the events that were found to be missed since the last call. */
+  reportMissed(): void {
+    const { missed, nowMs } = this.#context;
+    const count = missed.count - this.#reportedMissedCount;
+    if (count === 0) return;
+    this.#reportedMissedCount = missed.count;
+    this.#context.count('events.missed', count);
+    this.#pipeline.deliver({ type: 'events-missed', count });
+    if (nowMs - this.#warnedAtMs < WARNING_INTERVAL_MS) return;
+    this.#warnedAtMs = nowMs;
+    const fields = { count, totalCount: missed.count, hint: MISSED_HINT };
+    this.#context.log('warn', 'user events were missed', fields);
   }
 }

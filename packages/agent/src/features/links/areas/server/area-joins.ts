@@ -55,7 +55,8 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
     const join = async (addresses: readonly string[]): Promise<void> => {
       if (addresses.length === 0) return;
       try {
-        await pool.join(addresses);
+        // Addresses with a name are remembered ones, which may belong to another server by now.
+        await pool.join(addresses, { isNameChecked: true });
       } catch (error) {
         reasons.push(joinReasons(error));
         refused.push(...addresses);

@@ -1,0 +1,53 @@
+import type { Endpoint } from '@konsul/runtime/core';
+import type { SwimContext } from './context.js';
+import type { StreamFailure, Streams } from './streams.js';
+
+/** Peers that answer pings on streams announce this protocol or a newer one. */
+export const STREAM_PING_PROTOCOL = 3;
+
+/** Exactly one of these is called. */
+export interface NameCheckHandlers {
+  onConfirmed(): void;
+  onFailure(failure: StreamFailure): void;
+}
+
+/**
+ * Finds out whether the member `to.name` still has the address `to`. A member of another cluster may
+ * have got that address, and an exchange of state with it would merge the clusters.
+ *
+ * The check is a ping over a stream, which every memberlist answers only if it has the name. It must
+ * precede the exchange, because the side that dials sends its state first. The ping names no sender,
+ * so a stranger learns of no member that it could contact.
+ */
+export function checkName(
+  { context, streams }: { readonly context: SwimContext; readonly streams: Streams },
+  to: Endpoint,
+  handlers: NameCheckHandlers,
+): void {
+  const { name = '' } = to;
+  const protocolMax = context.table.get(name)?.protocolMax ?? STREAM_PING_PROTOCOL;
+  if (name === '' || protocolMax < STREAM_PING_PROTOCOL) {
+    handlers.onConfirmed();
+    return;
+  }
+  const seqNo = context.nextSeqNo();
+  streams.open({
+    to,
+    timeoutMs: context.config.streamTimeoutMs,
+    message: () => ({ type: 'ping', seqNo, node: name }),
+    onAnswer: (message) => {
+      if (message.type === 'ack' && message.seqNo === seqNo) {
+        context.faults.end('address-reused', to);
+        handlers.onConfirmed();
+        return;
+      }
+      const detail =
+        message.type === 'error'
+          ? `remote error: ${message.text}`
+          : `unexpected answer ${message.type}`;
+      handlers.onFailure({ reason: 'rejected', detail });
+    },
+    onUnanswered: () => context.faults.raise('address-reused', to),
+    onFailure: (failure) => handlers.onFailure(failure),
+  });
+}
