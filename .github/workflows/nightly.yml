@@ -39,6 +39,7 @@ jobs:
       - run: npm run e2e -- upgrade --from fb859ea
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
+      - run: npm run e2e -- ipv6
       - run: npm run e2e -- serving
       - run: npm run e2e -- election
       - run: npm run e2e -- envoy

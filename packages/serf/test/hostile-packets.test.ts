@@ -206,11 +206,13 @@ describe('a message that is sent again later', () => {
     expect(bench.status('m1')).toBe('alive');
   });
 
-  test('with an event that is older than all remembered ones is refused', () => {
+  test('with an event that is older than all remembered ones is refused, and counted unless it was delivered', () => {
     const bench = benchWith('m1');
     bench.hear('m1', saidEvent({ time: 5 }), saidEvent({ time: 5 + 2 * 512 }));
     bench.takeEvents();
     bench.hear('m2', saidEvent({ time: 5 }));
+    expect([bench.takeEvents(), bench.rejects()]).toEqual([[], []]);
+    bench.hear('m2', saidEvent({ time: 6 }));
     expect(bench.takeEvents()).toEqual([]);
     expect(bench.rejects()).toEqual(['serf-event-too-old']);
   });

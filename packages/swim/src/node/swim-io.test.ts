@@ -70,7 +70,9 @@ test('each refused message is counted, and each reason is logged once', () => {
   io.execute({ type: 'reject', peer: HERE, reason: 'malformed' });
   io.execute({ type: 'reject', peer: HERE, reason: 'malformed' });
   expect(counted.get('reject')).toBe(2);
-  expect(warnings).toEqual([{ reason: 'malformed', from: '10.0.0.1:7946' }]);
+  expect(warnings).toEqual([
+    { reason: 'malformed', from: '10.0.0.1:7946', hint: expect.any(String) },
+  ]);
 });
 
 test('the number of datagrams in one turn is limited, dropped ones are counted, and the next turn has room', async () => {

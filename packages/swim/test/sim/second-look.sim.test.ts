@@ -165,7 +165,7 @@ describe('a second probe before an accusation', () => {
   test('declares silent members dead within a second of a single probe, with a packet loss of 30 %', async () => {
     let onceMs = 0;
     let twiceMs = 0;
-    const seeds = isSweep ? [1, 2, 3, 4, 5, 6] : [1, 2, 3];
+    const seeds = Array.from({ length: isSweep ? 24 : 12 }, (_, at) => at + 1);
     for (const seed of seeds) {
       onceMs += (await silence(seed, 1, 10, 0.3)).deadMs / seeds.length;
       twiceMs += (await silence(seed, 2, 10, 0.3)).deadMs / seeds.length;

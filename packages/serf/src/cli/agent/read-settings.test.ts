@@ -38,6 +38,21 @@ describe('settings of an agent', () => {
     expect(await settingsOf([])).toEqual(defaultAgentSettings);
   });
 
+  test('have a label and seeds', async () => {
+    const argv = ['-config-file=a.json', '-label=shop', '-seed=b', '-seed-interval=5s'];
+    expect(await settingsOf(argv, { 'a.json': { seeds: ['a'] } })).toMatchObject({
+      label: 'shop',
+      seeds: ['a', 'b'],
+      seedIntervalMs: 5_000,
+    });
+  });
+
+  test('in invalid JSON are refused with the line, and without the text', async () => {
+    const files = { 'a.json': '{\n  "encrypt_key": secret\n}' };
+    const message = await refusal(['-config-file=a.json'], files);
+    expect(message).toMatch(/'a.json': the text is not valid JSON \(line 2 column 18\)$/);
+  });
+
   test('can come from flags', async () => {
     const settings = await settingsOf([
       ...['-node=web-1', '--bind', '127.0.0.1:17946', '-tag', 'role=web', '-tag=dc=east'],
