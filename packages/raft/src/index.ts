@@ -38,7 +38,12 @@ export type {
 export type { ClusterRecovery, RecoverClusterOptions } from './node/recover-cluster.js';
 export { recoverCluster } from './node/recover-cluster.js';
 export { isBackupId } from './node/restore-staging.js';
-export type { CommandEntry, StateMachine, StateMachineSnapshot, StateMachineStart } from './node/state-machine.js';
+export type {
+  CommandEntry,
+  StateMachine,
+  StateMachineSnapshot,
+  StateMachineStart,
+} from './node/state-machine.js';
 export type {
   RaftTransportHost,
   StreamRaftHostOptions,

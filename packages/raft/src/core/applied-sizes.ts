@@ -22,7 +22,7 @@ export class AppliedSizes {
   /** An index after which the recorded entries take at most `bytesMax`; 0 if all of them do. */
   indexWithin(bytesMax: number): number {
     let bytes = 0;
-    for (const group of this.#groups.toReversed()) {
+    for (const group of [...this.#groups].reverse()) {
       bytes += group.bytes;
       if (bytes > bytesMax) return group.lastIndex;
     }

@@ -23,6 +23,10 @@ export function compact(state: RaftState, snapshotIndex: number): void {
   if (throughIndex <= log.baseIndex) return;
   for (const progress of followers) {
     if (neededAfter(progress) >= throughIndex) continue;
+    if (progress.state === 'snapshot' && progress.snapshotIndex >= throughIndex) {
+      progress.catchUpIndex = progress.snapshotIndex;
+      continue;
+    }
     const isCutOff = served.includes(progress) && neededAfter(progress) >= log.baseIndex;
     progress.catchUpIndex = undefined;
     if (isCutOff) noteLeftBehind(state, progress);

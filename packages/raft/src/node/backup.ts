@@ -183,3 +183,9 @@ function withoutEffect(error: unknown): unknown {
     cause: error,
   });
 }
+
+/** The error of a call that must wait for the end of a restore. */
+export function restoring(code: 'REFUSED' | 'DROPPED'): RaftError {
+  const reason = 'restore-in-progress';
+  return new RaftError(code, 'a backup is being restored', { reason });
+}

@@ -12,6 +12,7 @@ import { isRaftError, RaftError } from '../errors.js';
 import type { RaftEvents } from '../events.js';
 import { ApplyLoop } from './apply-loop.js';
 import { BackupCheck } from './backup-check.js';
+import { CatchUpLog } from './catch-up-log.js';
 import { Meters } from './meters.js';
 import { emitNotification } from './notifications.js';
 import { Proposals } from './proposals.js';
@@ -53,6 +54,7 @@ export class GroupMember<Result> {
   readonly #backupCheck: BackupCheck;
   readonly #transfers: SnapshotTransfers;
   readonly #meters: Meters;
+  readonly #catchUpLog: CatchUpLog;
   #settings: RaftConfig;
   #notifications: RaftNotification[] = [];
   #addresses = new Map<string, string>();
@@ -66,6 +68,7 @@ export class GroupMember<Result> {
     const { snapshotStore, stateMachine } = environment;
     this.#environment = environment;
     this.#events = events;
+    this.#catchUpLog = new CatchUpLog(environment);
     this.#core = new RaftCore({ id, config: settings, rng, recovered, nowMs: clock.nowMs() });
     const input = (value: RaftInput): void => this.input(value);
     const leader = (): ServerAddress | undefined => this.leader();
@@ -104,21 +107,7 @@ export class GroupMember<Result> {
       onFault: (error) => this.#fail(error),
     });
     this.#backupCheck = new BackupCheck(stateMachine, clock);
-    this.snapshots = new SnapshotTaker(
-      {
-        applyLoop: this.#applyLoop,
-        store: snapshotStore,
-        logId,
-        configurationAt: (index) => this.#core.configurationAt(index),
-        keptCount: () => this.#settings.snapshotsKept,
-        clock,
-        rng,
-        metrics,
-        onImage: (index) => this.schedule.onImage(index),
-        onTaken: (snapshot, durationMs) => this.#onTaken(snapshot, durationMs),
-      },
-      recovered.snapshot,
-    );
+    this.snapshots = this.#createTaker(logId, recovered.snapshot);
     const { snapshots } = this;
     const rules = rulesOf(environment);
     this.schedule = new SnapshotSchedule({ snapshots, rules, replayIndex, clock, logger });
@@ -142,6 +131,25 @@ export class GroupMember<Result> {
       afterTurn: () => this.#endTurn(),
       onFault: (error) => this.#fail(error),
     });
+  }
+
+  #createTaker(logId: string | undefined, last: SnapshotMetadata | undefined): SnapshotTaker {
+    const { snapshotStore, clock, rng, metrics } = this.#environment;
+    return new SnapshotTaker(
+      {
+        applyLoop: this.#applyLoop,
+        store: snapshotStore,
+        logId,
+        configurationAt: (index) => this.#core.configurationAt(index),
+        keptCount: () => this.#settings.snapshotsKept,
+        clock,
+        rng,
+        metrics,
+        onImage: (index) => this.schedule.onImage(index),
+        onTaken: (snapshot, durationMs) => this.#onTaken(snapshot, durationMs),
+      },
+      last,
+    );
   }
 
   /** False after `stop` and after a fault. */
@@ -366,6 +374,7 @@ export class GroupMember<Result> {
   #onNotification(notification: RaftNotification): void {
     this.requests.onNotification(notification);
     this.#meters.notified(notification);
+    this.#catchUpLog.notified(notification, this.#addresses);
     // Set the peers first: later messages may go to a server that only this configuration names.
     if (notification.type === 'configuration-changed') this.#setPeers(notification.configuration);
     if (notification.type === 'role-changed') this.#onRoleChanged(notification.role === 'leader');

@@ -23,6 +23,7 @@ import {
   openBackup,
   type RaftBackup,
   requireUnderstood,
+  restoring,
   sendBackup,
 } from './backup.js';
 import { aborted, type Call, openCall } from './call.js';
@@ -396,9 +397,4 @@ class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
       );
     }
   }
-}
-
-function restoring(code: 'REFUSED' | 'DROPPED'): RaftError {
-  const reason = 'restore-in-progress';
-  return new RaftError(code, 'a backup is being restored', { reason });
 }

@@ -82,7 +82,9 @@ export class SnapshotTransfers {
     this.#sending.set(offer.to, controller);
     const { transport, store, bytesPerSecond, logger } = this.#options;
     const end = (isSent: boolean): void => {
-      if (this.#sending.get(offer.to) === controller) this.#sending.delete(offer.to);
+      // The core would take the end of a replaced transfer for that of its successor.
+      if (this.#sending.get(offer.to) !== controller) return;
+      this.#sending.delete(offer.to);
       const { to, session } = offer;
       this.#options.input({ type: 'snapshot-sent', to, session, isSent });
     };
@@ -92,6 +94,7 @@ export class SnapshotTransfers {
         bytesPerSecond: bytesPerSecond(),
       })
       .then(end, (error: unknown) => {
+        if (controller.signal.aborted) return;
         logger.warn('a snapshot was not sent', { peer: offer.to, error });
         end(false);
       });

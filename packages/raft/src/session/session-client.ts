@@ -190,6 +190,9 @@ class Client<Result> implements SessionClient<Result> {
       if (answer.type === 'overloaded' && !sent.isPossiblyDone) {
         throw new RaftError('OVERLOADED', 'more answers are unconfirmed than responsesMax allows');
       }
+      if (answer.type === 'answered') {
+        throw new RaftError('OUTCOME_UNKNOWN', 'the command took effect, but its result is lost');
+      }
       throw new RaftError('OUTCOME_UNKNOWN', `the session's answer was: ${answer.type}`);
     } catch (error) {
       // Abandon the session. This command's serial number will never be answered, so

@@ -4,7 +4,12 @@ import { RaftError, refuseOption } from '../errors.js';
 import { requireResults } from '../node/apply-loop.js';
 import { stateMachine } from '../node/option-rules.js';
 import { isBackupId } from '../node/restore-staging.js';
-import type { CommandEntry, StateMachine, StateMachineSnapshot, StateMachineStart } from '../node/state-machine.js';
+import type {
+  CommandEntry,
+  StateMachine,
+  StateMachineSnapshot,
+  StateMachineStart,
+} from '../node/state-machine.js';
 import { ByteReader } from '../wire/byte-reader.js';
 import { ByteWriter } from '../wire/byte-writer.js';
 import { durableIndex, indexWithoutStore } from './durable-index.js';
@@ -47,7 +52,12 @@ export type SessionResult<Result> =
 const count = option.integer(1, Number.MAX_SAFE_INTEGER);
 const RULES: OptionRules<SessionOptions<unknown>> = {
   required: { results: option.methods<ResultCodec<unknown>>('encode', 'decode') },
-  optional: { sessionsMax: count, responsesMax: count, timeoutMs: count, store: option.methods<SessionStore>('load', 'commit') },
+  optional: {
+    sessionsMax: count,
+    responsesMax: count,
+    timeoutMs: count,
+    store: option.methods<SessionStore>('load', 'commit'),
+  },
 };
 
 const HEADER_MAGIC = 0x5353454b; // "KESS" read as little-endian
@@ -139,9 +149,7 @@ class SessionMachine<Result> implements StateMachine<SessionResult<Result>> {
     return this.#tableIndex;
   }
 
-  apply(
-    entries: readonly CommandEntry[],
-  ): Answers<Result> | Promise<Answers<Result>> {
+  apply(entries: readonly CommandEntry[]): Answers<Result> | Promise<Answers<Result>> {
     if (this.#disk !== undefined && this.#innerIndex === undefined) {
       throw new Error('a wrapper around withSessions with a store must pass on lastApplied');
     }

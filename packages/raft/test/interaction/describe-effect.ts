@@ -78,6 +78,8 @@ function describeNotification(effect: Extract<RaftEffect, { type: 'notify' }>): 
       return `* ${notification.peer} ${notification.state}`;
     case 'promotion-failed':
     case 'peer-regressed':
+    case 'peer-left-behind':
+    case 'peer-caught-up':
       return `* ${notification.type} ${notification.peer}`;
     case 'message-rejected':
       return `* rejects ${notification.from}: ${notification.reason}`;

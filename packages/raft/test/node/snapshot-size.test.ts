@@ -6,6 +6,7 @@ import {
   createMemorySnapshotStore,
   createRaft,
   type Raft,
+  type RaftConfigOptions,
   type StateMachineSnapshot,
 } from '../../src/index.js';
 import { VirtualTime } from '../virtual-time.js';
@@ -27,12 +28,12 @@ class LargeMachine extends KeyValueMachine {
   }
 }
 
-/** A group of one server that never reaches the entry count for a snapshot. */
+/** A group of one server whose state has 20 MiB. */
 class Lone extends VirtualTime {
   readonly raft: Raft<number>;
   snapshotCount = 0;
 
-  constructor(snapshotSizeFactor: number) {
+  constructor(config: RaftConfigOptions) {
     super();
     this.raft = createRaft<number>({
       id: 'a',
@@ -41,7 +42,7 @@ class Lone extends VirtualTime {
       snapshotStore: createMemorySnapshotStore(),
       stateMachine: new LargeMachine(),
       transport: createMemoryRaftNetwork(this.clock).transport('a'),
-      config: { snapshotThresholdEntries: 1_000_000, snapshotSizeFactor, trailingEntries: 1 },
+      config: { trailingEntries: 1, ...config },
       clock: this.clock,
       rng: seededRng(1),
     });
@@ -57,6 +58,13 @@ class Lone extends VirtualTime {
     await this.until(this.raft.waitForLeader());
   }
 
+  /** Proposes 8,192 commands, which take 1 MiB of the log. */
+  async proposeSmall(): Promise<void> {
+    const small = new Uint8Array(104);
+    await this.until(Promise.all(Array.from({ length: 8192 }, () => this.raft.propose(small))));
+    await this.pass(100);
+  }
+
   async propose(count: number): Promise<void> {
     for (let at = 0; at < count; at += 1) await this.until(this.raft.propose(large));
     await this.pass(1_000);
@@ -65,7 +73,7 @@ class Lone extends VirtualTime {
 
 describe('a snapshot for the size of the log (dissertation, section 5.1.2)', () => {
   it('is taken at 64 MiB, and then whenever the log is several times as large as the last snapshot', async () => {
-    const lone = new Lone(4);
+    const lone = new Lone({ snapshotThresholdEntries: 1_000_000, snapshotSizeFactor: 4 });
     await lone.found();
     await lone.propose(7);
     expect(lone.snapshotCount).toBe(0);
@@ -86,10 +94,35 @@ describe('a snapshot for the size of the log (dissertation, section 5.1.2)', () 
   });
 
   it('is never taken with a factor of 0', async () => {
-    const lone = new Lone(0);
+    const lone = new Lone({ snapshotThresholdEntries: 1_000_000, snapshotSizeFactor: 0 });
     await lone.found();
     await lone.propose(20);
     expect(lone.snapshotCount).toBe(0);
+    await lone.until(lone.raft.stop());
+  });
+});
+
+describe('a snapshot for the number of entries', () => {
+  it('waits until the log has a quarter of the size of the last one', async () => {
+    const lone = new Lone({});
+    await lone.found();
+    const counts: number[] = [];
+    for (let round = 0; round < 6; round += 1) {
+      await lone.proposeSmall();
+      counts.push(lone.snapshotCount);
+    }
+    expect(counts).toEqual([1, 1, 1, 1, 1, 2]);
+    await lone.until(lone.raft.stop());
+  });
+
+  it.each(['at the start', 'by a reload'])('keeps a threshold that was set %s', async (when) => {
+    const config = { snapshotThresholdEntries: 8192 };
+    const lone = new Lone(when === 'at the start' ? config : {});
+    await lone.found();
+    lone.raft.reload(when === 'at the start' ? { snapshotsKept: 1 } : config);
+    await lone.proposeSmall();
+    await lone.proposeSmall();
+    expect(lone.snapshotCount).toBe(2);
     await lone.until(lone.raft.stop());
   });
 });
