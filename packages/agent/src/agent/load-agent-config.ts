@@ -1,3 +1,4 @@
+import { checkAnnouncement } from '../cluster/gossip/check-announcement.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { type ConfigSources, type LoadConfigOptions, loadConfig } from '../config/load-config.js';
 import { checkFirstEntries } from '../features/mesh/config-entries/server/first-entry-rule.js';
@@ -16,6 +17,6 @@ export function loadAgentConfig(
 ): Promise<AgentConfig> {
   return loadConfig(sources, {
     ...options,
-    rules: [checkDefinitions, checkFirstEntries, ...(options.rules ?? [])],
+    rules: [checkDefinitions, checkFirstEntries, checkAnnouncement, ...(options.rules ?? [])],
   });
 }

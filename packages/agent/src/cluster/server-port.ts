@@ -42,7 +42,7 @@ export function createServerPort(
     isTlsRequired: config.tls.internalRpc.verifyIncoming,
     areStrangersHeard: config.autoEncrypt.isIssuing,
     handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
-    connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient,
+    connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient || CONNECTION_COUNT_MAX,
     connectionCountMax: CONNECTION_COUNT_MAX,
     isPreferred: (address) => serverHosts().includes(address),
     network,

@@ -149,9 +149,13 @@ export const poolFields = {
   retryIntervalMs: [
     'duration',
     'The longest pause between two attempts to join.',
-    { default: '30s', min: '1s' },
+    { default: '30s', min: '1s', isLenient: true },
   ],
-  retryIntervalWanMs: ['duration', 'The same for `retry_join_wan`.', { default: '30s', min: '1s' }],
+  retryIntervalWanMs: [
+    'duration',
+    'The same for `retry_join_wan`.',
+    { default: '30s', min: '1s', isLenient: true },
+  ],
   retryMax: [
     'count',
     'Number of failed attempts of `retry_join` after which the agent exits; with 0 it never gives up. The quick retries at the start, with pauses shorter than `retry_interval`, do not count.',
@@ -181,12 +185,12 @@ export const poolFields = {
   reconnectTimeoutMs: [
     'duration',
     'How long a failed member is remembered.',
-    { default: '72h', min: '8h' },
+    { default: '72h', min: '8h', max: '8760h', isLenient: true },
   ],
   reconnectTimeoutWanMs: [
     'duration',
     'How long a failed server of another datacenter is remembered.',
-    { default: '72h', min: '8h' },
+    { default: '72h', min: '8h', max: '8760h', isLenient: true },
   ],
   disableCoordinates: [
     'flag',
@@ -204,17 +208,22 @@ export const serverFields = {
   raftSnapshotThreshold: [
     'count',
     'Largest number of log entries between two snapshots. A snapshot is taken sooner if the entries are slow to replay.',
-    { default: 16_384, min: 1 },
+    { default: 16_384, min: 1, max: 1_000_000_000, isLenient: true },
   ],
   raftSnapshotIntervalMs: [
     'duration',
     'How often `raft_snapshot_threshold` is checked.',
-    { default: '30s', min: '1s', idle: 'the threshold is checked after every entry' },
+    {
+      default: '30s',
+      min: '1s',
+      idle: 'the threshold is checked after every entry',
+      isLenient: true,
+    },
   ],
   raftTrailingLogCount: [
     'count',
     'Number of log entries that are kept although a snapshot covers them.',
-    { key: 'raft_trailing_logs', default: 10_240, min: 1 },
+    { key: 'raft_trailing_logs', default: 10_240, min: 1, max: 1_000_000_000, isLenient: true },
   ],
   tombstoneTtlMs: [
     'duration',
@@ -242,14 +251,18 @@ export const serverFields = {
   maxQueryTimeMs: [
     'duration',
     'Longest wait of a blocking query, and never more than 10m.',
-    { default: '10m', min: '1ms' },
+    { default: '10m', min: '1ms', isLenient: true },
   ],
   defaultQueryTimeMs: [
     'duration',
     'Wait of a blocking query without `wait`.',
-    { default: '5m', min: '1ms' },
+    { default: '5m', min: '1ms', isLenient: true },
   ],
-  sessionTtlMinMs: ['duration', 'Minimum TTL of a session.', { default: '10s', min: '1ms' }],
+  sessionTtlMinMs: [
+    'duration',
+    'Minimum TTL of a session.',
+    { default: '10s', min: '1ms', isLenient: true },
+  ],
 } as const;
 
 /** Settings for the services, checks and logs of this machine. */
@@ -265,7 +278,7 @@ export const machineFields = {
   checkOutputBytesMax: [
     'count',
     "Bytes kept of a check's output.",
-    { key: 'check_output_max_size', default: 4096, min: 1, max: 1_048_576 },
+    { key: 'check_output_max_size', default: 4096, min: 1, max: 1_048_576, isLenient: true },
   ],
   isReloadedOnChange: [
     'flag',

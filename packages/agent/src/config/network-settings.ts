@@ -90,28 +90,32 @@ export const gossipFields = {
   gossipNodes: [
     'count',
     'Number of members that each round of gossip reaches.',
-    { default: 3, min: 1, max: 100 },
+    { default: 3, min: 1, max: 100, isLenient: true },
   ],
   gossipIntervalMs: [
     'duration',
     'Time between two rounds of gossip.',
-    { default: '200ms', min: '10ms' },
+    { default: '200ms', min: '10ms', max: '24h', isLenient: true },
   ],
-  probeIntervalMs: ['duration', 'Time between two probes.', { default: '1s', min: '10ms' }],
+  probeIntervalMs: [
+    'duration',
+    'Time between two probes.',
+    { default: '1s', min: '10ms', max: '24h', isLenient: true },
+  ],
   probeTimeoutMs: [
     'duration',
     'Time to wait for an answer; must be below the interval.',
-    { default: '500ms', min: '10ms' },
+    { default: '500ms', min: '10ms', isLenient: true },
   ],
   suspicionMult: [
     'count',
     'A larger value gives silent members more time before they count as failed.',
-    { default: 4, min: 1, max: 100 },
+    { default: 4, min: 1, max: 100, isLenient: true },
   ],
   retransmitMult: [
     'count',
     'A larger value repeats messages more often.',
-    { default: 4, min: 1, max: 100 },
+    { default: 4, min: 1, max: 100, isLenient: true },
   ],
   memberCountMax: [
     'count',
@@ -143,12 +147,12 @@ export const dnsFields = {
   udpAnswerLimit: [
     'count',
     'Largest number of answers in a UDP response without EDNS0; values above 8 act like 8.',
-    { default: 3, min: 1, max: 1000 },
+    { default: 3, min: 1, max: 1000, isLenient: true },
   ],
   aRecordLimit: [
     'count',
     'Largest number of A or AAAA records in the answer about a service; 0 is no limit. SRV answers are not affected.',
-    { max: 4096 },
+    { max: 4096, isLenient: true },
   ],
   disableCompression: ['flag', 'Do not compress repeated names in responses.'],
   nodeMetaTxt: [
@@ -159,7 +163,7 @@ export const dnsFields = {
   recursorTimeoutMs: [
     'duration',
     'Time to wait for each of the `recursors`.',
-    { default: '2s', min: '1ms' },
+    { default: '2s', min: '1ms', isLenient: true },
   ],
   recursorStrategy: [
     'text',
@@ -226,7 +230,7 @@ export const httpFields = {
   headerBytesMax: [
     'count',
     'Largest size of the headers of a request, in bytes.',
-    { key: 'max_header_bytes', default: 1_048_576, min: 1024, max: 1_048_576 },
+    { key: 'max_header_bytes', default: 1_048_576, min: 1024, max: 1_048_576, isLenient: true },
   ],
 } as const;
 

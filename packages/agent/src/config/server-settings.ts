@@ -15,7 +15,7 @@ export const performanceFields = {
   rpcHoldTimeoutMs: [
     'duration',
     'How long a request waits for a leader.',
-    { default: '7s', min: '1ms' },
+    { default: '7s', min: '1ms', isLenient: true },
   ],
 } as const;
 
@@ -164,27 +164,33 @@ export const limitFields = {
   httpMaxConnectionsPerClient: [
     'count',
     'Connections to the HTTP API from one address, and likewise xDS streams; 0 is no limit.',
-    { key: 'http_max_conns_per_client', default: 200, max: 65_535, isReloaded: true },
+    {
+      key: 'http_max_conns_per_client',
+      default: 200,
+      max: 65_535,
+      isReloaded: true,
+      isLenient: true,
+    },
   ],
   httpsHandshakeTimeoutMs: [
     'duration',
     'How long a TLS handshake with the HTTP API may take.',
-    { default: '5s', min: '1ms' },
+    { default: '5s', min: '1ms', isLenient: true },
   ],
   rpcHandshakeTimeoutMs: [
     'duration',
     'How long the first byte or a TLS handshake on the server port may take.',
-    { default: '5s', min: '1ms' },
+    { default: '5s', min: '1ms', max: '24h', isLenient: true },
   ],
   rpcClientTimeoutMs: [
     'duration',
     'Time limit of a request to a server, except for blocking queries.',
-    { default: '1m', min: '1ms', isReloaded: true },
+    { default: '1m', min: '1ms', isReloaded: true, isLenient: true },
   ],
   rpcMaxConnectionsPerClient: [
     'count',
     'Connections to the server port from one address; 0 is no limit.',
-    { key: 'rpc_max_conns_per_client', default: 100, max: 65_535 },
+    { key: 'rpc_max_conns_per_client', default: 100, max: 65_535, isLenient: true },
   ],
   rpcRate: [
     'count',
@@ -201,12 +207,26 @@ export const limitFields = {
   kvMaxValueBytes: [
     'count',
     'Largest size of the value of a key, in bytes; more than 15 MiB is never accepted. Servers with values of several MiB need a larger `raft_multiplier`: sending them can take longer than an election timeout, and for a global key this also affects the other datacenters.',
-    { key: 'kv_max_value_size', default: 524_288, min: 1, max: 67_108_864, isReloaded: true },
+    {
+      key: 'kv_max_value_size',
+      default: 524_288,
+      min: 1,
+      max: 67_108_864,
+      isReloaded: true,
+      isLenient: true,
+    },
   ],
   txnMaxRequestBytes: [
     'count',
     'Largest size of the body of a transaction, in bytes. If `kv_max_value_size` is larger, that applies instead.',
-    { key: 'txn_max_req_len', default: 524_288, min: 1, max: 67_108_864, isReloaded: true },
+    {
+      key: 'txn_max_req_len',
+      default: 524_288,
+      min: 1,
+      max: 67_108_864,
+      isReloaded: true,
+      isLenient: true,
+    },
   ],
 } as const;
 

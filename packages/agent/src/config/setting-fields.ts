@@ -27,7 +27,13 @@ export interface SettingNotes extends KeyNotes {
   readonly default?: unknown;
   /** The lower bound: a number, or a duration as a text. Default 0. */
   readonly min?: number | string;
-  readonly max?: number;
+  /** The upper bound, written like the lower one. */
+  readonly max?: number | string;
+  /**
+   * Set where Consul takes values beyond our bounds. Such a value acts as the nearest bound, and 0
+   * as the default, with a warning.
+   */
+  readonly isLenient?: true;
   /** The only texts that are allowed. */
   readonly words?: readonly string[];
   readonly rule?: ValueRuleName;

@@ -23,6 +23,7 @@ export interface TidyDocument {
  * - Keys in other spellings, such as `ServiceID` or `serviceid`, get the documented one.
  * - Empty texts count as not given: templates write them for unset variables.
  * - Keys without effect are removed and reported.
+ * - Values of lenient settings that are beyond their bounds are replaced and reported.
  *
  * Unknown keys stay, so that the schema refuses them.
  */
@@ -73,6 +74,12 @@ class Tidier {
     if (refused !== undefined && isMeant) this.problems.push(`${at}: ${refused}`);
     if (idle !== undefined && isMeant) {
       this.warnings.push(`${at} has no effect here, because ${idle}`);
+    }
+    const nearest = key.nearest?.(value);
+    if (nearest !== undefined) {
+      const text = `${at} acts as ${nearest}, because it must be ${kind?.expected}; got ${value}`;
+      if (idle === undefined) this.warnings.push(text);
+      return nearest;
     }
     const tidied = kind?.keys === undefined ? value : this.#blocks(value, key, at);
     return to === undefined ? undefined : tidied;

@@ -79,11 +79,23 @@ export function consulKeysPage(): string {
     ...['# Configuration: older and ignored keys', '', BACK, ''],
     ...['## Older spellings', '', 'Each of these keys has the same effect as the newer key.', ''],
     ...table(['key', 'newer key'], olderRows(agentKeys, '')),
+    ...['## Values beyond the bounds', ''],
+    'Consul takes wider ranges for these keys. A value beyond the bounds acts as the nearest bound, and a 0 below them\nacts as the default. The agent and `konsul validate` warn about such a value.',
+    '',
+    ...lenientKeys(agentKeys, '').map((path) => `- \`${path}\``),
+    '',
     ...['## Keys without effect', ''],
     'Konsul accepts these keys of Consul so that existing files load, but ignores them. The agent and `konsul validate`\nwarn about such a key, unless its value asks for nothing or for what Konsul does anyway. The keys marked "refused"\nare an exception: turning one on makes the configuration invalid.',
     '',
     ...table(['key', 'what it is', 'why it has no effect'], idleRows(agentKeys, '')),
   ]);
+}
+
+function lenientKeys({ keys }: KeyList, above: string): readonly string[] {
+  return keys.flatMap(({ name, kind, nearest, idle }) => {
+    if (kind?.keys !== undefined) return lenientKeys(kind.keys, `${above}${name}.`);
+    return nearest === undefined || idle !== undefined ? [] : [above + name];
+  });
 }
 
 function blockSections(isWanted: (path: string) => boolean): readonly string[] {

@@ -42,7 +42,8 @@ export function secretSettings(keys: KeyList): readonly SecretSetting[] {
   });
 }
 
-function leavesOf(keys: KeyList, above: string): readonly (readonly [string, Key])[] {
+/** The keys that take a value and no block, each with its path. */
+export function leavesOf(keys: KeyList, above: string): readonly (readonly [string, Key])[] {
   return keys.keys.flatMap((key) =>
     key.kind?.keys === undefined
       ? [[above + key.name, key] as const]

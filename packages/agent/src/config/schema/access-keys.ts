@@ -94,6 +94,9 @@ export const audit: ValueKind<Fragment<AuditSettings>> = section<AuditSettings>(
     mapOf(sink),
     "Files for the records, each under a name. Without any file, the records go to the agent's log.",
   ],
+  ...idle('the calls between agents are not recorded', {
+    rpc_enabled: 'Also records the calls that reach the server port.',
+  }),
 });
 
 export const autoEncrypt: ValueKind<Fragment<AutoEncryptSettings>> = section<AutoEncryptSettings>({
@@ -108,6 +111,9 @@ export const connect: ValueKind<Fragment<ConnectSettings>> = section<ConnectSett
   }),
   ...idle('servers are put behind gateways by `wan_gateway`', {
     enable_mesh_gateway_wan_federation: 'Datacenters reach each other by gateways of the mesh.',
+  }),
+  ...idle("it exists only for Consul's own tests", {
+    test_ca_leaf_root_change_spread: 'Spreads the renewals after a change of the root.',
   }),
   ...idle('neither proxy has such a setting', {
     enable_serverless_plugin: 'Support for serverless cloud functions.',

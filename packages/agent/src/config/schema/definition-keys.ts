@@ -159,7 +159,13 @@ const connect: ValueKind<Fragment<ConfiguredConnect>> = section<ConfiguredConnec
   native: ['isNative', flag(), 'The service speaks the protocol of the mesh itself.'],
   sidecar_service: [
     'sidecar',
-    section<NonNullable<ConfiguredConnect['sidecar']>>(commonKeys),
+    section<NonNullable<ConfiguredConnect['sidecar']>>({
+      ...commonKeys,
+      connect: {
+        meaning: 'How the sidecar takes part in the service mesh.',
+        refused: 'a sidecar has no sidecar of its own, and is not native',
+      },
+    }),
     'Registers a proxy beside the service. Missing settings are derived from the service. The agent runs the proxy if `connect.run_proxies` is on; otherwise start it with `konsul connect proxy -sidecar-for ID`.',
   ],
 });

@@ -33,6 +33,8 @@ export interface KeyNotes {
    * Setting the key to this value causes no warning.
    */
   readonly same?: unknown;
+  /** Gives the value that acts in place of one beyond the key's bounds; otherwise undefined. */
+  readonly nearest?: (input: unknown) => unknown;
   /** The default value in words, for a key whose default depends on another setting. */
   readonly otherwise?: string;
   /** Path of another setting that is turned on when this key is given. */

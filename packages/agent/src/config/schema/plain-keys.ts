@@ -2,6 +2,7 @@ import { eachField, type PlainField, type PlainTable } from '../plain-fields.js'
 import { durationOf, type SettingNotes, type SettingTable } from '../setting-fields.js';
 import type { KeyNotes } from './key-list.js';
 import { valueRules } from './name-values.js';
+import { nearestValue } from './nearest-value.js';
 import {
   durationMs,
   evenEmpty,
@@ -31,9 +32,15 @@ export function plainKeys(
     const notes: SettingNotes = table[field.name]?.[2] ?? {};
     const kind = kinds[field.type] ?? kindOf(field, notes);
     const checked = notes.keepsEmpty === true ? evenEmpty(kind) : kind;
+    const nearest = notes.isLenient && { nearest: nearestValue(field.type === 'duration', notes) };
     return [
       field.key,
-      [field.name as never, checked as ValueKind<never>, field.meaning, notes] as const,
+      [
+        field.name as never,
+        checked as ValueKind<never>,
+        field.meaning,
+        { ...notes, ...nearest },
+      ] as const,
     ];
   });
 }
@@ -47,9 +54,12 @@ function kindOf({ type }: PlainField, notes: SettingNotes): ValueKind<unknown> {
     case 'flag':
       return flag();
     case 'count':
-      return whole(Number(min), max);
+      return whole(Number(min), max === undefined ? undefined : Number(max));
     case 'duration':
-      return durationMs(durationOf(String(min)));
+      return durationMs(
+        durationOf(String(min)),
+        max === undefined ? undefined : durationOf(String(max)),
+      );
     case 'texts':
       return notes.keepsEmpty === true ? exactTexts() : texts();
     case 'textMap':

@@ -65,6 +65,7 @@ const expose: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
     'Expose the health checks of the service. No proxy acts on this: list their paths in `paths`.',
   ],
   paths: ['Paths', blocks(exposedPath), 'Paths of the service.'],
+  port: { meaning: 'A port for all paths.', idle: 'each path has its own `listener_port`' },
 });
 
 const transparentProxy: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({

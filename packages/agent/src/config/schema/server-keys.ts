@@ -28,6 +28,9 @@ export const performance: ValueKind<Fragment<PerformanceSettings>> = section<Per
     grpc_keepalive_interval: 'Time between keepalive pings.',
     grpc_keepalive_timeout: 'Time limit for the answer to a keepalive ping.',
   }),
+  ...idle('each Envoy gets its configuration from its own agent', {
+    enable_xds_load_balancing: 'Spreads the streams of Envoys over the servers.',
+  }),
 });
 
 export const autopilot: ValueKind<Fragment<AutopilotSettings>> = section<AutopilotSettings>({

@@ -132,13 +132,16 @@ export function shortDuration(durationMs: number): string {
 }
 
 /** Reads a duration in Go's notation as milliseconds. A number without a unit is refused, except 0. */
-export function durationMs(minMs = 0): ValueKind<number> {
-  const bound = (): string => (minMs === 0 ? '0 or more' : `at least ${shortDuration(minMs)}`);
+export function durationMs(minMs = 0, maxMs: number = Number.POSITIVE_INFINITY): ValueKind<number> {
+  const bound = (): string => {
+    if (Number.isFinite(maxMs)) return `from ${shortDuration(minMs)} to ${shortDuration(maxMs)}`;
+    return minMs === 0 ? '0 or more' : `at least ${shortDuration(minMs)}`;
+  };
   return value({
     expected: `a duration such as "10s"${Number.isFinite(minMs) ? `, ${bound()}` : ''}`,
     read: (input) => {
       const read = parseGoDurationMs(input === 0 ? '0' : typeof input === 'string' ? input : '');
-      return read !== undefined && read >= minMs ? read : undefined;
+      return read !== undefined && read >= minMs && read <= maxMs ? read : undefined;
     },
     hint: (input) =>
       /^\d+(\.\d+)?$/.test(String(input)) && Number(input) !== 0

@@ -1,0 +1,44 @@
+import { createSerfCodec } from '@konsul/serf';
+import { META_BYTES_MAX } from '@konsul/swim';
+import type { AgentConfig } from '../../config/agent-config.js';
+import type { Findings } from '../../config/findings.js';
+import { lanTags, wideTags } from './agent-tags.js';
+
+/** The longest name of a member of a gossip pool. */
+const NAME_BYTES_MAX = 255;
+
+/** Stands for the ids of the node and of its cluster, which are known only at the start. */
+const ANY_UUID = '00000000-0000-0000-0000-000000000000';
+
+/** Finds a name or tags that the gossip pools would refuse at the start for their size. */
+export function checkAnnouncement(config: AgentConfig, findings: Findings): void {
+  const hasWan = config.isServer && config.ports.serfWan >= 0;
+  const name = hasWan ? `${config.nodeName}.${config.datacenter}` : config.nodeName;
+  const nameBytes = Buffer.byteLength(name);
+  if (nameBytes > NAME_BYTES_MAX) {
+    const counted = hasWan ? ' together with a dot and the datacenter' : '';
+    const text = `must have at most ${NAME_BYTES_MAX} bytes${counted}, got ${nameBytes}`;
+    findings.problem('nodeName', 'node_name', text);
+  }
+  const own = { config, nodeId: ANY_UUID };
+  const wanPort = hasWan ? config.ports.serfWan : undefined;
+  const segmentKey = config.isServer ? 'segments' : 'segment';
+  checkTags(findings, [segmentKey, segmentKey], (clusterId) => lanTags(own, wanPort, clusterId));
+  if (!hasWan) return;
+  checkTags(findings, ['wanGateway', 'wan_gateway'], (clusterId) => wideTags(own, clusterId));
+}
+
+function checkTags(
+  findings: Findings,
+  [blamed, key]: readonly [Parameters<Findings['problem']>[0], string],
+  tagsOf: (clusterId: string | undefined) => Readonly<Record<string, string>>,
+): void {
+  const codec = createSerfCodec();
+  const bytes = codec.encodeTags(tagsOf(ANY_UUID)).length;
+  if (bytes <= META_BYTES_MAX) return;
+  const text = `must be shorter: gossip announces it in tags of at most ${META_BYTES_MAX} bytes, which would take ${bytes}`;
+  // A server starts without the id of its cluster, and only fails to announce it later.
+  if (codec.encodeTags(tagsOf(undefined)).length <= META_BYTES_MAX) {
+    findings.warning(blamed, key, text);
+  } else findings.problem(blamed, key, text);
+}

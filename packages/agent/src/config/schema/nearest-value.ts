@@ -1,0 +1,28 @@
+import { parseGoDurationMs } from '@konsul/runtime';
+import { durationOf, type SettingNotes } from '../setting-fields.js';
+import { shortDuration } from './values.js';
+
+/**
+ * Builds the function that replaces a number or duration beyond the bounds of a lenient setting. It
+ * gives the nearest bound, or the default for 0, which is how Consul reads most of its zeros. It
+ * gives undefined for a value that stays: one within the bounds, or a negative or unreadable one.
+ */
+export function nearestValue(
+  isDuration: boolean,
+  notes: SettingNotes,
+): (input: unknown) => unknown {
+  const { min = 0, max } = notes;
+  const numberOf = (bound: number | string): number =>
+    isDuration ? durationOf(String(bound)) : Number(bound);
+  const written = (bound: number | string): number | string =>
+    isDuration ? shortDuration(numberOf(bound)) : bound;
+  return (input) => {
+    if (typeof input !== 'string' && typeof input !== 'number') return undefined;
+    const text = String(input);
+    const value = isDuration ? parseGoDurationMs(text) : /^\d+$/.test(text) ? Number(text) : -1;
+    if (value === undefined || value < 0) return undefined;
+    if (max !== undefined && value > numberOf(max)) return written(max);
+    if (value >= numberOf(min)) return undefined;
+    return value === 0 ? notes.default : written(min);
+  };
+}
