@@ -19,6 +19,7 @@ import {
   openBackup,
   type RaftBackup,
   requireUnderstood,
+  restoring,
   sendBackup,
 } from './backup.js';
 import { aborted, type Call, openCall } from './call.js';
@@ -373,9 +374,4 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Resu
       );
     }
   }
-}
-
-function restoring(code: 'REFUSED' | 'DROPPED'): RaftError {
-  const reason = 'restore-in-progress';
-  return new RaftError(code, 'a backup is being restored', { reason });
 }
