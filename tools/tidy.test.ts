@@ -24,6 +24,7 @@ const ALLOWED_ARROWS: Record<string, readonly string[]> = {
   'area-transport': ['runtime', 'swim', 'rpc'],
   'federation-router': ['runtime', 'serf', 'rpc', 'area-transport'],
   replicator: ['runtime', 'rpc', 'raft'],
+  cluster: ['runtime', 'swim', 'serf', 'raft', 'rpc', 'area-transport'],
   client: ['runtime'],
   discovery: ['runtime', 'client'],
   mesh: ['runtime', 'client', 'discovery'],

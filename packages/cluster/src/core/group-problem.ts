@@ -42,7 +42,9 @@ export function groupProblem(view: GroupView): GroupProblem | undefined {
     return { reason: 'recovered', text };
   }
   if (voters.length === 0) {
-    const text = "this server waits for the group's leader to add it";
+    const text =
+      "this server waits for the group's leader to add it. If the group has no majority, the " +
+      'members that hold its log say what to do';
     return { reason: 'not-added', text };
   }
   if (leaderId === undefined) return leaderProblem(view, servers);

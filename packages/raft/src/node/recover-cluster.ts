@@ -30,6 +30,11 @@ export interface RecoverClusterOptions {
   readonly configuration: FoundingConfiguration;
   /** Report the findings and change nothing. Default false. */
   readonly isDryRun?: boolean;
+  /**
+   * Also recover from the log of a learner, as when all voters are lost. No commit has waited for a
+   * learner, so it may lack more acknowledged entries than a voter. Default false.
+   */
+  readonly isLearnerAllowed?: boolean;
   readonly rng?: Rng;
 }
 
@@ -40,7 +45,7 @@ const RULES: OptionRules<RecoverClusterOptions> = {
     snapshotStore: RAFT_OPTION_RULES.required.snapshotStore,
     configuration: option.group,
   },
-  optional: { isDryRun: option.flag, rng: option.rng },
+  optional: { isDryRun: option.flag, isLearnerAllowed: option.flag, rng: option.rng },
 };
 
 /** The state that was found, and the new configuration that was (or would be) written. */
@@ -100,7 +105,7 @@ export async function recoverCluster(options: RecoverClusterOptions): Promise<Cl
   const log = await logStore.open();
   try {
     const snapshot = await soundSnapshot(log, snapshotStore);
-    const recovery = examine({ id, configuration }, log, snapshot);
+    const recovery = examine({ ...options, configuration }, log, snapshot);
     if (options.isDryRun === true) return recovery;
     const skipped = randomBelow(options.rng ?? createSystemRng(), termSkipMax);
     const term = Math.max(log.hardState.term, recovery.lastTerm) + 1 + skipped;
@@ -116,7 +121,7 @@ export async function recoverCluster(options: RecoverClusterOptions): Promise<Cl
 }
 
 function examine(
-  { id, configuration }: { readonly id: string; readonly configuration: Configuration },
+  { id, configuration, isLearnerAllowed }: RecoverClusterOptions & { configuration: Configuration },
   log: LogState,
   snapshot: SnapshotMetadata | undefined,
 ): ClusterRecovery {
@@ -124,7 +129,8 @@ function examine(
   const latest = log.configurationEntries.at(-1);
   const decoded = latest === undefined ? undefined : decodeConfiguration(latest.data);
   const previousConfiguration = decoded ?? snapshot?.configuration ?? emptyConfiguration;
-  if (!isVoter(previousConfiguration, id)) {
+  const isLearner = previousConfiguration.learners.some((learner) => learner.id === id);
+  if (!isVoter(previousConfiguration, id) && !(isLearner && isLearnerAllowed === true)) {
     const known = previousConfiguration.voters.map((voter) => voter.id).join(', ');
     throw new RaftError('REFUSED', `${id} was no voter of the group; those are ${known}`);
   }

@@ -1,0 +1,113 @@
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { simulatedCluster } from './simulated-cluster.js';
+
+/** Each process subscribes at its start, and notes messages and gaps in `heard`. */
+function withTopic(count = 3) {
+  const onStart = (process) => {
+    process.heard = [];
+    process.topic = process.cluster.topic('news', z.union([z.number(), z.string()]));
+    process.topic.subscribe((value) => process.heard.push(value), { onGap: () => process.heard.push('gap') });
+  };
+  return simulatedCluster({ count, expect: 0, onStart }).settle();
+}
+
+const numbers = (from, to) => Array.from({ length: to - from }, (_, at) => from + at);
+
+async function publishFor(sim, name, values, pauseMs) {
+  for (const value of values) {
+    sim.at(name).topic.publish(value);
+    await sim.sleep(pauseMs);
+  }
+}
+
+test('every member gets the messages in order, the sender too', async () => {
+  const sim = await withTopic();
+  for (const value of numbers(0, 50_000)) sim.at('n1').topic.publish(value);
+  await sim.sleep(1_000);
+  for (const { heard } of sim.running()) expect(heard).toEqual(numbers(0, 50_000));
+});
+
+test('a cut of 3 s loses nothing', async () => {
+  const sim = await withTopic();
+  const heal = sim.world.partition([['n1', 'n2'], ['n3']]);
+  await publishFor(sim, 'n1', numbers(0, 30), 100);
+  heal();
+  await sim.sleep(20_000);
+  expect(sim.at('n3').heard).toEqual(numbers(0, 30));
+});
+
+test('a long cut is reported as a gap before the next message', async () => {
+  const sim = await withTopic();
+  const heal = sim.world.partition([['n1', 'n2'], ['n3']]);
+  await publishFor(sim, 'n1', numbers(0, 60), 1_000);
+  heal();
+  await sim.settle();
+  await publishFor(sim, 'n1', [60], 10_000);
+  const { heard } = sim.at('n3');
+  expect(heard[0]).toBe('gap');
+  expect(heard.filter((value) => value !== 'gap').at(-1)).toBe(60);
+});
+
+test('messages go round one broken link', async () => {
+  const sim = await withTopic();
+  sim.world.block(['n1'], ['n3']);
+  sim.world.block(['n3'], ['n1']);
+  await publishFor(sim, 'n1', numbers(0, 100), 1_000);
+  await sim.sleep(10_000);
+  expect(sim.at('n3').heard).toEqual(numbers(0, 100));
+});
+
+test('a frozen member slows nobody, and learns that the buffer has overflowed', async () => {
+  const sim = await withTopic();
+  sim.world.pause('n3');
+  const large = 'x'.repeat(1_000_000);
+  for (let count = 1; count <= 80; count += 1) {
+    sim.at('n1').topic.publish(large);
+    await sim.world.runUntilAsync(() => sim.at('n2').heard.length === count, 100);
+    expect(sim.at('n2').heard.length).toBe(count);
+  }
+  sim.world.resume('n3');
+  await sim.sleep(10_000);
+  expect(sim.at('n2').heard.includes('gap')).toBe(false);
+  expect(sim.at('n3').heard.filter((value) => value === 'gap')).toHaveLength(1);
+  expect(sim.at('n3').heard.length).toBeGreaterThan(60);
+});
+
+test('a member that closes leaves no gap, and one that is killed or restarted does', async () => {
+  const sim = await withTopic(4);
+  sim.at('n1').topic.publish(1);
+  await sim.close('n1');
+  await sim.sleep(60_000);
+  expect(sim.at('n4').heard).toEqual([1]);
+  sim.world.crash('n2');
+  await sim.settle();
+  await sim.sleep(10);
+  expect(sim.at('n4').heard).toEqual([1, 'gap']);
+  sim.world.crash('n3');
+  sim.world.restart('n3');
+  await sim.sleep(5_000);
+  expect(sim.at('n4').heard).toEqual([1, 'gap', 'gap']);
+});
+
+test('messages from before a member started are no gap to it', async () => {
+  const sim = await withTopic(2);
+  await publishFor(sim, 'n1', [1], 1_000);
+  sim.add('n3');
+  await sim.settle();
+  await publishFor(sim, 'n1', [2], 1_000);
+  expect(sim.at('n3').heard).toEqual([2]);
+});
+
+test('wrong values are refused at the sender, and are a gap to a stricter receiver', async () => {
+  const sim = await withTopic(2);
+  const { topic, cluster } = sim.at('n1');
+  expect(() => topic.publish(true)).toThrow(/INVALID_VALUE.*topic "news" does not fit/);
+  expect(() => topic.publish('x'.repeat(2 ** 20))).toThrow(/TOO_LARGE/);
+  expect(() => cluster.topic('dates', z.date()).publish(new Date(0))).toThrow(/as JSON/);
+  sim.at('n2').topic.subscribe(() => Promise.reject(new Error('a fault of the program')));
+  cluster.topic('news').publish(true);
+  await publishFor(sim, 'n1', [1], 1_000);
+  expect(sim.at('n2').heard).toEqual(['gap', 1]);
+  expect(sim.log.some(({ message }) => message === 'a subscriber threw')).toBe(true);
+});
