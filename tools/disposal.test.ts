@@ -1,6 +1,7 @@
 import * as agent from '@konsul/agent';
 import * as agentTesting from '@konsul/agent/testing';
 import * as area from '@konsul/area-transport';
+import * as cluster from '@konsul/cluster';
 import * as router from '@konsul/federation-router';
 import * as raft from '@konsul/raft';
 import * as replicator from '@konsul/replicator';
@@ -16,6 +17,7 @@ const PACKAGES = {
   agent,
   agentTesting,
   area,
+  cluster,
   router,
   raft,
   replicator,

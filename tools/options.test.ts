@@ -22,6 +22,8 @@ const OPTIONS: readonly (readonly [owner: string, path: string, name: string])[]
   ['federation-router', 'node/reach.ts', 'ReachOptions'],
   ['replicator', 'core/config.ts', 'ReplicatorConfig'],
   ['replicator', 'node/replicator.ts', 'ReplicatorOptions'],
+  ['cluster', 'cluster.ts', 'ClusterOptions'],
+  ['cluster', 'group.ts', 'ReplicateOptions'],
   ['discovery', 'node/agent-client.ts', 'AgentOptions'],
   ['discovery', 'node/discover.ts', 'DiscoveryOptions'],
   ['discovery', 'node/called-services.ts', 'ServiceCallOptions'],

@@ -38,7 +38,7 @@ jobs:
       # The tests of the other packages need `sh`, Unix sockets or the modes of files.
       - run: >-
           npm test -- packages/swim packages/rpc packages/raft packages/replicator
-          packages/federation-router packages/area-transport packages/discovery
+          packages/federation-router packages/area-transport packages/cluster packages/discovery
       - run: >-
           npm run e2e -- slow packages/swim packages/rpc packages/raft packages/replicator
-          packages/federation-router packages/area-transport packages/discovery
+          packages/federation-router packages/area-transport packages/cluster packages/discovery

@@ -10,6 +10,7 @@ import { publishedPackageNames, readText, rootDirectory } from '../checkout.js';
 const EXAMPLES = [
   'agent-dev',
   'area-transport-gossip',
+  'cluster-hello',
   'raft-counter',
   'replicator-two-maps',
   'router-soft-fail',

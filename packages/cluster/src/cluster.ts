@@ -62,6 +62,7 @@ export interface ClusterOptions {
   readonly metrics?: Metrics | undefined;
   readonly clock?: Clock | undefined;
   readonly rng?: Rng | undefined;
+  /** Holds the directory of `replicate`. Default: the machine's file system. */
   readonly disk?: Disk | undefined;
   /** A simulated network, for tests. It needs `host`, and carries no TLS. */
   readonly network?: Network | undefined;

@@ -64,6 +64,7 @@ export interface ReplicateOptions<Schema, Answer, Saved> {
   readonly expect: number | string;
   /** The schema of commands, which travel as JSON. Default: any JSON. */
   readonly commands?: Schema;
+  /** The state, in memory or on disk. */
   readonly machine:
     | MemoryMachine<ReceivedBody<Schema>, Answer, Saved>
     | DiskMachine<ReceivedBody<Schema>, Answer>;

@@ -35,7 +35,8 @@ export function shortText(lengthMax: number): OptionRule {
 /** Numbers often come from the environment, as texts. */
 function integerOrDigits(min: number, max: number): OptionRule {
   const rule = option.integer(min, max);
-  const isDigits = (value: unknown): boolean => typeof value === 'string' && /^\s*\d+\s*$/.test(value);
+  const isDigits = (value: unknown): boolean =>
+    typeof value === 'string' && /^\s*\d+\s*$/.test(value);
   return (value, key) => rule(isDigits(value) ? Number(value) : value, key);
 }
 
@@ -182,7 +183,11 @@ function machineProblem(value: unknown, key: string): string | undefined {
   if (!isOnDisk(machine)) return undefined;
   return (
     option.methods<DiskMachine<unknown, unknown>>('open', 'isFault', 'close')(value, key) ??
-    option.methods<typeof machine.records>('entries', 'set', 'delete')(machine.records, `${key}.records`)
+    option.methods<typeof machine.records>(
+      'entries',
+      'set',
+      'delete',
+    )(machine.records, `${key}.records`)
   );
 }
 

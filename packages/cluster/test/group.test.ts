@@ -3,16 +3,26 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { listMachine, simulatedCluster } from './simulated-cluster.js';
 
-const add = (sim, process, item, options?) => sim.run(() => process.group.submit({ add: item }, options));
+const add = (sim, process, item, options?) =>
+  sim.run(() => process.group.submit({ add: item }, options));
 const itemsAt = (sim, { group, machine }) => sim.run(() => group.read(() => [...machine.items]));
-const failureOf = (sim, work) => sim.run(() => work().then(() => expect.fail('no error'), (error) => error));
-const votersOf = (sim) => sim.running().filter(({ cluster }) => sim.leader().group.status().voters.includes(cluster.name));
+const failureOf = (sim, work) =>
+  sim.run(() =>
+    work().then(
+      () => expect.fail('no error'),
+      (error) => error,
+    ),
+  );
+const votersOf = (sim) =>
+  sim.running().filter(({ cluster }) => sim.leader().group.status().voters.includes(cluster.name));
 
 describe('founding', () => {
   test('three members found one group, and each takes commands and answers reads', async () => {
     const sim = await simulatedCluster().settle();
-    for (const [at, process] of sim.running().entries()) expect(await add(sim, process, process.name)).toBe(at);
-    for (const process of sim.running()) expect(await itemsAt(sim, process)).toEqual(['n1', 'n2', 'n3']);
+    for (const [at, process] of sim.running().entries())
+      expect(await add(sim, process, process.name)).toBe(at);
+    for (const process of sim.running())
+      expect(await itemsAt(sim, process)).toEqual(['n1', 'n2', 'n3']);
     expect(new Set(sim.running().map(({ group }) => group.status().groupId)).size).toBe(1);
     expect(sim.log.filter(({ level }) => level !== 'info')).toEqual([]);
   });
@@ -22,9 +32,15 @@ describe('founding', () => {
     await sim.until(() => sim.at('n1').group !== undefined);
     const error = await failureOf(sim, () => sim.at('n1').group.submit({ add: 'a' }));
     const problem = '2 of 3 expected machines are here';
-    expect(error).toMatchObject({ code: 'TIMEOUT', mayHaveRun: false, message: expect.stringContaining(problem) });
+    expect(error).toMatchObject({
+      code: 'TIMEOUT',
+      mayHaveRun: false,
+      message: expect.stringContaining(problem),
+    });
     expect(sim.at('n1').cluster.status()).toMatchObject({ isReady: false, problem });
-    expect(sim.log.filter((line) => line.node === 'n1' && line.problem === problem)).toHaveLength(1);
+    expect(sim.log.filter((line) => line.node === 'n1' && line.problem === problem)).toHaveLength(
+      1,
+    );
     sim.add('n3');
     await sim.settle();
     expect(await itemsAt(sim, sim.at('n1'))).toEqual([]);
@@ -35,21 +51,28 @@ describe('founding', () => {
     for (const name of sim.names) sim.options.cluster[name] = { peers: 'app, 10.9.9.9' };
     for (const name of sim.names) sim.add(name);
     await sim.sleep(30_000);
-    expect(sim.at('n2').group.status()).toMatchObject({ groupId: undefined, problem: expect.stringContaining('no member answers at 10.9.9.9:7950') });
+    expect(sim.at('n2').group.status()).toMatchObject({
+      groupId: undefined,
+      problem: expect.stringContaining('no member answers at 10.9.9.9:7950'),
+    });
   });
 
-  test.each([0, 1, 3, 10, 100, 400])('a founder that loses its disk %i ms after founding is replaced', async (delayMs) => {
-    const sim = simulatedCluster({ seed: delayMs });
-    const founder = () => sim.running().find(({ group }) => group?.status().groupId !== undefined);
-    await sim.world.runUntilAsync(() => founder() !== undefined, 60_000);
-    const { name } = founder();
-    await sim.sleep(delayMs);
-    sim.world.loseDisk(name);
-    await sim.sleep(20_000);
-    sim.world.restart(name);
-    await sim.settle();
-    expect(await add(sim, sim.at(name), 'a')).toBe(0);
-  });
+  test.each([0, 1, 3, 10, 100, 400])(
+    'a founder that loses its disk %i ms after founding is replaced',
+    async (delayMs) => {
+      const sim = simulatedCluster({ seed: delayMs });
+      const founder = () =>
+        sim.running().find(({ group }) => group?.status().groupId !== undefined);
+      await sim.world.runUntilAsync(() => founder() !== undefined, 60_000);
+      const { name } = founder();
+      await sim.sleep(delayMs);
+      sim.world.loseDisk(name);
+      await sim.sleep(20_000);
+      sim.world.restart(name);
+      await sim.settle();
+      expect(await add(sim, sim.at(name), 'a')).toBe(0);
+    },
+  );
 
   test('two groups that meet both refuse commands, until one is stopped', async () => {
     const sim = simulatedCluster({ count: 6 });
@@ -76,8 +99,14 @@ describe('commands', () => {
   test('an id runs once, from whichever member, also after a snapshot and a restart of all', async () => {
     const sim = await simulatedCluster().settle();
     expect(await add(sim, sim.at('n1'), 'a', { id: 'first' })).toBe(0);
-    await sim.run(() => Promise.all(Array.from({ length: 9_000 }, (_, at) => sim.at('n2').group.submit({ add: `${at}` }))));
-    await sim.until(() => sim.running().every(({ group }) => group.status().raft.snapshotIndex > 0));
+    await sim.run(() =>
+      Promise.all(
+        Array.from({ length: 9_000 }, (_, at) => sim.at('n2').group.submit({ add: `${at}` })),
+      ),
+    );
+    await sim.until(() =>
+      sim.running().every(({ group }) => group.status().raft.snapshotIndex > 0),
+    );
     for (const name of sim.names) sim.world.move(name);
     for (const name of sim.names) sim.world.restart(name);
     await sim.settle();
@@ -119,11 +148,17 @@ describe('commands', () => {
     sim.add('n1');
     const { group } = (await sim.settle()).at('n1');
     const refusal = (command) => failureOf(sim, () => group.submit(command));
-    expect(await refusal({ add: 'a' })).toMatchObject({ code: 'REMOTE', remote: { code: 'NO_JOB', message: 'no such job' } });
+    expect(await refusal({ add: 'a' })).toMatchObject({
+      code: 'REMOTE',
+      remote: { code: 'NO_JOB', message: 'no such job' },
+    });
     expect(await refusal({ add: 'big' })).toMatchObject({ code: 'ANSWER_LOST', mayHaveRun: true });
     const { lastIndex } = group.status().raft;
     expect(await refusal({ add: 7 })).toMatchObject({ code: 'INVALID_VALUE', mayHaveRun: false });
-    expect(await refusal({ add: 'x'.repeat(2 ** 20) })).toMatchObject({ code: 'TOO_LARGE', mayHaveRun: false });
+    expect(await refusal({ add: 'x'.repeat(2 ** 20) })).toMatchObject({
+      code: 'TOO_LARGE',
+      mayHaveRun: false,
+    });
     expect(group.status().raft.lastIndex).toBe(lastIndex);
   });
 
@@ -139,8 +174,13 @@ describe('commands', () => {
     await add(sim, sim.leader(), 'new');
     await sim.until(() => !votersOf(sim).includes(sim.at(old)) && votersOf(sim).length === 3);
     expect(faults).toHaveLength(1);
-    expect(sim.at(old).cluster.status()).toMatchObject({ isReady: false, problem: expect.stringContaining('does not fit its schema') });
-    expect(await failureOf(sim, () => sim.at(old).group.submit({ add: 'old' }))).toMatchObject({ code: 'STOPPED' });
+    expect(sim.at(old).cluster.status()).toMatchObject({
+      isReady: false,
+      problem: expect.stringContaining('does not fit its schema'),
+    });
+    expect(await failureOf(sim, () => sim.at(old).group.submit({ add: 'old' }))).toMatchObject({
+      code: 'STOPPED',
+    });
   });
 });
 
@@ -160,13 +200,21 @@ describe('repair', () => {
     expect([voters.length, learners.length]).toEqual([3, 1]);
   });
 
-  test.each([true, false])('a rolling deployment on empty disks loses nothing; closing: %s', async (isClosed) => {
-    const sim = await simulatedCluster().settle();
-    await add(sim, sim.at('n1'), 'a');
-    const stop = isClosed ? { stop: (name) => sim.at(name).cluster.close() } : {};
-    await rollOut(sim.world, { nodes: sim.names, isReady: sim.isReady, losesDisks: true, ...stop });
-    expect(await itemsAt(sim, sim.at('n1'))).toEqual(['a']);
-  });
+  test.each([true, false])(
+    'a rolling deployment on empty disks loses nothing; closing: %s',
+    async (isClosed) => {
+      const sim = await simulatedCluster().settle();
+      await add(sim, sim.at('n1'), 'a');
+      const stop = isClosed ? { stop: (name) => sim.at(name).cluster.close() } : {};
+      await rollOut(sim.world, {
+        nodes: sim.names,
+        isReady: sim.isReady,
+        losesDisks: true,
+        ...stop,
+      });
+      expect(await itemsAt(sim, sim.at('n1'))).toEqual(['a']);
+    },
+  );
 
   test('members that close one by one hand their votes to the others', async () => {
     const sim = await simulatedCluster({ count: 6 }).settle();
@@ -179,34 +227,45 @@ describe('repair', () => {
     const sim = await simulatedCluster({ count: 5 }).settle();
     for (const count of [5, 3]) {
       for (const name of sim.names) sim.options.replicate[name] = { expect: count };
-      await rollOut(sim.world, { nodes: sim.names, isReady: sim.isReady, stop: (name) => sim.at(name).cluster.close() });
+      await rollOut(sim.world, {
+        nodes: sim.names,
+        isReady: sim.isReady,
+        stop: (name) => sim.at(name).cluster.close(),
+      });
       await sim.until(() => sim.leader()?.group.status().voters.length === count);
     }
   });
 
-  test.each(['voter', 'learner'])('a lost majority waits for a person, who recovers a %s', async (role) => {
-    const sim = await simulatedCluster({ count: role === 'voter' ? 3 : 4 }).settle();
-    await add(sim, sim.at('n1'), 'a');
-    for (const round of [1, 2]) {
-      const { name } = sim.running().find((one) => votersOf(sim).includes(one) === (role === 'voter'));
-      await itemsAt(sim, sim.at(name));
-      const lost = sim.names.filter((other) => other !== name);
-      for (const other of lost) sim.world.loseDisk(other);
-      for (const other of lost) sim.world.restart(other);
-      await sim.sleep(60_000);
-      const [, recover] = /recover: '(.+?)'/.exec(sim.at(name).group.status().problem);
-      expect(sim.at(lost[0]).group.status().problem).toContain('no majority');
-      for (const each of sim.names) sim.options.replicate[each] = { recover };
-      // The second start shows that the option works once.
-      for (const _ of [1, 2]) {
-        await sim.close(name);
-        sim.world.restart(name);
-        await sim.settle();
+  test.each(['voter', 'learner'])(
+    'a lost majority waits for a person, who recovers a %s',
+    async (role) => {
+      const sim = await simulatedCluster({ count: role === 'voter' ? 3 : 4 }).settle();
+      await add(sim, sim.at('n1'), 'a');
+      for (const round of [1, 2]) {
+        const { name } = sim
+          .running()
+          .find((one) => votersOf(sim).includes(one) === (role === 'voter'));
+        await itemsAt(sim, sim.at(name));
+        const lost = sim.names.filter((other) => other !== name);
+        for (const other of lost) sim.world.loseDisk(other);
+        for (const other of lost) sim.world.restart(other);
+        await sim.sleep(60_000);
+        const [, recover] = /recover: '(.+?)'/.exec(sim.at(name).group.status().problem);
+        expect(sim.at(lost[0]).group.status().problem).toContain('no majority');
+        for (const each of sim.names) sim.options.replicate[each] = { recover };
+        // The second start shows that the option works once.
+        for (const _ of [1, 2]) {
+          await sim.close(name);
+          sim.world.restart(name);
+          await sim.settle();
+        }
+        expect(await add(sim, sim.at(lost[0]), 'b')).toBe(round);
+        expect(sim.log.filter(({ message }) => message.includes('is recovered from'))).toHaveLength(
+          round,
+        );
       }
-      expect(await add(sim, sim.at(lost[0]), 'b')).toBe(round);
-      expect(sim.log.filter(({ message }) => message.includes('is recovered from'))).toHaveLength(round);
-    }
-  });
+    },
+  );
 
   test('voters that return after a recovery take no commands beside the recovered group', async () => {
     const sim = await simulatedCluster().settle();
@@ -218,7 +277,10 @@ describe('repair', () => {
     sim.options.replicate.n1 = { recover: sim.at('n1').group.status().id };
     sim.world.restart('n1');
     for (const name of ['n4', 'n5']) sim.add(name);
-    const healNew = sim.world.partition([['n2', 'n3'], ['n4', 'n5']]);
+    const healNew = sim.world.partition([
+      ['n2', 'n3'],
+      ['n4', 'n5'],
+    ]);
     await sim.until(() => sim.isReady('n4'));
     for (const undo of [heal, healNew, endSplit]) undo();
     await sim.until(sim.isAgreed);
@@ -231,7 +293,8 @@ describe('repair', () => {
 describe('whileLeader', () => {
   test('runs on the leader alone, with a higher token for each leader', async () => {
     const runs = [];
-    const onGroup = ({ name, group }) => group.whileLeader((signal, token) => runs.push({ name, signal, token }));
+    const onGroup = ({ name, group }) =>
+      group.whileLeader((signal, token) => runs.push({ name, signal, token }));
     const sim = await simulatedCluster({ onGroup }).settle();
     expect(runs.map(({ name }) => name)).toEqual([sim.leader().name]);
     const heal = sim.world.partition([[runs[0].name], sim.followers().map(({ name }) => name)]);
@@ -250,7 +313,11 @@ describe('whileLeader', () => {
       runCount += 1;
       if (runCount < 3) throw new Error('the mail server is down');
     };
-    const sim = simulatedCluster({ count: 1, expect: 1, onGroup: ({ group }) => group.whileLeader(task) });
+    const sim = simulatedCluster({
+      count: 1,
+      expect: 1,
+      onGroup: ({ group }) => group.whileLeader(task),
+    });
     await sim.sleep(20_000);
     expect(runCount).toBe(3);
     expect(sim.log.filter(({ message }) => message.includes('whileLeader'))).toHaveLength(1);

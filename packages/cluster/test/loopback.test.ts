@@ -36,7 +36,12 @@ test('members on one machine find each other without peers, and share a state', 
   const machines = clusters.map(listMachine);
   const groups = await Promise.all(
     clusters.map((cluster, at) =>
-      cluster.replicate({ directory: join(directory, `${at}`), expect: '3', commands, machine: machines[at] }),
+      cluster.replicate({
+        directory: join(directory, `${at}`),
+        expect: '3',
+        commands,
+        machine: machines[at],
+      }),
     ),
   );
   await Promise.all(clusters.map((cluster) => cluster.ready()));
@@ -67,27 +72,55 @@ describe('TLS', () => {
       const single = await start({ secret: Buffer.from(`\uFEFF${secret}\r\n`) });
       const both = await start({ secret: [NEW, OLD], peers: [single.name] });
       await expect.poll(() => single.members()).toHaveLength(2);
-      expect([await ask(single, both), await ask(both, single)]).toEqual(['encrypted: true', 'encrypted: true']);
+      expect([await ask(single, both), await ask(both, single)]).toEqual([
+        'encrypted: true',
+        'encrypted: true',
+      ]);
     }
   });
 
   test('certificates of your own work, as bytes too', async () => {
-    const asBytes = (pems) => Object.fromEntries(Object.entries(pems).map(([key, pem]) => [key, Buffer.from(pem)]));
+    const asBytes = (pems) =>
+      Object.fromEntries(Object.entries(pems).map(([key, pem]) => [key, Buffer.from(pem)]));
     const first = await start({ secret: undefined, tls: materialOf('authority', [OLD]) });
-    const second = await start({ secret: undefined, tls: asBytes(materialOf('authority', [OLD])), peers: first.name });
+    const second = await start({
+      secret: undefined,
+      tls: asBytes(materialOf('authority', [OLD])),
+      peers: first.name,
+    });
     expect(await ask(second, first)).toBe('encrypted: true');
   });
 
-  test.each([['rpc'], ['raft'], ['gossip-packet', 'test'], ['gossip-stream', 'test']])('%s is refused without TLS', async (protocol, area = '') => {
-    const cluster = await start();
-    await cluster.replicate({ directory: await makeDirectory(), expect: 1, machine: listMachine() });
-    if (protocol === 'raft') await cluster.ready();
-    const identity = { datacenter: 'test', nodeName: 'plain', nodeId: '', capabilities: [], frameBytesMax: 4096 };
-    const peer = { host: '127.0.0.1', port: portOf(cluster) };
-    const dialled = dial({ peer, protocol, area, identity, timeoutMs: 60_000, clock: systemClock });
-    await expect(dialled).rejects.toMatchObject({ refusalCode: 'TLS_REQUIRED' });
-    await cluster.close();
-  });
+  test.each([['rpc'], ['raft'], ['gossip-packet', 'test'], ['gossip-stream', 'test']])(
+    '%s is refused without TLS',
+    async (protocol, area = '') => {
+      const cluster = await start();
+      await cluster.replicate({
+        directory: await makeDirectory(),
+        expect: 1,
+        machine: listMachine(),
+      });
+      if (protocol === 'raft') await cluster.ready();
+      const identity = {
+        datacenter: 'test',
+        nodeName: 'plain',
+        nodeId: '',
+        capabilities: [],
+        frameBytesMax: 4096,
+      };
+      const peer = { host: '127.0.0.1', port: portOf(cluster) };
+      const dialled = dial({
+        peer,
+        protocol,
+        area,
+        identity,
+        timeoutMs: 60_000,
+        clock: systemClock,
+      });
+      await expect(dialled).rejects.toMatchObject({ refusalCode: 'TLS_REQUIRED' });
+      await cluster.close();
+    },
+  );
 });
 
 test.each([
@@ -96,7 +129,10 @@ test.each([
   [{ secret: 'short' }, 'secret needs 32 or more random characters, and has 5'],
   [{ secret: Buffer.alloc(32, 0x99) }, 'write a random secret as hex'],
   [{ tls: {} }, 'give secret or tls, not both'],
-  [{ secret: undefined, tls: { certificatePem: 'a.pem', privateKeyPem: 'b', authorityPem: 'c' } }, 'not its path'],
+  [
+    { secret: undefined, tls: { certificatePem: 'a.pem', privateKeyPem: 'b', authorityPem: 'c' } },
+    'not its path',
+  ],
   [{ name: '' }, 'name must be a text of 1 to 128'],
   [{ peer: 'a' }, 'did you mean peers?'],
   [{ peers: ['http://a:1'] }, 'each entry of peers must be'],
@@ -106,21 +142,31 @@ test.each([
   [{ advertise: '0.0.0.0' }, 'advertise must be the address of one machine'],
   [{ methods: [whoAreYou] }, 'each from handle of a method'],
 ])('%j is refused with its cause', async (options, text) => {
-  await expect(start(options)).rejects.toMatchObject({ code: 'INVALID_CONFIG', message: expect.stringContaining(text) });
+  await expect(start(options)).rejects.toMatchObject({
+    code: 'INVALID_CONFIG',
+    message: expect.stringContaining(text),
+  });
 });
 
 test('replicate refuses a wrong machine and a foreign or damaged directory, and changes nothing', async () => {
   const directory = await makeDirectory();
   const options = { directory, expect: 1, machine: listMachine() };
   const first = await start();
-  const withMachine = (changes) => first.replicate({ ...options, machine: { ...listMachine(), ...changes } });
-  await expect(withMachine({ async apply() {} })).rejects.toThrow('machine.apply must not be async');
-  await expect(withMachine({ snapshot() {} })).rejects.toThrow('machine.snapshot must return the state');
+  const withMachine = (changes) =>
+    first.replicate({ ...options, machine: { ...listMachine(), ...changes } });
+  await expect(withMachine({ async apply() {} })).rejects.toThrow(
+    'machine.apply must not be async',
+  );
+  await expect(withMachine({ snapshot() {} })).rejects.toThrow(
+    'machine.snapshot must return the state',
+  );
   await (await first.replicate(options)).submit({ add: 'a' });
   await expect(first.replicate(options)).rejects.toThrow('has been called already');
   await first.close();
 
-  await expect((await start({ name: 'other' })).replicate(options)).rejects.toThrow('belongs to the cluster "test"');
+  await expect((await start({ name: 'other' })).replicate(options)).rejects.toThrow(
+    'belongs to the cluster "test"',
+  );
   const file = join(directory, 'server.json');
   const saved = await readFile(file);
   const again = await start();
@@ -130,6 +176,8 @@ test('replicate refuses a wrong machine and a foreign or damaged directory, and 
   await expect(again.replicate(options)).rejects.toThrow('it has a log but no server.json');
   await writeFile(file, saved);
   const machine = listMachine();
-  expect(await (await again.replicate({ ...options, machine })).read(() => machine.items)).toEqual(['a']);
+  expect(await (await again.replicate({ ...options, machine })).read(() => machine.items)).toEqual([
+    'a',
+  ]);
   await again.close();
 });

@@ -23,7 +23,12 @@ export function listMachine() {
  * node once it has started, and loses it at a crash.
  */
 export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings } = {}) {
-  const world = new World({ seed, tracesNetwork: false, link: { latency: { type: 'uniform', minMs: 0.2, maxMs: 2 } }, ...settings.world });
+  const world = new World({
+    seed,
+    tracesNetwork: false,
+    link: { latency: { type: 'uniform', minMs: 0.2, maxMs: 2 } },
+    ...settings.world,
+  });
   const names = Array.from({ length: count }, (_, at) => `n${at + 1}`);
   const processes = new Map();
   const log = [];
@@ -65,15 +70,22 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     running: () => names.filter((name) => world.isRunning(name)).map(sim.at),
     leader: () => sim.running().find(({ group }) => group?.status().isLeader),
     followers: () => sim.running().filter(({ group }) => !group?.status().isLeader),
-    isReady: (name) => (expect === 0 || sim.at(name).group !== undefined) && sim.at(name).cluster?.status().isReady === true,
-    isAgreed: () => sim.running().every(({ cluster }) => cluster?.members().length === sim.running().length),
-    isWorking: () => sim.running().every(({ group }) => group !== undefined && group.status().problem === undefined),
+    isReady: (name) =>
+      (expect === 0 || sim.at(name).group !== undefined) &&
+      sim.at(name).cluster?.status().isReady === true,
+    isAgreed: () =>
+      sim.running().every(({ cluster }) => cluster?.members().length === sim.running().length),
+    isWorking: () =>
+      sim
+        .running()
+        .every(({ group }) => group !== undefined && group.status().problem === undefined),
     run: (work, withinMs = 120_000) => world.complete(Promise.resolve().then(work), withinMs),
     sleep: (durationMs) => world.runAsync(world.clock.nowMs() + durationMs),
     async until(isDone, withinMs = 60_000) {
       const endMs = world.clock.nowMs() + withinMs;
       while (!isDone()) {
-        if (world.clock.nowMs() >= endMs) throw new Error(`not within ${withinMs} ms: ${isDone}\n${sim.describe()}`);
+        if (world.clock.nowMs() >= endMs)
+          throw new Error(`not within ${withinMs} ms: ${isDone}\n${sim.describe()}`);
         await sim.sleep(50);
       }
     },

@@ -7,7 +7,9 @@ function withTopic(count = 3) {
   const onStart = (process) => {
     process.heard = [];
     process.topic = process.cluster.topic('news', z.union([z.number(), z.string()]));
-    process.topic.subscribe((value) => process.heard.push(value), { onGap: () => process.heard.push('gap') });
+    process.topic.subscribe((value) => process.heard.push(value), {
+      onGap: () => process.heard.push('gap'),
+    });
   };
   return simulatedCluster({ count, expect: 0, onStart }).settle();
 }

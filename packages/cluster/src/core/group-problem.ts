@@ -1,5 +1,12 @@
 import { firstVotersOf, rivalProblem } from './founding.js';
-import { isAlive, type Member, type Recovery, type Server, type ServerMember, serversOf } from './member.js';
+import {
+  isAlive,
+  type Member,
+  type Recovery,
+  type Server,
+  type ServerMember,
+  serversOf,
+} from './member.js';
 import { FIRST_LED_INDEX, wantedVoterCount } from './voters.js';
 
 /** The facts that say whether a server of a group can serve. */
@@ -66,8 +73,9 @@ export function progressOf(own: Server, facts: ServerFacts): Server {
   const isWorking = facts.hasWorked || others.some(({ stage }) => stage === 'working');
   const isLed = facts.lastIndex >= FIRST_LED_INDEX;
   const stage = own.stage === 'working' || !isLed ? own.stage : isWorking ? 'working' : 'led';
+  // A log that no leader has written to holds nothing that a recovery could have given up.
   const isFollowed = (other: Recovery): boolean =>
-    other.count > (own.recovery?.count ?? 0) && other.term <= facts.appliedTerm;
+    other.count > (own.recovery?.count ?? 0) && (!isLed || other.term <= facts.appliedTerm);
   const recovery = others.flatMap((other) => other.recovery ?? []).find(isFollowed) ?? own.recovery;
   return stage === own.stage && recovery === own.recovery ? own : { ...own, stage, recovery };
 }
@@ -90,7 +98,8 @@ function leaderProblem(view: GroupView, servers: ReadonlyMap<string, ServerMembe
   const { own, voters, lastTerm, lastIndex } = view;
   const count = livingCount(voters, servers);
   const here = `${count} of ${voters.length} voters are here`;
-  if (count * 2 > voters.length) return { reason: 'no-leader', text: `no leader is known; ${here}` };
+  if (count * 2 > voters.length)
+    return { reason: 'no-leader', text: `no leader is known; ${here}` };
   const text =
     `the group has no majority: ${here}. Start the others with their directories. If those are ` +
     'lost for good, restart the one survivor with the newest log with the option recover; ' +

@@ -76,7 +76,8 @@ export class TopicReceiver<Message>
     const { first, skippedAgeMs } = batch;
     if (first > sender.next)
       effects.push({ type: 'gap', sender: sender.name, untilMs: nowMs - skippedAgeMs });
-    const messages = first < sender.next ? batch.messages.slice(sender.next - first) : batch.messages;
+    const messages =
+      first < sender.next ? batch.messages.slice(sender.next - first) : batch.messages;
     if (messages.length > 0) effects.push({ type: 'deliver', sender: sender.name, messages });
     sender.next = Math.max(sender.next, first + batch.messages.length);
     sender.hasEnded ||= batch.isLast;

@@ -58,7 +58,9 @@ export function planVoters(view: VotersView): readonly VotersChange[] {
   return [
     // The log holds no addresses: gossip says where an id is.
     ...fresh.map(([id]): VotersChange => ({ type: 'add-learner', id, address: id })),
-    ...learners.filter((id) => isGone(view, id)).map((id): VotersChange => ({ type: 'remove', id })),
+    ...learners
+      .filter((id) => isGone(view, id))
+      .map((id): VotersChange => ({ type: 'remove', id })),
   ];
 }
 
@@ -81,7 +83,8 @@ export function candidatesOf(
   voters: readonly string[],
 ): readonly string[] {
   const taken = new Set(voters.map((id) => machineOfId(servers, id)));
-  const isFree = (member: ServerMember): boolean => isAlive(member) && !taken.has(machineOf(member));
+  const isFree = (member: ServerMember): boolean =>
+    isAlive(member) && !taken.has(machineOf(member));
   return [...servers].filter(([id, member]) => isFree(member) && !voters.includes(id)).map(idOf);
 }
 
@@ -95,9 +98,13 @@ function sparesOf(view: VotersView, staying: readonly string[]): readonly string
 }
 
 /** A voter that shares its machine with another one, as after a change of addresses. */
-function crowdedVoter({ ownId, servers }: VotersView, voters: readonly string[]): string | undefined {
+function crowdedVoter(
+  { ownId, servers }: VotersView,
+  voters: readonly string[],
+): string | undefined {
   const machines = voters.map((id) => machineOfId(servers, id));
-  const isShared = (at: number): boolean => machines.filter((one) => one === machines[at]).length > 1;
+  const isShared = (at: number): boolean =>
+    machines.filter((one) => one === machines[at]).length > 1;
   return voters.find((id, at) => id !== ownId && isShared(at));
 }
 

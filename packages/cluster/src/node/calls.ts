@@ -1,11 +1,11 @@
-import {
-  isRpcError,
-  type RpcErrorCode,
-  type RpcHandler,
-  type TypedMethod,
-} from '@konsul/rpc';
+import { isRpcError, type RpcErrorCode, type RpcHandler, type TypedMethod } from '@konsul/rpc';
 import { option } from '@konsul/runtime';
-import type { ClusterCallOptions, ClusterMember, ClusterOptions, MemberAnswer } from '../cluster.js';
+import type {
+  ClusterCallOptions,
+  ClusterMember,
+  ClusterOptions,
+  MemberAnswer,
+} from '../cluster.js';
 import type { Member } from '../core/member.js';
 import { ClusterError, type ClusterErrorCode, closedError, reasonOf } from '../errors.js';
 import { CALL_RULES, checkArgument, checked, DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
@@ -127,7 +127,11 @@ export class Calls {
     options?: ClusterCallOptions,
   ): Promise<Answer> {
     const { clock } = this.#parts.host;
-    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata: given } = checked(options, CALL_RULES);
+    const {
+      timeoutMs = DEFAULT_TIMEOUT_MS,
+      signal,
+      metadata: given,
+    } = checked(options, CALL_RULES);
     const body = encode(method, request);
     const metadata = { ...given, [KEY]: key };
     const startMs = clock.nowMs();
@@ -161,7 +165,9 @@ export class Calls {
     if (this.#state === 'closed') throw closedError();
     if (signal?.aborted === true) throw abortedError(signal);
     try {
-      return await method.decodeAnswer(await this.#parts.links.call(member, method.name, body, attempt));
+      return await method.decodeAnswer(
+        await this.#parts.links.call(member, method.name, body, attempt),
+      );
     } catch (cause) {
       throw this.#errorOf(cause, `${method.name} at ${member.name}`, attempt);
     }
@@ -179,7 +185,8 @@ export class Calls {
     if (remote?.code === 'INVALID_BODY') return error('INVALID_VALUE', remote.message);
     if (code === 'UNKNOWN_METHOD')
       return error('UNKNOWN_METHOD', 'the member has no handler for it in its option methods');
-    if (code === 'DEADLINE_EXCEEDED') return error('TIMEOUT', `no answer in ${Math.ceil(timeoutMs)} ms`);
+    if (code === 'DEADLINE_EXCEEDED')
+      return error('TIMEOUT', `no answer in ${Math.ceil(timeoutMs)} ms`);
     const mapped = CODES[code];
     if (mapped !== undefined) return error(mapped, remote?.message ?? reasonOf(cause));
     if (signal?.aborted === true) return abortedError(signal, mayHaveRun);

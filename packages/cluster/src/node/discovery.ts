@@ -2,7 +2,12 @@ import { isIP } from 'node:net';
 import { isRpcError } from '@konsul/rpc';
 import { Cancellation, type Endpoint, FaultLog, formatEndpoint, shuffle } from '@konsul/runtime';
 import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim';
-import { type Alias, type PeersView, placesToAsk, silentAddresses } from '../core/peer-addresses.js';
+import {
+  type Alias,
+  type PeersView,
+  placesToAsk,
+  silentAddresses,
+} from '../core/peer-addresses.js';
 import { ClusterError, reasonOf } from '../errors.js';
 import type { Host } from './host.js';
 import type { Membership } from './membership.js';

@@ -4,11 +4,11 @@ import {
   createRpcServer,
   type Hello,
   isRpcError,
-  methodError,
   type MethodHandler,
+  methodError,
   type Peer,
-  type RpcHandler,
   RpcError,
+  type RpcHandler,
   type RpcServer,
 } from '@konsul/rpc';
 import { Cancellation, type CancelSignal } from '@konsul/runtime';
@@ -59,7 +59,13 @@ export class Links {
     this.#host = host;
     const methods: ReadonlyMap<string, MethodHandler> = this.#handlers;
     this.#server = createRpcServer({ methods, clock, logger, metrics });
-    this.#ownHello = { ...port.pool.identity, protocol: 'rpc', area: '', versionMin: 1, versionMax: 1 };
+    this.#ownHello = {
+      ...port.pool.identity,
+      protocol: 'rpc',
+      area: '',
+      versionMin: 1,
+      versionMax: 1,
+    };
     port.listener.handle({ protocol: 'rpc', ...port.admission }, this.#server.accept);
   }
 
@@ -73,7 +79,11 @@ export class Links {
     const { timeoutMs, signal, metadata } = attempt;
     const failure = this.#membership.failureOf(member);
     const call = (cancellation: CancelSignal | undefined): Promise<Uint8Array> =>
-      this.#port.pool.call(this.#peerOf(member), method, body, { timeoutMs, cancellation, metadata });
+      this.#port.pool.call(this.#peerOf(member), method, body, {
+        timeoutMs,
+        cancellation,
+        metadata,
+      });
     if (signal === undefined) return call(failure);
     const either = eitherSignal(signal, failure);
     return call(either.signal).finally(either.release);
@@ -123,7 +133,9 @@ export class Links {
         reject(error);
       };
       const onAbort = (): void => giveUp('CANCELLED');
-      const cancelTimer = clock.schedule(clock.nowMs() + timeoutMs, () => giveUp('DEADLINE_EXCEEDED'));
+      const cancelTimer = clock.schedule(clock.nowMs() + timeoutMs, () =>
+        giveUp('DEADLINE_EXCEEDED'),
+      );
       signal?.addEventListener('abort', onAbort);
       const run = async (): Promise<void> => {
         try {

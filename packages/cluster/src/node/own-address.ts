@@ -23,7 +23,8 @@ export function ownAddressOf(
   peers: readonly Endpoint[],
   resolved: readonly Endpoint[],
 ): OwnAddress {
-  const advertise = options.advertise === undefined ? undefined : parseEndpoint(options.advertise, 0);
+  const advertise =
+    options.advertise === undefined ? undefined : parseEndpoint(options.advertise, 0);
   const isLocal = advertise === undefined && peers.every(({ host }) => isLoopback(host));
   const loopback = peers.some(({ host }) => host === '::1') ? '::1' : '127.0.0.1';
   const listenHost = options.host ?? (isLocal ? loopback : wildcard());
@@ -47,7 +48,9 @@ export function nearestAddress(
   own: readonly string[],
   peers: readonly Endpoint[],
 ): string | undefined {
-  const others = peers.filter(({ host }) => !isLoopback(host)).map(({ host }) => parseAddress(host));
+  const others = peers
+    .filter(({ host }) => !isLoopback(host))
+    .map(({ host }) => parseAddress(host));
   const scored = own.flatMap((host) => {
     const bytes = parseAddress(host);
     const alike = others.filter((other) => other?.length === bytes?.length);

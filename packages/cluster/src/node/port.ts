@@ -117,9 +117,12 @@ async function listen(options: PortOptions): Promise<{
     } catch (cause) {
       const { code, message } = failureOf(cause);
       if (code === 'EADDRINUSE' && tried < lastPort) continue;
-      const ports = firstPort === lastPort ? `port ${firstPort} is` : `ports ${firstPort} to ${lastPort} are`;
+      const ports =
+        firstPort === lastPort ? `port ${firstPort} is` : `ports ${firstPort} to ${lastPort} are`;
       const reason = code === 'EADDRINUSE' ? `${ports} in use; choose another port` : message;
-      throw new ClusterError('PORT_UNAVAILABLE', `cannot listen on ${listenHost}: ${reason}`, { cause });
+      throw new ClusterError('PORT_UNAVAILABLE', `cannot listen on ${listenHost}: ${reason}`, {
+        cause,
+      });
     }
   }
 }
@@ -132,7 +135,11 @@ async function freePort(options: PortOptions): Promise<number> {
   return port;
 }
 
-async function listenAt(port: number, nodeName: string, options: PortOptions): Promise<PortListener> {
+async function listenAt(
+  port: number,
+  nodeName: string,
+  options: PortOptions,
+): Promise<PortListener> {
   const { clock, logger, metrics } = options.host;
   const listener = createPortListener({
     host: options.listenHost,

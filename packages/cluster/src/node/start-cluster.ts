@@ -85,7 +85,10 @@ class RunningMember {
   #fault: string | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(parts: Omit<DiscoveryParts, 'membership'>, methods: NonNullable<ClusterOptions['methods']>) {
+  constructor(
+    parts: Omit<DiscoveryParts, 'membership'>,
+    methods: NonNullable<ClusterOptions['methods']>,
+  ) {
     const { port, host } = parts;
     const membership = new Membership(port, host, this.#onFault);
     const links = new Links(port, membership, host);
@@ -132,7 +135,8 @@ class RunningMember {
       callOwner: (key, method, request, options) => calls.callOwner(key, method, request, options),
       callAll: (method, request, options) => calls.callAll(method, request, options),
       // The parts below take any value, and check it against the schema that gives these types.
-      topic: ((name: string, schema: Schema) => this.#topics.topic(name, schema)) as Cluster['topic'],
+      topic: ((name: string, schema: Schema) =>
+        this.#topics.topic(name, schema)) as Cluster['topic'],
       replicate: ((options: ReplicateOptions<Schema, unknown, unknown>) =>
         this.#replicate(options)) as Cluster['replicate'],
       ready: (options) => this.#ready(options),
@@ -150,7 +154,9 @@ class RunningMember {
     this.#events.emit('fault', error);
   };
 
-  async #replicate(options: ReplicateOptions<Schema, unknown, unknown>): Promise<Group<unknown, unknown>> {
+  async #replicate(
+    options: ReplicateOptions<Schema, unknown, unknown>,
+  ): Promise<Group<unknown, unknown>> {
     checkReplicateOptions(options);
     if (this.#closing.aborted) throw closedError();
     if (this.#opening !== undefined)
@@ -179,13 +185,20 @@ class RunningMember {
     const closed = this.#closing.aborted ? closedError().detail : undefined;
     const obstacle = closed ?? this.#fault ?? (replica === undefined ? opening : replica.obstacle);
     const problem = closed ?? replica?.problem ?? obstacle;
-    return { isReady: obstacle === undefined, problem, memberCount: this.#membership.living().length };
+    return {
+      isReady: obstacle === undefined,
+      problem,
+      memberCount: this.#membership.living().length,
+    };
   }
 
   async #ready(options: WaitOptions | undefined): Promise<void> {
     const { signal, timeoutMs = Number.POSITIVE_INFINITY } = checked(options, WAIT_RULES);
     const isDone = (): boolean =>
-      this.#status().isReady || this.#closing.aborted || this.#fault !== undefined || signal?.aborted === true;
+      this.#status().isReady ||
+      this.#closing.aborted ||
+      this.#fault !== undefined ||
+      signal?.aborted === true;
     await this.#changes.until(isDone, timeoutMs);
     const { isReady, problem } = this.#status();
     if (isReady) return;

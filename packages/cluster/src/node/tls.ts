@@ -5,7 +5,12 @@ import {
   generateKeyPairSync,
   hkdfSync,
 } from 'node:crypto';
-import { createTlsCredentials, isRpcError, type TlsCredentials, type TlsMaterial } from '@konsul/rpc';
+import {
+  createTlsCredentials,
+  isRpcError,
+  type TlsCredentials,
+  type TlsMaterial,
+} from '@konsul/rpc';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime';
 import type { ClusterCertificates, ClusterOptions } from '../cluster.js';
 import { refuseOption } from '../errors.js';
@@ -39,7 +44,11 @@ export function credentialsOf(options: ClusterOptions): TlsCredentials | undefin
   const material = tls === undefined ? materialOf(name, secretsOf(options)) : pemOf(tls);
   try {
     // A member's name is an address that changes, so the authority alone decides who is one.
-    return createTlsCredentials({ ...material, minVersion: 'TLSv1.3', isServerNameVerified: false });
+    return createTlsCredentials({
+      ...material,
+      minVersion: 'TLSv1.3',
+      isServerNameVerified: false,
+    });
   } catch (error) {
     if (isRpcError(error)) refuseOption(`tls: ${error.detail}`);
     throw error;

@@ -76,7 +76,11 @@ export class Topics {
       publish: (value) => {
         if (this.#state !== 'running') throw closedError();
         const { text, bytes } = encodeChecked(schema, value, subject);
-        this.#sender.input({ type: 'publish', text: `${start}${text}]`, bytes: bytes + start.length });
+        this.#sender.input({
+          type: 'publish',
+          text: `${start}${text}]`,
+          bytes: bytes + start.length,
+        });
       },
       subscribe: (listener, options) => {
         checkArgument('listener', listener, option.callback);
@@ -105,7 +109,8 @@ export class Topics {
     const all = this.#subscriptions.get(subscription.topic) ?? new Set();
     this.#subscriptions.set(subscription.topic, all.add(subscription));
     return () => {
-      if (all.delete(subscription) && all.size === 0) this.#subscriptions.delete(subscription.topic);
+      if (all.delete(subscription) && all.size === 0)
+        this.#subscriptions.delete(subscription.topic);
     };
   }
 
@@ -116,7 +121,10 @@ export class Topics {
     if (type === 'joined') this.#receivers.set(run, member);
     else this.#receivers.delete(run);
     this.#sender.input({ type: type === 'joined' ? 'receiver-up' : 'receiver-down', run });
-    this.#receiver.input({ type: type === 'joined' ? 'sender-up' : `sender-${type}`, from: { name, run } });
+    this.#receiver.input({
+      type: type === 'joined' ? 'sender-up' : `sender-${type}`,
+      from: { name, run },
+    });
   }
 
   #executeSending(effect: SenderEffect): void {
@@ -140,7 +148,9 @@ export class Topics {
     const from = { name: membership.name, run: membership.run };
     const body = encodeBatch({ ...effect.batch, from, to: to.name });
     const isThird = ({ name }: Member): boolean => name !== to.name && name !== from.name;
-    const relay = effect.isRelayed ? pick(host.rng, membership.living().filter(isThird)) : undefined;
+    const relay = effect.isRelayed
+      ? pick(host.rng, membership.living().filter(isThird))
+      : undefined;
     const isSent = await links.call(relay ?? to, METHOD, body, { timeoutMs: SEND_TIMEOUT_MS }).then(
       () => true,
       () => false,
@@ -181,7 +191,11 @@ export class Topics {
       value = validated(schema, given, 'the message');
     } catch (error) {
       const fields = { topic, ...source, reason: reasonOf(error) };
-      this.#occasionalLog.warn(`schema ${topic}`, 'a message was dropped; it counts as a gap', fields);
+      this.#occasionalLog.warn(
+        `schema ${topic}`,
+        'a message was dropped; it counts as a gap',
+        fields,
+      );
       this.#reportGap(subscription, source);
       return;
     }

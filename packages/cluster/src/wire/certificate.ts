@@ -34,7 +34,9 @@ export function writeCertificate(subject: Signer, issuer: Signer, isAuthority: b
     der(0xa3, sequence(basicConstraints)),
   );
   const signature = der(0x03, hex('00'), sign('sha256', body, issuer.privateKey));
-  const lines = sequence(body, algorithm, signature).toString('base64').replace(/.{1,64}/g, '$&\n');
+  const lines = sequence(body, algorithm, signature)
+    .toString('base64')
+    .replace(/.{1,64}/g, '$&\n');
   return `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
 }
 

@@ -60,7 +60,8 @@ export function decodeEntry(text: string): DecodedEntry {
   type Entry = [number, number, string, number, number, string | null, unknown[]];
   const [format, nowMs, sender, floor, number, id, command] = JSON.parse(text) as Entry;
   if (format !== FORMAT) throw new Error('a newer release of @konsul/cluster wrote the command');
-  const isSound = Number.isSafeInteger(floor) && Number.isSafeInteger(number) && /^\w+$/.test(sender);
+  const isSound =
+    Number.isSafeInteger(floor) && Number.isSafeInteger(number) && /^\w+$/.test(sender);
   if (!isSound) throw new Error('the command has no sender or no number');
   return { nowMs, sender, floor, number, id, command: command[0] };
 }
@@ -69,6 +70,9 @@ export function encodeFailure(failure: CommandFailure): string {
   return JSON.stringify(failure);
 }
 
-export function errorOf({ code, message, remote }: CommandFailure, mayHaveRun: boolean): ClusterError {
+export function errorOf(
+  { code, message, remote }: CommandFailure,
+  mayHaveRun: boolean,
+): ClusterError {
   return new ClusterError(code, message, { remote, mayHaveRun });
 }

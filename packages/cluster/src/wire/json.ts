@@ -28,7 +28,9 @@ export function encodeValue(value: unknown, subject: string): Json {
   try {
     text = `[${JSON.stringify(value) ?? ''}]`;
   } catch (cause) {
-    throw new ClusterError('INVALID_VALUE', `${subject} is not JSON: ${reasonOf(cause)}`, { cause });
+    throw new ClusterError('INVALID_VALUE', `${subject} is not JSON: ${reasonOf(cause)}`, {
+      cause,
+    });
   }
   const bytes = Buffer.byteLength(text) - 2;
   if (bytes <= VALUE_BYTES_MAX) return { text, bytes };

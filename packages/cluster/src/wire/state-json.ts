@@ -47,7 +47,8 @@ export function decodeState({ text, mark }: EncodedState): unknown {
 
 function markedOf(value: unknown): readonly [string, unknown] | undefined {
   if (typeof value === 'bigint') return ['BigInt', String(value)];
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : ['Number', String(value)];
+  if (typeof value === 'number')
+    return Number.isFinite(value) ? undefined : ['Number', String(value)];
   if (typeof value !== 'object' || value === null) return undefined;
   if (value instanceof Map) return ['Map', [...value]];
   if (value instanceof Set) return ['Set', [...value]];

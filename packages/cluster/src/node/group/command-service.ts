@@ -1,3 +1,4 @@
+import type { Member } from '../../core/member.js';
 import { reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';
 import {
@@ -12,7 +13,6 @@ import {
 import { type Schema, textOfBytes, validated } from '../../wire/json.js';
 import type { Host } from '../host.js';
 import { type Attempt, type Links, notHere, passOn } from '../links.js';
-import type { Member } from '../../core/member.js';
 import type { GroupServer } from './group-server.js';
 
 const SUBMIT_METHOD = `${OWN_PREFIX}submit`;

@@ -1,7 +1,12 @@
 import type { Raft, RaftNodeStatus } from '@konsul/raft';
 import { Cancellation, FaultLog } from '@konsul/runtime';
 import { chooseGroup, firstVotersOf } from '../../core/founding.js';
-import { type GroupProblem, groupProblem, nextRecovery, progressOf } from '../../core/group-problem.js';
+import {
+  type GroupProblem,
+  groupProblem,
+  nextRecovery,
+  progressOf,
+} from '../../core/group-problem.js';
 import { type Server, type ServerMember, serversOf } from '../../core/member.js';
 import { FIRST_LED_INDEX, holderCount, planVoters, type VotersView } from '../../core/voters.js';
 import { reasonOf } from '../../errors.js';
@@ -28,7 +33,9 @@ export interface GroupServerParts extends ServerParts {
 }
 
 /** Why this member serves no commands. */
-export type Problem = GroupProblem | { readonly reason: 'no-group' | 'stopped'; readonly text: string };
+export type Problem =
+  | GroupProblem
+  | { readonly reason: 'no-group' | 'stopped'; readonly text: string };
 
 /** Runs the rules of a group for one server: it finds its group, runs Raft, and chooses the voters. */
 export class GroupServer {
@@ -68,7 +75,9 @@ export class GroupServer {
   /** Whether this server must not even pass a command on, since its group may be the wrong one. */
   get isBarred(): boolean {
     const reason = this.problem?.reason;
-    return reason === 'rival' || reason === 'recovered' || reason === 'no-group' || reason === 'stopped';
+    return (
+      reason === 'rival' || reason === 'recovered' || reason === 'no-group' || reason === 'stopped'
+    );
   }
 
   onChange(listener: () => void): void {
@@ -140,7 +149,12 @@ export class GroupServer {
     this.changes.notify();
   }
 
-  #problemOf({ configuration, leader, lastIndex, appliedTerm = 0 }: RaftNodeStatus): Problem | undefined {
+  #problemOf({
+    configuration,
+    leader,
+    lastIndex,
+    appliedTerm = 0,
+  }: RaftNodeStatus): Problem | undefined {
     const { voters, votersOutgoing } = configuration;
     return groupProblem({
       own: this.own as GroupedServer,
@@ -229,7 +243,9 @@ export class GroupServer {
     if (!isKept) this.own = { ...before, group: chosen, stage: 'new', recovery: undefined };
     await directory.save(this.own);
     await this.#startRaft(this.own as GroupedServer);
-    const message = isFounding ? 'this server has founded the group' : 'this server has entered the group';
+    const message = isFounding
+      ? 'this server has founded the group'
+      : 'this server has entered the group';
     if (!isKept) host.logger.info(message, { id: before.id, groupId: groupIdOf(chosen) });
     membership.announce(this.own);
   }
@@ -250,7 +266,12 @@ export class GroupServer {
 
   async #startRaft(own: GroupedServer): Promise<Raft<string>> {
     const raft = await startRaftNode(own, this.#parts.state.stateMachine, this.#parts);
-    const news = ['role-changed', 'leader-changed', 'configuration-changed', 'configuration-committed'] as const;
+    const news = [
+      'role-changed',
+      'leader-changed',
+      'configuration-changed',
+      'configuration-committed',
+    ] as const;
     for (const name of news) raft.on(name, () => this.#review());
     raft.on('fault', (error) => this.#fail(error));
     this.raft = raft;

@@ -46,7 +46,11 @@ export class LeaderTasks {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#follow();
-    await within(this.#host.clock, END_MS, Promise.all([...this.#entries].map(({ lastRun }) => lastRun)));
+    await within(
+      this.#host.clock,
+      END_MS,
+      Promise.all([...this.#entries].map(({ lastRun }) => lastRun)),
+    );
   }
 
   #follow(): void {
@@ -75,7 +79,8 @@ export class LeaderTasks {
       try {
         if (isCurrent === true && !signal.aborted) return void (await task(signal, term));
       } catch (error) {
-        if (!signal.aborted) this.#occasionalLog.warn('task', 'a task of whileLeader threw', { error });
+        if (!signal.aborted)
+          this.#occasionalLog.warn('task', 'a task of whileLeader threw', { error });
       }
       await sleep(this.#host.clock, RESTART_MS, signal);
     }

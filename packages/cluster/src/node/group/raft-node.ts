@@ -38,7 +38,13 @@ export async function startRaftNode(
   const { clock, rng, logger, metrics } = host;
   const { listener, pool, endpoint: localEndpoint, admission } = port;
   const transport = createStreamRaftTransport({
-    streams: createProtocolStreamTransport({ protocol: 'raft', listener, pool, localEndpoint, ...admission }),
+    streams: createProtocolStreamTransport({
+      protocol: 'raft',
+      listener,
+      pool,
+      localEndpoint,
+      ...admission,
+    }),
     nodeId: id,
     address: id,
     addressOf: (peer) => serversOf(membership.all(), group).get(peer)?.name ?? null,
@@ -86,8 +92,17 @@ export async function recoverGroup(
   { id, group }: GroupedServer,
   { directory, membership, host }: ServerParts,
 ): Promise<boolean> {
-  const options = { id, configuration: configurationOf([id]), isLearnerAllowed: true, rng: host.rng };
-  const found = await recoverCluster({ ...options, ...directory.storesOf(id, group), isDryRun: true });
+  const options = {
+    id,
+    configuration: configurationOf([id]),
+    isLearnerAllowed: true,
+    rng: host.rng,
+  };
+  const found = await recoverCluster({
+    ...options,
+    ...directory.storesOf(id, group),
+    isDryRun: true,
+  });
   const voters = found.previousConfiguration.voters.map((voter) => voter.id);
   const others = voters.filter((voter) => voter !== id);
   const otherCount = livingCount(others, serversOf(membership.all(), group));

@@ -1,5 +1,5 @@
 import type { RaftNodeStatus } from '@konsul/raft';
-import { type CancelSignal } from '@konsul/runtime';
+import type { CancelSignal } from '@konsul/runtime';
 import { someOf } from '../../core/member.js';
 import { reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';
@@ -44,7 +44,10 @@ export class Readiness {
     this.obstacle = 'this server is catching up';
     await raft?.readIndex();
     const attempt = { timeoutMs: 5 * CONTACT_MS };
-    return textOfBytes(await this.#links.call(leader, VOTERS_METHOD, new Uint8Array(0), attempt)) || undefined;
+    return (
+      textOfBytes(await this.#links.call(leader, VOTERS_METHOD, new Uint8Array(0), attempt)) ||
+      undefined
+    );
   }
 
   /** Gossip takes seconds to see a death, so each voter must answer the leader after the question. */
@@ -65,7 +68,9 @@ export class Readiness {
 
   #silentVoters({ id: ownId, configuration, peers }: RaftNodeStatus, elapsedMs: number): string[] {
     const { servers } = this.#server;
-    const heard = peers.filter(({ lastContactMs }) => lastContactMs < elapsedMs).map(({ id }) => id);
+    const heard = peers
+      .filter(({ lastContactMs }) => lastContactMs < elapsedMs)
+      .map(({ id }) => id);
     const isHere = (id: string): boolean =>
       servers.get(id)?.status === 'alive' && (id === ownId || heard.includes(id));
     const silent = configuration.voters.filter(({ id }) => !isHere(id));

@@ -4,7 +4,13 @@ import type { WaitOptions } from '../../cluster.js';
 import { candidatesOf } from '../../core/voters.js';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import type { Group, GroupStatus, ReplicateOptions, SubmitOptions } from '../../group.js';
-import { checkArgument, checked, DEFAULT_TIMEOUT_MS, SUBMIT_RULES, WAIT_RULES } from '../../options.js';
+import {
+  checkArgument,
+  checked,
+  DEFAULT_TIMEOUT_MS,
+  SUBMIT_RULES,
+  WAIT_RULES,
+} from '../../options.js';
 import { encodeChecked, type Schema } from '../../wire/json.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
@@ -73,7 +79,8 @@ export class Replica {
     this.#tasks = new LeaderTasks(server, host);
     this.#readiness = new Readiness(server, links, host);
     server.onChange(() => {
-      if (server.problem?.reason === 'stopped') this.#submitter.failAll('STOPPED', server.problem.text);
+      if (server.problem?.reason === 'stopped')
+        this.#submitter.failAll('STOPPED', server.problem.text);
     });
     void this.#readiness.watch(parts.closing);
     this.group = {
@@ -103,11 +110,15 @@ export class Replica {
     const status = raft?.status();
     if (status?.role !== 'leader') return;
     const isFit = (id: string): boolean =>
-      servers.get(id)?.status === 'alive' && status.configuration.voters.some((one) => one.id === id);
+      servers.get(id)?.status === 'alive' &&
+      status.configuration.voters.some((one) => one.id === id);
     const isSilent = (lastContactMs: number): number => Number(lastContactMs > 500);
     const [successor] = status.peers
       .filter(({ id }) => isFit(id))
-      .sort((a, b) => isSilent(a.lastContactMs) - isSilent(b.lastContactMs) || b.matchIndex - a.matchIndex);
+      .sort(
+        (a, b) =>
+          isSilent(a.lastContactMs) - isSilent(b.lastContactMs) || b.matchIndex - a.matchIndex,
+      );
     if (successor === undefined) return;
     await raft?.transferLeadership(successor.id).catch(() => undefined);
     // The successor needs this server's vote.
@@ -137,7 +148,10 @@ export class Replica {
     const { voters, votersOutgoing } = status.configuration;
     const ids = voters.map(({ id }) => id);
     if (!ids.includes(own.id))
-      return votersOutgoing.length > 0 || (this.#server.raft?.status().commitIndex ?? 0) < status.configurationIndex;
+      return (
+        votersOutgoing.length > 0 ||
+        (this.#server.raft?.status().commitIndex ?? 0) < status.configurationIndex
+      );
     const staying = ids.filter((id) => servers.get(id)?.status === 'alive');
     return candidatesOf(servers, staying).length > 0;
   }
@@ -149,7 +163,10 @@ export class Replica {
     return this.#submitter.submit(json, given);
   }
 
-  async #read<Result>(query: () => Result, options: WaitOptions | undefined): Promise<Awaited<Result>> {
+  async #read<Result>(
+    query: () => Result,
+    options: WaitOptions | undefined,
+  ): Promise<Awaited<Result>> {
     checkArgument('query', query, option.callback);
     const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = checked(options, WAIT_RULES);
     const server = this.#server;
@@ -162,13 +179,18 @@ export class Replica {
       // A group that has not begun to work may yet be given up for one that holds commands.
       const raft = server.own.stage === 'working' && !server.isBarred ? server.raft : undefined;
       const reading = raft?.readIndex(signal === undefined ? undefined : { signal });
-      const index = await (reading && within(clock, endMs - clock.nowMs(), reading))?.catch((error) => {
-        if (isRaftError(error)) reason = reasonOf(error);
-      });
+      const index = await (reading && within(clock, endMs - clock.nowMs(), reading))?.catch(
+        (error) => {
+          if (isRaftError(error)) reason = reasonOf(error);
+        },
+      );
       if (index !== undefined) return await query();
       await server.changes.next();
     }
-    throw new ClusterError('TIMEOUT', `the read has no answer after ${timeoutMs} ms: ${this.problem ?? reason}`);
+    throw new ClusterError(
+      'TIMEOUT',
+      `the read has no answer after ${timeoutMs} ms: ${this.problem ?? reason}`,
+    );
   }
 
   #requireRunning(): void {

@@ -59,7 +59,9 @@ function inMemory(
       const head = JSON.stringify({ format: SNAPSHOT_FORMAT, mark, records: [...table.records()] });
       const durationMs = Math.round(clock.nowMs() - startMs);
       if (durationMs > SLOW_SNAPSHOT_MS)
-        logger.warn('a snapshot has blocked the process; keep so large a state on disk', { durationMs });
+        logger.warn('a snapshot has blocked the process; keep so large a state on disk', {
+          durationMs,
+        });
       return { data: chunksOf([`${head}\n`, text]) };
     },
     async restore(_, data) {
@@ -144,13 +146,17 @@ function outcomeOf(machine: Machine, command: unknown, context: CommandContext):
   try {
     return encodeValue(answer, 'its answer').text;
   } catch (error) {
-    return encodeFailure({ code: 'ANSWER_LOST', message: `the command has run, but ${reasonOf(error)}` });
+    return encodeFailure({
+      code: 'ANSWER_LOST',
+      message: `the command has run, but ${reasonOf(error)}`,
+    });
   }
 }
 
 function* chunksOf(texts: readonly string[]): Generator<Uint8Array> {
   for (const text of texts) {
     const bytes = Buffer.from(text);
-    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+      yield bytes.subarray(at, at + CHUNK_BYTES);
   }
 }

@@ -1,5 +1,10 @@
 import { createHash } from 'node:crypto';
-import { createFileSnapshotStore, createWalLogStore, type LogStore, type SnapshotStore } from '@konsul/raft';
+import {
+  createFileSnapshotStore,
+  createWalLogStore,
+  type LogStore,
+  type SnapshotStore,
+} from '@konsul/raft';
 import { type CancelSignal, type DiskLock, writeFileAtomically } from '@konsul/runtime';
 import { type Server, STAGES } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
@@ -129,7 +134,8 @@ export async function lockDirectory(
       const reason = reasonOf(cause);
       if (failureOf(cause).code !== 'LOCKED') throw unusable(path, reason, cause);
       if (clock.nowMs() >= endMs) throw unusable(path, `${reason}; ${cure}`, cause);
-      if (isFirst) logger.warn(`waiting for another process to release the directory; ${cure}`, { reason });
+      if (isFirst)
+        logger.warn(`waiting for another process to release the directory; ${cure}`, { reason });
       await sleep(clock, LOCK_RETRY_MS, closing);
     }
   }
@@ -145,7 +151,8 @@ function parse(bytes: Uint8Array): Saved | undefined {
   try {
     const saved = JSON.parse(textOfBytes(bytes)) as Saved;
     if (saved.format > FORMAT) return saved;
-    const isSound = typeof saved.id === 'string' && saved.startCount > 0 && STAGES.includes(saved.stage);
+    const isSound =
+      typeof saved.id === 'string' && saved.startCount > 0 && STAGES.includes(saved.stage);
     return isSound ? saved : undefined;
   } catch {
     return undefined;

@@ -93,7 +93,8 @@ export class Submitter {
         mayHaveRun: false,
       };
       if (signal !== undefined) {
-        const onAbort = (): void => this.#end(command).reject(abortedError(signal, mayHaveRun(command)));
+        const onAbort = (): void =>
+          this.#end(command).reject(abortedError(signal, mayHaveRun(command)));
         signal.addEventListener('abort', onAbort);
         command.stopListening = () => signal.removeEventListener('abort', onAbort);
       }
@@ -108,7 +109,9 @@ export class Submitter {
   /** Rejects all open commands. */
   failAll(code: ClusterErrorCode, detail: string): void {
     for (const command of this.#open.values())
-      this.#end(command).reject(new ClusterError(code, detail, { mayHaveRun: mayHaveRun(command) }));
+      this.#end(command).reject(
+        new ClusterError(code, detail, { mayHaveRun: mayHaveRun(command) }),
+      );
     this.#unsent = [];
     this.#expiry?.cancel();
     this.#expiry = undefined;
@@ -149,7 +152,8 @@ export class Submitter {
     for (let rest = commands.filter(isOpen); rest.length > 0; rest = rest.filter(isOpen)) {
       const leaderChange = this.#leaderChange;
       if (!this.#parts.server.isBarred) await this.#attempt(rest);
-      if (rest.some(isOpen) && leaderChange === this.#leaderChange) await this.#parts.server.changes.next();
+      if (rest.some(isOpen) && leaderChange === this.#leaderChange)
+        await this.#parts.server.changes.next();
     }
     this.#inFlightCount -= 1;
     if (this.#unsent.length > 0) this.#sendSoon();
@@ -159,7 +163,12 @@ export class Submitter {
     const { server, service, membership } = this.#parts;
     while (this.#floor < this.#nextNumber && !this.#open.has(this.#floor)) this.#floor += 1;
     const lines = commands.map(({ line }) => line);
-    const batch = { group: server.own.group ?? '', sender: membership.run, floor: this.#floor, lines };
+    const batch = {
+      group: server.own.group ?? '',
+      sender: membership.run,
+      floor: this.#floor,
+      lines,
+    };
     const attempt = { timeoutMs: ATTEMPT_TIMEOUT_MS, signal: this.#leaderChange };
     const relay = this.#isRelayed || server.leader === undefined ? this.#pickRelay() : undefined;
     let hasReachedLog = true;
@@ -181,14 +190,17 @@ export class Submitter {
 
   #pickRelay(): Member | undefined {
     const { server, membership, host } = this.#parts;
-    const isOther = (member: Member): boolean => member !== server.leader && member.name !== membership.name;
+    const isOther = (member: Member): boolean =>
+      member !== server.leader && member.name !== membership.name;
     return pick(host.rng, [...server.servers.values()].filter(isAlive).filter(isOther));
   }
 
   #settle(command: OpenCommand | undefined, outcome: Outcome): void {
     if (command === undefined || outcome === null || !this.#open.has(command.number)) return;
     if ('code' in outcome)
-      this.#end(command).reject(errorOf(outcome, command.mayHaveRun || outcome.code !== 'INVALID_VALUE'));
+      this.#end(command).reject(
+        errorOf(outcome, command.mayHaveRun || outcome.code !== 'INVALID_VALUE'),
+      );
     else this.#end(command).resolve(outcome[0]);
   }
 
@@ -213,7 +225,9 @@ export class Submitter {
       if (command.endMs > nowMs) nextMs = Math.min(nextMs, command.endMs);
       else {
         const detail = `the command has no answer after ${command.timeoutMs} ms: ${reason}`;
-        this.#end(command).reject(new ClusterError('TIMEOUT', detail, { mayHaveRun: mayHaveRun(command) }));
+        this.#end(command).reject(
+          new ClusterError('TIMEOUT', detail, { mayHaveRun: mayHaveRun(command) }),
+        );
       }
     }
     this.#unsent = this.#unsent.filter(({ number }) => this.#open.has(number));
