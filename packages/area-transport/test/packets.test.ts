@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { ByteStream, Endpoint } from '@konsul/runtime';
+import { silentLogger } from '@konsul/runtime';
 import { ManualClock } from '@konsul/runtime/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { encodePacket } from '../src/core/index.js';
@@ -266,4 +267,16 @@ describe('options', () => {
     await listener.close();
     expect(() => createAreaTransport({ area: dc1, pool, listener })).toThrow('[NOT_LISTENING]');
   });
+});
+
+test('packets beyond the size limit are logged once, with the member and the cure', async () => {
+  const { pool, listener, endpoint } = await servers.start(dc1);
+  const lines: unknown[] = [];
+  const logger = { ...silentLogger, warn: (_: string, fields: unknown) => void lines.push(fields) };
+  const { datagrams } = createAreaTransport({ pool, listener, logger, packetBytesMax: 10 });
+  servers.onClose(() => datagrams.close());
+  await datagrams.listen(() => undefined);
+  for (const size of [11, 12]) datagrams.send(endpoint, new Uint8Array(size));
+  const cure = expect.stringContaining('packetBytesMax');
+  expect(lines).toMatchObject([{ address: `127.0.0.1:${endpoint.port}`, cure }]);
 });
