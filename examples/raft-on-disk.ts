@@ -74,24 +74,26 @@ async function append(servers: readonly Raft<number>[], entry: string): Promise<
   }
 }
 
-async function withGroup(use: (servers: readonly Raft<number>[]) => Promise<void>): Promise<void> {
+async function withGroup(
+  start: 'first' | 'later',
+  use: (servers: readonly Raft<number>[]) => Promise<void>,
+): Promise<void> {
   const servers = [...ports].map(([id, port]) => createServer(id, join(root, id), port));
   try {
     await Promise.all(servers.map((server) => server.start()));
-    const [founder] = servers;
-    // A group is founded once. At later starts the log contains its members.
-    const isNew = founder?.status().lastIndex === 0;
-    if (isNew) await founder?.bootstrap({ voters });
+    // An empty log is no sign of a first start, since a disk may have been lost. A program that
+    // cannot know uses `formGroup`.
+    if (start === 'first') await servers[0]?.bootstrap({ voters });
     await use(servers);
   } finally {
     await Promise.all(servers.map((server) => server.stop()));
   }
 }
 
-await withGroup(async (servers) => {
+await withGroup('first', async (servers) => {
   console.log(`the list has ${await append(servers, 'first')} entry`);
 });
-await withGroup(async (servers) => {
+await withGroup('later', async (servers) => {
   const count = await append(servers, 'second');
   console.log(`after a restart the list has ${count} entries`);
   if (count !== 2) throw new Error('the log must be there after a restart');

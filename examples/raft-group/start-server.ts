@@ -43,8 +43,8 @@ export async function startServer<Result>(
   const id = await loadServerId({ directory, disk, rng });
   const address = `${name}:${port}`;
   const identity = { datacenter: clusterId, nodeName: name };
-  const ports = { identity, tls, network, clock, logger };
-  const listener = createPortListener({ ...ports, host, port });
+  const ports = { identity, tls, network, clock };
+  const listener = createPortListener({ ...ports, host, port, logger });
   const pool = createConnectionPool({ ...ports, rng });
   await listener.listen();
 

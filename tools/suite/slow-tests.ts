@@ -84,6 +84,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/raft/src/storage/wal/wal-log-store.property.test.ts',
   'packages/raft/src/testing/raft-transport-contract.test.ts',
   'packages/raft/test/node/backup.test.ts',
+  'packages/raft/test/node/logged-faults.test.ts',
   'packages/raft/test/node/power-loss.test.ts',
   'packages/raft/test/node/sessions.test.ts',
   'packages/raft/test/node/slow-link.test.ts',

@@ -10,22 +10,42 @@ const CURES: ReadonlyMap<unknown, string> = new Map([
     'a majority of the servers must run and reach each other; if it is lost for good, see "konsul cluster recover -help"',
   ]),
   ['storage-stalled', 'check the load and the health of the disk'],
-  ['timeout', 'check the machine, and the firewall for the server port'],
   ['stays-learner', 'check that the server runs, and that its disk and its link keep up'],
 ]);
 
+/** The connection pool logs failed dials, and the founder a server that waits for its group. */
+const LOGGED_ELSEWHERE: ReadonlySet<unknown> = new Set([
+  'connection-refused',
+  'timeout',
+  'name-not-found',
+  'dial-failed',
+  'no-group',
+]);
+const ENDS: ReadonlySet<string> = new Set([
+  'a Raft peer is reached again',
+  'this server has a Raft leader again',
+]);
+const PEER_COUNT_MAX = 1024;
+
 /** Adapts the lines of Raft to the agent, whose operators cannot call the library. */
 export function raftLogger(logger: Logger): Logger {
+  /** The peers with a warning that has not ended; undefined stands for the whole group. */
+  const warned = new Set<unknown>();
   const withCure = (fields: LogFields | undefined): LogFields | undefined => {
     const cure = CURES.get(fields?.['reason']);
     return cure === undefined ? fields : { ...fields, cure };
   };
   return {
     debug: (message, fields) => logger.debug(message, fields),
-    info: (message, fields) => logger.info(message, fields),
+    info(message, fields) {
+      const isEndOfOmitted = ENDS.has(message) && !warned.delete(fields?.['peer']);
+      logger[isEndOfOmitted ? 'debug' : 'info'](message, fields);
+    },
     warn(message, fields) {
-      // The founder reports a server that waits for its group.
-      if (fields?.['reason'] !== 'no-group') logger.warn(message, withCure(fields));
+      if (LOGGED_ELSEWHERE.has(fields?.['reason'])) return logger.debug(message, fields);
+      if (warned.size >= PEER_COUNT_MAX) warned.clear();
+      if (fields?.['reason'] !== undefined) warned.add(fields['peer']);
+      logger.warn(message, withCure(fields));
     },
     error(message, fields) {
       if (fields?.['reason'] !== 'conflict-below-commit') logger.error(message, fields);
