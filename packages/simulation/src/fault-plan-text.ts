@@ -82,7 +82,10 @@ function parsePlan<Kind extends Fault | DeploymentFault>(
 }
 
 function formatFault(fault: Fault | DeploymentFault): string {
-  if (isDeploymentFault(fault)) return formatDeploymentFault(fault);
+  return isDeploymentFault(fault) ? formatDeploymentFault(fault) : formatBasicFault(fault);
+}
+
+function formatBasicFault(fault: Fault): string {
   switch (fault.type) {
     case 'partition':
       return `partition ${fault.groups.map((group) => group.join(' ')).join(' | ')}`;
