@@ -86,6 +86,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/raft/src/testing/raft-transport-contract.test.ts',
   'packages/raft/test/node/backup.test.ts',
   'packages/raft/test/node/catch-up.test.ts',
+  'packages/raft/test/node/logged-faults.test.ts',
   'packages/raft/test/node/power-loss.test.ts',
   'packages/raft/test/node/sessions-on-disk.test.ts',
   'packages/raft/test/node/sessions.test.ts',
