@@ -138,8 +138,11 @@ export class TopicSender implements ProtocolCore<SenderInput, SenderEffect> {
       cursor.hasLast = isLast;
       return;
     }
+    const wasRelayed = nowMs < cursor.relayUntilMs;
+    // A receiver that neither way reaches has most likely closed, too. Otherwise it sees a gap.
+    if (wasRelayed && this.#isClosing) this.#cursors.delete(run);
     // Gossip keeps a member alive if only the link to it is broken, so try the other way next.
-    cursor.relayUntilMs = nowMs < cursor.relayUntilMs ? nowMs : nowMs + RELAY_MS;
+    cursor.relayUntilMs = wasRelayed ? nowMs : nowMs + RELAY_MS;
     cursor.retryAtMs = nowMs + RETRY_MS;
   }
 

@@ -12,13 +12,16 @@ import {
   systemClock,
 } from '@konsul/runtime';
 import type { ClusterOptions } from '../cluster.js';
+import { lowerLogger } from './lower-logger.js';
 
-/** The parts that a member hands to the packages below it. */
+/** The machine under a member, and its outputs. */
 export interface Host {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly disk: Disk;
   readonly logger: Logger;
+  /** For the packages below. */
+  readonly lowerLogger: Logger;
   readonly metrics: Metrics;
 }
 
@@ -30,10 +33,16 @@ const standardErrorLogger: Logger = {
   error: (message, fields) => writeLine('error', message, fields),
 };
 
-export function hostOf(options: ClusterOptions): Host {
+export function hostOf(
+  options: ClusterOptions,
+  isSilenceExpected: (address: string) => boolean,
+): Host {
   const { clock = systemClock, rng = createSystemRng(), disk = nodeDisk } = options;
-  const { logger = standardErrorLogger, metrics } = options;
-  return { clock, rng, disk, ...hostOutputs({ logger, metrics }) };
+  const { logger, metrics } = hostOutputs({
+    logger: options.logger ?? standardErrorLogger,
+    metrics: options.metrics,
+  });
+  return { clock, rng, disk, logger, lowerLogger: lowerLogger(logger, isSilenceExpected), metrics };
 }
 
 /** Twelve random hexadecimal digits. */

@@ -44,7 +44,7 @@ export interface Port {
 /** @throws ClusterError PORT_UNAVAILABLE */
 export async function openPort(options: PortOptions): Promise<Port> {
   const { clusterName, listenHost, tls, network } = options;
-  const { clock, rng, logger, metrics } = options.host;
+  const { clock, rng, lowerLogger: logger, metrics } = options.host;
   const { listener, identity, endpoint } = await listen(options);
   const pool = createConnectionPool({
     identity,
@@ -140,7 +140,7 @@ async function listenAt(
   nodeName: string,
   options: PortOptions,
 ): Promise<PortListener> {
-  const { clock, logger, metrics } = options.host;
+  const { clock, lowerLogger: logger, metrics } = options.host;
   const listener = createPortListener({
     host: options.listenHost,
     port,

@@ -54,14 +54,15 @@ const READY_POLL_MS = 50;
 export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const options = checkedClusterOptions(given);
   const { name: clusterName, network, lookup = systemLookup, methods = [] } = options;
-  const host = hostOf(options);
+  let member: RunningMember | undefined;
+  const host = hostOf(options, (address) => member?.expectsSilenceAt(address) === true);
   const firstPort = Number(options.port ?? DEFAULT_PORT);
   const peers = peersOf(options, firstPort);
   const tls = credentialsOf(options);
   const resolved = await resolvePeers(peers, lookup, host);
   const address = ownAddressOf(options, peers, resolved.addresses);
   const port = await openPort({ ...address, clusterName, firstPort, tls, network, host });
-  const member = new RunningMember({ peers, firstPort, lookup, port, host }, methods);
+  member = new RunningMember({ peers, firstPort, lookup, port, host }, methods);
   await member.start(resolved);
   host.logger.info('this member has started', { cluster: clusterName, member: member.api.name });
   return member.api;
@@ -107,8 +108,12 @@ class RunningMember {
     this.#topics = new Topics({ links, membership, host, onFault: this.#onFault });
     this.#changes = new Changes(host.clock, READY_POLL_MS);
     membership.onChange((changes) => {
-      for (const { type, member } of changes)
-        if (member.name !== membership.name) this.#events.emit(`member-${type}`, shown(member));
+      for (const { type, member } of changes) {
+        if (member.name === membership.name) continue;
+        const level = type === 'failed' && !this.#closing.aborted ? 'warn' : 'info';
+        host.logger[level](`a member has ${type}`, { member: member.name });
+        this.#events.emit(`member-${type}`, shown(member));
+      }
     });
     this.api = this.#createApi();
   }
@@ -122,6 +127,10 @@ class RunningMember {
       throw error;
     }
     this.#host.clock.defer(() => this.#calls.open());
+  }
+
+  expectsSilenceAt(address: string): boolean {
+    return this.#closing.aborted || this.#membership.member(address)?.status === 'left';
   }
 
   #createApi(): Cluster {

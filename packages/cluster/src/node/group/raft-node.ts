@@ -35,7 +35,7 @@ export async function startRaftNode(
   stateMachine: StateMachine<string>,
   { directory, port, membership, host }: ServerParts,
 ): Promise<Raft<string>> {
-  const { clock, rng, logger, metrics } = host;
+  const { clock, rng, lowerLogger: logger, metrics } = host;
   const { listener, pool, endpoint: localEndpoint, admission } = port;
   const transport = createStreamRaftTransport({
     streams: createProtocolStreamTransport({
