@@ -55,5 +55,11 @@ test.each(['server.consul', 'server.dc2.consul'])(
     const inNone = await cluster.server(methods, { listener: { identity, tls } });
     const back = cluster.pool({ tls: ours }).pool.call(inNone.endpoint, 'where', '');
     expect(await failure(back)).toMatchObject({ code: 'HANDSHAKE_FAILED' });
+    const lenient = await tlsFor(name, { isServerNameVerified: false });
+    const open = await cluster.server(methods, { listener: { identity, tls: lenient } });
+    const asNone = { ...open.endpoint, datacenter: '' };
+    await expect(cluster.pool({ tls: ours }).pool.call(asNone, 'where', '')).rejects.toThrow(
+      'server.dc1.consul',
+    );
   },
 );

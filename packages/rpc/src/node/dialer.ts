@@ -266,7 +266,7 @@ class Dial {
     // If we made the TLS handshake and a datacenter was requested, the handshake has already
     // checked the certificate against that datacenter. Otherwise check the certificate against the
     // datacenter that the peer names, or against ours if it names none.
-    if (isOwnHandshake && datacenter !== undefined) return undefined;
+    if (isOwnHandshake && datacenter) return undefined;
     return tls?.serverObjection?.(this.#socket, ack.datacenter || identity.datacenter);
   }
 
