@@ -50,10 +50,10 @@ export class Client {
   }
 
   async start(requester: Requester): Promise<void> {
-    const { config } = this.#context;
+    const { config, rng, clock } = this.#context;
     const endpoint = { host: config.serfLanBindAddress, port: config.ports.serfLan };
     await openListener('LAN gossip', endpoint, () => this.lan.start());
-    routeThrough(this.#router, LAN_AREA_ID, this.lan, { rng: this.#context.rng });
+    routeThrough(this.#router, LAN_AREA_ID, this.lan, { rng, clock });
     this.detours.start(requester);
   }
 

@@ -132,6 +132,27 @@ describe('an attached pool', () => {
     expect(await hostAfter(() => router.findRoute('dc2').reportFailure())).toEqual(['10.0.0.1']);
   });
 
+  test.each([
+    { claimant: 'stale gossip', answering: [], hosts: ['10.0.0.1', '10.0.0.1'] },
+    { claimant: 'a second process', answering: ['10.0.0.2'], hosts: ['10.0.0.2', '10.0.0.1'] },
+  ])('takes calls back from $claimant after a short cut', async ({ answering, hosts }) => {
+    const first = memberOf('a');
+    const other = { ...memberOf('b'), endpoint: { host: '10.0.0.3', port: 8302 } };
+    const pool = new FakePool(first, other);
+    const alive = new Set(['10.0.0.3', ...answering]);
+    const clock = new VirtualClock();
+    const ping = async ({ endpoint }: RouterServer) => alive.has(endpoint.host);
+    const router = createFederationRouter({ localDatacenter: 'dc1', ping, clock });
+    attachPool({ router, areaId: 'wan', pool, toServer, clock });
+    const host = () => router.servers('wan', 'dc2').find(({ name }) => name === 'a')?.endpoint.host;
+    pool.claim(first, { ...first, endpoint: { host: '10.0.0.2', port: 8302 } });
+    await new Promise((resolve) => setImmediate(resolve));
+    const duringCut = host();
+    alive.add('10.0.0.1');
+    clock.advanceBy(180_000);
+    expect([duringCut, host()]).toEqual(hosts);
+  });
+
   test('adds the present members, but none that left or takes no calls', () => {
     const { router, names } = attached(
       new FakePool(

@@ -1,3 +1,4 @@
+import type { Clock } from '@konsul/runtime';
 import { type Rng, shuffle } from '@konsul/runtime/core';
 import type { MemberEvent, Serf, SerfMember } from '@konsul/serf';
 import { distanceSeconds } from '@konsul/serf';
@@ -25,6 +26,8 @@ export interface AttachPoolOptions {
    * call the same server until they rebalance.
    */
   readonly rng?: Rng | undefined;
+  /** Default: the machine's clock. */
+  readonly clock?: Clock | undefined;
 }
 
 /**

@@ -222,6 +222,7 @@ export async function startFederatedServer(
         areaId: peerDatacenter,
         pool: serf,
         rng,
+        clock: host.clock,
         toServer(member) {
           const its = datacenterOfMember(member.name, [datacenter, peerDatacenter]);
           if (its === undefined) return undefined;

@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime/core';
+import { type Cancel, type Clock, formatEndpoint, systemClock } from '@konsul/runtime';
 import type { Serf, SerfMember } from '@konsul/serf';
 import type { RouterServer } from '../core/router-server.js';
 import type { FederationRouter } from './federation-router.js';
@@ -8,12 +8,26 @@ interface MovedServerParts {
   readonly areaId: string;
   readonly pool: Pick<Serf, 'on' | 'off' | 'members'>;
   readonly toServer: (member: SerfMember) => RouterServer | undefined;
+  readonly clock?: Clock | undefined;
 }
+
+/** A server whose address the router has from a conflict, and not from gossip's list. */
+interface Move {
+  readonly server: RouterServer;
+  readonly cancelTimer: Cancel;
+}
+
+/** Gossip declares a silent member dead within this time, also between datacenters. */
+const MOVE_MS_MAX = 180_000;
 
 /**
  * Sends calls to the new address of a server that has returned under its name, as soon as the old
  * address fails a ping. Gossip reports only a name conflict until it has declared the old member dead,
  * which takes most of a minute between datacenters.
+ *
+ * A conflict can also come from stale gossip or a second process with the same name, while the old
+ * server is only cut off for a moment. Gossip then never reports a change. So a move is undone if the
+ * new address does not answer, or if gossip keeps the member alive at the old one.
  *
  * @returns a function that ends this.
  */
@@ -22,10 +36,10 @@ export function followMovedServers({
   areaId,
   pool,
   toServer,
+  clock = systemClock,
 }: MovedServerParts): () => void {
   const pinged = new Set<string>();
-  /** The servers whose address the router has from a conflict, and not from gossip's list. */
-  const moved = new Map<string, RouterServer>();
+  const moves = new Map<string, Move>();
   let isEnded = false;
 
   const listed = ({ name, datacenter }: RouterServer): RouterServer | undefined =>
@@ -41,6 +55,37 @@ export function followMovedServers({
     }
   };
 
+  /** Ends a move. Returns the server of gossip's list if it takes the place of the moved one. */
+  const undo = (server: RouterServer): RouterServer | undefined => {
+    const { name } = server;
+    const move = moves.get(name);
+    if (move?.server !== server) return undefined;
+    move.cancelTimer();
+    moves.delete(name);
+    const member = pool.members().find((one) => one.name === name && one.status === 'alive');
+    const original = member && toServer(member);
+    if (original === undefined || listed(server) !== server) return undefined;
+    router.serverJoined(areaId, original);
+    return original;
+  };
+
+  const onSilent = (server: RouterServer): void => {
+    // Another claim to the name is being checked, and may replace this one.
+    if (pinged.has(server.name)) return;
+    const original = undo(server);
+    if (original !== undefined) router.serverSilent(areaId, original);
+  };
+
+  const moveTo = (server: RouterServer): void => {
+    moves.get(server.name)?.cancelTimer();
+    const cancelTimer = clock.schedule(clock.nowMs() + MOVE_MS_MAX, () => undo(server));
+    moves.set(server.name, { server, cancelTimer });
+    router.serverJoined(areaId, server);
+    void answers(server).then((isAlive) => {
+      if (!isAlive) onSilent(server);
+    });
+  };
+
   const onConflict = (_existing: SerfMember, other: SerfMember): void => {
     const claimant = toServer(other);
     const old = claimant && listed(claimant);
@@ -49,24 +94,14 @@ export function followMovedServers({
     pinged.add(old.name);
     void answers(old).then((isAlive) => {
       pinged.delete(old.name);
-      if (isAlive || isEnded || listed(old) !== old) return;
-      for (const [name, server] of moved) if (listed(server) !== server) moved.delete(name);
-      moved.set(old.name, claimant);
-      router.serverJoined(areaId, claimant);
+      if (!isAlive && !isEnded && listed(old) === old) moveTo(claimant);
     });
   };
 
-  // The old server may only have been cut off for a moment. Gossip then never reports a change.
   const onOffline = (event: { readonly areaId: string; readonly datacenter: string }): void => {
     if (event.areaId !== areaId) return;
-    for (const [name, server] of moved) {
-      if (server.datacenter !== event.datacenter || pinged.has(name)) continue;
-      moved.delete(name);
-      const member = pool.members().find((one) => one.name === name && one.status === 'alive');
-      const original = member && toServer(member);
-      if (original === undefined || listed(server) !== server) continue;
-      router.serverJoined(areaId, original);
-      router.serverSilent(areaId, original);
+    for (const { server } of moves.values()) {
+      if (server.datacenter === event.datacenter) onSilent(server);
     }
   };
 
@@ -74,6 +109,8 @@ export function followMovedServers({
   router.on('datacenter-offline', onOffline);
   return () => {
     isEnded = true;
+    for (const { cancelTimer } of moves.values()) cancelTimer();
+    moves.clear();
     pool.off('name-conflict', onConflict);
     router.off('datacenter-offline', onOffline);
   };

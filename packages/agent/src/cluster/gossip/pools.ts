@@ -181,6 +181,7 @@ export interface RoutedServers extends Pick<RouterServer, 'useTls'> {
   readonly except?: string;
   /** Spreads the first calls of many agents over the servers. */
   readonly rng?: AgentContext['rng'];
+  readonly clock?: AgentContext['clock'];
 }
 
 /**
@@ -192,14 +193,14 @@ export function routeThrough(
   router: FederationRouter,
   areaId: string,
   pool: Serf,
-  { except, rng, ...calls }: RoutedServers = {},
+  { except, rng, clock, ...calls }: RoutedServers = {},
 ): () => void {
   const toServer = (member: SerfMember): RouterServer | undefined => {
     const server = routerServerOf(member);
     if (server === undefined || server.datacenter === except) return undefined;
     return { ...server, ...calls };
   };
-  return attachPool({ router, areaId, pool, toServer, rng });
+  return attachPool({ router, areaId, pool, toServer, rng, clock });
 }
 
 function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | undefined {

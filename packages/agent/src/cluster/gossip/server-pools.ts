@@ -82,10 +82,10 @@ export class ServerPools {
 
   /** Opens the ports of all pools, and tells the router about the members that appear. */
   async start(router: FederationRouter): Promise<void> {
-    const { config } = this.#context;
+    const { config, clock } = this.#context;
     const lanPort = { host: config.serfLanBindAddress, port: config.ports.serfLan };
     await openListener('LAN gossip', lanPort, () => this.lan.start());
-    routeThrough(router, LAN_AREA_ID, this.lan);
+    routeThrough(router, LAN_AREA_ID, this.lan, { clock });
     for (const { name, bindAddress, port } of config.segments) {
       await openListener(`segment "${name}" gossip`, { host: bindAddress, port }, async () =>
         this.segments.get(name)?.start(),
@@ -95,7 +95,7 @@ export class ServerPools {
       const { wan } = this;
       const wanPort = { host: config.serfWanBindAddress, port: config.ports.serfWan };
       await openListener('WAN gossip', wanPort, () => wan.start());
-      routeThrough(router, WAN_AREA_ID, wan, { except: config.datacenter });
+      routeThrough(router, WAN_AREA_ID, wan, { except: config.datacenter, clock });
     }
   }
 

@@ -216,6 +216,7 @@ export class AreaPools {
     });
     const detach = routeThrough(router, id, pool, {
       except: config.datacenter,
+      clock,
       ...(area.useTls ? { useTls: true } : {}),
     });
     const remember = (): void => {
