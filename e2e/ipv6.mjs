@@ -2,9 +2,10 @@
 //   npm run e2e -- ipv6
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { emptyNetwork, ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 
@@ -21,6 +22,13 @@ async function reportOf(name, seed, entry) {
   return JSON.parse(line);
 }
 
+/** Node lists the addresses of a link only when the kernel has marked it as up, a moment later. */
+async function untilUp(entry) {
+  const [command, ...words] = [...entry, 'ip', 'link', 'show', 'wire'];
+  const signal = AbortSignal.timeout(LIMIT_MS);
+  while (!spawnSync(command, words).stdout.includes('state UP')) await delay(50, null, { signal });
+}
+
 if (isInOwnNetwork()) {
   const far = await emptyNetwork();
   ip('link set lo up');
@@ -28,6 +36,7 @@ if (isInOwnNetwork()) {
   ip('address add fd00:90::1/64 dev wire nodad');
   ip('address add fd00:90::2/64 dev wire nodad', far.entry);
   for (const entry of [[], far.entry]) ip('link set wire up', entry);
+  for (const entry of [[], far.entry]) await untilUp(entry);
   const reports = await Promise.all([
     reportOf('ann', 'fd00:90::2', []),
     reportOf('bob', '[fd00:90::1]:7946', far.entry),
