@@ -51,6 +51,15 @@ async function joinFailure(member: Swim, address: string): Promise<string> {
   return String(error);
 }
 
+test('only a transport with TLS allows seeds without a label', async () => {
+  const seeded = async (options: ServerOptions) => {
+    const { transport } = await servers.start(options);
+    return createSwim({ name: 'alpha.dc1', transport, seeds: ['dc2.example'] });
+  };
+  await expect(seeded({ ...hub, tls: dc1 })).resolves.toBeDefined();
+  await expect(seeded(hub)).rejects.toThrow('seeds needs a label');
+});
+
 describe('a server with the certificate of another datacenter', () => {
   test('is not accepted as a server of the peer', async () => {
     const { server, member } = await startMember('alpha.dc1', { ...hub, tls: dc1 });

@@ -27,7 +27,6 @@ export { createEventHub, HubSource } from './events.js';
 export { FaultLog } from './fault-log.js';
 export type { HostOutputs } from './host-outputs.js';
 export { hostOutputs } from './host-outputs.js';
-export { jsonMistakeOffset, placeInText } from './json-place.js';
 export type { LogFields, Logger, PinoLogger } from './logger.js';
 export { fromPino, silentLogger } from './logger.js';
 export type { MetricLabels, Metrics } from './metrics.js';

@@ -431,8 +431,7 @@ describe('gossip', () => {
       effect.type === 'send' ? [effect.bytes.length] : [],
     );
     expect(lengths.length).toBeGreaterThan(10);
-    // The five bytes of the checksum do not count toward the limit, as in memberlist.
-    expect(Math.max(...lengths)).toBe(512 + 5);
+    expect(Math.max(...lengths)).toBe(512);
     expect(bench.takeMessages('user').length).toBeGreaterThan(100);
   });
 });

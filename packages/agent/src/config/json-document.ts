@@ -1,4 +1,4 @@
-import { jsonMistakeOffset, placeInText } from '@konsul/runtime';
+import { jsonMistakeOffset, placeInText } from '@konsul/runtime/core';
 
 /**
  * Parses JSON that a person wrote.

@@ -28,9 +28,9 @@ export interface LogLine extends LogFields {
 export class DeployedPools {
   readonly world: World;
   readonly lines: LogLine[] = [];
-  readonly counts = { lookups: 0, dials: 0 };
+  readonly counts: { lookups: number; dials: number } = { lookups: 0, dials: 0 };
   /** The names that each node has ever listed, in any of its processes. */
-  readonly everSeen = new Map<string, Set<string>>();
+  readonly everSeen: Map<string, Set<string>> = new Map();
   readonly #kind: (typeof KINDS)[number];
   readonly #members = new Map<string, Swim | Serf>();
 

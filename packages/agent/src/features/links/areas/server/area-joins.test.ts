@@ -31,7 +31,8 @@ function rig(lan: readonly SerfMember[], wasJoined = false) {
     wasJoined: () => wasJoined,
     pool: {
       members: () => listed,
-      join: async (addresses) => {
+      join: async (addresses, options) => {
+        expect(options).toEqual({ isNameChecked: true });
         const reasons = addresses.flatMap((address) => refusals.get(address) ?? []);
         if (reasons.length === 0) return addresses.length;
         throw new SerfError('JOIN_FAILED', reasons.join('; '));
