@@ -2,7 +2,6 @@ import type { Endpoint } from '@konsul/runtime/core';
 import type { RejectReason } from './codec.js';
 import type { SwimEvent } from './event.js';
 import type { CommandId, StreamId } from './input.js';
-import type { PeerFaultKind } from './peer-faults.js';
 
 /** The reason to reject input from a peer. Rejects are counted by reason and never stop the member. */
 export type SwimRejectReason =
@@ -41,6 +40,17 @@ export interface JoinFailure {
   readonly reason: SwimFailureReason;
   readonly detail: string;
 }
+
+/** A lasting fault that the core has noticed. */
+export type PeerFaultKind =
+  /** A program listens at the member's address, but does not answer to the member's name. */
+  | 'address-reused'
+  /** The member answers probes over streams only. */
+  | 'datagrams-lost'
+  /** Several members in a row answer probes over streams only. The peer is this member. */
+  | 'all-datagrams-lost'
+  /** This member reaches others, but none has ever pinged it. The peer is this member. */
+  | 'never-probed';
 
 /** The outcome of a command. */
 export type SwimOutcome =

@@ -25,6 +25,7 @@ export type { SwimCoreOptions } from './context.js';
 export type { MergeCheck, SwimDelegate } from './delegate.js';
 export type {
   JoinFailure,
+  PeerFaultKind,
   SwimEffect,
   SwimFailureReason,
   SwimMeasurement,
@@ -43,7 +44,6 @@ export type {
 export type { Member, MemberState } from './member.js';
 export { isLive } from './member.js';
 export type * from './messages.js';
-export type { PeerFaultKind } from './peer-faults.js';
 export { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 export { remainingSuspicionMs, suspicionTimeoutMinMs } from './suspicion.js';
 export { SwimCore } from './swim-core.js';

@@ -1,16 +1,5 @@
 import type { Endpoint } from '@konsul/runtime/core';
-import type { SwimEffect } from './effect.js';
-
-/** A lasting fault that the core has noticed. */
-export type PeerFaultKind =
-  /** A program listens at the member's address, but does not answer to the member's name. */
-  | 'address-reused'
-  /** The member answers probes over streams only. */
-  | 'datagrams-lost'
-  /** Several members in a row answer probes over streams only. The peer is this member. */
-  | 'all-datagrams-lost'
-  /** This member reaches others, but none has ever pinged it. The peer is this member. */
-  | 'never-probed';
+import type { PeerFaultKind, SwimEffect } from './effect.js';
 
 /** The oldest fault is dropped above this number, and its end is then not reported. */
 const FAULT_COUNT_MAX = 1_024;

@@ -1,6 +1,5 @@
 import { type Clock, FaultLog, formatEndpoint, type Logger } from '@konsul/runtime';
-import type { SwimEffect } from '../core/effect.js';
-import type { PeerFaultKind } from '../core/peer-faults.js';
+import type { PeerFaultKind, SwimEffect } from '../core/effect.js';
 import { RecurringFaults } from './recurring-faults.js';
 
 interface Wording {
