@@ -3,11 +3,12 @@ import { META_BYTES_MAX } from '@konsul/swim';
 import type { AgentConfig } from '../../config/agent-config.js';
 import type { Findings } from '../../config/findings.js';
 import { lanTags, wideTags } from './agent-tags.js';
+import { clusterIdOf } from './cluster-identity.js';
 
 /** The longest name of a member of a gossip pool. */
 const NAME_BYTES_MAX = 255;
 
-/** Stands for the ids of the node and of its cluster, which are known only at the start. */
+/** Stands for the id of the node, which is known only at the start. */
 const ANY_UUID = '00000000-0000-0000-0000-000000000000';
 
 /** Finds a name or tags that the gossip pools would refuse at the start for their size. */
@@ -21,24 +22,21 @@ export function checkAnnouncement(config: AgentConfig, findings: Findings): void
     findings.problem('nodeName', 'node_name', text);
   }
   const own = { config, nodeId: ANY_UUID };
+  const clusterId = clusterIdOf([ANY_UUID]);
   const wanPort = hasWan ? config.ports.serfWan : undefined;
   const segmentKey = config.isServer ? 'segments' : 'segment';
-  checkTags(findings, [segmentKey, segmentKey], (clusterId) => lanTags(own, wanPort, clusterId));
+  checkTags(findings, [segmentKey, segmentKey], lanTags(own, wanPort, clusterId));
   if (!hasWan) return;
-  checkTags(findings, ['wanGateway', 'wan_gateway'], (clusterId) => wideTags(own, clusterId));
+  checkTags(findings, ['wanGateway', 'wan_gateway'], wideTags(own, clusterId));
 }
 
 function checkTags(
   findings: Findings,
   [blamed, key]: readonly [Parameters<Findings['problem']>[0], string],
-  tagsOf: (clusterId: string | undefined) => Readonly<Record<string, string>>,
+  tags: Readonly<Record<string, string>>,
 ): void {
-  const codec = createSerfCodec();
-  const bytes = codec.encodeTags(tagsOf(ANY_UUID)).length;
+  const bytes = createSerfCodec().encodeTags(tags).length;
   if (bytes <= META_BYTES_MAX) return;
   const text = `must be shorter: gossip announces it in tags of at most ${META_BYTES_MAX} bytes, which would take ${bytes}`;
-  // A server starts without the id of its cluster, and only fails to announce it later.
-  if (codec.encodeTags(tagsOf(undefined)).length <= META_BYTES_MAX) {
-    findings.warning(blamed, key, text);
-  } else findings.problem(blamed, key, text);
+  findings.problem(blamed, key, text);
 }
