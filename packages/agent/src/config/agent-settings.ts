@@ -185,12 +185,12 @@ export const poolFields = {
   reconnectTimeoutMs: [
     'duration',
     'How long a failed member is remembered.',
-    { default: '72h', min: '8h', max: '8760h', isLenient: true },
+    { default: '72h', min: '8h', max: 31_536_000_000, isLenient: true },
   ],
   reconnectTimeoutWanMs: [
     'duration',
     'How long a failed server of another datacenter is remembered.',
-    { default: '72h', min: '8h', max: '8760h', isLenient: true },
+    { default: '72h', min: '8h', max: 31_536_000_000, isLenient: true },
   ],
   disableCoordinates: [
     'flag',

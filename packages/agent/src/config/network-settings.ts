@@ -95,12 +95,12 @@ export const gossipFields = {
   gossipIntervalMs: [
     'duration',
     'Time between two rounds of gossip.',
-    { default: '200ms', min: '10ms', max: '24h', isLenient: true },
+    { default: '200ms', min: '10ms', max: 86_400_000, isLenient: true },
   ],
   probeIntervalMs: [
     'duration',
     'Time between two probes.',
-    { default: '1s', min: '10ms', max: '24h', isLenient: true },
+    { default: '1s', min: '10ms', max: 86_400_000, isLenient: true },
   ],
   probeTimeoutMs: [
     'duration',

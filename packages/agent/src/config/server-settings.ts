@@ -180,7 +180,7 @@ export const limitFields = {
   rpcHandshakeTimeoutMs: [
     'duration',
     'How long the first byte or a TLS handshake on the server port may take.',
-    { default: '5s', min: '1ms', max: '24h', isLenient: true },
+    { default: '5s', min: '1ms', max: 86_400_000, isLenient: true },
   ],
   rpcClientTimeoutMs: [
     'duration',

@@ -27,8 +27,8 @@ export interface SettingNotes extends KeyNotes {
   readonly default?: unknown;
   /** The lower bound: a number, or a duration as a text. Default 0. */
   readonly min?: number | string;
-  /** The upper bound, written like the lower one. */
-  readonly max?: number | string;
+  /** The upper bound; for a duration, in milliseconds. */
+  readonly max?: number;
   /**
    * Set where Consul takes values beyond our bounds. Such a value acts as the nearest bound, and 0
    * as the default, with a warning.

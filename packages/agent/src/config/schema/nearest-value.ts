@@ -11,18 +11,16 @@ export function nearestValue(
   isDuration: boolean,
   notes: SettingNotes,
 ): (input: unknown) => unknown {
-  const { min = 0, max } = notes;
-  const numberOf = (bound: number | string): number =>
-    isDuration ? durationOf(String(bound)) : Number(bound);
-  const written = (bound: number | string): number | string =>
-    isDuration ? shortDuration(numberOf(bound)) : bound;
+  const { max = Number.POSITIVE_INFINITY } = notes;
+  const min = isDuration ? durationOf(String(notes.min ?? 0)) : Number(notes.min ?? 0);
+  const written = (bound: number): number | string => (isDuration ? shortDuration(bound) : bound);
   return (input) => {
     if (typeof input !== 'string' && typeof input !== 'number') return undefined;
     const text = String(input);
     const value = isDuration ? parseGoDurationMs(text) : /^\d+$/.test(text) ? Number(text) : -1;
     if (value === undefined || value < 0) return undefined;
-    if (max !== undefined && value > numberOf(max)) return written(max);
-    if (value >= numberOf(min)) return undefined;
+    if (value > max) return written(max);
+    if (value >= min) return undefined;
     return value === 0 ? notes.default : written(min);
   };
 }

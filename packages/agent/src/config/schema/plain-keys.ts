@@ -54,12 +54,9 @@ function kindOf({ type }: PlainField, notes: SettingNotes): ValueKind<unknown> {
     case 'flag':
       return flag();
     case 'count':
-      return whole(Number(min), max === undefined ? undefined : Number(max));
+      return whole(Number(min), max);
     case 'duration':
-      return durationMs(
-        durationOf(String(min)),
-        max === undefined ? undefined : durationOf(String(max)),
-      );
+      return durationMs(durationOf(String(min)), max);
     case 'texts':
       return notes.keepsEmpty === true ? exactTexts() : texts();
     case 'textMap':
