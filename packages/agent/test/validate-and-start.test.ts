@@ -1,4 +1,3 @@
-import { silentLogger } from '@konsul/runtime';
 import { type SimulatedHost, World } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
@@ -7,6 +6,7 @@ import { agentKeys } from '../src/config/schema/agent-keys.js';
 import type { ValueKind } from '../src/config/schema/key-list.js';
 import { mergeValues } from '../src/config/schema/section.js';
 import { FakeConfigHost } from '../src/config/testing/fake-config-host.js';
+import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 import { VirtualTime } from '../src/testing/virtual-time.js';
 import { documentWith, leavesOf } from './secrets/planted-settings.js';
 
@@ -62,8 +62,14 @@ async function outcomeOf(...documents: readonly object[]): Promise<string> {
     world.addNode('n', resolve, { address: ADDRESS });
   });
   const host = { ...node, probeNetwork: node.network };
+  const logger = createAgentLogger({
+    clock: node.clock,
+    level: 'error',
+    isJson: false,
+    write: () => undefined,
+  });
   return await new VirtualTime(world)
-    .run(async () => await (await startAgent(config, { logger: silentLogger, host })).stop())
+    .run(async () => await (await startAgent(config, { logger, host })).stop())
     .then(
       () => 'started',
       (error: Error) => error.message,

@@ -20,7 +20,7 @@ const COMMANDS_PER_SECOND = 12_000;
 class BusyGroup extends VirtualTime {
   readonly lines: string[] = [];
   installedCount = 0;
-  /** The time that the follower needs to load a snapshot. */
+  /** The time for which loading a snapshot blocks the follower's process. */
   restoreMs = 0;
   readonly network = new MemoryNetwork({ clock: this.clock, rng: seededRng(1) });
   readonly leader: Raft<number>;
@@ -76,10 +76,13 @@ class BusyGroup extends VirtualTime {
       stateMachine: {
         apply: (entries) => entries.map(() => 0),
         snapshot: () => ({ data: [STATE] }),
-        restore: () =>
-          new Promise((resolve) =>
-            this.clock.schedule(this.clock.nowMs() + this.restoreMs, resolve),
-          ),
+        restore: async () => {
+          this.network.hold('b.test');
+          await new Promise<void>((resolve) => {
+            this.clock.schedule(this.clock.nowMs() + this.restoreMs, resolve);
+          });
+          this.network.release('b.test');
+        },
       },
       transport: createStreamRaftTransport({
         ...host,
@@ -106,9 +109,9 @@ test('a follower catches up although 60,000 entries are written while its snapsh
 
 const small = { snapshotThresholdEntries: 100, trailingEntries: 10, catchUpLagEntriesMax: 10 };
 
-test('the log is kept for a follower that loads its snapshot for longer than the timeout', async () => {
-  const group = new BusyGroup({ ...small, snapshotTimeoutMs: 1000 });
-  group.restoreMs = 8000;
+test('the log is kept for a follower that is silent while it loads its snapshot', async () => {
+  const group = new BusyGroup(small);
+  group.restoreMs = 3000;
   await group.join();
   await group.write(15, 200);
   expect(group.lag).toBe(0);
