@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { ByteStream, Endpoint } from '@konsul/runtime';
+import { silentLogger } from '@konsul/runtime';
 import { ManualClock } from '@konsul/runtime/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { encodePacket } from '../src/core/index.js';
@@ -238,9 +239,11 @@ describe('options', () => {
     const { pool, listener } = await servers.start(dc1);
     const make = (options: object) => () =>
       createAreaTransport(options as Parameters<typeof createAreaTransport>[0]);
-    expect(make({})).toThrow('[INVALID_CONFIG] area must be an object; it is undefined');
-    expect(make({ area: { datacenter: 'dc1' }, pool, listener })).toThrow(
-      '[INVALID_CONFIG] area.peerDatacenter must be a text that is not empty; it is undefined',
+    expect(make({ area: 'dc1', pool, listener })).toThrow(
+      '[INVALID_CONFIG] area must be an object',
+    );
+    expect(make({ area: { datacenter: 'dc1', peerDatacenter: '' }, pool, listener })).toThrow(
+      '[INVALID_CONFIG] area.peerDatacenter must be a text that is not empty; it is ""',
     );
     expect(make({ area: dc1, listener })).toThrow('pool must be an object with the methods');
     expect(make({ area: dc1, pool, listener, dialTimeout: 5 })).toThrow(
@@ -264,4 +267,16 @@ describe('options', () => {
     await listener.close();
     expect(() => createAreaTransport({ area: dc1, pool, listener })).toThrow('[NOT_LISTENING]');
   });
+});
+
+test('packets beyond the size limit are logged once, with the member and the cure', async () => {
+  const { pool, listener, endpoint } = await servers.start(dc1);
+  const lines: unknown[] = [];
+  const logger = { ...silentLogger, warn: (_: string, fields: unknown) => void lines.push(fields) };
+  const { datagrams } = createAreaTransport({ pool, listener, logger, packetBytesMax: 10 });
+  servers.onClose(() => datagrams.close());
+  await datagrams.listen(() => undefined);
+  for (const size of [11, 12]) datagrams.send(endpoint, new Uint8Array(size));
+  const cure = expect.stringContaining('packetBytesMax');
+  expect(lines).toMatchObject([{ address: `127.0.0.1:${endpoint.port}`, cure }]);
 });

@@ -11,6 +11,7 @@ import {
   type DatagramHandler,
   type DatagramTransport,
   type Endpoint,
+  FaultLog,
   formatEndpoint,
   hostOutputs,
   type Logger,
@@ -50,24 +51,34 @@ export interface AreaTransportOptions extends AreaTransportTuning {
   readonly metrics?: Metrics;
 }
 
+/** The options for gossip whose members are all in one datacenter, or in none. */
+export interface LocalAreaTransportOptions extends Omit<AreaTransportOptions, 'area'> {
+  /** Default: the datacenter of the pool's identity, if it has one. */
+  readonly area?:
+    | { readonly datacenter: string; readonly peerDatacenter?: string | undefined }
+    | undefined;
+}
+
 export interface AreaPair {
   readonly datacenter: string;
   readonly peerDatacenter: string;
 }
 
-const AREA_RULES: OptionRules<AreaPair> = {
-  required: { datacenter: option.text, peerDatacenter: option.text },
-  optional: {},
+const AREA_RULES: OptionRules<
+  Pick<AreaPair, 'datacenter'> & Partial<Pick<AreaPair, 'peerDatacenter'>>
+> = {
+  required: { datacenter: option.text },
+  optional: { peerDatacenter: option.text },
 };
 
-const RULES: OptionRules<AreaTransportOptions> = {
+const RULES: OptionRules<LocalAreaTransportOptions> = {
   required: {
-    area: nestedOptions(AREA_RULES),
     pool: option.methods<ConnectionPool>('acquire', 'open'),
     listener: option.methods<PortListener>('handle'),
   },
   optional: {
     ...TUNING_RULES,
+    area: nestedOptions(AREA_RULES),
     localEndpoint: option.endpoint,
     useTls: option.flag,
     clock: option.clock,
@@ -87,26 +98,27 @@ const RULES: OptionRules<AreaTransportOptions> = {
  * @throws AreaTransportError `INVALID_CONFIG`, `NOT_LISTENING`.
  */
 export function createAreaTransport(
-  options: AreaTransportOptions,
+  options: AreaTransportOptions | LocalAreaTransportOptions,
 ): SwimTransport & AsyncDisposable {
-  checkOptions(options, RULES, refuseOption);
-  const { area, listener, pool } = options;
-  if (area.datacenter === area.peerDatacenter)
-    refuseOption(`area.peerDatacenter is "${area.peerDatacenter}", which is our own datacenter`);
+  checkOptions<LocalAreaTransportOptions>(options, RULES, refuseOption);
+  const { listener, pool, useTls = true } = options;
+  const datacenters = datacentersOf(options);
+  const [datacenter, peerDatacenter] = datacenters;
+  const peerFirst = [...datacenters].reverse();
   const localEndpoint = options.localEndpoint ?? listener.endpoint;
   if (localEndpoint === undefined)
     throw new AreaTransportError('NOT_LISTENING', 'the port listener is not listening');
   const tuning = resolveTuning(options);
   const context: AreaContext = {
-    key: areaKey(area.datacenter, area.peerDatacenter),
+    key: peerDatacenter === undefined ? datacenter : areaKey(datacenter, peerDatacenter),
     pool,
     listener,
     localEndpoint,
     tuning,
-    peerOf: (endpoint) => peerOf(endpoint, options),
+    peerOf: (endpoint) => peerOf(endpoint, peerFirst, useTls),
     admission: {
-      fromDatacenters: [area.datacenter, area.peerDatacenter],
-      ...(pool.usesTls === true ? { isEncrypted: options.useTls ?? true } : {}),
+      fromDatacenters: datacenters,
+      ...(pool.usesTls === true ? { isEncrypted: useTls } : {}),
     },
     clock: options.clock ?? systemClock,
     ...hostOutputs(options),
@@ -132,10 +144,21 @@ interface AreaContext {
   readonly metrics: Metrics;
 }
 
-function peerOf(endpoint: Endpoint, options: AreaTransportOptions): Peer {
-  const { area, useTls = true } = options;
+/** The one or two datacenters of an area, ours first. The empty text stands for none. */
+function datacentersOf({ area, pool }: LocalAreaTransportOptions): [string] | [string, string] {
+  if (area === undefined) return [pool.identity.datacenter];
+  const { datacenter, peerDatacenter } = area;
+  if (pool.identity?.datacenter === '')
+    refuseOption(`area.datacenter is "${datacenter}", but the pool's identity has no datacenter`);
+  if (datacenter === peerDatacenter)
+    refuseOption(
+      `area.peerDatacenter is "${peerDatacenter}", which is our own datacenter; leave it out for a single one`,
+    );
+  return peerDatacenter === undefined ? [datacenter] : [datacenter, peerDatacenter];
+}
+
+function peerOf(endpoint: Endpoint, datacenters: readonly string[], useTls: boolean): Peer {
   const { host, port, name } = endpoint;
-  const datacenters = [area.peerDatacenter, area.datacenter];
   const datacenter = datacenterOfMember(name, datacenters);
   const whom = { host, port, useTls };
   if (name === undefined || datacenter === undefined) return { ...whom, datacenters };
@@ -148,7 +171,7 @@ function createAreaStreams(context: AreaContext): StreamTransport {
   const { key, pool, listener, localEndpoint, tuning } = context;
   const streams = createProtocolStreamTransport({
     protocol: 'gossip-stream',
-    area: key,
+    ...(key === '' ? {} : { area: key }),
     pool,
     listener,
     localEndpoint,
@@ -168,6 +191,7 @@ class AreaDatagrams implements DatagramTransport {
   readonly #links = new Map<string, PacketLink>();
   readonly #labels: Readonly<Record<string, string>>;
   readonly #announce: Uint8Array;
+  readonly #faults: FaultLog;
   #ingest: PacketIngest | undefined;
   #stopHandling: (() => void) | undefined;
   #pooledCount = 0;
@@ -175,6 +199,7 @@ class AreaDatagrams implements DatagramTransport {
 
   constructor(context: AreaContext) {
     this.#context = context;
+    this.#faults = new FaultLog(context);
     this.#labels = { area: context.key };
     this.#announce = encodeAnnounce(formatEndpoint(context.localEndpoint));
   }
@@ -196,12 +221,12 @@ class AreaDatagrams implements DatagramTransport {
     // Drop an oversized packet here: the peer would reject its frame and close the connection, and
     // all later packets would be lost.
     if (bytes.length > this.#context.tuning.packetBytesMax) {
-      this.#onDropped('oversize', 1);
+      this.#onRefused(to, 'oversize', 'raise packetBytesMax at both ends');
       return;
     }
     const link = this.#link(to);
     if (link === undefined) {
-      this.#onDropped('too-many-peers', 1);
+      this.#onRefused(to, 'too-many-peers', 'raise linkCountMax');
       return;
     }
     this.#context.metrics.increment('area.packets.sent', 1, this.#labels);
@@ -248,6 +273,14 @@ class AreaDatagrams implements DatagramTransport {
 
   #forgetIdle(): void {
     for (const [key, link] of this.#links) if (link.isIdle) this.#links.delete(key);
+  }
+
+  /** Drops a packet because of a limit of our own. The pool logs the faults of connections. */
+  #onRefused(to: Endpoint, reason: PacketDropReason, cure: string): void {
+    this.#onDropped(reason, 1);
+    const address = formatEndpoint(to);
+    const fields = { area: this.#context.key, address, reason, cure };
+    this.#faults.raise(address, reason, 'packets to a member are dropped', fields);
   }
 
   #onDropped(reason: PacketDropReason, count: number): void {

@@ -34,6 +34,7 @@ import type { DialledConnection } from './dialer.js';
 import { HandshakeGate } from './handshake-gate.js';
 import { watchIdle } from './idle-socket.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
+import { RefusalLog } from './refusal-log.js';
 import { type Refusal, refusalOf, routeKey, unknownProtocol } from './route-rule.js';
 import { listening, prepareSocket, remoteOf, socketKey, socketOf, streamOf } from './sockets.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
@@ -43,6 +44,12 @@ export interface PortListenerOptions {
   readonly host: string;
   /** The port; 0 lets the system choose. */
   readonly port: number;
+  /**
+   * Keeps a fixed port to this process, so that a second worker of `node:cluster` gets EADDRINUSE. Set
+   * it if the port carries gossip or Raft. Default false: the workers share the port, and each
+   * connection goes to one of them. Port 0 is never shared.
+   */
+  readonly isExclusive?: boolean;
   /** The identity that this process shows to its peers. */
   readonly identity: IdentityOptions;
   /** Certificates for TLS. Default none. */
@@ -114,6 +121,7 @@ export interface PortListener extends AsyncDisposable {
 const RULES: OptionRules<PortListenerOptions> = {
   required: { host: option.text, port: option.integer(0, 65_535), identity: identityRule },
   optional: {
+    isExclusive: option.flag,
     tls: tlsRule,
     isTlsRequired: option.flag,
     areStrangersHeard: option.flag,
@@ -127,17 +135,6 @@ const RULES: OptionRules<PortListenerOptions> = {
     metrics: option.metrics,
   },
 };
-
-/**
- * Reasons for a rejection that are not logged. Health checks routinely connect and close early. In
- * the other two cases, the peer learns the reason from our answer: it dialled a network area that
- * is not served yet, or the route does not expect it.
- */
-const UNREMARKABLE: ReadonlySet<AcceptRejectReason> = new Set([
-  'closed-early',
-  'unknown-protocol',
-  'unexpected-peer',
-]);
 
 const DEFAULT_CONNECTION_COUNT_PER_SOURCE_MAX = 100;
 const DEFAULT_CONNECTION_COUNT_MAX = 4096;
@@ -161,6 +158,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #occasionalLog: OccasionalLog;
+  readonly #refusals: RefusalLog;
   readonly #metrics: Metrics;
   readonly #handshakeTimeoutMs: number;
   readonly #connectionCountMax: number;
@@ -183,6 +181,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     const { logger, metrics } = hostOutputs(options);
     this.#logger = logger;
     this.#occasionalLog = createOccasionalLog({ logger, clock: this.#clock });
+    this.#refusals = new RefusalLog({ logger, clock: this.#clock });
     this.#metrics = metrics;
     this.#gate = new HandshakeGate(this.#clock, metrics);
     const { handshakeTimeoutMs, connectionCountPerSourceMax, connectionCountMax } = options;
@@ -214,13 +213,13 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   }
 
   async listen(): Promise<Endpoint> {
-    const { host, port, tls, network } = this.#options;
+    const { host, port, isExclusive, tls, network } = this.#options;
     if (tls !== undefined) this.#prepareTls(tls);
     const server = createTcpServer({ allowHalfOpen: true }, (socket) => this.#onSocket(socket));
     this.#port = serverPort(server, network);
     server.maxConnections = this.#connectionCountMax;
     server.on('drop', (dropped) => this.#reject('too-many-connections', dropped?.remoteAddress));
-    const bound = await listening(this.#port, { host, port });
+    const bound = await listening(this.#port, { host, port }, { isExclusive });
     // Accepting fails when file descriptors run out; the port continues when some are free again.
     server.on('error', () => this.#metrics.increment('rpc.port.accept_errors'));
     this.#endpoint = { host, port: bound.port };
@@ -276,11 +275,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     });
     server.on('tlsClientError', (error, { authorizationError }) => {
       this.#logger.debug('tls handshake failed', { error });
-      if (!authorizationError) return;
-      // OpenSSL's name of the reason, such as CERT_HAS_EXPIRED. The peer's address is no longer
-      // known here.
-      const reason = String(authorizationError);
-      this.#occasionalLog.warn(reason, 'a certificate on the server port was refused', { reason });
+      this.#refusals.onTlsError(error, authorizationError);
     });
     this.#stopReloading = tls.onReload(() => server.setSecureContext(tls.acceptOptions()));
     this.#tlsServer = server;
@@ -367,6 +362,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
       return;
     }
     this.#metrics.increment('rpc.port.accepted', 1, { protocol });
+    this.#refusals.onAccepted(remote.host);
     if (route.isCountedBySource === false) uncount();
     accept(greeting, this.#identity);
     try {
@@ -381,15 +377,11 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     const { nodeName, datacenter, protocol } = hello;
     this.#logger.debug('hello refused', { nodeName, datacenter, protocol, reason: ack.message });
     refuse(socket, encodeFrame(handshakeCodec.encodeHelloAck(ack)));
-    this.#reject(reason, remote.host);
+    this.#reject(reason, remote.host, ack.message);
   }
 
-  #reject(reason: AcceptRejectReason, address = ''): void {
+  #reject(reason: AcceptRejectReason, address = '', detail?: string): void {
     this.#metrics.increment('rpc.port.rejected', 1, { reason });
-    if (UNREMARKABLE.has(reason)) return;
-    const message = 'a connection to the server port was refused';
-    // A busy port refuses thousands of addresses, for a reason that none of them has caused.
-    const key = reason === 'too-many-handshakes' ? reason : `${reason} ${address}`;
-    this.#occasionalLog.warn(key, message, { reason, address });
+    this.#refusals.onRefused(reason, address, detail);
   }
 }

@@ -1,0 +1,55 @@
+import type { LogFields, Logger } from '@konsul/runtime';
+
+const DIVERGED =
+  'this server has committed writes that its leader lacks, as after a recovery, and cannot follow; save them with "konsul snapshot save -stale" here, then restart it with an empty data directory';
+
+/** The cures of Raft that name its functions and options, in the terms of an operator. */
+const CURES: ReadonlyMap<unknown, string> = new Map([
+  ...['no-leader', 'quorum-lost'].map((reason): [string, string] => [
+    reason,
+    'a majority of the servers must run and reach each other; if it is lost for good, see "konsul cluster recover -help"',
+  ]),
+  ['storage-stalled', 'check the load and the health of the disk'],
+  ['stays-learner', 'check that the server runs, and that its disk and its link keep up'],
+]);
+
+/** The connection pool logs failed dials, and the founder a server that waits for its group. */
+const LOGGED_ELSEWHERE: ReadonlySet<unknown> = new Set([
+  'connection-refused',
+  'timeout',
+  'name-not-found',
+  'dial-failed',
+  'no-group',
+]);
+const ENDS: ReadonlySet<string> = new Set([
+  'a Raft peer is reached again',
+  'this server has a Raft leader again',
+]);
+const PEER_COUNT_MAX = 1024;
+
+/** Adapts the lines of Raft to the agent, whose operators cannot call the library. */
+export function raftLogger(logger: Logger): Logger {
+  /** The peers with a warning that has not ended; undefined stands for the whole group. */
+  const warned = new Set<unknown>();
+  const withCure = (fields: LogFields | undefined): LogFields | undefined => {
+    const cure = CURES.get(fields?.['reason']);
+    return cure === undefined ? fields : { ...fields, cure };
+  };
+  return {
+    debug: (message, fields) => logger.debug(message, fields),
+    info(message, fields) {
+      const isEndOfOmitted = ENDS.has(message) && !warned.delete(fields?.['peer']);
+      logger[isEndOfOmitted ? 'debug' : 'info'](message, fields);
+    },
+    warn(message, fields) {
+      if (LOGGED_ELSEWHERE.has(fields?.['reason'])) return logger.debug(message, fields);
+      if (warned.size >= PEER_COUNT_MAX) warned.clear();
+      if (fields?.['reason'] !== undefined) warned.add(fields['peer']);
+      logger.warn(message, withCure(fields));
+    },
+    error(message, fields) {
+      if (fields?.['reason'] !== 'conflict-below-commit') logger.error(message, fields);
+      else logger.warn(DIVERGED, { leader: fields['peer'] });
+    },
+  };
+}
