@@ -122,6 +122,7 @@ function samplesOf(key: Key): unknown[] {
   return [...new Set([...SAMPLES, ...words, ...numbers])].filter((value) => accepts(key, value));
 }
 
-function accepts({ kind }: Key, value: unknown): boolean {
-  return kind?.schema.safeParse(value).success ?? true;
+/** Reads a value as a file's value is read: a lenient key replaces it before the schema sees it. */
+function accepts({ kind, nearest }: Key, value: unknown): boolean {
+  return kind?.schema.safeParse(nearest?.(value) ?? value).success ?? true;
 }

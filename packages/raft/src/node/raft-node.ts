@@ -5,6 +5,7 @@ import {
   HubSource,
   type OptionRules,
   option,
+  withoutUndefined,
 } from '@konsul/runtime';
 import { type ReloadableRaftConfig, reloadConfig } from '../config.js';
 import { bootstrapState } from '../core/bootstrap.js';

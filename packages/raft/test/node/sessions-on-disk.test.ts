@@ -186,6 +186,22 @@ describe('without a session store', () => {
     expect(await group.run(server, session, 6)).toEqual({ type: 'done', result: 6 });
   });
 
+  it('no snapshot is written while the state is ahead of the sessions', async () => {
+    const disk = new JobDisk();
+    disk.write({ index: 4, jobs: ['done before'], sessions: new Map() });
+    const machine = withSessions(new JobDatabase(disk, true), { results });
+    const chunks = async () => {
+      for await (const chunk of (await machine.snapshot()).data) return chunk;
+      return undefined;
+    };
+    const data = encodeSessionCommand({ type: 'open', timeMs: 0 });
+    await machine.lastApplied?.();
+    await machine.apply([{ index: 3, term: 1, data }]);
+    await expect(chunks()).rejects.toMatchObject({ code: 'REFUSED' });
+    await machine.apply([{ index: 4, term: 1, data }]);
+    await expect(chunks()).resolves.toBeDefined();
+  });
+
   it('a state that is ahead of the log starts with a warning, and skips no command', async () => {
     const { group, server } = await withFiveJobs('no store');
     await group.until(server.raft.stop());
