@@ -10,6 +10,7 @@ import {
   option,
   systemClock,
 } from '@konsul/runtime';
+import { allMembers } from '../core/membership.js';
 import {
   isRaftError,
   type RaftErrorCode,
@@ -19,7 +20,13 @@ import {
 } from '../errors.js';
 import { serverText } from '../node/option-rules.js';
 import type { Raft, RaftNodeStatus } from '../node/raft.js';
-import { admission, isServerReport, mayFound, type ServerReport } from './founding-rules.js';
+import {
+  admission,
+  isOfOtherGroup,
+  isServerReport,
+  mayFound,
+  type ServerReport,
+} from './founding-rules.js';
 
 /** Options of {@link formGroup}. */
 export interface FormGroupOptions {
@@ -110,9 +117,11 @@ class Formation implements GroupFormation {
   }
 
   report(): ServerReport {
-    const { id, lastIndex, term } = this.#options.raft.status();
+    const { id, lastIndex, term, configuration } = this.#options.raft.status();
     const withoutLog = term > 0 ? 'voted' : 'empty';
-    return { id, address: this.#options.address, state: lastIndex > 0 ? 'member' : withoutLog };
+    const state = lastIndex > 0 ? 'member' : withoutLog;
+    const members = allMembers(configuration).map((member) => member.id);
+    return { id, address: this.#options.address, state, members };
   }
 
   async close(): Promise<void> {
@@ -165,16 +174,31 @@ class Formation implements GroupFormation {
     const open = addresses.filter((address) => !served.some((voter) => voter.address === address));
     // Raft itself logs a member that does not answer.
     const isMember = (address: string): boolean =>
-      [...configuration.voters, ...configuration.learners].some((one) => one.address === address);
+      allMembers(configuration).some((one) => one.address === address);
     const reports = await Promise.all(open.map((address) => this.#ask(address, isMember(address))));
     for (const report of reports) {
-      const changes = report === undefined ? [] : admission(configuration, report);
-      if (this.#isClosed || changes.length === 0) continue;
+      if (this.#isClosed || report === undefined) continue;
+      if (isOfOtherGroup(configuration, report)) {
+        this.#logOtherGroup(report);
+        continue;
+      }
+      const changes = admission(configuration, report);
+      if (changes.length === 0) continue;
       const expected = { expectedConfigurationIndex: configurationIndex };
       if ((await raft.changeMembership(changes, expected)) === configurationIndex) continue;
       this.#logger.info('a server was admitted to the Raft group', { changes });
       return;
     }
+  }
+
+  #logOtherGroup({ id, address }: ServerReport): void {
+    // The key differs from the address, whose faults end with every answer.
+    this.#faults.raise(`${id} ${address}`, 'other-group', 'a server of another group is refused', {
+      peer: id,
+      address,
+      reason: 'other-group',
+      cure: 'find out which group has the data that you need; then empty the directories of the other',
+    });
   }
 
   async #ask(address: string, isQuiet = false): Promise<ServerReport | undefined> {

@@ -8,12 +8,14 @@ export interface ServerReport {
   readonly address: string;
   /** `voted`: it has no log, but has taken part in an election of some group. */
   readonly state: 'empty' | 'voted' | 'member';
+  /** The ids in its configuration. */
+  readonly members: readonly string[];
 }
 
 export function isServerReport(value: unknown): value is ServerReport {
-  const { id, address, state } = Object(value) as Partial<ServerReport>;
+  const { id, address, state, members } = Object(value) as Partial<ServerReport>;
   const isState = state === 'empty' || state === 'voted' || state === 'member';
-  return isState && typeof id === 'string' && typeof address === 'string';
+  return isState && typeof id === 'string' && typeof address === 'string' && Array.isArray(members);
 }
 
 /**
@@ -23,6 +25,17 @@ export function isServerReport(value: unknown): value is ServerReport {
  */
 export function mayFound(reports: readonly ServerReport[]): boolean {
   return reports.every((report) => report.state === 'empty');
+}
+
+/**
+ * Whether a server has the log of another group. Raft may take two such logs for one, since their
+ * terms and indexes can be equal. Ids are random, so two groups have no member in common.
+ */
+export function isOfOtherGroup(configuration: Configuration, report: ServerReport): boolean {
+  const isKnown = allMembers(configuration).some(
+    ({ id }) => id === report.id || report.members.includes(id),
+  );
+  return report.members.length > 0 && !isKnown;
 }
 
 /**

@@ -22,7 +22,10 @@ const GROUP_FAULTS = {
     'the Raft leader steps down because its disk does not answer',
     'check the load and the health of the disk, or raise storageStallTimeoutMs',
   ],
-  'no-leader': ['the Raft group has no leader that this server knows', MAJORITY_CURE],
+  'no-leader': [
+    'the Raft group has no leader that this server knows',
+    `if the others have a leader, this server is cut off or was removed; otherwise ${MAJORITY_CURE}`,
+  ],
   'no-group': [
     'this server belongs to no Raft group yet',
     'let the leader add it with addVoter; only for a new group, call bootstrap or formGroup',

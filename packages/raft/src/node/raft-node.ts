@@ -125,6 +125,7 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Resu
     if (this.#member === undefined) return;
     const events = this.#events;
     this.#member = new GroupMember(this.#environment, { recovered, events, logId: log.logId });
+    this.#log.begin();
     this.#member.begin();
   }
 

@@ -200,7 +200,7 @@ export class StreamRaftHost {
         this.#align(hello.from, hello.group);
       },
       onMessage: (message, group) => {
-        this.#log.heard(message.from);
+        this.#log.heard(message);
         this.#links.get(message.from)?.heard(message);
         this.#extraLinks.get(message.from)?.get(group)?.heard(message);
         this.#groups.get(group)?.handlers?.message(message);

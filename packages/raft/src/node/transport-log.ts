@@ -1,4 +1,5 @@
 import { type Clock, type Endpoint, FaultLog, type Logger } from '@konsul/runtime';
+import type { RaftMessage } from '../core/message.js';
 import { reasonOf } from '../errors.js';
 import type { Hello } from '../wire/hello-codec.js';
 import type { Refusal } from '../wire/refusal-codec.js';
@@ -107,8 +108,10 @@ export class TransportLog {
     this.#links.clear(peer, 'a Raft peer is reached again', { peer, address });
   }
 
-  /** Notes a message of a peer. A server of another group sends none to the leader that it refuses. */
-  heard(peer: string): void {
+  /** Only an accepted append ends a refusal: a server with a diverged log answers heartbeats. */
+  heard(message: RaftMessage): void {
+    if (message.type !== 'append-response' || !message.isAccepted) return;
+    const peer = message.from;
     this.#otherGroups.clear(peer, 'a peer takes part in this Raft group again', { peer });
   }
 

@@ -1,4 +1,6 @@
+import { silentLogger } from '@konsul/runtime';
 import { describe, expect, it, vi } from 'vitest';
+import { formGroup } from '../../src/index.js';
 import { command } from './key-value-machine.js';
 import { named, StreamGroup } from './stream-group.js';
 import { VirtualCluster } from './virtual-cluster.js';
@@ -106,4 +108,40 @@ it('a server without a logger or a listener says why it has stopped', async () =
   warn.mockRestore();
   expect(warnings).toEqual([expect.stringMatching(/lonely has stopped .*no such column/)]);
   await cluster.stop();
+});
+
+it('a group that is founded late gets its time to elect a leader', async () => {
+  const group = new StreamGroup();
+  for (const id of ['a', 'b']) group.add(id);
+  await group.world.runUntilAsync(() => group.takeLines('a').length > 0, 60_000);
+  // The next check for a leader is due in 1 ms.
+  await group.pass(group.world.clock.nowMs() - 1);
+  await group.world.complete(group.raft('a').bootstrap({ voters: named('a', 'b') }));
+  await group.pass(6000);
+  expect(group.takeLines('a').filter(({ level }) => level === 'warn')).toEqual([]);
+});
+
+it('formGroup does not admit a server with the log of another group', async () => {
+  const group = new StreamGroup();
+  for (const id of ['a', 'b']) group.add(id, named(id));
+  await group.pass(1000);
+  const warn = vi.fn();
+  const common = {
+    addresses: ['a', 'b'],
+    clock: group.world.clock,
+    logger: { ...silentLogger, warn },
+  };
+  const b = formGroup({
+    ...common,
+    raft: group.raft('b'),
+    address: 'b',
+    ask: async () => undefined,
+  });
+  await b.close();
+  formGroup({ ...common, raft: group.raft('a'), address: 'a', ask: async () => b.report() });
+  await group.pass(5000);
+  expect(group.raft('a').configuration()).toMatchObject({ voters: named('a'), learners: [] });
+  expect(warn.mock.calls).toMatchObject([
+    [expect.any(String), { peer: 'b', reason: 'other-group' }],
+  ]);
 });
