@@ -8,6 +8,7 @@ const benches = {
   'raft-memory': 'raft/memory.mjs',
   swim: 'swim/run.mjs',
   anomalies: 'swim/anomalies.mjs',
+  cluster: 'cluster/run.mjs',
   ring: 'ring/run.mjs',
   area: 'area/run.mjs',
   replicator: 'replicator/run.mjs',
