@@ -139,13 +139,15 @@ export class Links {
       signal?.addEventListener('abort', onAbort);
       const run = async (): Promise<void> => {
         try {
+          if (context.cancellation.aborted) return;
           resolve((await handler(context, body)) as Uint8Array);
         } catch (error) {
           reject(asRemote(error));
         }
         release();
       };
-      void run();
+      // Otherwise a loop of calls for an own key would keep gossip and Raft from running.
+      clock.defer(() => void run());
     });
   }
 }

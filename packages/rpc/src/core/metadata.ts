@@ -11,18 +11,19 @@ export const METADATA_ENTRY_BYTES = 32;
 export function metadataBytes(metadata: CallMetadata | undefined): number {
   if (metadata === undefined) return 0;
   let bytes = 0;
-  for (const [name, value] of Object.entries(metadata)) {
-    bytes += utf8Bytes(name) + utf8Bytes(value) + METADATA_ENTRY_BYTES;
+  for (const name of Object.keys(metadata)) {
+    bytes += utf8Bytes(name) + utf8Bytes(metadata[name] ?? '') + METADATA_ENTRY_BYTES;
   }
   return bytes;
 }
 
 function utf8Bytes(text: string): number {
   let bytes = 0;
-  for (const character of text) {
-    if (character.length === 2) bytes += 4;
-    else if (character >= '\u0800') bytes += 3;
-    else bytes += character >= '\u0080' ? 2 : 1;
+  for (let at = 0; at < text.length; at += 1) {
+    const point = text.codePointAt(at) ?? 0;
+    if (point < 0x800) bytes += point < 0x80 ? 1 : 2;
+    else if (point < 0x10000) bytes += 3;
+    else [bytes, at] = [bytes + 4, at + 1];
   }
   return bytes;
 }

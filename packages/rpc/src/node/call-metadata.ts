@@ -20,16 +20,17 @@ export function callMetadata(
   if (Object.prototype.toString.call(metadata) !== '[object Object]') {
     fail('metadata must be a plain object of texts; Object.fromEntries makes one from a Map');
   }
-  const entries = Object.entries(metadata).filter(([, value]) => value !== undefined);
-  for (const [name, value] of entries) {
-    if (typeof value === 'string') continue;
-    fail(`metadata[${JSON.stringify(name)}] must be a text; it is of type ${typeof value}`);
+  const copy: Record<string, string> = { ...metadata };
+  for (const name of Object.keys(copy)) {
+    const value = copy[name];
+    if (value === undefined) delete copy[name];
+    else if (typeof value !== 'string')
+      fail(`metadata[${JSON.stringify(name)}] must be a text; it is of type ${typeof value}`);
   }
-  const copy = Object.fromEntries(entries);
   const bytes = metadataBytes(copy);
   if (bytes > METADATA_BYTES_MAX) {
     const bound = `${METADATA_BYTES_MAX} bytes, with ${METADATA_ENTRY_BYTES} added for each entry`;
     fail(`metadata may have at most ${bound}; it has ${bytes}. Send larger data in the body`);
   }
-  return entries.length === 0 ? undefined : copy;
+  return bytes === 0 ? undefined : copy;
 }

@@ -74,6 +74,7 @@ export interface DefinedMethod<RequestFormat, ResponseFormat>
 }
 
 const ISSUE_COUNT_MAX = 10;
+const utf8 = new TextDecoder();
 const CODEC_RULE = option.methods<BodyCodec<unknown>>('encode', 'decode');
 const FORMAT_RULE = option.rule(
   'a Standard Schema, or a codec with encode and decode',
@@ -174,7 +175,7 @@ async function decode<Value>(format: BodyFormat | undefined, bytes: Uint8Array):
 
 function parseJson(bytes: Uint8Array): unknown {
   try {
-    return bytes.length === 0 ? undefined : JSON.parse(new TextDecoder().decode(bytes));
+    return bytes.length === 0 ? undefined : JSON.parse(utf8.decode(bytes));
   } catch {
     // The parser's error quotes the body, which may be secret.
     throw new Error('it is not JSON');
