@@ -18,7 +18,7 @@ export interface Line extends LogFields {
 
 /** Servers with stream transports in a world. Each has its name as id and as DNS name. */
 export class StreamGroup {
-  readonly world = new World({ seed: 1, tracesNetwork: false });
+  readonly world: World = new World({ seed: 1, tracesNetwork: false });
   readonly #rafts = new Map<string, Raft<number>>();
   readonly #lines = new Map<string, Line[]>();
 
