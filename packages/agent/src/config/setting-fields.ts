@@ -27,7 +27,13 @@ export interface SettingNotes extends KeyNotes {
   readonly default?: unknown;
   /** The lower bound: a number, or a duration as a text. Default 0. */
   readonly min?: number | string;
+  /** The upper bound; for a duration, in milliseconds. */
   readonly max?: number;
+  /**
+   * Set where Consul takes values beyond our bounds. Such a value acts as the nearest bound, and 0
+   * as the default, with a warning.
+   */
+  readonly isLenient?: true;
   /** The only texts that are allowed. */
   readonly words?: readonly string[];
   readonly rule?: ValueRuleName;

@@ -12,6 +12,7 @@ import { isRaftError, RaftError } from '../errors.js';
 import type { RaftEvents } from '../events.js';
 import { ApplyLoop } from './apply-loop.js';
 import { BackupCheck } from './backup-check.js';
+import { CatchUpLog } from './catch-up-log.js';
 import { Meters } from './meters.js';
 import { emitNotification } from './notifications.js';
 import { Proposals } from './proposals.js';
@@ -21,11 +22,9 @@ import type { IncomingSnapshot } from './raft-transport.js';
 import { Reads } from './reads.js';
 import { Requests } from './requests.js';
 import type { StagingOutcome } from './restore-staging.js';
+import { type AppliedWork, rulesOf, SnapshotSchedule } from './snapshot-schedule.js';
 import { SnapshotTaker } from './snapshot-taker.js';
 import { SnapshotTransfers } from './snapshot-transfers.js';
-
-/** The fewest bytes applied since the last snapshot that can trigger a new one by size. */
-const SNAPSHOT_LOG_BYTES_MIN = 64 * 1024 * 1024;
 
 /** The parts of a member that differ between starts of a node. */
 export interface MemberStart {
@@ -46,6 +45,7 @@ export class GroupMember<Result> {
   readonly reads: Reads;
   readonly requests: Requests;
   readonly snapshots: SnapshotTaker;
+  readonly schedule: SnapshotSchedule;
   readonly #environment: RaftEnvironment<Result>;
   readonly #events: EventHub<RaftEvents>;
   readonly #core: RaftCore;
@@ -54,13 +54,12 @@ export class GroupMember<Result> {
   readonly #backupCheck: BackupCheck;
   readonly #transfers: SnapshotTransfers;
   readonly #meters: Meters;
+  readonly #catchUpLog: CatchUpLog;
   #settings: RaftConfig;
   #notifications: RaftNotification[] = [];
   #addresses = new Map<string, string>();
   #isLeader = false;
   #isRunning = true;
-  /** No automatic snapshot before this index is applied, so a failed one is not retried at once. */
-  #snapshotDueIndex = 0;
 
   constructor(environment: RaftEnvironment<Result>, { recovered, events, logId }: MemberStart) {
     const { id, settings, rng, clock, logger, metrics, transport } = environment;
@@ -69,6 +68,7 @@ export class GroupMember<Result> {
     const { snapshotStore, stateMachine } = environment;
     this.#environment = environment;
     this.#events = events;
+    this.#catchUpLog = new CatchUpLog(environment);
     this.#core = new RaftCore({ id, config: settings, rng, recovered, nowMs: clock.nowMs() });
     const input = (value: RaftInput): void => this.input(value);
     const leader = (): ServerAddress | undefined => this.leader();
@@ -85,7 +85,7 @@ export class GroupMember<Result> {
         return { configuration, index };
       },
     });
-    const { appliedIndex } = this.#core.status();
+    const { appliedIndex, commitIndex: replayIndex } = this.#core.status();
     this.#applyLoop = new ApplyLoop({
       stateMachine,
       snapshotStore,
@@ -100,27 +100,17 @@ export class GroupMember<Result> {
         this.proposals.onApplied(index, term, undefined);
         this.restores.onApplied(index, term, outcome);
       },
-      onRestored: () => this.#takeSnapshot(),
+      onRestored: () => void this.schedule.take(),
       configurationAt: (index) => this.#core.configurationAt(index),
-      onApplied: ({ index }) => this.#onApplied(index),
-      onInstalled: (metadata) => this.#onInstalled(metadata),
+      onApplied: (index, work) => this.#onApplied(index, work),
+      onInstalled: (metadata, durationMs) => this.#onInstalled(metadata, durationMs),
       onFault: (error) => this.#fail(error),
     });
     this.#backupCheck = new BackupCheck(stateMachine, clock);
-    this.snapshots = new SnapshotTaker(
-      {
-        applyLoop: this.#applyLoop,
-        store: snapshotStore,
-        logId,
-        configurationAt: (index) => this.#core.configurationAt(index),
-        keptCount: () => this.#settings.snapshotsKept,
-        clock,
-        rng,
-        metrics,
-        onTaken: (snapshot) => this.#onTaken(snapshot),
-      },
-      recovered.snapshot,
-    );
+    this.snapshots = this.#createTaker(logId, recovered.snapshot);
+    const { snapshots } = this;
+    const rules = rulesOf(environment);
+    this.schedule = new SnapshotSchedule({ snapshots, rules, replayIndex, clock, logger });
     const bytesPerSecond = (): number => this.#settings.snapshotBytesPerSecond;
     const store = snapshotStore;
     this.#transfers = new SnapshotTransfers({
@@ -143,6 +133,25 @@ export class GroupMember<Result> {
     });
   }
 
+  #createTaker(logId: string | undefined, last: SnapshotMetadata | undefined): SnapshotTaker {
+    const { snapshotStore, clock, rng, metrics } = this.#environment;
+    return new SnapshotTaker(
+      {
+        applyLoop: this.#applyLoop,
+        store: snapshotStore,
+        logId,
+        configurationAt: (index) => this.#core.configurationAt(index),
+        keptCount: () => this.#settings.snapshotsKept,
+        clock,
+        rng,
+        metrics,
+        onImage: (index) => this.schedule.onImage(index),
+        onTaken: (snapshot, durationMs) => this.#onTaken(snapshot, durationMs),
+      },
+      last,
+    );
+  }
+
   /** False after `stop` and after a fault. */
   get isRunning(): boolean {
     return this.#isRunning;
@@ -158,9 +167,10 @@ export class GroupMember<Result> {
   }
 
   /** Replaces the settings from the next input on. */
-  configure(settings: RaftConfig): void {
-    this.#settings = settings;
-    this.input({ type: 'configure', config: settings });
+  configure(environment: RaftEnvironment<Result>): void {
+    this.#settings = environment.settings;
+    this.schedule.rules = rulesOf(environment);
+    this.input({ type: 'configure', config: this.#settings });
   }
 
   onMessage(message: RaftMessage): void {
@@ -340,33 +350,21 @@ export class GroupMember<Result> {
     this.#environment.logStore.compact(throughIndex).catch((error: unknown) => this.#fail(error));
   }
 
-  #onApplied(index: number): void {
+  #onApplied(index: number, work: AppliedWork): void {
     this.input({ type: 'applied', index });
-    const { snapshotThresholdEntries: threshold, snapshotSizeFactor } = this.#settings;
-    if (threshold === 0 || this.snapshots.isRunning || index < this.#snapshotDueIndex) return;
-    const { index: lastIndex, sizeBytes } = this.snapshots.last ?? { index: 0, sizeBytes: 0 };
-    const wornBytes = Math.max(snapshotSizeFactor * sizeBytes, SNAPSHOT_LOG_BYTES_MIN);
-    const isWorn = snapshotSizeFactor > 0 && this.#applyLoop.appliedBytes >= wornBytes;
-    if (index - lastIndex < threshold && !isWorn) return;
-    this.#snapshotDueIndex = index + (isWorn ? 1 : threshold);
-    this.#applyLoop.appliedBytes = 0;
-    this.#takeSnapshot();
+    this.schedule.onApplied(index, work);
   }
 
-  #takeSnapshot(): void {
-    this.snapshots.take().catch((error: unknown) => {
-      if (!this.#isRunning) return;
-      this.#environment.logger.error('a snapshot was not taken', { error });
-    });
-  }
-
-  #onTaken(snapshot: SnapshotMetadata): void {
+  #onTaken(snapshot: SnapshotMetadata, durationMs: number): void {
+    this.schedule.snapshotMs = durationMs;
     this.input({ type: 'snapshot-taken', snapshot });
     const { index, sizeBytes } = snapshot;
     this.#events.emit('snapshot-taken', { index, sizeBytes });
   }
 
-  #onInstalled(snapshot: SnapshotMetadata): void {
+  #onInstalled(snapshot: SnapshotMetadata, durationMs: number): void {
+    this.schedule.onImage(snapshot.index);
+    this.schedule.snapshotMs = durationMs;
     this.snapshots.onInstalled(snapshot);
     this.input({ type: 'snapshot-installed', snapshotId: snapshot.id });
     const { index, sizeBytes } = snapshot;
@@ -376,6 +374,7 @@ export class GroupMember<Result> {
   #onNotification(notification: RaftNotification): void {
     this.requests.onNotification(notification);
     this.#meters.notified(notification);
+    this.#catchUpLog.notified(notification, this.#addresses);
     // Set the peers first: later messages may go to a server that only this configuration names.
     if (notification.type === 'configuration-changed') this.#setPeers(notification.configuration);
     if (notification.type === 'role-changed') this.#onRoleChanged(notification.role === 'leader');

@@ -5,6 +5,7 @@ import {
   HubSource,
   type OptionRules,
   option,
+  withoutUndefined,
 } from '@konsul/runtime';
 import { type ReloadableRaftConfig, reloadConfig } from '../config.js';
 import { bootstrapState } from '../core/bootstrap.js';
@@ -19,6 +20,7 @@ import {
   openBackup,
   type RaftBackup,
   requireUnderstood,
+  restoring,
   sendBackup,
 } from './backup.js';
 import { aborted, type Call, openCall } from './call.js';
@@ -258,10 +260,15 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Resu
     return this.#running().snapshots.take();
   }
 
+  async snapshotBeforeStop(): Promise<void> {
+    if (this.#member?.isRunning === true) await this.#member.schedule.beforeStop();
+  }
+
   reload(changes: ReloadableRaftConfig): void {
     const settings = reloadConfig(this.#environment.settings, changes);
-    this.#environment = { ...this.#environment, settings };
-    this.#member?.configure(settings);
+    const config = { ...this.#environment.config, ...withoutUndefined(changes) };
+    this.#environment = { ...this.#environment, settings, config };
+    this.#member?.configure(this.#environment);
   }
 
   observe(options?: ObserveOptions): RaftObserver {
@@ -279,11 +286,13 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Resu
 
   async #start(): Promise<void> {
     const log = await this.#open();
-    const { snapshotStore, stateMachine, logger } = this.#environment;
+    const { snapshotStore, stateMachine, logger, clock } = this.#environment;
+    const startedAtMs = clock.nowMs();
     const recovered = await recoverNode({ log, snapshotStore, stateMachine, logger });
     const events = this.#events;
     const { logId } = log;
     const member = new GroupMember(this.#environment, { recovered, events, logId });
+    if (recovered.snapshot !== undefined) member.schedule.snapshotMs = clock.nowMs() - startedAtMs;
     this.#member = member;
     await this.#startTransport({
       message: (message) => this.#member?.onMessage(message),
@@ -367,9 +376,4 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Resu
       );
     }
   }
-}
-
-function restoring(code: 'REFUSED' | 'DROPPED'): RaftError {
-  const reason = 'restore-in-progress';
-  return new RaftError(code, 'a backup is being restored', { reason });
 }
