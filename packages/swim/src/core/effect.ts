@@ -41,6 +41,17 @@ export interface JoinFailure {
   readonly detail: string;
 }
 
+/** A lasting fault that the core has noticed. */
+export type PeerFaultKind =
+  /** A program listens at the member's address, but does not answer to the member's name. */
+  | 'address-reused'
+  /** The member answers probes over streams only. */
+  | 'datagrams-lost'
+  /** Several members in a row answer probes over streams only. The peer is this member. */
+  | 'all-datagrams-lost'
+  /** This member reaches others, but none has ever pinged it. The peer is this member. */
+  | 'never-probed';
+
 /** The outcome of a command. */
 export type SwimOutcome =
   | { readonly type: 'done' }
@@ -98,5 +109,14 @@ export type SwimEffect =
   | { readonly type: 'close-stream'; readonly streamId: StreamId }
   | { readonly type: 'notify'; readonly event: SwimEvent }
   | { readonly type: 'reject'; readonly peer: Endpoint; readonly reason: SwimRejectReason }
+  /** A lasting fault has occurred once more, or is over. For the log. */
+  | {
+      readonly type: 'peer-fault';
+      readonly kind: PeerFaultKind;
+      readonly peer: Endpoint;
+      readonly isOver: boolean;
+    }
+  /** Two members use the same name. For the log. */
+  | { readonly type: 'name-conflict'; readonly existing: Endpoint; readonly other: Endpoint }
   | { readonly type: 'complete'; readonly commandId: CommandId; readonly outcome: SwimOutcome }
   | { readonly type: 'measure'; readonly measurement: SwimMeasurement };

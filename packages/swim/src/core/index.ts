@@ -25,6 +25,7 @@ export type { SwimCoreOptions } from './context.js';
 export type { MergeCheck, SwimDelegate } from './delegate.js';
 export type {
   JoinFailure,
+  PeerFaultKind,
   SwimEffect,
   SwimFailureReason,
   SwimMeasurement,
