@@ -1,12 +1,7 @@
 import { ByteReader } from '../wire/byte-reader.js';
 import { ByteWriter } from '../wire/byte-writer.js';
-import {
-  type ResultCodec,
-  readSlot,
-  type Session,
-  type SessionTable,
-  writeSlot,
-} from './session-table.js';
+import type { Session } from './session.js';
+import { type ResultCodec, readSlot, type SessionTable, writeSlot } from './session-table.js';
 
 /** The part of a transaction that the sessions add to the changes of a state machine on disk. */
 export interface SessionChanges {

@@ -1,15 +1,10 @@
 import { isBytes, nameOf } from '../bytes.js';
 import { ByteReader } from '../wire/byte-reader.js';
 import { ByteWriter } from '../wire/byte-writer.js';
+import type { ResponseSlot, Session } from './session.js';
+import { rowsOf, sessionsOf } from './snapshot-rows.js';
 
-/** Holds a command's result once the command has been applied. */
-export interface ResponseSlot<Result> {
-  result: Result | undefined;
-  /** True when the command took effect before a restart that did not keep its result. */
-  isLost?: true;
-}
-
-/** Stands in place of a result's length for a result that is lost. */
+/** Stands in place of a lost result's length in a session store. Snapshots never contain it. */
 const LOST = 0xffffffff;
 
 export function writeSlot<Result>(
@@ -39,13 +34,6 @@ export function readSlot<Result>(
   if (length === LOST) return { result: undefined, isLost: true };
   const encoded = reader.bytes(length);
   return { result: reader.failed ? undefined : codec.decode(encoded) };
-}
-
-export interface Session<Result> {
-  readonly id: number;
-  lastActiveMs: number;
-  answeredThrough: number;
-  readonly responses: Map<number, ResponseSlot<Result>>;
 }
 
 /**
@@ -198,15 +186,16 @@ export class SessionTable<Result> {
   }
 
   encode(codec: ResultCodec<Result>): Uint8Array {
+    const rows = [...this.#sessions.values()].flatMap(rowsOf);
     const writer = new ByteWriter(1024);
     writer.u64(this.#timeMs);
-    writer.u32(this.#sessions.size);
-    for (const session of this.#sessions.values()) {
-      writer.u64(session.id);
-      writer.u64(session.lastActiveMs);
-      writer.u64(session.answeredThrough);
-      writer.u32(session.responses.size);
-      for (const [serial, slot] of session.responses) {
+    writer.u32(rows.length);
+    for (const row of rows) {
+      writer.u64(row.id);
+      writer.u64(row.lastActiveMs);
+      writer.u64(row.answeredThrough);
+      writer.u32(row.responses.size);
+      for (const [serial, slot] of row.responses) {
         writer.u64(serial);
         writeSlot(writer, slot, codec);
       }
@@ -222,7 +211,7 @@ export class SessionTable<Result> {
   restore(bytes: Uint8Array, codec: ResultCodec<Result>): boolean {
     const reader = new ByteReader(bytes);
     const timeMs = reader.u64();
-    const sessions: Session<Result>[] = [];
+    const rows: Session<Result>[] = [];
     const count = reader.u32();
     for (let at = 0; at < count && !reader.failed; at += 1) {
       const id = reader.u64();
@@ -234,10 +223,10 @@ export class SessionTable<Result> {
         const serial = reader.u64();
         responses.set(serial, readSlot(reader, codec));
       }
-      sessions.push({ id, lastActiveMs, answeredThrough, responses });
+      rows.push({ id, lastActiveMs, answeredThrough, responses });
     }
     if (reader.failed || reader.remaining > 0) return false;
-    this.replace(timeMs, sessions);
+    this.replace(timeMs, sessionsOf(rows));
     return true;
   }
 

@@ -14,11 +14,11 @@ import { ByteReader } from '../wire/byte-reader.js';
 import { ByteWriter } from '../wire/byte-writer.js';
 import { durableIndex, indexWithoutStore } from './durable-index.js';
 import { PrefixReader } from './prefix-reader.js';
+import type { ResponseSlot } from './session.js';
 import { decodeSessionCommand } from './session-command.js';
 import { SessionRecords, type SessionStore } from './session-store.js';
 import {
   defaultSessionBounds,
-  type ResponseSlot,
   type ResultCodec,
   type SessionBounds,
   SessionTable,

@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import { ByteReader } from '../wire/byte-reader.js';
+import { defaultSessionBounds, SessionTable } from './session-table.js';
+
+const codec = {
+  encode: (result: string) => Buffer.from(JSON.stringify(result)),
+  decode: (bytes: Uint8Array): string => JSON.parse(Buffer.from(bytes).toString()),
+};
+
+/** Session 7 has lost the results 2, 3 and 6, and has that of 4. Command 5 has not run. */
+function tableWithLostResults() {
+  const table = new SessionTable<string>(defaultSessionBounds);
+  table.advance(1000);
+  table.open(7);
+  table.open(9);
+  for (const serial of [2, 3, 6, 4]) {
+    const admission = table.admit({ sessionId: 7, serial, answeredThrough: 1 });
+    if (admission.type !== 'run') throw new Error(admission.type);
+    if (serial === 4) admission.slot.result = 'four';
+    else admission.slot.isLost = true;
+  }
+  return table;
+}
+
+test('a snapshot keeps lost results exactly', () => {
+  const table = tableWithLostResults();
+  const copy = new SessionTable<string>(defaultSessionBounds);
+  expect(copy.restore(table.encode(codec), codec)).toBe(true);
+  expect([...copy.ids()]).toEqual([9, 7]);
+  expect(copy.get(7)).toEqual(table.get(7));
+});
+
+test('the reader of release 0.3 takes lost results as confirmed', () => {
+  const reader = new ByteReader(tableWithLostResults().encode(codec));
+  const sessions = new Map();
+  reader.u64();
+  for (let count = reader.u32(); count > 0; count -= 1) {
+    const [id, lastActiveMs, answeredThrough] = [reader.u64(), reader.u64(), reader.u64()];
+    const length = reader.u32();
+    const results = Array.from({ length }, () => [reader.u64(), codec.decode(reader.bytes32())]);
+    sessions.set(id, { lastActiveMs, answeredThrough, results });
+  }
+  expect([reader.failed, reader.remaining]).toEqual([false, 0]);
+  expect([...sessions]).toEqual([
+    [9, { lastActiveMs: 1000, answeredThrough: 0, results: [] }],
+    [7, { lastActiveMs: 1000, answeredThrough: 3, results: [[4, 'four']] }],
+  ]);
+});
