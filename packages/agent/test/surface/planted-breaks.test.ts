@@ -112,6 +112,7 @@ describe('programs', () => {
     ['command put requires argument 2', { command: { usage: '[options] KEY VALUE' } }],
     ['setting size is removed', { key: { name: 'length' } }],
     ['setting size refuses 255', { key: { kind: whole(0, 254) } }],
+    ['setting size refuses 255', { key: { kind: whole(0, 254), nearest: () => 254 } }],
     ['setting size lost effect', { key: { idle: 'it is unused' } }],
     ['setting size lost reload', { key: { isReloaded: false } }],
     ['metric puts is removed', { metric: { name: 'writes' } }],

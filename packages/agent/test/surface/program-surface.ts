@@ -21,6 +21,20 @@ const SAMPLES: readonly unknown[] = [
   ...[[], ['a'], {}, [{}], { a: 'b' }, { name: 'a' }, [{ name: 'a' }]],
 ];
 
+/**
+ * Released samples that the schema took, but the library behind the setting refuses. They may act as
+ * the nearest bound.
+ */
+const NEVER_RAN: Readonly<Record<string, unknown>> = {
+  raft_snapshot_threshold: 2 ** 31,
+  raft_trailing_logs: 2 ** 31,
+  'gossip_lan.gossip_interval': '8760h',
+  'gossip_lan.probe_interval': '8760h',
+  'gossip_wan.gossip_interval': '8760h',
+  'gossip_wan.probe_interval': '8760h',
+  'limits.rpc_handshake_timeout': '8760h',
+};
+
 export async function programSurface(program: ProgramTables): Promise<ProgramSurface> {
   const { allCommands, serfCommands, allRoutes, probeContext, metricList, agentKeys } = program;
   // The trees differ only in the context of `run`, which is not called.
@@ -74,6 +88,7 @@ export async function programBreaks(
   const refused = keysOf(program.agentKeys).flatMap(([path, key]) =>
     (released.accepted[path] ?? [])
       .filter((value) => !accepts(key, value))
+      .filter((value) => NEVER_RAN[path] !== value || key.nearest?.(value) === undefined)
       .map((value) => `setting ${path} refuses ${JSON.stringify(value)}`),
   );
   return [...lost, ...required, ...refused];
@@ -105,12 +120,13 @@ function keysOf(list: KeyList, prefix = '', above: readonly KeyList[] = []): [st
   });
 }
 
-function propertiesOf({ idle, refused, isReloaded }: Key): string[] {
+function propertiesOf({ idle, refused, isReloaded, nearest }: Key): string[] {
   if (refused !== undefined) return [];
   return [
     'acceptance',
     ...(idle === undefined ? ['effect'] : []),
     ...(isReloaded ? ['reload'] : []),
+    ...(nearest === undefined ? [] : ['values beyond its bounds']),
   ];
 }
 
@@ -122,7 +138,7 @@ function samplesOf(key: Key): unknown[] {
   return [...new Set([...SAMPLES, ...words, ...numbers])].filter((value) => accepts(key, value));
 }
 
-/** Reads a value as a file's value is read: a lenient key replaces it before the schema sees it. */
-function accepts({ kind, nearest }: Key, value: unknown): boolean {
-  return kind?.schema.safeParse(nearest?.(value) ?? value).success ?? true;
+/** True if the value acts as it is written. One that acts as the nearest bound has lost its meaning. */
+function accepts({ kind }: Key, value: unknown): boolean {
+  return kind?.schema.safeParse(value).success ?? true;
 }
