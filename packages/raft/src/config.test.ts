@@ -3,6 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { defaultConfig, resolveConfig } from './config.js';
 
 describe('settings', () => {
+  it('lets a limit in entries for a lagging follower replace the default limit in bytes', () => {
+    const laggingEntriesMax = 5_000_000;
+    expect(resolveConfig().laggingBytesMax).toBe(2 ** 30);
+    expect(resolveConfig({ laggingEntriesMax }).laggingBytesMax).toBe(2 ** 40);
+    expect(resolveConfig({ laggingEntriesMax, laggingBytesMax: 9 }).laggingBytesMax).toBe(9);
+  });
+
   it('have defaults that pass their own checks', () => {
     expect(resolveConfig()).toEqual(defaultConfig);
     expect(resolveConfig({})).toEqual(defaultConfig);

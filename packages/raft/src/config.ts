@@ -179,7 +179,7 @@ export function resolveConfig(options: RaftConfigOptions = {}): RaftConfig {
   const stretched = Object.fromEntries(
     stretchedKeys.map((key) => [key, defaultConfig[key] * timeMultiplier]),
   );
-  const config: RaftConfig = { ...defaultConfig, ...stretched, ...given };
+  const config: RaftConfig = { ...defaultConfig, ...stretched, ...impliedBy(given), ...given };
   checkBounds(config);
   checkOrder(config, 'electionTimeoutMinMs', 'electionTimeoutMaxMs');
   checkOrder(config, 'electionTimeoutMinMs', 'checkQuorumTimeoutMs');
@@ -192,6 +192,12 @@ export function resolveConfig(options: RaftConfigOptions = {}): RaftConfig {
     refuse('electionTimeoutMinMs', config.electionTimeoutMinMs, wanted);
   }
   return config;
+}
+
+/** A program that bounds the log for a lagging follower in entries alone gets no bound in bytes. */
+export function impliedBy(given: RaftConfigOptions): { readonly laggingBytesMax?: number } {
+  if (given.laggingEntriesMax === undefined || given.laggingBytesMax !== undefined) return {};
+  return { laggingBytesMax: bounds.laggingBytesMax[1] };
 }
 
 function refuse(key: string, value: number, wanted: string): never {

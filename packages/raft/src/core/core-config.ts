@@ -108,7 +108,8 @@ export interface RaftCoreConfig {
   /**
    * The most bytes of log that a leader keeps for a follower that is catching up, checked at each
    * snapshot. Entries that the leader had applied before its own start do not count. Beyond it the
-   * leader warns, and the follower needs a new snapshot. Default 1,024 MiB; 0 to 1,048,576 MiB.
+   * leader warns, and the follower needs a new snapshot. A program that sets only
+   * `laggingEntriesMax` gets the maximum. Default 1,024 MiB; 0 to 1,048,576 MiB.
    */
   readonly laggingBytesMax: number;
   /**

@@ -7,7 +7,7 @@ import {
   option,
   withoutUndefined,
 } from '@konsul/runtime';
-import { type ReloadableRaftConfig, reloadConfig } from '../config.js';
+import { impliedBy, type ReloadableRaftConfig, reloadConfig } from '../config.js';
 import { bootstrapState } from '../core/bootstrap.js';
 import type { SnapshotMetadata } from '../core/entry.js';
 import { type Configuration, emptyConfiguration, type ServerAddress } from '../core/membership.js';
@@ -265,8 +265,9 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Resu
   }
 
   reload(changes: ReloadableRaftConfig): void {
-    const settings = reloadConfig(this.#environment.settings, changes);
+    const reloaded = reloadConfig(this.#environment.settings, changes);
     const config = { ...this.#environment.config, ...withoutUndefined(changes) };
+    const settings = { ...reloaded, ...impliedBy(config) };
     this.#environment = { ...this.#environment, settings, config };
     this.#member?.configure(this.#environment);
   }
