@@ -56,6 +56,30 @@ describe.each(KINDS)('with %s', (kind) => {
     expect(await pools.becomePool(ABCD, 90_000)).toBe(true);
   });
 
+  test('gossip heals a partition whose sides declared each other dead a moment ago', async () => {
+    const pools = await started(kind, ABC, { retryJoin: ['ours'] });
+    const plan = parseDeploymentPlan('at 0ms for 18s long-partition a b | c');
+    await pools.world.runAsync(applyFaultPlan(pools.world, plan) - 1);
+    expect([pools.alive('a'), pools.alive('c')]).toEqual([['a', 'b'], ['c']]);
+    await pools.run(10);
+    const member = pools.member('a');
+    void ('userEvent' in member ? member.userEvent('deploy') : member.broadcast(new Uint8Array(1)));
+    expect(await pools.becomePool(ABC, 3_000)).toBe(true);
+  });
+
+  test('an address that passes to another member of the pool is no fault', async () => {
+    const pools = await started(kind, ABC, { retryJoin: ['ours'] });
+    const address = pools.world.addressOf('c');
+    pools.world.move('c');
+    await pools.run(20_000);
+    pools.add(['d'], { retryJoin: ['ours'] });
+    pools.world.move('d', address);
+    pools.world.restart('d');
+    await pools.run(240_000);
+    expect(pools.isPool(['a', 'b', 'd'])).toBe(true);
+    expect(pools.lines).toEqual([]);
+  });
+
   test('seeds merge two pairs that first saw only each other', async () => {
     const pools = new DeployedPools(kind, 1);
     pools.world.dns.set('ours', ABCD);

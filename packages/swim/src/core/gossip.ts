@@ -5,6 +5,7 @@ import type { BroadcastQueue } from './broadcast-queue.js';
 import type { SwimContext } from './context.js';
 import { isLive } from './member.js';
 import type { MemberRecord } from './membership-table.js';
+import { hasItsAddress } from './name-check.js';
 import { dropUnsendable, gossipBudgetBytes, sendParts, takeUpdates } from './packets.js';
 import type { SwimTimer } from './timer.js';
 
@@ -98,9 +99,8 @@ export class Gossiper {
     for (const target of targets) {
       const updates = takeUpdates(this.#context, budgetBytes, target);
       if (updates.length === 0) continue;
-      // Another cluster may have got a dead member's address, and must not learn of our members.
       // A member that is alive after all refutes, and then fetches the full state.
-      const parts = isLive(target.state)
+      const parts = hasItsAddress(target)
         ? updates
         : [codec.encodeMessage(accusationOf(this.#context, target))];
       sendParts(this.#context, target.endpoint, { parts, protocolMax: target.protocolMax });

@@ -5,7 +5,14 @@ import { applyDead } from './dead-rule.js';
 import { HandOff, type News } from './hand-off.js';
 import type { SwimInput } from './input.js';
 import { isMemberName } from './member.js';
-import type { AckMessage, PacketMessage, PingMessage, UserMessage } from './messages.js';
+import type {
+  AckMessage,
+  DeadMessage,
+  PacketMessage,
+  PingMessage,
+  UserMessage,
+} from './messages.js';
+import { confirmAddress } from './name-check.js';
 import { isForOther, onPing } from './ping.js';
 import type { PushPull } from './push-pull.js';
 import type { Reachability } from './reachability.js';
@@ -124,7 +131,7 @@ export class Inbox {
       case 'dead':
         if (!isMemberName(message.from)) this.#context.reject(from, 'bad-name');
         else if (message.type === 'suspect') applySuspect(this.#context, message, { from });
-        else applyDead(this.#context, message, { from });
+        else this.#onDead(message, from);
         break;
       case 'user':
         this.#onUserMessage(message, from);
@@ -132,6 +139,12 @@ export class Inbox {
       default:
         unreachable(message);
     }
+  }
+
+  #onDead(message: DeadMessage, from: Endpoint): void {
+    // Only a member of our own cluster knows our name.
+    if (this.#context.isLocal(message.node)) confirmAddress(this.#context, message.from, from);
+    applyDead(this.#context, message, { from });
   }
 
   #onUserMessage({ payload }: UserMessage, from: Endpoint): void {

@@ -41,6 +41,8 @@ export class MemberRecord {
   isProbed = false;
   /** The latest probes in a row that the member has answered over a stream only. */
   streamOnlyCount = 0;
+  /** When the member last showed that it still has its address. */
+  confirmedAtMs: number = Number.NEGATIVE_INFINITY;
   /** When we last answered an outdated announcement of this member. */
   answeredStaleAtMs: number | undefined;
   /** Only the table uses it. Invariant: `table.order[place]` is this record. */

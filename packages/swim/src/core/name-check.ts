@@ -1,5 +1,7 @@
 import type { Endpoint } from '@konsul/runtime/core';
 import type { SwimContext } from './context.js';
+import { isLive } from './member.js';
+import type { MemberRecord } from './membership-table.js';
 import type { StreamFailure, Streams } from './streams.js';
 
 /** Peers that answer pings on streams announce this protocol or a newer one. */
@@ -38,6 +40,7 @@ export function checkName(
     onAnswer: (message) => {
       if (message.type === 'ack' && message.seqNo === seqNo) {
         context.faults.end('address-reused', to);
+        confirmAddress(context, name, to);
         handlers.onConfirmed();
         return;
       }
@@ -47,7 +50,27 @@ export function checkName(
           : `unexpected answer ${message.type}`;
       handlers.onFailure({ reason: 'rejected', detail });
     },
-    onUnanswered: () => context.faults.raise('address-reused', to),
+    onUnanswered: () => {
+      // An address that has passed to another member of our own cluster is no fault.
+      const owner = context.table.at(to);
+      if (owner !== undefined && owner.name !== name && isLive(owner.state)) return;
+      context.faults.raise('address-reused', to);
+    },
     onFailure: (failure) => handlers.onFailure(failure),
   });
+}
+
+/** Notes that the member `name` was heard at `endpoint`, if that is the address which we know. */
+export function confirmAddress(context: SwimContext, name: string, endpoint: Endpoint): void {
+  const record = context.table.at(endpoint);
+  if (record?.name === name) record.confirmedAtMs = context.nowMs;
+}
+
+/**
+ * Whether a member may get our updates. Another cluster may have got a dead member's address, and
+ * must not learn of our members. But the two sides of a healed partition consider each other dead,
+ * and need each other's refutations.
+ */
+export function hasItsAddress(record: MemberRecord): boolean {
+  return isLive(record.state) || record.confirmedAtMs > record.stateChangedAtMs;
 }
