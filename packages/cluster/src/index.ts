@@ -29,3 +29,6 @@ export type {
   SubmitOptions,
 } from './group.js';
 export { startCluster } from './node/start-cluster.js';
+export type { SqliteDatabase, SqliteStatement } from './sqlite/driver.js';
+export type { SqliteMachine, SqliteMachineOptions } from './sqlite/sqlite-machine.js';
+export { sqliteMachine } from './sqlite/sqlite-machine.js';

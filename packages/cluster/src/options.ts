@@ -191,7 +191,7 @@ function machineProblem(value: unknown, key: string): string | undefined {
   );
 }
 
-function isAsync(value: unknown): boolean {
+export function isAsync(value: unknown): boolean {
   return Object.prototype.toString.call(value) === '[object AsyncFunction]';
 }
 

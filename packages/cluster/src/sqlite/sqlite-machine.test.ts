@@ -1,0 +1,283 @@
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import Libsql from 'libsql';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { isSqliteFault } from './driver.js';
+import { sqliteMachine } from './sqlite-machine.js';
+
+const builtIn = process.getBuiltinModule?.('node:sqlite');
+const DRIVERS = [
+  { name: 'libsql', open: (path) => new Libsql(path) },
+  ...(builtIn ? [{ name: 'node:sqlite', open: (path) => new builtIn.DatabaseSync(path) }] : []),
+];
+const ITEMS = 'CREATE TABLE IF NOT EXISTS items (name UNIQUE)';
+const insert = (name) => `INSERT INTO items VALUES ('${name}')`;
+const fill = (count) => `
+  WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${count})
+  INSERT INTO items SELECT i || hex(zeroblob(500)) FROM n`;
+
+function makeDirectory() {
+  const directory = mkdtempSync(join(tmpdir(), 'sqlite-machine-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+/** The files as a process would leave them that is killed at this moment. */
+function crashed(directory) {
+  const copy = makeDirectory();
+  cpSync(directory, copy, { recursive: true });
+  return copy;
+}
+
+async function chunksOf({ data, release }) {
+  const chunks = [];
+  for await (const chunk of data) chunks.push(chunk);
+  release();
+  return chunks;
+}
+
+async function* streamOf(chunks) {
+  yield* chunks;
+}
+
+describe.each(DRIVERS)('with $name', ({ open }) => {
+  /** A command is SQL, or a function of the database. */
+  async function start({ schema = ITEMS, directory = makeDirectory() } = {}) {
+    const apply = (database, command) =>
+      typeof command === 'string' ? void database.exec(command) : command(database);
+    const machine = sqliteMachine({ open, schema, apply });
+    await machine.open(directory);
+    onTestFinished(() => machine.close());
+    const rows = (sql) => machine.database.prepare(sql).all();
+    /** Runs commands in one transaction, as the group does, and gives their errors. */
+    const run = (...commands) => {
+      const errors = [];
+      machine.transaction(() => {
+        for (const command of commands) {
+          try {
+            machine.apply(command, { index: 1, nowMs: 0 });
+          } catch (error) {
+            if (machine.isFault(error)) throw error;
+            errors.push(error.message);
+          }
+        }
+      });
+      return errors;
+    };
+    const names = () => rows('SELECT name FROM items ORDER BY rowid').map(({ name }) => name);
+    const take = async (from) => machine.restore(streamOf(await chunksOf(from.machine.snapshot())));
+    return { machine, directory, rows, run, names, take };
+  }
+
+  test.each([
+    ['a failed statement', `${insert('x')}; ${insert('a')}`],
+    ['OR ROLLBACK', `${insert('x')}; INSERT OR ROLLBACK INTO items VALUES ('a')`],
+    ['a throw', (database) => database.exec(insert('x')) + JSON.parse('{')],
+  ])('%s undoes its own command, and no other', async (_, failing) => {
+    const { run, names } = await start();
+    expect(run(insert('a'), failing, insert('b'), failing, insert('c'))).toHaveLength(2);
+    expect(names()).toEqual(['a', 'b', 'c']);
+  });
+
+  test('a full disk is a fault, and the transaction leaves nothing', async () => {
+    const { run, names } = await start();
+    run('PRAGMA max_page_count = 20');
+    expect(() => run(insert('a'), fill(500))).toThrow('full');
+    expect(names()).toEqual([]);
+  });
+
+  test('a command that ends the transaction is a fault', async () => {
+    const { run } = await start();
+    expect(() => run('ROLLBACK')).toThrow('apply has ended it');
+  });
+
+  test('a statement that was kept across a restore is a fault', async () => {
+    const member = await start();
+    let kept = { run() {} };
+    member.run((database) => {
+      kept = database.prepare(insert('a'));
+    });
+    await member.take(await start());
+    expect(() => member.run(() => kept.run())).toThrow();
+  });
+
+  test('a reader cannot write', async () => {
+    const { machine } = await start();
+    expect(() => machine.database.exec(insert('a'))).toThrow('readonly');
+  });
+
+  test('a kill keeps the state and the records of whole transactions only', async () => {
+    const { machine, directory } = await start();
+    let during = '';
+    for (const name of ['a', 'b']) {
+      machine.transaction(() => {
+        machine.apply(insert(name), { index: 1, nowMs: 0 });
+        machine.records.set('last', name);
+        during = crashed(directory);
+      });
+    }
+    for (const [copy, names] of [
+      [during, ['a']],
+      [crashed(directory), ['a', 'b']],
+    ]) {
+      const restarted = await start({ directory: copy });
+      expect(restarted.names()).toEqual(names);
+      expect([...restarted.machine.records.entries()]).toEqual([['last', names.at(-1)]]);
+    }
+  });
+
+  test('a snapshot is one moment, in bounded pieces, while commands go on', async () => {
+    const [from, to] = [await start(), await start()];
+    from.run(fill(1500));
+    const before = from.names();
+    const { data, release } = from.machine.snapshot();
+    const chunks = [];
+    for await (const chunk of data) {
+      chunks.push(chunk);
+      // Enough pages for an automatic checkpoint.
+      from.run('DELETE FROM items', fill(2000 + chunks.length));
+    }
+    release();
+    expect(chunks.length).toBeGreaterThan(2);
+    expect(Math.max(...chunks.map(({ length }) => length))).toBe(1024 * 1024);
+    await to.machine.restore(streamOf(chunks));
+    expect(to.names()).toEqual(before);
+    expect(to.rows('PRAGMA integrity_check')).toEqual([{ integrity_check: 'ok' }]);
+    from.run('DELETE FROM items');
+    expect(await chunksOf(from.machine.snapshot())).toHaveLength(1);
+  });
+
+  test('a snapshot outlives a restore of its own member', async () => {
+    const [from, to] = [await start(), await start()];
+    from.run(insert('a'));
+    const image = from.machine.snapshot();
+    await from.take(to);
+    await to.machine.restore(streamOf(await chunksOf(image)));
+    expect([from.names(), to.names()]).toEqual([[], ['a']]);
+  });
+
+  test.each(['alone', 'beside a reader of an older state'])(
+    'a copy that is made %s equals its source',
+    async (when) => {
+      const schema = `
+        CREATE TABLE IF NOT EXISTS plain (value);
+        CREATE TABLE IF NOT EXISTS parents (id INTEGER PRIMARY KEY AUTOINCREMENT, n, twice AS (n * 2) STORED);
+        CREATE TABLE IF NOT EXISTS children (
+          name TEXT PRIMARY KEY, parent REFERENCES parents ON DELETE CASCADE) WITHOUT ROWID;
+        CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5(text);
+        CREATE INDEX IF NOT EXISTS by_n ON parents (n);
+        CREATE VIEW IF NOT EXISTS large AS SELECT * FROM parents WHERE n > 1;
+        CREATE TRIGGER IF NOT EXISTS noted AFTER INSERT ON parents BEGIN INSERT INTO plain VALUES (new.n); END`;
+      const [from, to] = [await start({ schema }), await start({ schema })];
+      const older = open(join(from.directory, 'state-1.sqlite'));
+      if (when !== 'alone') older.exec('BEGIN; SELECT * FROM plain');
+      const errors = from.run(`
+        INSERT INTO plain VALUES (0), (x'00ff'), (9223372036854775807), (0.1 + 0.2), (1.0), ('a' || char(0) || 'b'), (NULL);
+        DELETE FROM plain WHERE rowid = 1;
+        INSERT INTO parents (n) VALUES (1), (2), (3);
+        DELETE FROM parents WHERE id = 3;
+        INSERT INTO children VALUES ('x', 1), ('y', 2);
+        INSERT INTO words VALUES ('red fox');
+        PRAGMA user_version = 7`);
+      expect(errors).toEqual([]);
+      await to.take(from);
+      older.close();
+      const contents = ({ run, rows }) => [
+        run(
+          'INSERT INTO parents (n) VALUES (4); DELETE FROM parents WHERE id = 1',
+          "INSERT INTO children VALUES ('orphan', 99)",
+        ),
+        rows('SELECT rowid, typeof(value), hex(value), value = 0.1 + 0.2 FROM plain'),
+        rows('SELECT * FROM large'),
+        rows('SELECT * FROM children'),
+        rows("SELECT text FROM words('fox')"),
+        rows('PRAGMA user_version'),
+        rows('SELECT name, sql FROM sqlite_master ORDER BY name'),
+      ];
+      const copy = contents(to);
+      expect(copy).toEqual(contents(from));
+      expect(copy[0]).toEqual([expect.stringContaining('FOREIGN KEY')]);
+      expect(copy[2].at(-1)).toEqual({ id: 4, n: 4, twice: 8 });
+      expect(copy.slice(3, 6)).toEqual([
+        [{ name: 'y', parent: 2 }],
+        [{ text: 'red fox' }],
+        [{ user_version: 7 }],
+      ]);
+      expect(readdirSync(from.directory).filter((name) => name.includes('copy'))).toEqual([]);
+    },
+  );
+
+  test('readers and a restart see the old state until a restore is whole', async () => {
+    const [from, to] = [await start(), await start()];
+    from.run(fill(1000));
+    to.run(insert('old'));
+    const chunks = await chunksOf(from.machine.snapshot());
+    const beforeRestore = crashed(to.directory);
+    async function* watched() {
+      for (const chunk of chunks) {
+        yield chunk;
+        expect(to.names()).toEqual(['old']);
+        const restarted = await start({ directory: crashed(to.directory) });
+        expect(restarted.names()).toEqual(['old']);
+        expect(readdirSync(restarted.directory).join()).not.toContain('state-2');
+      }
+    }
+    await to.machine.restore(watched());
+    expect(to.names()).toHaveLength(1000);
+    expect(readdirSync(to.directory).join()).not.toContain('state-1');
+    // A kill before the old files are removed.
+    cpSync(to.directory, beforeRestore, { recursive: true });
+    expect((await start({ directory: beforeRestore })).names()).toHaveLength(1000);
+  });
+
+  test('a broken, short or foreign snapshot changes nothing', async () => {
+    const [from, to] = [await start(), await start()];
+    to.run(insert('old'));
+    const [chunk] = await chunksOf(from.machine.snapshot());
+    async function* broken() {
+      yield chunk;
+      throw new Error('wrong checksum');
+    }
+    await expect(to.machine.restore(broken())).rejects.toThrow('wrong checksum');
+    await expect(to.machine.restore(streamOf([chunk.subarray(0, 5000)]))).rejects.toThrow('5000');
+    await expect(to.machine.restore(streamOf([Buffer.from('{}')]))).rejects.toThrow('no SQLite');
+    expect(to.names()).toEqual(['old']);
+    expect(readdirSync(to.directory).join()).not.toContain('state-2');
+  });
+
+  test("a newer program keeps its further table after an older member's snapshot", async () => {
+    const older = await start();
+    const newer = await start({ schema: `${ITEMS}; CREATE TABLE IF NOT EXISTS more (a) -- new` });
+    older.run(insert('a'));
+    await newer.take(older);
+    expect(newer.run('INSERT INTO more VALUES (1)')).toEqual([]);
+    expect(newer.names()).toEqual(['a']);
+  });
+});
+
+test.each([
+  [{ code: 'SQLITE_IOERR_WRITE' }, true],
+  [{ code: 'SQLITE_BUSY' }, true],
+  [{ code: 'SQLITE_NOMEM' }, true],
+  [{ code: 'ERR_SQLITE_ERROR', errcode: 267 }, true],
+  [{ cause: Object.assign(new Error(), { code: 'SQLITE_FULL' }) }, true],
+  [{ message: 'The database connection is not open' }, true],
+  [{ code: 'SQLITE_CONSTRAINT_UNIQUE' }, false],
+  [{ code: 'ERR_SQLITE_ERROR', errcode: 2067 }, false],
+  [{ code: 'FULL' }, false],
+])('an error with %j is a fault: %s', (fields, isFault) => {
+  expect(isSqliteFault(Object.assign(new Error('failed'), fields))).toBe(isFault);
+});
+
+test('mistakes in the options are named', async () => {
+  const good = { open: DRIVERS[0].open, apply() {} };
+  expect(() => sqliteMachine({ ...good, open: undefined })).toThrow('open');
+  expect(() => sqliteMachine({ ...good, apply: async () => 1 })).toThrow('must not be async');
+  const schema = 'CREATE TABLE a (b REFERENCES c DEFERRABLE initially deferred)';
+  expect(() => sqliteMachine({ ...good, schema })).toThrow('INITIALLY DEFERRED');
+  expect(() => sqliteMachine(good).database).toThrow('between replicate and close');
+  const withOpen = (open) => sqliteMachine({ ...good, open }).open(makeDirectory());
+  await expect(withOpen(async () => ({}))).rejects.toThrow('the result of open');
+  await expect(withOpen(() => new Libsql(':memory:'))).rejects.toThrow('the path that it gets');
+});

@@ -1,0 +1,187 @@
+import type { StateMachineSnapshot } from '@konsul/raft';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { ClusterError, reasonOf, refuseOption } from '../errors.js';
+import type { CommandContext, DiskMachine, MachineRecords } from '../group.js';
+import { isAsync } from '../options.js';
+import { isSqliteFault, type SqliteDatabase } from './driver.js';
+import { StateDatabase } from './state-database.js';
+import { StateFiles } from './state-files.js';
+
+/** The options of {@link sqliteMachine}. */
+export interface SqliteMachineOptions<Database, Command, Answer> {
+  /** Opens a new connection to the file. It is called several times, also after a restore. */
+  open(path: string): Database;
+  /**
+   * Statements that may run any number of times, such as `CREATE TABLE IF NOT EXISTS`. They run at
+   * each start and after each restore, so they must change no rows.
+   */
+  readonly schema?: string | undefined;
+  /**
+   * Changes the database, and returns the command's answer, which travels as JSON. It runs on every
+   * member, so it must use neither `random()` nor the current time, and must not be `async`. If it
+   * throws, its changes are undone and the error is the answer.
+   */
+  apply(database: Database, command: Command, context: CommandContext): Answer;
+}
+
+/** A replicated state in SQLite. */
+export interface SqliteMachine<Database, Command, Answer> extends DiskMachine<Command, Answer> {
+  /**
+   * A connection that can only read, for `group.read`. A restore replaces it, so do not keep it.
+   *
+   * @throws ClusterError CLOSED before `replicate` has resolved, and after `close`
+   */
+  readonly database: Database;
+}
+
+const RULES: OptionRules<SqliteMachineOptions<unknown, unknown, unknown>> = {
+  required: { open: option.callback, apply: option.callback },
+  optional: { schema: option.text },
+};
+
+/**
+ * Makes the `machine` of `replicate` for a state in SQLite, with a synchronous driver of your choice.
+ * The database lies in the member's `directory`, on the real file system.
+ *
+ * @throws ClusterError INVALID_CONFIG
+ */
+export function sqliteMachine<Database extends SqliteDatabase, Command, Answer>(
+  options: SqliteMachineOptions<Database, Command, Answer>,
+): SqliteMachine<Database, Command, Answer> {
+  checkOptions<SqliteMachineOptions<unknown, unknown, unknown>>(options, RULES, refuseOption);
+  if (isAsync(options.apply))
+    refuseOption('apply must not be async: it runs on every member, between two commands');
+  if (/\bINITIALLY\s+DEFERRED\b/i.test(options.schema ?? ''))
+    refuseOption(
+      'schema must have no foreign key that is INITIALLY DEFERRED: commands share a transaction, so one violation would fail all of them',
+    );
+  return new Machine(options);
+}
+
+class Machine<Database extends SqliteDatabase, Command, Answer>
+  implements SqliteMachine<Database, Command, Answer>
+{
+  readonly records: MachineRecords = {
+    entries: () => this.#opened().state.records.entries(),
+    set: (key, value) => this.#change(() => this.#opened().state.records.set(key, value)),
+    delete: (key) => this.#change(() => this.#opened().state.records.delete(key)),
+  };
+  readonly #options: SqliteMachineOptions<Database, Command, Answer>;
+  #parts: { readonly files: StateFiles; state: StateDatabase<Database> } | undefined;
+  /** The changes of the open transaction, to repeat them if a statement rolls all of it back. */
+  #changes: (() => unknown)[] = [];
+
+  constructor(options: SqliteMachineOptions<Database, Command, Answer>) {
+    this.#options = options;
+  }
+
+  get database(): Database {
+    return this.#opened().state.reader;
+  }
+
+  async open(directory: string): Promise<void> {
+    if (this.#parts !== undefined) refuseOption('machine is in use; each member needs its own');
+    const files = await StateFiles.open(directory);
+    this.#parts = { files, state: this.#connect(files.path) };
+    await files.removeOthers();
+  }
+
+  apply(command: Command, context: CommandContext): Answer {
+    const { writer } = this.#opened().state;
+    orFault(() => writer.exec('SAVEPOINT konsul_command'));
+    let answer: Answer;
+    try {
+      answer = this.#change(() => this.#options.apply(writer, command, context));
+    } catch (error) {
+      if (!this.isFault(error)) orFault(() => this.#undoCommand(writer));
+      throw error;
+    }
+    orFault(() => writer.exec('RELEASE konsul_command'));
+    return answer;
+  }
+
+  isFault(error: unknown): boolean {
+    return error instanceof TransactionFault || isSqliteFault(error);
+  }
+
+  transaction(work: () => void): void {
+    const { writer } = this.#opened().state;
+    writer.exec('BEGIN IMMEDIATE');
+    try {
+      work();
+      writer.exec('COMMIT');
+    } catch (error) {
+      try {
+        writer.exec('ROLLBACK');
+      } catch {
+        // SQLite rolls back by itself after some errors, such as a full disk.
+      }
+      throw error;
+    } finally {
+      this.#changes = [];
+    }
+  }
+
+  snapshot(): StateMachineSnapshot {
+    return this.#opened().state.snapshot();
+  }
+
+  async restore(data: AsyncIterable<Uint8Array>): Promise<void> {
+    await this.#opened().files.receive(data);
+    const parts = this.#opened();
+    const old = parts.state;
+    parts.state = this.#connect(parts.files.path);
+    old.close();
+    await parts.files.removeOthers();
+  }
+
+  close(): void {
+    const state = this.#parts?.state;
+    this.#parts = undefined;
+    state?.close();
+  }
+
+  #connect(path: string): StateDatabase<Database> {
+    const open = (file: string): Database => {
+      const database = this.#options.open(file);
+      const rule = option.methods<SqliteDatabase>('exec', 'prepare', 'close');
+      const problem = rule(database, 'the result of open');
+      return problem === undefined ? database : refuseOption(problem);
+    };
+    return new StateDatabase(path, open, this.#options.schema ?? '');
+  }
+
+  #opened(): { readonly files: StateFiles; state: StateDatabase<Database> } {
+    if (this.#parts !== undefined) return this.#parts;
+    throw new ClusterError('CLOSED', 'the database is open only between replicate and close');
+  }
+
+  #change<Result>(change: () => Result): Result {
+    const result = change();
+    this.#changes.push(change);
+    return result;
+  }
+
+  #undoCommand(writer: Database): void {
+    try {
+      writer.exec('ROLLBACK TO konsul_command; RELEASE konsul_command');
+    } catch (error) {
+      if (!reasonOf(error).includes('no such savepoint')) throw error;
+      // `ON CONFLICT ROLLBACK` and `RAISE(ROLLBACK)` undo the commands before this one, too.
+      writer.exec('BEGIN IMMEDIATE');
+      for (const change of this.#changes) change();
+    }
+  }
+}
+
+class TransactionFault extends Error {}
+
+/** The failure of a step around a command leaves the state unknown, so it must not be an answer. */
+function orFault(step: () => unknown): void {
+  try {
+    step();
+  } catch (cause) {
+    const message = `the transaction around a command has failed, or apply has ended it: ${reasonOf(cause)}`;
+    throw new TransactionFault(message, { cause });
+  }
+}

@@ -1,0 +1,143 @@
+import { closeSync, fstatSync, openSync, read, rmSync } from 'node:fs';
+import { promisify } from 'node:util';
+import type { StateMachineSnapshot } from '@konsul/raft';
+import { refuseOption } from '../errors.js';
+import type { MachineRecords } from '../group.js';
+import { numbersOf, type SqliteDatabase } from './driver.js';
+
+const CHUNK_BYTES = 1024 * 1024;
+const RECORDS = 'konsul_records';
+const CHECKPOINTS = 'PRAGMA wal_autocheckpoint = 1000';
+/**
+ * A snapshot holds the whole file, so the file must shrink with the data. Commits need no sync, since
+ * Raft's log repeats them. Drivers differ in their defaults, and members must not.
+ */
+const SETTINGS = `
+  PRAGMA auto_vacuum = FULL;
+  PRAGMA journal_mode = WAL;
+  PRAGMA journal_size_limit = ${16 * 1024 * 1024};
+  ${CHECKPOINTS};
+  PRAGMA synchronous = NORMAL;
+  PRAGMA foreign_keys = ON;
+  CREATE TABLE IF NOT EXISTS ${RECORDS} (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;
+`;
+
+/** One database file with its connections. */
+export class StateDatabase<Database extends SqliteDatabase> {
+  readonly writer: Database;
+  /** Cannot write, since a change outside of a command would reach no other member. */
+  readonly reader: Database;
+  readonly records: MachineRecords;
+  readonly #path: string;
+  readonly #open: (path: string) => Database;
+  /** Stays open as long as a connection does: to close it would drop SQLite's POSIX locks. */
+  readonly #descriptor: number;
+  /** The snapshots that are being read from the file. They may outlive `close`. */
+  #imageCount = 0;
+  #isClosed = false;
+  #copyCount = 0;
+
+  constructor(path: string, open: (path: string) => Database, schema: string) {
+    this.#path = path;
+    this.#open = open;
+    this.#descriptor = openSync(path, 'a+', 0o600);
+    let writer: Database | undefined;
+    try {
+      writer = open(path);
+      writer.exec(SETTINGS);
+      if (fstatSync(this.#descriptor).size === 0)
+        refuseOption('open must open the path that it gets, and no other database');
+      writer.exec(`BEGIN IMMEDIATE; ${schema}\n; COMMIT`);
+      this.writer = writer;
+      this.records = recordsOf(writer);
+      this.reader = open(path);
+      this.reader.exec('PRAGMA query_only = ON');
+    } catch (error) {
+      writer?.close();
+      closeSync(this.#descriptor);
+      throw error;
+    }
+  }
+
+  /**
+   * The image is the file itself, so it holds all that SQLite can store. After a complete checkpoint
+   * the file is the state, and SQLite leaves it alone while a transaction reads that state.
+   */
+  snapshot(): StateMachineSnapshot {
+    const [isBusy, frames, moved] = numbersOf(this.writer, 'PRAGMA wal_checkpoint(PASSIVE)');
+    if (isBusy !== 0 || frames !== moved) return this.#copy();
+    const holder = this.#open(this.#path);
+    try {
+      holder.exec('BEGIN');
+      numbersOf(holder, 'SELECT count(*) FROM sqlite_master');
+    } catch (error) {
+      holder.close();
+      throw error;
+    }
+    this.#imageCount += 1;
+    // Each commit would try a checkpoint in vain, at a cost that grows with the write-ahead log.
+    this.writer.exec('PRAGMA wal_autocheckpoint = 0');
+    return imageOf(this.#descriptor, () => {
+      holder.exec('ROLLBACK');
+      holder.close();
+      this.#imageCount -= 1;
+      if (this.#imageCount > 0) return;
+      if (this.#isClosed) closeSync(this.#descriptor);
+      else this.writer.exec(CHECKPOINTS);
+    });
+  }
+
+  close(): void {
+    // libsql keeps a connection alive for its statements. Those must fail, not write to an old file.
+    this.writer.exec('PRAGMA query_only = ON');
+    this.reader.close();
+    this.writer.close();
+    this.#isClosed = true;
+    if (this.#imageCount === 0) closeSync(this.#descriptor);
+  }
+
+  /** Blocks the process, so it serves only while the reader of an older state stops checkpoints. */
+  #copy(): StateMachineSnapshot {
+    this.#copyCount += 1;
+    const path = `${this.#path}.copy-${this.#copyCount}`;
+    const descriptor = openSync(path, 'w+', 0o600);
+    const release = (): void => {
+      closeSync(descriptor);
+      rmSync(path, { force: true });
+    };
+    try {
+      // Unlike a plain VACUUM, this keeps the rowids.
+      this.writer.prepare('VACUUM INTO ?').run(path);
+    } catch (error) {
+      release();
+      throw error;
+    }
+    return imageOf(descriptor, release);
+  }
+}
+
+function imageOf(descriptor: number, release: () => void): StateMachineSnapshot {
+  const { size } = fstatSync(descriptor);
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for (let at = 0; at < size; ) {
+      const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, size - at));
+      const { bytesRead } = await promisify(read)(descriptor, chunk, 0, chunk.length, at);
+      if (bytesRead === 0) throw new Error(`the database ends after ${at} of its ${size} bytes`);
+      at += bytesRead;
+      yield chunk.subarray(0, bytesRead);
+    }
+  }
+  return { data: chunks(), release };
+}
+
+function recordsOf(database: SqliteDatabase): MachineRecords {
+  const all = database.prepare(`SELECT key, value FROM ${RECORDS}`);
+  const set = database.prepare(`INSERT OR REPLACE INTO ${RECORDS} VALUES (?, ?)`);
+  const remove = database.prepare(`DELETE FROM ${RECORDS} WHERE key = ?`);
+  return {
+    entries: () =>
+      (all.all() as { key: string; value: string }[]).map(({ key, value }) => [key, value]),
+    set: (key, value) => void set.run(key, value),
+    delete: (key) => void remove.run(key),
+  };
+}
