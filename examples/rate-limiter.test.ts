@@ -1,73 +1,64 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../test-support/free-port.js';
+import { expect, test } from 'vitest';
+import {
+  type ClusterProgram,
+  clusterPrograms,
+  hasSignals,
+} from '../test-support/cluster-programs.js';
 
-const program = fileURLToPath(new URL('rate-limiter/limiter.js', import.meta.url));
-const USERS = Array.from({ length: 12 }, (_, at) => `user-${at}`);
+const program = new URL('rate-limiter/limiter.js', import.meta.url);
+// So many that each of three processes owns some, whichever ports they have.
+const USERS = Array.from({ length: 60 }, (_, at) => `user-${at}`);
 
-async function start(name: string, gossipPort: number, seedPort: number) {
-  const httpPort = await freePort();
-  const values = [program, name, `${httpPort}`, `${gossipPort}`, `127.0.0.1:${seedPort}`];
-  const child = spawn(process.execPath, values, { stdio: ['ignore', 'pipe', 'inherit'] });
-  onTestFinished(() => void child.kill('SIGKILL'));
-  const exit = once(child, 'exit');
-  let said = '';
-  child.stdout.on('data', (bytes) => {
-    said += bytes;
-  });
-  return {
-    sees: (count: number) =>
-      expect.poll(() => said.trimEnd().split('\n').at(-1)).toContain(`is one of ${count},`),
-    async ask(user: string) {
-      const response = await fetch(`http://127.0.0.1:${httpPort}/hello/${user}`);
-      return {
-        status: response.status,
-        ...((await response.json()) as { used: number; owner: string }),
-      };
-    },
-    end: () => child.kill('SIGTERM') && exit,
-  };
+async function ask({ url }: ClusterProgram, user: string) {
+  const response = await fetch(`${url}/hello/${user}`);
+  const counted = (await response.json()) as { used: number; countedBy: string };
+  return { status: response.status, ...counted };
 }
 
-// Windows ends a process at SIGTERM without running its handlers.
-const hasSignals = process.platform !== 'win32';
+let probeCount = 0;
+/** Waits until each process sends new users to these processes, and to no other. */
+async function agree(limiters: ClusterProgram[]): Promise<void> {
+  const ownersAt = async (limiter: ClusterProgram) => {
+    const answers = await Promise.all(USERS.map(() => ask(limiter, `probe-${probeCount++}`)));
+    return new Set(answers.map(({ countedBy }) => Number(countedBy)));
+  };
+  for (const limiter of limiters)
+    await expect.poll(() => ownersAt(limiter)).toEqual(new Set(limiters.map(({ port }) => port)));
+}
 
 test.runIf(hasSignals)(
   'three processes share one limit for each user, while one joins and leaves',
   async () => {
-    const seed = await freePort();
-    const [a, b] = [await start('a', seed, seed), await start('b', await freePort(), seed)];
+    const start = await clusterPrograms(program);
+    const [a, b] = [await start(0), await start(1)];
     let used = 0;
-    /** Sends a request of each user to each process. @returns the owners. */
-    const round = async (limiters: (typeof a)[]): Promise<string[]> => {
-      for (const limiter of limiters) await limiter.sees(limiters.length);
+    /** Sends a request of each user to each process. */
+    const round = async (limiters: ClusterProgram[]): Promise<void> => {
+      await agree(limiters);
       const owners = new Set<string>();
       for (const limiter of limiters) {
         used += 1;
-        for (const answer of await Promise.all(USERS.map(limiter.ask))) {
+        for (const answer of await Promise.all(USERS.map((user) => ask(limiter, user)))) {
           expect(answer).toMatchObject({ used, status: used > 5 ? 429 : 200 });
-          owners.add(answer.owner);
+          owners.add(answer.countedBy);
         }
       }
-      return [...owners].sort();
+      expect(owners.size).toBe(limiters.length);
     };
-    expect(await round([a, b])).toEqual(['a', 'b']);
-    const c = await start('c', await freePort(), seed);
-    expect(await round([a, b, c])).toEqual(['a', 'b', 'c']);
-    expect(await c.end()).toEqual([0, null]);
-    expect(await round([a, b])).toEqual(['a', 'b']);
+    await round([a, b]);
+    const c = await start(2);
+    for (const { output } of [a, b]) await expect.poll(output).toContain('among 3 processes');
+    await round([a, b, c]);
+    expect(await c.end('SIGTERM')).toEqual([0, null]);
+    await round([a, b]);
   },
 );
 
 test.runIf(hasSignals)(
   'a process that has found no other one ends in order at SIGTERM',
   async () => {
-    const port = await freePort();
-    const lone = await start('a', port, port);
-    await lone.sees(1);
-    await lone.ask('ann');
-    expect(await lone.end()).toEqual([0, null]);
+    const lone = await (await clusterPrograms(program))(0);
+    expect(await ask(lone, 'ann')).toMatchObject({ status: 200, used: 1 });
+    expect(await lone.end('SIGTERM')).toEqual([0, null]);
   },
 );

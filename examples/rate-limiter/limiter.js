@@ -1,72 +1,50 @@
-import { createHashRing, createSerf } from '@konsul/serf';
+import { defineMethod, startCluster } from '@konsul/cluster'; // cluster
 import Fastify from 'fastify';
 
-const [, , name, httpPort, gossipPort, ...peers] = process.argv;
-const host = '127.0.0.1';
+const { CLUSTER_NAME: name = 'limiter', CLUSTER_PORT: port, CLUSTER_SECRET, PEERS } = process.env; // cluster
+const { HOST = '127.0.0.1', PORT } = process.env;
 const LIMIT = 5;
 const WINDOW_MS = 3_600_000;
 
-const serf = createSerf({
-  name,
-  bind: { host, port: Number(gossipPort) },
-  tags: { role: 'limiter', url: `http://${host}:${httpPort}` },
-});
-const ring = createHashRing(serf, { tags: { role: 'limiter' } });
-
-// Each process counts the requests of the users that it owns.
 const windows = new Map();
-function count({ user, used, endsAt }) {
-  const window = windows.get(user);
-  if (window?.endsAt > Date.now()) window.used += used;
-  else windows.set(user, { user, used, endsAt });
-  return { used: windows.get(user).used, owner: name };
+function count(user) {
+  if (!(windows.get(user)?.endsAt > Date.now()))
+    windows.set(user, { user, used: 0, endsAt: Date.now() + WINDOW_MS });
+  return { used: ++windows.get(user).used, countedBy: PORT };
+}
+function merge(others) {
+  for (const window of others) {
+    const own = windows.get(window.user);
+    const isOwnHigher = own?.endsAt > Date.now() && own.used >= window.used;
+    if (!isOwnHigher && window.endsAt > Date.now()) windows.set(window.user, window);
+  }
 }
 setInterval(() => {
   for (const { user, endsAt } of windows.values()) if (endsAt <= Date.now()) windows.delete(user);
 }, 60_000).unref();
 
-async function countAtOwner(window) {
-  const owner = ring.owner(window.user);
-  if (owner === undefined || owner.name === name) return count(window);
-  try {
-    const response = await fetch(`${owner.tags.url}/internal/count`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(window),
-      signal: AbortSignal.timeout(2000),
-    });
-    if (response.ok) return await response.json();
-  } catch {
-    // Gossip needs some seconds to notice a dead owner. Until then, each process counts alone.
-  }
-  return count(window);
-}
+const [Count, Merge] = [defineMethod({ name: 'count' }), defineMethod({ name: 'merge' })]; // cluster
+const methods = [Count.handle(count), Merge.handle(merge)]; // cluster
+const cluster = await startCluster({ name, port, peers: PEERS, secret: CLUSTER_SECRET, methods }); // cluster
 
-// When a process joins or this one leaves, the counts move to their new owners.
-let handover = Promise.resolve();
-ring.on('owners-changed', ({ lost, after }) => {
-  const moved = lost(windows.keys()).map((user) => windows.get(user));
-  for (const { user } of moved) windows.delete(user);
-  handover = handover.then(async () => {
-    for (const window of moved) await countAtOwner(window);
-    console.log(`${name} is one of ${after.size}, and handed over ${moved.length} users`);
-  });
-});
+// Users get other owners when a process joins or closes, so the counts are passed on then.
+async function shareCounts() {
+  const answers = await cluster.callAll(Merge, [...windows.values()]); // cluster
+  console.log(`shared the counts among ${answers.filter(({ error }) => !error).length} processes`);
+}
+cluster.on('member-joined', () => shareCounts().catch(console.error)); // cluster
 
 const app = Fastify();
-app.post('/internal/count', async ({ body }) => count(body));
 app.get('/hello/:user', async ({ params: { user } }, reply) => {
-  const counted = await countAtOwner({ user, used: 1, endsAt: Date.now() + WINDOW_MS });
+  const asked = cluster.callOwner(user, Count, user, { timeoutMs: 2000 }); // cluster
+  // Gossip needs some seconds to notice a dead owner. Until then, each process counts alone.
+  const counted = await asked.catch(() => count(user));
   return reply.code(counted.used > LIMIT ? 429 : 200).send(counted);
 });
-await app.listen({ host, port: Number(httpPort) });
-await serf.start();
+console.log(`listening at ${await app.listen({ host: HOST, port: Number(PORT) })}`);
 
-for (const signal of ['SIGINT', 'SIGTERM']) {
-  process.once(signal, async () => {
-    await serf.leave();
-    await handover;
-    await Promise.all([serf.stop(), app.close()]);
-  });
-}
-await serf.retryJoin(peers);
+process.once('SIGTERM', async () => {
+  await app.close();
+  await shareCounts().catch(console.error);
+  await cluster.close(); // cluster
+});

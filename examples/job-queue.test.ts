@@ -1,0 +1,87 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { clusterPrograms, hasSignals } from '../test-support/cluster-programs.js';
+import { freePort } from '../test-support/free-port.js';
+
+type Job = { id: string; attempts: number; result: string | null };
+
+test.runIf(hasSignals)(
+  'a kill of a worker and of the leader loses and doubles no job',
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'job-queue-'));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const deliveries: string[] = [];
+    /** The webhook leaves this worker waiting, so that it dies in the middle of a job. */
+    let victim: number | undefined;
+    const held: string[] = [];
+    const webhook = createServer(({ url, headers }, response) => {
+      const delivery = `${headers['idempotency-key']} ${headers['attempt']}`;
+      deliveries.push(delivery);
+      if (url === `/${victim}`) held.push(delivery);
+      else response.end(delivery);
+    });
+    const port = await freePort();
+    await once(webhook.listen(port, '127.0.0.1'), 'listening');
+    onTestFinished(() => void webhook.close());
+
+    const startProgram = await clusterPrograms(new URL('job-queue/queue.js', import.meta.url));
+    const start = (at: number) =>
+      startProgram(at, {
+        DATA: join(folder, `${at}`),
+        WEBHOOK: `http://127.0.0.1:${port}/${at}`,
+        LEASE_MS: '3000',
+      });
+    const workers = await Promise.all([0, 1, 2].map(start));
+    const get = async <Body>(at: number, path: string) =>
+      (await (await fetch(`${workers[at]?.url}${path}`)).json()) as Body;
+    const put = async (at: number, id: string) =>
+      (await fetch(`${workers[at % 3]?.url}/jobs/${id}`, { method: 'PUT' })).status;
+    const ids: string[] = [];
+    const addJobs = (at: number) =>
+      Promise.all(
+        Array.from({ length: 10 }, async () => {
+          const id = `job-${ids.length}`;
+          ids.push(id);
+          expect(await put(at, id)).toBe(201);
+        }),
+      );
+
+    for (const isLeader of [false, true]) {
+      await addJobs(0);
+      const findVictim = async () => {
+        const all = [0, 1, 2].map((at) => get<{ isLeader: boolean }>(at, '/status'));
+        return (await Promise.all(all)).findIndex((status) => status.isLeader === isLeader);
+      };
+      await expect.poll(findVictim).not.toBe(-1);
+      const at = await findVictim();
+      const heldCount = held.length;
+      victim = at;
+      while (held.length === heldCount) await addJobs(at + 1);
+      const underWay = addJobs(at + 1);
+      await workers[at]?.end('SIGKILL');
+      await underWay;
+      victim = undefined;
+      workers[at] = await start(at);
+      expect(await put(at, 'job-0')).toBe(200);
+    }
+
+    const isOpen = ({ result }: Job) => result === null;
+    await expect.poll(async () => (await get<Job[]>(0, '/jobs')).filter(isOpen)).toEqual([]);
+    const jobs = await get<Job[]>(0, '/jobs');
+    for (const at of [1, 2]) expect(await get(at, '/jobs')).toEqual(jobs);
+    expect(jobs.map(({ id }) => id).sort()).toEqual(ids.sort());
+    // No attempt went to two workers, and a job ran again only after its lease had ended.
+    expect(new Set(deliveries).size).toBe(deliveries.length);
+    for (const { id, attempts, result } of jobs) {
+      const own = deliveries.filter((delivery) => delivery.startsWith(`${id} `));
+      expect(own).toContain(result);
+      expect(own.length).toBeLessThanOrEqual(attempts);
+      expect(held).not.toContain(result);
+    }
+    for (const worker of workers) expect(await worker.end('SIGTERM')).toEqual([0, null]);
+  },
+);

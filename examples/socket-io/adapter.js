@@ -1,0 +1,21 @@
+import { decode, encode } from 'notepack.io';
+import { ClusterAdapterWithHeartbeat } from 'socket.io-adapter';
+
+/** Sends the messages of each namespace through a topic. MessagePack keeps binary data whole. */
+export function clusterAdapter(cluster) {
+  return class extends ClusterAdapterWithHeartbeat {
+    #topic = cluster.topic(`socket.io ${this.nsp.name}`); // cluster
+    #end = this.#topic.subscribe((text) => this.onMessage(decode(Buffer.from(text, 'base64')))); // cluster
+
+    async doPublish(message) {
+      this.#topic.publish(encode(message).toString('base64')); // cluster
+    }
+    doPublishResponse(_requester, response) {
+      return this.doPublish(response);
+    }
+    close() {
+      super.close();
+      this.#end(); // cluster
+    }
+  };
+}
