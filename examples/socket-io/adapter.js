@@ -8,7 +8,12 @@ export function clusterAdapter(cluster) {
     #end = this.#topic.subscribe((text) => this.onMessage(decode(Buffer.from(text, 'base64')))); // cluster
 
     async doPublish(message) {
-      this.#topic.publish(encode(message).toString('base64')); // cluster
+      try {
+        this.#topic.publish(encode(message).toString('base64')); // cluster
+      } catch (error) {
+        // socket.io would hide the error, as that of a message that is too large.
+        console.error(`a message has not reached the other servers: ${error.message}`);
+      }
     }
     doPublishResponse(_requester, response) {
       return this.doPublish(response);
