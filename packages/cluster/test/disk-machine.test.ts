@@ -11,26 +11,26 @@ const MANY = 20_000;
 
 /** A list in a database that outlives its process, and may lose its newest transactions. */
 function listOnDisk() {
-  let commits = [{ items: [], records: new Map() }];
-  const now = () => commits.at(-1);
+  let commits = [{ items: [] as string[], records: new Map<string, string>() }];
+  const now = () => commits.at(-1) ?? expect.fail('no state');
   const machine = {
     isFull: false,
     applyCount: 0,
     restoreCount: 0,
     items: () => now().items,
-    forget(count) {
+    forget(count: number) {
       commits = commits.slice(0, Math.max(1, commits.length - count));
     },
     open() {},
     close() {},
-    isFault: (error) => error.message === 'disk full',
-    apply({ add }) {
+    isFault: (error: unknown) => (error as Error).message === 'disk full',
+    apply({ add }: { add: string }) {
       if (machine.isFull) throw new Error('disk full');
       if (add === 'bad') throw new Error('refused');
       machine.applyCount += 1;
       return now().items.push(add) - 1;
     },
-    transaction(work) {
+    transaction(work: () => void) {
       commits = [
         ...commits.slice(-5),
         { items: [...now().items], records: new Map(now().records) },
@@ -44,11 +44,11 @@ function listOnDisk() {
     },
     records: {
       entries: () => now().records,
-      set: (key, value) => now().records.set(key, value),
-      delete: (key) => now().records.delete(key),
+      set: (key: string, value: string) => now().records.set(key, value),
+      delete: (key: string) => now().records.delete(key),
     },
     snapshot: () => ({ data: [Buffer.from(JSON.stringify([now().items, [...now().records]]))] }),
-    async restore(data) {
+    async restore(data: AsyncIterable<Uint8Array>) {
       const chunks = [];
       for await (const chunk of data) chunks.push(chunk);
       const [items, records] = JSON.parse(String(Buffer.concat(chunks)));
@@ -61,51 +61,54 @@ function listOnDisk() {
 
 async function simulate(seed = 1) {
   const sim = simulatedCluster({ seed, isStarted: false });
-  const disks = {};
-  const add = (name) => {
-    disks[name] = listOnDisk();
-    sim.options.replicate[name] = { machine: disks[name] };
+  const machines = new Map<string, ReturnType<typeof listOnDisk>>();
+  const diskOf = (name: string) => machines.get(name) ?? expect.fail(`no node ${name}`);
+  const add = (name: string) => {
+    machines.set(name, listOnDisk());
+    sim.options.replicate[name] = { machine: diskOf(name) };
     sim.add(name);
   };
   for (const name of sim.names) add(name);
   await sim.settle();
-  const submit = (name, item, id?) => sim.at(name).group.submit({ add: item }, { id });
-  const itemsAt = (name) => sim.run(() => sim.at(name).group.read(disks[name].items));
-  return { sim, disks, add, submit, itemsAt };
+  const submit = (name: string, item: string, id?: string) =>
+    sim.at(name).group.submit({ add: item }, { id });
+  const itemsAt = (name: string) => sim.run(() => sim.at(name).group.read(diskOf(name).items));
+  const followers = (): string[] => sim.followers().map(({ name }) => name);
+  return { sim, diskOf, add, submit, itemsAt, followers };
 }
 
 test.each([0, 2])(
   'a restart applies only the commands that the disk lacks, here %i',
   async (lostCount) => {
-    const { sim, disks, submit, itemsAt } = await simulate();
+    const { sim, diskOf, submit, itemsAt } = await simulate();
     const items = ['a', 'b', 'c', 'd'];
     for (const item of items) await sim.run(() => submit('n1', item, item));
     for (const name of sim.names) await itemsAt(name);
     for (const name of sim.names) {
       sim.world.crash(name);
-      disks[name].forget(lostCount);
+      diskOf(name).forget(lostCount);
       sim.world.restart(name);
     }
     await sim.settle();
     for (const name of sim.names) {
       expect(await sim.run(() => submit(name, 'd', 'd'))).toBe(3);
       expect(await itemsAt(name)).toEqual(items);
-      expect(disks[name].applyCount).toBe(4 + lostCount);
+      expect(diskOf(name).applyCount).toBe(4 + lostCount);
     }
   },
 );
 
 test.each([1, 2, 3, 4, 5])('open commands run once across power cuts, seed %i', async (seed) => {
-  const { sim, disks, submit, itemsAt } = await simulate(seed);
-  const [{ name: sender }] = sim.followers();
+  const { sim, diskOf, submit, itemsAt, followers } = await simulate(seed);
+  const [sender = ''] = followers();
   const items = Array.from({ length: 100 }, (_, at) => `${at}`);
   const answers = (async () => {
     for (const item of items) expect(await submit(sender, item)).toBe(Number(item));
   })();
   for (const [at, name] of sim.names.filter((other) => other !== sender).entries()) {
-    await sim.world.runUntilAsync(() => disks[name].items().length > 30 * at + seed, 60_000);
+    await sim.world.runUntilAsync(() => diskOf(name).items().length > 30 * at + seed, 60_000);
     sim.world.crash(name);
-    disks[name].forget(seed % 3);
+    diskOf(name).forget(seed % 3);
     sim.world.restart(name);
   }
   await sim.run(() => answers);
@@ -114,14 +117,14 @@ test.each([1, 2, 3, 4, 5])('open commands run once across power cuts, seed %i', 
 });
 
 test('a fault stops one copy until its restart, and another error is an answer', async () => {
-  const { sim, disks, submit, itemsAt } = await simulate();
-  const [{ name }, { name: other }] = sim.followers();
-  const refused = await sim.run(() => submit(name, 'bad').catch((error) => error));
+  const { sim, diskOf, submit, itemsAt, followers } = await simulate();
+  const [name = '', other = ''] = followers();
+  const refused = await sim.run(() => submit(name, 'bad').catch((error: unknown) => error));
   expect(refused).toMatchObject({ code: 'REMOTE', remote: { message: 'refused' } });
-  disks[name].isFull = true;
+  diskOf(name).isFull = true;
   expect(await sim.run(() => submit(other, 'a'))).toBe(0);
   await sim.until(() => sim.at(name).cluster.status().problem?.includes('disk full'));
-  disks[name].isFull = false;
+  diskOf(name).isFull = false;
   sim.world.crash(name);
   sim.world.restart(name);
   await sim.settle();
@@ -129,7 +132,7 @@ test('a fault stops one copy until its restart, and another error is an answer',
 });
 
 test('an installed snapshot brings the ids, and is not restored again at a restart', async () => {
-  const { sim, disks, add, submit, itemsAt } = await simulate();
+  const { sim, diskOf, add, submit, itemsAt } = await simulate();
   await sim.run(() => submit('n1', 'a', 'first'));
   await sim.run(() => Promise.all(Array.from({ length: MANY }, () => submit('n2', 'b'))));
   await sim.sleep(5_000);
@@ -140,13 +143,13 @@ test('an installed snapshot brings the ids, and is not restored again at a resta
   await sim.settle();
   expect(await sim.run(() => submit('n4', 'a', 'first'))).toBe(0);
   expect(await itemsAt('n4')).toHaveLength(MANY + 1);
-  expect(disks.n4.restoreCount).toBe(1);
+  expect(diskOf('n4').restoreCount).toBe(1);
 });
 
 test('SQLite runs an id once, across an installed snapshot and a restart of all', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  async function start(name, peers?) {
+  async function start(name: string, peers?: string) {
     const options = { name: 'sqlite', secret: 's'.repeat(32), port: 0, logger: silentLogger };
     const cluster = await startCluster({ ...options, peers });
     onTestFinished(() => cluster.close());
@@ -160,14 +163,14 @@ test('SQLite runs an id once, across an installed snapshot and a restart of all'
     });
     const group = await cluster.replicate({ directory: join(folder, name), expect: 1, machine });
     const count = () =>
-      group.read(() => machine.database.prepare('SELECT count(*) AS n FROM items').all()[0].n);
+      group.read(() => machine.database.prepare('SELECT at FROM items').all().length);
     return { cluster, group, count };
   }
   const a = await start('a');
   const first = await a.group.submit('add', { id: 'first' });
   for (let at = 0; at < MANY; at += 1000)
     await Promise.all(Array.from({ length: 1000 }, () => a.group.submit('add')));
-  await expect.poll(() => a.group.status().raft.snapshotIndex).toBeGreaterThan(MANY / 2);
+  await expect.poll(() => a.group.status().raft?.snapshotIndex).toBeGreaterThan(MANY / 2);
   const b = await start('b', a.cluster.name);
   expect(await b.group.submit('add', { id: 'first' })).toBe(first);
   expect(await b.count()).toBe(MANY + 1);

@@ -1,19 +1,27 @@
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { StateMachineSnapshot } from '@konsul/raft';
 import Libsql from 'libsql';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { isSqliteFault } from './driver.js';
+import { isSqliteFault, type SqliteDatabase } from './driver.js';
 import { sqliteMachine } from './sqlite-machine.js';
 
-const builtIn = process.getBuiltinModule?.('node:sqlite');
+type Command = string | ((database: SqliteDatabase) => unknown);
+
+const builtIn = process.getBuiltinModule?.('node:sqlite') as
+  | { DatabaseSync: new (path: string) => SqliteDatabase }
+  | undefined;
+const openLibsql = (path: string): SqliteDatabase => new Libsql(path);
 const DRIVERS = [
-  { name: 'libsql', open: (path) => new Libsql(path) },
-  ...(builtIn ? [{ name: 'node:sqlite', open: (path) => new builtIn.DatabaseSync(path) }] : []),
+  { name: 'libsql', open: openLibsql },
+  ...(builtIn
+    ? [{ name: 'node:sqlite', open: (path: string) => new builtIn.DatabaseSync(path) }]
+    : []),
 ];
 const ITEMS = 'CREATE TABLE IF NOT EXISTS items (name UNIQUE)';
-const insert = (name) => `INSERT INTO items VALUES ('${name}')`;
-const fill = (count) => `
+const insert = (name: string) => `INSERT INTO items VALUES ('${name}')`;
+const fill = (count: number) => `
   WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${count})
   INSERT INTO items SELECT i || hex(zeroblob(500)) FROM n`;
 
@@ -24,53 +32,54 @@ function makeDirectory() {
 }
 
 /** The files as a process would leave them that is killed at this moment. */
-function crashed(directory) {
+function crashed(directory: string) {
   const copy = makeDirectory();
   cpSync(directory, copy, { recursive: true });
   return copy;
 }
 
-async function chunksOf({ data, release }) {
-  const chunks = [];
+async function chunksOf({ data, release }: StateMachineSnapshot) {
+  const chunks: Uint8Array[] = [];
   for await (const chunk of data) chunks.push(chunk);
-  release();
+  release?.();
   return chunks;
 }
 
-async function* streamOf(chunks) {
+async function* streamOf(chunks: Uint8Array[]) {
   yield* chunks;
 }
 
 describe.each(DRIVERS)('with $name', ({ open }) => {
   /** A command is SQL, or a function of the database. */
   async function start({ schema = ITEMS, directory = makeDirectory() } = {}) {
-    const apply = (database, command) =>
+    const apply = (database: SqliteDatabase, command: Command) =>
       typeof command === 'string' ? void database.exec(command) : command(database);
     const machine = sqliteMachine({ open, schema, apply });
     await machine.open(directory);
     onTestFinished(() => machine.close());
-    const rows = (sql) => machine.database.prepare(sql).all();
+    const rows = (sql: string) => machine.database.prepare(sql).all() as { name?: string }[];
     /** Runs commands in one transaction, as the group does, and gives their errors. */
-    const run = (...commands) => {
-      const errors = [];
+    const run = (...commands: Command[]) => {
+      const errors: string[] = [];
       machine.transaction(() => {
         for (const command of commands) {
           try {
             machine.apply(command, { index: 1, nowMs: 0 });
           } catch (error) {
             if (machine.isFault(error)) throw error;
-            errors.push(error.message);
+            errors.push((error as Error).message);
           }
         }
       });
       return errors;
     };
     const names = () => rows('SELECT name FROM items ORDER BY rowid').map(({ name }) => name);
-    const take = async (from) => machine.restore(streamOf(await chunksOf(from.machine.snapshot())));
+    const take = async (from: { machine: typeof machine }) =>
+      machine.restore(streamOf(await chunksOf(from.machine.snapshot())));
     return { machine, directory, rows, run, names, take };
   }
 
-  test.each([
+  test.each<[string, Command]>([
     ['a failed statement', `${insert('x')}; ${insert('a')}`],
     ['OR ROLLBACK', `${insert('x')}; INSERT OR ROLLBACK INTO items VALUES ('a')`],
     ['a throw', (database) => database.exec(insert('x')) + JSON.parse('{')],
@@ -94,7 +103,7 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
 
   test('a statement that was kept across a restore is a fault', async () => {
     const member = await start();
-    let kept = { run() {} };
+    let kept = { run: (): unknown => undefined };
     member.run((database) => {
       kept = database.prepare(insert('a'));
     });
@@ -120,7 +129,7 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
     for (const [copy, names] of [
       [during, ['a']],
       [crashed(directory), ['a', 'b']],
-    ]) {
+    ] as const) {
       const restarted = await start({ directory: copy });
       expect(restarted.names()).toEqual(names);
       expect([...restarted.machine.records.entries()]).toEqual([['last', names.at(-1)]]);
@@ -132,13 +141,13 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
     from.run(fill(1500));
     const before = from.names();
     const { data, release } = from.machine.snapshot();
-    const chunks = [];
+    const chunks: Uint8Array[] = [];
     for await (const chunk of data) {
       chunks.push(chunk);
       // Enough pages for an automatic checkpoint.
       from.run('DELETE FROM items', fill(2000 + chunks.length));
     }
-    release();
+    release?.();
     expect(chunks.length).toBeGreaterThan(2);
     expect(Math.max(...chunks.map(({ length }) => length))).toBe(1024 * 1024);
     await to.machine.restore(streamOf(chunks));
@@ -183,7 +192,7 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
       expect(errors).toEqual([]);
       await to.take(from);
       older.close();
-      const contents = ({ run, rows }) => [
+      const contents = ({ run, rows }: typeof to) => [
         run(
           'INSERT INTO parents (n) VALUES (4); DELETE FROM parents WHERE id = 1',
           "INSERT INTO children VALUES ('orphan', 99)",
@@ -198,7 +207,7 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
       const copy = contents(to);
       expect(copy).toEqual(contents(from));
       expect(copy[0]).toEqual([expect.stringContaining('FOREIGN KEY')]);
-      expect(copy[2].at(-1)).toEqual({ id: 4, n: 4, twice: 8 });
+      expect(copy[2]?.at(-1)).toEqual({ id: 4, n: 4, twice: 8 });
       expect(copy.slice(3, 6)).toEqual([
         [{ name: 'y', parent: 2 }],
         [{ text: 'red fox' }],
@@ -234,7 +243,7 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
   test('a broken, short or foreign snapshot changes nothing', async () => {
     const [from, to] = [await start(), await start()];
     to.run(insert('old'));
-    const [chunk] = await chunksOf(from.machine.snapshot());
+    const chunk = Buffer.concat(await chunksOf(from.machine.snapshot()));
     async function* broken() {
       yield chunk;
       throw new Error('wrong checksum');
@@ -271,13 +280,14 @@ test.each([
 });
 
 test('mistakes in the options are named', async () => {
-  const good = { open: DRIVERS[0].open, apply() {} };
-  expect(() => sqliteMachine({ ...good, open: undefined })).toThrow('open');
+  const good = { open: openLibsql, apply() {} };
+  expect(() => sqliteMachine({ ...good, open: undefined as never })).toThrow('open');
   expect(() => sqliteMachine({ ...good, apply: async () => 1 })).toThrow('must not be async');
   const schema = 'CREATE TABLE a (b REFERENCES c DEFERRABLE initially deferred)';
   expect(() => sqliteMachine({ ...good, schema })).toThrow('INITIALLY DEFERRED');
   expect(() => sqliteMachine(good).database).toThrow('between replicate and close');
-  const withOpen = (open) => sqliteMachine({ ...good, open }).open(makeDirectory());
+  const withOpen = (open: unknown) =>
+    sqliteMachine({ ...good, open: open as never }).open(makeDirectory());
   await expect(withOpen(async () => ({}))).rejects.toThrow('the result of open');
   await expect(withOpen(() => new Libsql(':memory:'))).rejects.toThrow('the path that it gets');
 });

@@ -32,6 +32,7 @@ export interface SqliteMachine<Database, Command, Answer> extends DiskMachine<Co
    * @throws ClusterError CLOSED before `replicate` has resolved, and after `close`
    */
   readonly database: Database;
+  snapshot(): StateMachineSnapshot;
 }
 
 const RULES: OptionRules<SqliteMachineOptions<unknown, unknown, unknown>> = {
