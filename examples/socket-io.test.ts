@@ -11,6 +11,7 @@ async function connect({ url }: ClusterProgram, user: string, room: string) {
   onTestFinished(() => void socket.close());
   const heard: unknown[] = [];
   socket.on('said', (...values) => heard.push(values));
+  socket.on('disconnect', (reason) => heard.push(reason));
   socket.on('vote', (reply) => reply(`${user} agrees`));
   await new Promise<void>((resolve) => socket.once('connect', resolve));
   const ask = async (event: string) => (await socket.emitWithAck(event))?.sort();

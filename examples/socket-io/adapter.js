@@ -1,11 +1,14 @@
 import { decode, encode } from 'notepack.io';
 import { ClusterAdapterWithHeartbeat } from 'socket.io-adapter';
 
+const messageOf = (text) => decode(Buffer.from(text, 'base64'));
+const onGap = ({ sender }) => console.error(`broadcasts of ${sender} may have been lost`);
+
 /** Sends the messages of each namespace through a topic. MessagePack keeps binary data whole. */
 export function clusterAdapter(cluster) {
   return class extends ClusterAdapterWithHeartbeat {
     #topic = cluster.topic(`socket.io ${this.nsp.name}`); // cluster
-    #end = this.#topic.subscribe((text) => this.onMessage(decode(Buffer.from(text, 'base64')))); // cluster
+    #end = this.#topic.subscribe((text) => this.onMessage(messageOf(text)), { onGap }); // cluster
 
     async doPublish(message) {
       try {
