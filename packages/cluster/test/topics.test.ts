@@ -113,3 +113,23 @@ test('wrong values are refused at the sender, and are a gap to a stricter receiv
   expect(sim.at('n2').heard).toEqual(['gap', 1]);
   expect(sim.log.some(({ message }) => message === 'a subscriber threw')).toBe(true);
 });
+
+test('a sender that was frozen for hours does not deliver its last batch twice', async () => {
+  const sim = await withTopic(2);
+  await publishFor(sim, 'n1', [0], 100);
+  sim.world.pause('n2');
+  await publishFor(sim, 'n1', [1], 100);
+  sim.world.pause('n1');
+  // The batch is delivered, and its answer is lost.
+  const heal = sim.world.partition([['n1'], ['n2']]);
+  sim.world.resume('n2');
+  await sim.sleep(30_000);
+  sim.world.pause('n2');
+  await sim.sleep(2 * 3_600_000);
+  sim.world.resume('n2');
+  heal();
+  await sim.sleep(1_000);
+  sim.world.resume('n1');
+  await sim.sleep(10_000);
+  expect(sim.at('n2').heard.filter((value) => value !== 'gap')).toEqual([0, 1]);
+});

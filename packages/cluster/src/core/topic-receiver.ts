@@ -3,8 +3,11 @@ import type { TopicBatch } from './topic-batch.js';
 
 /** A sender that is no living member has this long to send its last batch, or to become one. */
 const GRACE_MS = 15_000;
-/** A sender that is gone is remembered this long, so that a late batch is not delivered twice. */
-const FORGET_MS = 3_600_000;
+/**
+ * This many senders that are gone are remembered, so that a late batch is not delivered twice. A time
+ * would not do, since a process can be frozen for any time.
+ */
+const GONE_COUNT_MAX = 10_000;
 
 /** A process that publishes. */
 export interface Publisher {
@@ -23,13 +26,13 @@ export type ReceiverEffect<Message> =
   | { readonly type: 'gap'; readonly sender: string; readonly untilMs: number };
 
 interface Sender {
+  readonly run: string;
   readonly name: string;
   next: number;
   isMember: boolean;
   hasFailed: boolean;
   hasEnded: boolean;
   gapAtMs: number | undefined;
-  forgetAtMs: number | undefined;
 }
 
 /** Delivers each sender's messages once and in order, and reports whatever may have been lost. */
@@ -37,6 +40,8 @@ export class TopicReceiver<Message>
   implements ProtocolCore<ReceiverInput<Message>, ReceiverEffect<Message>>
 {
   readonly #senders = new Map<string, Sender>();
+  /** The runs of the senders that are no members, oldest first. */
+  readonly #gone = new Set<string>();
   #deadlineMs: number | undefined;
 
   step(input: ReceiverInput<Message>, nowMs: number): readonly ReceiverEffect<Message>[] {
@@ -59,13 +64,13 @@ export class TopicReceiver<Message>
 
   #sender({ name, run }: Publisher): Sender {
     const sender = this.#senders.get(run) ?? {
+      run,
       name,
       next: 0,
       isMember: false,
       hasFailed: false,
       hasEnded: false,
       gapAtMs: undefined,
-      forgetAtMs: undefined,
     };
     this.#senders.set(run, sender);
     return sender;
@@ -88,8 +93,17 @@ export class TopicReceiver<Message>
   #setTimes(sender: Sender, nowMs: number, maySendMore: boolean): void {
     const isAwaited = maySendMore && !sender.isMember && !sender.hasEnded;
     sender.gapAtMs = isAwaited ? nowMs + GRACE_MS : undefined;
-    sender.forgetAtMs = sender.isMember ? undefined : nowMs + FORGET_MS;
-    this.#wakeAt(sender.gapAtMs ?? sender.forgetAtMs);
+    this.#wakeAt(sender.gapAtMs);
+    this.#gone.delete(sender.run);
+    if (!sender.isMember) this.#addGone(sender.run);
+  }
+
+  #addGone(run: string): void {
+    this.#gone.add(run);
+    if (this.#gone.size <= GONE_COUNT_MAX) return;
+    const [oldest = ''] = this.#gone;
+    this.#gone.delete(oldest);
+    this.#senders.delete(oldest);
   }
 
   #wakeAt(atMs: number | undefined): void {
@@ -99,13 +113,12 @@ export class TopicReceiver<Message>
   #expire(nowMs: number): ReceiverEffect<Message>[] {
     const effects: ReceiverEffect<Message>[] = [];
     this.#deadlineMs = undefined;
-    for (const [run, sender] of this.#senders) {
+    for (const sender of this.#senders.values()) {
       if (sender.gapAtMs !== undefined && sender.gapAtMs <= nowMs) {
         sender.gapAtMs = undefined;
         effects.push({ type: 'gap', sender: sender.name, untilMs: nowMs });
       }
-      if (sender.forgetAtMs !== undefined && sender.forgetAtMs <= nowMs) this.#senders.delete(run);
-      else this.#wakeAt(sender.gapAtMs ?? sender.forgetAtMs);
+      this.#wakeAt(sender.gapAtMs);
     }
     return effects;
   }
