@@ -74,6 +74,33 @@ describe('founding', () => {
     },
   );
 
+  test.each([3, 5])(
+    'two groups that each have fewer than the %i disks for commands become one',
+    async (voterCount) => {
+      const sim = simulatedCluster({ count: voterCount + 1, expect: voterCount });
+      const founder = () =>
+        sim.running().find(({ group }) => group?.status().groupId !== undefined);
+      await sim.world.runUntilAsync(() => founder() !== undefined, 60_000);
+      const idOf = (name) => sim.at(name).group.status().id;
+      const [a, ...others] = [...sim.names].sort((x, y) => (idOf(x) < idOf(y) ? -1 : 1));
+      // The first group is known only to the disk of its founder.
+      const rejoin = sim.world.partition([[a], others]);
+      await sim.sleep(100);
+      sim.world.crash(a);
+      rejoin();
+      await sim.world.runUntilAsync(() => founder() !== undefined, 60_000);
+      const half = (rest) => others.filter((_, at) => at % 2 === rest);
+      const heal = sim.world.partition([[a, ...half(1)], half(0)]);
+      sim.world.restart(a);
+      await sim.sleep(10_000);
+      expect(new Set(sim.running().map(({ group }) => group.status().leader)).size).toBe(2);
+      heal();
+      await sim.settle();
+      expect(await add(sim, sim.at(a), 'a')).toBe(0);
+      expect(await itemsAt(sim, sim.at(others[0]))).toEqual(['a']);
+    },
+  );
+
   test('two groups that meet both refuse commands, until one is stopped', async () => {
     const sim = simulatedCluster({ count: 6 });
     const halves = [sim.names.slice(0, 3), sim.names.slice(3)];

@@ -20,6 +20,8 @@ export interface FoundingView {
   /** The entries of `peers` at which no member is known. */
   readonly silentPeers: readonly string[];
   readonly stillForMs: number;
+  /** The server's log holds no other configuration than that of the first voters. */
+  readonly hasFirstConfiguration: boolean;
 }
 
 export type GroupChoice =
@@ -37,8 +39,8 @@ const WORKING = STAGES.indexOf('working');
  * Decides which group a server belongs to.
  *
  * A group is named by its first voters, so it outlives its founder. It takes no command before that
- * many disks hold its log, and a disk that a leader may have counted leaves only for a group that
- * works. So two groups with commands need twice as many disks.
+ * many disks hold its log, and a disk that can be one of those leaves only for a group that works.
+ * So two groups with commands need twice as many disks.
  */
 export function chooseGroup(view: FoundingView): GroupChoice {
   const { own, members } = view;
@@ -51,8 +53,20 @@ export function chooseGroup(view: FoundingView): GroupChoice {
   }
   if (own.stage === 'working' || best.group === own.group) return { type: 'stay' };
   const ownRank = rankOf(members, own.group);
-  const mayLeave = best.rank >= WORKING ? best.rank > ownRank : own.stage === 'new';
+  const isFree = own.stage === 'new' || (best.rank === ownRank && isUncounted(view, best.group));
+  const mayLeave = best.rank >= WORKING ? best.rank > ownRank : isFree;
   return mayLeave ? { type: 'enter', group: best.group } : { type: 'stay' };
+}
+
+/**
+ * Whether a first voter of the own group is bound to `other`. The own group can then begin to work
+ * only with another configuration, and a leader counts only the disks that hold that. Without this
+ * way out, two groups could each wait for ever for the disks of the other.
+ */
+function isUncounted({ own, members, hasFirstConfiguration }: FoundingView, other: string): boolean {
+  const servers = serversOf(members, other);
+  const isBound = (id: string): boolean => servers.get(id)?.server.stage === 'led';
+  return hasFirstConfiguration && firstVotersOf(own.group ?? '').some(isBound);
 }
 
 /** Says why a server must refuse commands because another group runs; undefined if none does. */

@@ -22,6 +22,7 @@ export interface VotersView {
   readonly voters: readonly string[];
   readonly learners: readonly string[];
   readonly lastIndex: number;
+  readonly configurationIndex: number;
   readonly progress: ReadonlyMap<string, Progress>;
   readonly servers: ReadonlyMap<string, ServerMember>;
 }
@@ -71,9 +72,12 @@ export function wantedVoterCount(servers: ReadonlyMap<string, ServerMember>): nu
   return Math.max(1, ...counted.map(({ server }) => server.expect));
 }
 
-/** The number of voters whose disks hold an entry of a leader. */
-export function holderCount({ ownId, voters, progress }: VotersView): number {
-  const holds = (id: string): boolean => (progress.get(id)?.matchIndex ?? 0) >= FIRST_LED_INDEX;
+/** The number of voters whose disks hold an entry of a leader, and the present configuration. */
+export function holderCount(view: VotersView): number {
+  const { ownId, voters, progress, servers } = view;
+  const neededIndex = Math.max(FIRST_LED_INDEX, view.configurationIndex);
+  const holds = (id: string): boolean =>
+    servers.has(id) && (progress.get(id)?.matchIndex ?? 0) >= neededIndex;
   return voters.filter((id) => id === ownId || holds(id)).length;
 }
 

@@ -130,6 +130,7 @@ export class GroupServer {
       members: membership.all(),
       silentPeers: group === undefined ? this.#parts.silentPeers() : [],
       stillForMs: host.clock.nowMs() - membership.changedAtMs,
+      hasFirstConfiguration: (status?.configurationIndex ?? 0) < FIRST_LED_INDEX,
     });
     if (choice.type === 'enter' || choice.type === 'found') {
       this.#entering ??= this.#enter(choice.group, choice.type === 'found')
@@ -200,12 +201,14 @@ export class GroupServer {
     return Math.min(firstVotersOf(this.own.group ?? '').length, this.own.expect);
   }
 
-  #votersView({ configuration, lastIndex, peers }: RaftNodeStatus): VotersView {
+  #votersView(status: RaftNodeStatus): VotersView {
+    const { configuration, configurationIndex, lastIndex, peers } = status;
     return {
       ownId: this.own.id,
       voters: configuration.voters.map(({ id }) => id),
       learners: configuration.learners.map(({ id }) => id),
       lastIndex,
+      configurationIndex,
       progress: new Map(peers.map((peer) => [peer.id, peer])),
       servers: this.servers,
     };
@@ -233,13 +236,16 @@ export class GroupServer {
   async #enter(chosen: string, isFounding: boolean): Promise<void> {
     const { directory, membership, state, host } = this.#parts;
     if (isFounding && !(await this.#haveAllNoGroup())) return;
-    const { raft: former, own: before } = this;
+    const { raft: former, own: before, status: chosenAt } = this;
     this.raft = undefined;
     await former?.stop();
     if (this.#stopping.aborted) return;
     // A leader may have counted on this disk since the choice was made.
-    const isLed = (former?.status().lastIndex ?? 0) >= FIRST_LED_INDEX;
-    const isKept = (isLed && before.stage === 'new') || state.hasCommands();
+    const last = former?.status();
+    const isLed = (last?.lastIndex ?? 0) >= FIRST_LED_INDEX;
+    const isCounted =
+      before.stage === 'new' ? isLed : last?.configurationIndex !== chosenAt?.configurationIndex;
+    const isKept = isCounted || state.hasCommands();
     if (!isKept) this.own = { ...before, group: chosen, stage: 'new', recovery: undefined };
     await directory.save(this.own);
     await this.#startRaft(this.own as GroupedServer);
