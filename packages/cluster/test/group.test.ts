@@ -27,6 +27,16 @@ describe('founding', () => {
     expect(sim.log.filter(({ level }) => level !== 'info')).toEqual([]);
   });
 
+  test('nobody is told to recover while the first voters enter the group', async () => {
+    const sim = simulatedCluster();
+    const problems = new Set();
+    await sim.world.runUntilAsync(() => {
+      for (const { group } of sim.running()) problems.add(group?.status().problem);
+      return sim.isWorking();
+    }, 60_000);
+    expect([...problems].filter((problem) => problem?.includes('recover'))).toEqual([]);
+  });
+
   test('too few members say so, in the status, the log and the error of a command', async () => {
     const sim = simulatedCluster({ count: 2 });
     await sim.until(() => sim.at('n1').group !== undefined);
@@ -293,6 +303,20 @@ describe('repair', () => {
       }
     },
   );
+
+  test('a survivor names the same log before and after its restart', async () => {
+    const sim = await simulatedCluster().settle();
+    await add(sim, sim.at('n1'), 'a');
+    await itemsAt(sim, sim.at('n1'));
+    const logOf = () => /its log: .*/.exec(sim.at('n1').group?.status().problem)?.[0];
+    for (const name of ['n2', 'n3']) sim.world.loseDisk(name);
+    await sim.until(logOf);
+    const before = logOf();
+    sim.world.crash('n1');
+    sim.world.restart('n1');
+    await sim.until(logOf);
+    expect(logOf()).toBe(before);
+  });
 
   test('voters that return after a recovery take no commands beside the recovered group', async () => {
     const sim = await simulatedCluster().settle();

@@ -63,7 +63,10 @@ export function chooseGroup(view: FoundingView): GroupChoice {
  * only with another configuration, and a leader counts only the disks that hold that. Without this
  * way out, two groups could each wait for ever for the disks of the other.
  */
-function isUncounted({ own, members, hasFirstConfiguration }: FoundingView, other: string): boolean {
+function isUncounted(
+  { own, members, hasFirstConfiguration }: FoundingView,
+  other: string,
+): boolean {
   const servers = serversOf(members, other);
   const isBound = (id: string): boolean => servers.get(id)?.server.stage === 'led';
   return hasFirstConfiguration && firstVotersOf(own.group ?? '').some(isBound);

@@ -96,7 +96,12 @@ export function livingCount(
 
 function leaderProblem(view: GroupView, servers: ReadonlyMap<string, ServerMember>): GroupProblem {
   const { own, voters, lastTerm, lastIndex } = view;
-  const count = livingCount(voters, servers);
+  // The first voters enter a new group only when they hear of it.
+  const isEntering = ({ status, server }: Member): boolean =>
+    status === 'alive' &&
+    server?.group === undefined &&
+    voters.some((id) => id === server?.id && servers.get(id)?.status !== 'alive');
+  const count = livingCount(voters, servers) + view.members.filter(isEntering).length;
   const here = `${count} of ${voters.length} voters are here`;
   if (count * 2 > voters.length)
     return { reason: 'no-leader', text: `no leader is known; ${here}` };

@@ -219,6 +219,7 @@ export class GroupMember<Result> {
       appliedIndex: this.#applyLoop.applied.index,
       appliedTerm: this.#applyLoop.applied.term,
       lastIndex: status.lastIndex,
+      lastTerm: status.lastTerm,
       snapshotIndex: status.snapshotIndex,
       configuration: status.configuration,
       configurationIndex: status.configurationIndex,

@@ -93,6 +93,8 @@ export interface RaftNodeStatus {
   /** The term of the entry at `appliedIndex`. */
   readonly appliedTerm?: number;
   readonly lastIndex: number;
+  /** The term of the entry at `lastIndex`. */
+  readonly lastTerm?: number;
   readonly snapshotIndex: number;
   readonly configuration: Configuration;
   readonly configurationIndex: number;

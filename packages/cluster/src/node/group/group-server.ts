@@ -154,7 +154,7 @@ export class GroupServer {
     configuration,
     leader,
     lastIndex,
-    appliedTerm = 0,
+    lastTerm = 0,
   }: RaftNodeStatus): Problem | undefined {
     const { voters, votersOutgoing } = configuration;
     return groupProblem({
@@ -162,7 +162,7 @@ export class GroupServer {
       members: this.#parts.membership.all(),
       voters: (votersOutgoing.length > 0 ? votersOutgoing : voters).map(({ id }) => id),
       leaderId: leader?.id,
-      lastTerm: appliedTerm,
+      lastTerm,
       lastIndex,
     });
   }
