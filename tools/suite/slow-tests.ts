@@ -72,6 +72,8 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/area-transport/test/transport-contract.test.ts',
   'packages/client/test/changing-credentials.test.ts',
   'packages/discovery/test/service-agents.test.ts',
+  'packages/cluster/test/campaign/campaign.test.ts',
+  'packages/cluster/test/campaign/many-members.test.ts',
   'packages/cluster/test/group.test.ts',
   'packages/cluster/test/loopback.test.ts',
   'packages/cluster/test/topics.test.ts',

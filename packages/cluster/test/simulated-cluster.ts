@@ -36,11 +36,13 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
   const options = { cluster: {}, replicate: {} };
 
   const boot = async (node) => {
-    const { name, address: host, clock, rng, disk, network, lookup } = node;
+    const { name, address: host, clock, rng, disk, network } = node;
+    const lookup = settings.lookupOf?.(node) ?? node.lookup;
     const write = (level) => (message, fields) =>
       log.push({ atMs: Math.round(world.clock.nowMs()), node: name, level, message, ...fields });
     const logger = { debug() {}, info: write('info'), warn: write('warn'), error: write('error') };
-    const process = { node, name, cluster: undefined, group: undefined, machine: listMachine() };
+    const machine = (settings.machine ?? listMachine)();
+    const process = { node, name, cluster: undefined, group: undefined, machine };
     processes.set(name, process);
     process.cluster = await startCluster({
       name: 'app',
@@ -51,7 +53,7 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     });
     settings.onStart?.(process);
     if (expect === 0) return;
-    const replicate = { directory: '/data', expect, commands, machine: process.machine };
+    const replicate = { directory: '/data', expect, commands, machine };
     process.group = await process.cluster.replicate({ ...replicate, ...options.replicate[name] });
     settings.onGroup?.(process);
   };

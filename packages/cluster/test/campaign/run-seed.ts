@@ -1,0 +1,164 @@
+import assert from 'node:assert/strict';
+import { pick, randomBelow, seededRng, silentLogger } from '@konsul/runtime';
+import { startCluster } from '../../src/index.js';
+import { simulatedCluster } from '../simulated-cluster.js';
+import {
+  checkCommands,
+  checkCopies,
+  checkHistory,
+  checkProblems,
+  checkTokens,
+  checkTopics,
+} from './checks.js';
+import { drawPlan, FAULTS_MS, Faults, STRANGER } from './faults.js';
+import { campaignMachine, TOPICS, Workload } from './workload.js';
+
+/** After the last fault, all members agree, are ready and see no problem within this time. */
+const RECOVERY_MS = 30_000;
+/** A receiver waits 15 s for the last messages of a member that has left. */
+const LAST_MESSAGES_MS = 16_000;
+/** A suspicion from the time of the faults may still end in a failure, so the recovery must last. */
+const LASTING_MS = 5_000;
+
+/** Runs one seed, and throws if a promise of the guide is broken. One seed in 20 has snapshots. */
+export async function runSeed(seed, onEnd?) {
+  const rng = seededRng(seed);
+  const count = 3 + randomBelow(rng, 5);
+  const expect = count >= 5 ? pick(rng, [3, 5]) : 3;
+  const workload = new Workload(() => sim.world.clock.nowMs());
+  const sim = simulatedCluster({
+    seed,
+    count,
+    expect,
+    isStarted: false,
+    world: { disk: { syncLatency: { type: 'uniform', minMs: 0.5, maxMs: 5 } } },
+    machine: campaignMachine,
+    lookupOf: (node) => faults.lookupOf(node),
+    onStart: workload.onStart,
+    onGroup(process) {
+      faults.onGroup(process);
+      workload.onGroup(process);
+    },
+  });
+  const faults = new Faults(sim, expect);
+  sim.world.dns.set('app', []);
+  for (const name of [...sim.names]) sim.add(name);
+  addStranger(sim.world);
+  for (const planned of drawPlan(rng, sim.names)) faults.schedule(planned);
+  try {
+    if (randomBelow(rng, 2) === 0) await killFounder(sim, faults, rng);
+    if (seed % 20 === 0) await cutLog(sim, workload, faults, rng);
+    sim.world.clock.schedule(sim.world.clock.nowMs() + 60_000, () => {
+      workload.pauseMsMax = 4_000;
+    });
+    await sim.world.runUntilAsync(() => faults.openCount === 0, 2 * 3_600_000);
+    const recoveryMs = await recover(sim, workload);
+    await check(sim, workload, faults);
+    return { recoveryMs, workload };
+  } catch (error) {
+    const head = `seed ${seed}, ${count} members, expect ${expect}: ${error.message}`;
+    throw new Error([head, ...faults.script].join('\n'), { cause: error });
+  } finally {
+    onEnd?.(sim);
+  }
+}
+
+/** A cluster of another name, which takes and gives addresses, and must stay alone. */
+function addStranger(world) {
+  world.addNode(STRANGER, async ({ address: host, clock, rng, network, lookup, fail }) => {
+    const machine = { host, clock, rng, network, lookup, logger: silentLogger };
+    const cluster = await startCluster({ name: 'other', ...machine });
+    cluster.on('member-joined', () => fail(new Error('two clusters have merged')));
+    for (const topic of TOPICS)
+      cluster.topic(topic).subscribe(() => fail(new Error('another cluster got a message')));
+  });
+}
+
+/** Ends the founder some events after its choice: from before its first write to after the election. */
+async function killFounder(sim, faults, rng) {
+  const founder = () => sim.running().find(({ group }) => group?.status().groupId !== undefined);
+  if (!(await sim.world.runUntilAsync(() => founder() !== undefined, FAULTS_MS))) return;
+  const node = founder().name;
+  let eventCount = randomBelow(rng, 2 ** randomBelow(rng, 11));
+  await sim.world.runUntilAsync(() => eventCount-- === 0, FAULTS_MS);
+  const how = pick(rng, ['power', 'process']);
+  const fault = pick(rng, [
+    { type: 'lose-disk', node },
+    { type: 'crash', node, how },
+  ]);
+  faults.begin(fault, randomBelow(rng, 15_000));
+}
+
+/** Makes the servers take snapshots, and then one of them need one. */
+async function cutLog(sim, workload, faults, rng) {
+  const leader = () => sim.running().find(({ group }) => group?.status().isLeader);
+  if (!(await sim.world.runUntilAsync(() => leader() !== undefined, 60_000))) return;
+  workload.fill(leader());
+  const atMs = sim.world.clock.nowMs() + randomBelow(rng, 10_000);
+  const fault = { type: 'lose-disk', node: pick(rng, sim.names) };
+  faults.schedule({ atMs, durationMs: randomBelow(rng, 5_000), fault });
+}
+
+/** @returns the time until everything worked again. */
+async function recover(sim, workload) {
+  const { clock } = sim.world;
+  const startMs = clock.nowMs();
+  const isAgreed = () => {
+    const runs = String(
+      sim
+        .running()
+        .map(({ run }) => run)
+        .sort(),
+    );
+    const listOf = ({ cluster }) =>
+      String(
+        cluster
+          ?.members()
+          .map(({ run }) => run)
+          .sort(),
+      );
+    return sim.running().every((process) => listOf(process) === runs);
+  };
+  const works = () => isAgreed() && sim.isWorking() && sim.names.every(sim.isReady);
+  let recoveryMs = 0;
+  while (clock.nowMs() < startMs + recoveryMs + LASTING_MS) {
+    await sim.sleep(250);
+    if (!works()) recoveryMs = clock.nowMs() - startMs;
+    if (recoveryMs > RECOVERY_MS) assert.fail(`the cluster does not recover\n${sim.describe()}`);
+  }
+  workload.isStopped = true;
+  const late = ({ calledAtMs, timeoutMs }) =>
+    calledAtMs > startMs + recoveryMs && timeoutMs === 15_000;
+  await sim.sleep(1_000);
+  const lastReads = await sim.run(() =>
+    Promise.all(sim.running().map((one) => workload.read(one))),
+  );
+  for (const call of [
+    ...workload.submits.filter(late),
+    ...workload.reads.filter(late),
+    ...lastReads,
+  ])
+    assert.notEqual(
+      call.returnedAtMs,
+      undefined,
+      `a call at ${call.process.name} at ${call.calledAtMs} fails after the faults: ${call.error}`,
+    );
+  return recoveryMs;
+}
+
+async function check(sim, workload, faults) {
+  const running = sim.running();
+  const { items, filler } = running[0].machine;
+  checkCopies(workload, running);
+  checkCommands(workload.submits, items);
+  checkCommands(workload.fillers, filler);
+  checkHistory(workload, items, sim.world.clock.nowMs());
+  checkTokens(workload, faults.wasPaused);
+  checkProblems(workload, faults.wasPaused);
+  try {
+    checkTopics(workload, running);
+  } catch {
+    await sim.sleep(LAST_MESSAGES_MS);
+    checkTopics(workload, running);
+  }
+}
