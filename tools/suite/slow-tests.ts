@@ -74,6 +74,8 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/discovery/test/service-agents.test.ts',
   'packages/cluster/src/sqlite/sqlite-machine.test.ts',
   'packages/cluster/test/disk-machine.test.ts',
+  'packages/cluster/test/campaign/campaign.test.ts',
+  'packages/cluster/test/campaign/many-members.test.ts',
   'packages/cluster/test/group.test.ts',
   'packages/cluster/test/loopback.test.ts',
   'packages/cluster/test/topics.test.ts',

@@ -19,6 +19,7 @@ import type {
 import type { HostLookup } from '@konsul/swim';
 import type { ClusterError } from './errors.js';
 import type { Group, ReplicateOptions } from './group.js';
+import type { WaitOptions } from './wait-options.js';
 
 /** A text, or its bytes as `readFileSync` gives them. */
 export type TextOrBytes = string | Uint8Array;
@@ -91,13 +92,6 @@ export type ClusterEvents = {
   /** A part of this member has stopped for good. Restart the process. */
   fault: [error: unknown];
 };
-
-/** The limits of a wait. */
-export interface WaitOptions {
-  /** Default 15 s. */
-  readonly timeoutMs?: number | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
 
 /** The options of a call. */
 export interface ClusterCallOptions extends WaitOptions {

@@ -1,6 +1,6 @@
 import type { RaftNodeStatus, StateMachineSnapshot } from '@konsul/raft';
 import type { ReceivedBody } from '@konsul/rpc';
-import type { WaitOptions } from './cluster.js';
+import type { WaitOptions } from './wait-options.js';
 
 /** The facts about a command that are the same on every member. */
 export interface CommandContext {

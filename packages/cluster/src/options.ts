@@ -9,9 +9,10 @@ import {
   parseEndpoint,
   type StandardSchema,
 } from '@konsul/runtime';
-import type { ClusterCallOptions, ClusterOptions, TextOrBytes, WaitOptions } from './cluster.js';
+import type { ClusterCallOptions, ClusterOptions, TextOrBytes } from './cluster.js';
 import { refuseOption } from './errors.js';
 import type { DiskMachine, MemoryMachine, ReplicateOptions, SubmitOptions } from './group.js';
+import type { WaitOptions } from './wait-options.js';
 
 export const DEFAULT_PORT = 7950;
 export const DEFAULT_TIMEOUT_MS = 15_000;

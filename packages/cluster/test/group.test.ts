@@ -27,6 +27,16 @@ describe('founding', () => {
     expect(sim.log.filter(({ level }) => level !== 'info')).toEqual([]);
   });
 
+  test('nobody is told to recover while the first voters enter the group', async () => {
+    const sim = simulatedCluster();
+    const problems = new Set();
+    await sim.world.runUntilAsync(() => {
+      for (const { group } of sim.running()) problems.add(group?.status().problem);
+      return sim.isWorking();
+    }, 60_000);
+    expect([...problems].filter((problem) => problem?.includes('recover'))).toEqual([]);
+  });
+
   test('too few members say so, in the status, the log and the error of a command', async () => {
     const sim = simulatedCluster({ count: 2 });
     await sim.until(() => sim.at('n1').group !== undefined);
@@ -71,6 +81,33 @@ describe('founding', () => {
       sim.world.restart(name);
       await sim.settle();
       expect(await add(sim, sim.at(name), 'a')).toBe(0);
+    },
+  );
+
+  test.each([3, 5])(
+    'two groups that each have fewer than the %i disks for commands become one',
+    async (voterCount) => {
+      const sim = simulatedCluster({ count: voterCount + 1, expect: voterCount });
+      const founder = () =>
+        sim.running().find(({ group }) => group?.status().groupId !== undefined);
+      await sim.world.runUntilAsync(() => founder() !== undefined, 60_000);
+      const idOf = (name) => sim.at(name).group.status().id;
+      const [a, ...others] = [...sim.names].sort((x, y) => (idOf(x) < idOf(y) ? -1 : 1));
+      // The first group is known only to the disk of its founder.
+      const rejoin = sim.world.partition([[a], others]);
+      await sim.sleep(100);
+      sim.world.crash(a);
+      rejoin();
+      await sim.world.runUntilAsync(() => founder() !== undefined, 60_000);
+      const half = (rest) => others.filter((_, at) => at % 2 === rest);
+      const heal = sim.world.partition([[a, ...half(1)], half(0)]);
+      sim.world.restart(a);
+      await sim.sleep(10_000);
+      expect(new Set(sim.running().map(({ group }) => group.status().leader)).size).toBe(2);
+      heal();
+      await sim.settle();
+      expect(await add(sim, sim.at(a), 'a')).toBe(0);
+      expect(await itemsAt(sim, sim.at(others[0]))).toEqual(['a']);
     },
   );
 
@@ -266,6 +303,20 @@ describe('repair', () => {
       }
     },
   );
+
+  test('a survivor names the same log before and after its restart', async () => {
+    const sim = await simulatedCluster().settle();
+    await add(sim, sim.at('n1'), 'a');
+    await itemsAt(sim, sim.at('n1'));
+    const logOf = () => /its log: .*/.exec(sim.at('n1').group?.status().problem)?.[0];
+    for (const name of ['n2', 'n3']) sim.world.loseDisk(name);
+    await sim.until(logOf);
+    const before = logOf();
+    sim.world.crash('n1');
+    sim.world.restart('n1');
+    await sim.until(logOf);
+    expect(logOf()).toBe(before);
+  });
 
   test('voters that return after a recovery take no commands beside the recovered group', async () => {
     const sim = await simulatedCluster().settle();

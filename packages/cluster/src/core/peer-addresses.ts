@@ -52,6 +52,13 @@ export function placesToAsk(view: PeersView, nowMs: number): readonly (readonly 
   return [beside.filter((endpoint) => !names.has(formatEndpoint(endpoint))), ...silent];
 }
 
+/** The place to ask in place of one that another cluster holds, so that clusters can share a machine. */
+export function placeBehind({ host, port }: Endpoint, firstPort: number): Endpoint | undefined {
+  const next = port + ASKED_PORT_COUNT;
+  const isAsked = isInRange(port, firstPort) && isInRange(next, firstPort) && next <= 65_535;
+  return isAsked ? { host, port: next } : undefined;
+}
+
 function portsOf(address: Endpoint, firstPort: number): readonly Endpoint[] {
   if (address.port !== firstPort) return [address];
   const count = Math.min(ASKED_PORT_COUNT, 65_536 - firstPort);
