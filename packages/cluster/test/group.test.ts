@@ -341,6 +341,20 @@ describe('repair', () => {
   });
 });
 
+test('a restart is logged once, and a broken link when it lasts', async () => {
+  const sim = await simulatedCluster().settle();
+  const [{ name }, leader] = [sim.followers()[0], sim.leader()];
+  const warnings = () => sim.log.filter((line) => line.node === leader.name && line.level === 'warn');
+  sim.world.crash(name, { type: 'process' });
+  await sim.sleep(3_000);
+  sim.world.restart(name);
+  await sim.sleep(60_000);
+  expect(warnings().map(({ message }) => message)).toEqual(['a member has failed']);
+  sim.world.block([leader.name], [name]);
+  await sim.sleep(60_000);
+  expect(warnings().slice(1)).toContainEqual(expect.objectContaining({ address: sim.at(name).cluster.name }));
+});
+
 describe('whileLeader', () => {
   test('runs on the leader alone, with a higher token for each leader', async () => {
     const runs = [];

@@ -51,6 +51,13 @@ test('members on one machine find each other without peers, and share a state', 
   await expect(groups[0].submit({ add: 'b' })).rejects.toMatchObject({ code: 'CLOSED' });
 });
 
+test('members find each other behind the ports of another cluster', async () => {
+  const port = portOf(await start({ name: 'other' }));
+  for (let count = 0; count < 4; count += 1) await start({ name: `other ${count}`, port });
+  await start({ port });
+  expect((await start({ port })).members()).toHaveLength(2);
+});
+
 describe('TLS', () => {
   test('a wrong secret is refused at the start, and the error does not show it', async () => {
     const first = await start();

@@ -5,7 +5,7 @@ import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim';
 import {
   type Alias,
   type PeersView,
-  placesToAsk,
+  placeBehind, placesToAsk,
   silentAddresses,
 } from '../core/peer-addresses.js';
 import { ClusterError, reasonOf } from '../errors.js';
@@ -107,10 +107,12 @@ export class Discovery {
     const { clusterName, memberName } = found;
     if (clusterName !== port.pool.identity.datacenter) {
       // Other clusters on the own machine are ordinary.
-      if (place.host === port.endpoint.host) return undefined;
-      const message = 'a member of another cluster answers at a peer; check name and peers';
-      this.#faults.raise(address, 'stranger', message, { address, clusterName });
-      return undefined;
+      if (place.host !== port.endpoint.host) {
+        const message = 'a member of another cluster answers at a peer; check name and peers';
+        this.#faults.raise(address, 'stranger', message, { address, clusterName });
+      }
+      const behind = placeBehind(place, this.#parts.firstPort);
+      return behind === undefined || this.#stopping.aborted ? undefined : this.#ask(behind);
     }
     if (memberName !== address)
       this.#aliases.set(address, { name: memberName, atMs: host.clock.nowMs() });

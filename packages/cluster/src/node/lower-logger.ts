@@ -7,8 +7,8 @@ const HELD_COUNT_MAX = 4;
 const GROUP_REASONS: ReadonlySet<unknown> = new Set(['no-leader', 'quorum-lost', 'no-group']);
 const GROUP_CURE = 'a majority of the voters must run and reach each other; see status().problem';
 
-/** The member at an address: a living one, one that is gone, or none that was ever known. */
-export type PresenceOf = (address: string) => 'alive' | 'gone' | undefined;
+/** The run of the living member at an address; null if that is gone, undefined if there is none. */
+export type PresenceOf = (address: string) => string | null | undefined;
 
 interface Held {
   readonly lines: (readonly [string, LogFields])[];
@@ -18,19 +18,20 @@ interface Held {
 /**
  * The logger of the packages below. They warn of every peer that they cannot reach, and guess at
  * causes. A member that dies or restarts has a line of its own, so such a warning is held back, and
- * logged only if the member is still alive and the fault has not ended.
+ * logged only if the same process is still alive and the fault has not ended.
  */
 export function lowerLogger(logger: Logger, clock: Clock, presenceOf: PresenceOf): Logger {
   const held = new Map<string, Held>();
-  const release = (address: string): void => {
-    const level = presenceOf(address) === 'alive' ? 'warn' : 'debug';
+  const release = (address: string, run: unknown): void => {
+    const level = run !== null && presenceOf(address) === run ? 'warn' : 'debug';
     for (const [message, fields] of held.get(address)?.lines ?? []) logger[level](message, fields);
     held.delete(address);
   };
   const hold = (address: string, message: string, fields: LogFields): void => {
+    const run = presenceOf(address);
     const entry = held.get(address) ?? {
       lines: [],
-      cancel: clock.schedule(clock.nowMs() + HOLD_MS, () => release(address)),
+      cancel: clock.schedule(clock.nowMs() + HOLD_MS, () => release(address, run)),
     };
     held.set(address, entry);
     if (entry.lines.length < HELD_COUNT_MAX) entry.lines.push([message, fields]);

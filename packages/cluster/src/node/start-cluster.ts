@@ -130,10 +130,10 @@ class RunningMember {
   }
 
   /** To a member that is closing, all others are gone. */
-  presenceOf(address: string): 'alive' | 'gone' | undefined {
-    if (this.#closing.aborted) return 'gone';
-    const status = this.#membership.member(address)?.status;
-    return status === 'left' || status === 'failed' ? 'gone' : status;
+  presenceOf(address: string): string | null | undefined {
+    if (this.#closing.aborted) return null;
+    const member = this.#membership.member(address);
+    return member === undefined || member.status === 'alive' ? member?.run : null;
   }
 
   #createApi(): Cluster {
