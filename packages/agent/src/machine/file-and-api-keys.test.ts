@@ -18,7 +18,8 @@ function differences(keys: KeyList, fields: Fields, path: string): readonly stri
     ...onlyOfApi.map((name) => `API: ${path}${name}`),
     ...keys.keys.flatMap(({ name, kind, refused }) => {
       const reader = ofApi.get(foldKey(name));
-      if (reader === undefined) return refused ? [] : `file: ${path}${name}`;
+      if (refused) return [];
+      if (reader === undefined) return `file: ${path}${name}`;
       const inner = reader.fields;
       if (kind?.keys && inner) return differences(kind.keys, inner, `${path}${name}.`);
       return kind?.keys || inner ? `form: ${path}${name}` : [];
@@ -29,8 +30,9 @@ function differences(keys: KeyList, fields: Fields, path: string): readonly stri
 it('a service has the same keys in a file and in the API', () => {
   const found = differences(services.keys!, serviceRegistrationBody.fields!, '');
   // The API reads these only to ignore or refuse them, and a file may repeat its agent's datacenter.
+  // Consul, too, has `expose.port` only in files.
   const intended =
-    /^API: .*\.(proxyhttp|proxygrpc|peermeta|sidecar_service\.connect)$|^file: (.*_service\.)?datacenter$/;
+    /^API: .*\.(proxyhttp|proxygrpc|peermeta|sidecar_service\.connect)$|^file: (.*_service\.)?(datacenter|proxy\.expose\.port)$/;
   expect(found.filter((one) => !intended.test(one))).toEqual([]);
   expect(found).toContain('API: connect.sidecar_service.checks.proxyhttp');
 });
