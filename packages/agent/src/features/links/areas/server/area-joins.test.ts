@@ -6,13 +6,14 @@ import { serverMember } from '../../../../../test/support/pool-members.js';
 import { createAreaJoins } from './area-joins.js';
 
 const OTHER_SIDE = '10.2.0.1:8300';
+const REMEMBERED = 's1.dc2/10.2.0.9:8300';
 const OWN = 's2.dc1/10.1.0.2:8300';
 
 function server(name: string, host: string, datacenter: string): SerfMember {
   return serverMember(name, { datacenter }, { endpoint: { host, port: 8301 } }) as SerfMember;
 }
 
-function rig(lan: readonly SerfMember[], wasJoined = false) {
+function rig(lan: readonly SerfMember[], wasJoined = false, remembered: string[] = []) {
   const listed: SerfMember[] = [];
   const refusals = new Map<string, string>();
   const lines: [string, string, LogFields | undefined][] = [];
@@ -27,12 +28,13 @@ function rig(lan: readonly SerfMember[], wasJoined = false) {
       createIndex: 1,
       modifyIndex: 1,
     },
-    otherAddresses: () => [OTHER_SIDE],
+    configuredAddresses: () => [OTHER_SIDE],
+    rememberedAddresses: () => remembered,
     wasJoined: () => wasJoined,
     pool: {
       members: () => listed,
       join: async (addresses, options) => {
-        expect(options).toEqual({ isNameChecked: true });
+        expect(options).toEqual({ isNameChecked: !addresses.includes(OTHER_SIDE) });
         const reasons = addresses.flatMap((address) => refusals.get(address) ?? []);
         if (reasons.length === 0) return addresses.length;
         throw new SerfError('JOIN_FAILED', reasons.join('; '));
@@ -111,4 +113,18 @@ test('a round that joins all servers, or has none to join, logs nothing', async 
   refusals.set(OTHER_SIDE, 'must not be asked');
   await round();
   expect(lines).toEqual([]);
+});
+
+test('only remembered addresses are checked by name, and one list that accepts is enough', async () => {
+  const { refusals, lines, round } = rig([], true, [REMEMBERED]);
+  refusals.set(REMEMBERED, 'another name');
+  await round();
+  expect(lines).toEqual([]);
+  refusals.set(OTHER_SIDE, 'refused');
+  await expect(round()).rejects.toThrow();
+  expect(lines).toMatchObject([
+    ['warn', MESSAGE, { addresses: [OTHER_SIDE, REMEMBERED], reason: 'refused; another name' }],
+  ]);
+  refusals.delete(REMEMBERED);
+  await round();
 });

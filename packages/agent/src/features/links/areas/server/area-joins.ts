@@ -12,8 +12,10 @@ import type { Area } from '../table.js';
 
 export interface AreaJoinsOptions {
   readonly area: Area;
-  /** The currently known addresses of servers in the other datacenter. */
-  readonly otherAddresses: () => readonly string[];
+  /** The area's current `RetryJoin`. Any server of the area may answer there. */
+  readonly configuredAddresses: () => readonly string[];
+  /** The last known addresses of the other datacenter's servers, which others may have got since. */
+  readonly rememberedAddresses: () => readonly string[];
   /** Whether servers of the other datacenter have ever been in the area. */
   readonly wasJoined: () => boolean;
   /** The gossip pool of the area. */
@@ -33,7 +35,7 @@ export interface AreaJoinsOptions {
  * level, since these servers learn of a new area at slightly different times.
  */
 export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> {
-  const { area, otherAddresses, wasJoined, pool, lanMembers, datacenter, logger } = options;
+  const { area, wasJoined, pool, lanMembers, datacenter, logger } = options;
   const { id, peerDatacenter } = area;
   let failedRoundCount = 0;
 
@@ -48,24 +50,28 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
     const isJoined = pool
       .members()
       .some(({ tags, status }) => tags['dc'] === peerDatacenter && status === 'alive');
-    const other = isJoined ? [] : otherAddresses();
+    const configured = isJoined ? [] : options.configuredAddresses();
+    const remembered = isJoined
+      ? []
+      : options.rememberedAddresses().filter((address) => !configured.includes(address));
     const reasons: string[] = [];
     const refused: string[] = [];
     let isOtherSideRefused = false;
-    const join = async (addresses: readonly string[]): Promise<void> => {
-      if (addresses.length === 0) return;
-      try {
-        // Addresses with a name are remembered ones, which may belong to another server by now.
-        await pool.join(addresses, { isNameChecked: true });
-      } catch (error) {
-        reasons.push(joinReasons(error));
-        refused.push(...addresses);
-        isOtherSideRefused ||= addresses === other;
-        throw error;
-      }
+    /** Joins one side. It fails only if no address of any list accepts. */
+    const join = async (...lists: readonly (readonly string[])[]): Promise<void> => {
+      const joins = lists
+        .filter((addresses) => addresses.length > 0)
+        .map((addresses) => pool.join(addresses, { isNameChecked: addresses !== configured }));
+      const results = await Promise.allSettled(joins);
+      const errors = results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
+      if (errors.length === 0 || errors.length < results.length) return;
+      reasons.push(...errors.map((error) => joinReasons(error)));
+      refused.push(...lists.flat());
+      isOtherSideRefused ||= lists.includes(configured);
+      throw errors[0];
     };
     try {
-      await allDone([join(own), join(other)]);
+      await allDone([join(own), join(configured, remembered)]);
       failedRoundCount = 0;
     } catch (error) {
       failedRoundCount += 1;

@@ -196,10 +196,9 @@ export class AreaPools {
       rng,
       task: createAreaJoins({
         area,
-        otherAddresses: () => {
-          const { retryJoin } = wantedAreas().find((wanted) => wanted.id === id) ?? area;
-          return [...new Set([...retryJoin, ...memory.recall(id)])];
-        },
+        configuredAddresses: () =>
+          (wantedAreas().find((wanted) => wanted.id === id) ?? area).retryJoin,
+        rememberedAddresses: () => memory.recall(id),
         wasJoined: () => this.#wasJoined(area, pool),
         pool: {
           ...findingPool(pool, context, this.#searches.signal),
