@@ -167,6 +167,7 @@ export const SERF_OPTION_RULES: OptionRules<SerfOptions> = {
     clock: option.clock,
     rng: option.rng,
     ...SEED_OPTION_RULES,
+    seedsIgnoreOldEvents: option.flag,
     lookup: option.callback,
     logger: option.logger,
     metrics: option.metrics,

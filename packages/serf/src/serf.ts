@@ -45,6 +45,11 @@ export interface SerfOptions extends SeedOptions {
    * The port that `join` and `seeds` use for peers given without a port. Default: the port of `bind`, or 7946.
    */
   readonly defaultPort?: number;
+  /**
+   * Ignore user events from before the first join through `seeds`, as `ignoreOldEvents` does for
+   * `join`. A join that heals a partition still delivers its events. Default false.
+   */
+  readonly seedsIgnoreOldEvents?: boolean;
   /** The transport for gossip. Default: UDP and TCP on the `bind` address. */
   readonly transport?: SwimTransport;
   /** Label, compression and limits of the wire format. */

@@ -22,7 +22,7 @@ export interface SwimConfigInput extends Partial<Omit<SwimConfig, 'name'>> {
 }
 
 type NumberField = {
-  [Key in keyof SwimConfig]: SwimConfig[Key] extends number ? Key : never;
+  [Key in keyof SwimConfig]-?: Required<SwimConfig>[Key] extends number ? Key : never;
 }[keyof SwimConfig];
 
 const PROFILES: Readonly<Record<SwimProfile, (name: string) => SwimConfig>> = {

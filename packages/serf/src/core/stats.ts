@@ -14,7 +14,7 @@ export interface SerfStats {
   readonly eventTime: number;
   readonly queryTime: number;
   /** The sum of the counts of all `events-missed` events. */
-  readonly missedEventCount: number;
+  readonly missedEventCount?: number;
   /** Messages that wait to be gossiped. */
   readonly intentQueueCount: number;
   readonly eventQueueCount: number;

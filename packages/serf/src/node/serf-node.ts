@@ -107,16 +107,21 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     checkTagsSize(tags, this.#codec);
     await this.#host.start(tags);
     const { core, stopped } = this.#host;
+    // A later join heals a partition, whose events are not old to this member.
+    const isIgnoringOldEvents = (): boolean =>
+      this.#options.seedsIgnoreOldEvents === true && core.memberCount <= 1;
     askSeeds({
       options: this.#options,
       defaultPort: this.#defaultPort,
       liveCount: () => core.liveMemberCount,
       isLiveAt: (endpoint) => core.isLiveAt(endpoint),
       join: (peers) =>
-        this.#exchange(peers, {}).catch((error: unknown) => {
-          if (isSerfError(error, 'JOIN_FAILED')) return error.joinFailures;
-          throw error;
-        }),
+        this.#exchange(peers, { ignoreOldEvents: isIgnoringOldEvents() }).catch(
+          (error: unknown) => {
+            if (isSerfError(error, 'JOIN_FAILED')) return error.joinFailures;
+            throw error;
+          },
+        ),
       signals: [stopped, this.#left.signal],
       clock: this.#options.clock ?? systemClock,
       rng: this.#options.rng ?? createSystemRng(),
@@ -135,7 +140,10 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
   async join(peers: readonly string[], options: JoinOptions = {}): Promise<number> {
     this.#host.requireRunning();
     checkPeers(peers);
-    return (await this.#join(peers, readCallOptions('join', options, JOIN_OPTION_RULES))).length;
+    const joinOptions = readCallOptions('join', options, JOIN_OPTION_RULES);
+    const { endpoints, failures } = await this.#resolve(peers);
+    this.#logLeftOut(failures);
+    return (await this.#join(endpoints, joinOptions)).length;
   }
 
   retryJoin(
@@ -163,9 +171,11 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     return await retryJoin({
       ...(intervalMs === undefined ? {} : { intervalMs }),
       attempt: async () => {
-        const agreed = await this.#join(peers, joinOptions, log);
+        const { endpoints, failures } = await this.#resolve(peers, log);
+        const agreed = await this.#join(endpoints, joinOptions, log);
         const others = await othersAmong(agreed, (peer) => this.#isOwn(peer));
         if (others.length === 0) return undefined;
+        this.#logLeftOut(failures);
         log.joined();
         return others.length;
       },
@@ -189,11 +199,10 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
    * @returns the peers that accepted.
    */
   async #join(
-    peers: readonly string[],
+    endpoints: readonly Endpoint[],
     options: JoinOptions,
     log?: JoinLog,
   ): Promise<readonly Endpoint[]> {
-    const endpoints = await this.#resolve(peers, log);
     const failures = await this.#exchange(endpoints, options).catch((error: unknown) => {
       if (isSerfError(error, 'JOIN_FAILED')) log?.failed(error.joinFailures);
       throw error;
@@ -306,17 +315,25 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     return this.#options.defaultPort ?? ownPort;
   }
 
-  async #resolve(peers: readonly string[], log: JoinLog | undefined): Promise<readonly Endpoint[]> {
+  async #resolve(
+    peers: readonly string[],
+    log?: JoinLog,
+  ): Promise<{
+    readonly endpoints: readonly Endpoint[];
+    readonly failures: readonly JoinFailure[];
+  }> {
     const { lookup = systemLookup } = this.#options;
     const defaultPort = this.#defaultPort;
     const { endpoints, failures, firstReason } = await resolveEach(peers, { defaultPort, lookup });
     log?.failed(failures);
     if (endpoints.length === 0 && failures.length > 0) throw addressError(firstReason);
-    if (log !== undefined) return endpoints;
+    return { endpoints, failures };
+  }
+
+  #logLeftOut(failures: readonly JoinFailure[]): void {
     for (const { detail } of failures) {
       this.#logger.warn('a peer was left out of the join', { detail });
     }
-    return endpoints;
   }
 
   async #requestKeys(request: KeyRequestOptions): Promise<KeyResult> {

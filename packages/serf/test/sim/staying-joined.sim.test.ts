@@ -1,5 +1,6 @@
 import { applyFaultPlan, parseDeploymentPlan } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
+import type { Serf } from '../../src/index.js';
 import { DeployedPools, KINDS, type MemberOptions, PORT } from '../support/deployed-pools.js';
 
 const ABC = ['a', 'b', 'c'];
@@ -193,4 +194,32 @@ test('Serf does not join a stranger at an address from its snapshot', async () =
   expect(pools.alive('a')).toEqual(['a']);
   expect(pools.logged('a', /remembered address/)).toMatchObject([{ member: 'b' }]);
   expect(pools.logged('a', /lets us join/)).toHaveLength(1);
+});
+
+test('retryJoin warns of a name that does not resolve, although another peer accepts at once', async () => {
+  const pools = await started('serf', ['a'], {});
+  pools.add(['b'], { retryJoin: ['ours', 'typo'] });
+  expect(await pools.becomePool(['a', 'b'], 1_000)).toBe(true);
+  await pools.run(5_000);
+  expect(pools.logged('b', /left out of the join/)).toMatchObject([
+    { level: 'warn', detail: expect.stringContaining('typo') },
+  ]);
+});
+
+test.each([
+  [false, ['old', 'new']],
+  [true, ['new']],
+])('with seedsIgnoreOldEvents %s, a new member gets %j', async (seedsIgnoreOldEvents, wanted) => {
+  const pools = await started('serf', ['a', 'b'], SEEDED);
+  const sender = pools.member('a') as Serf;
+  await pools.world.complete(sender.userEvent('old'));
+  await pools.run(10_000);
+  pools.add(['c'], { ...SEEDED, seedsIgnoreOldEvents });
+  await pools.run(0);
+  const names: string[] = [];
+  (pools.member('c') as Serf).on('user-event', ({ name }) => names.push(name));
+  await pools.run(5_000);
+  await pools.world.complete(sender.userEvent('new'));
+  await pools.run(60_000);
+  expect(names).toEqual(wanted);
 });

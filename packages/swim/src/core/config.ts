@@ -156,7 +156,7 @@ export interface SwimConfig {
    */
   readonly isReconnectEnabled: boolean;
   /** How long a failed member is still tried. Default a day. Needs `isReconnectEnabled`. */
-  readonly reconnectTimeoutMs: number;
+  readonly reconnectTimeoutMs?: number;
   /**
    * Time limit for opening a stream, and again for the messages on it. Default 10,000
    * (WAN 30,000, local 1,000).
@@ -213,6 +213,8 @@ export interface SwimConfig {
   readonly queueCheckIntervalMs: number;
 }
 
+export const DEFAULT_RECONNECT_TIMEOUT_MS = 86_400_000;
+
 /** Largest meta of a member in bytes. Source: memberlist's `MetaMaxSize`. */
 export const META_BYTES_MAX = 512;
 
@@ -258,7 +260,7 @@ export function lanConfig(name: string): SwimConfig {
     pushPullIntervalMs: 30_000,
     catchUpDelayMs: 500,
     isReconnectEnabled: true,
-    reconnectTimeoutMs: 86_400_000,
+    reconnectTimeoutMs: DEFAULT_RECONNECT_TIMEOUT_MS,
     streamTimeoutMs: 10_000,
     acceptedStreamCountMax: 128,
     acceptedStreamBytesMax: 64 * 1024 * 1024,

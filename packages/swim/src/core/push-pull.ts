@@ -1,6 +1,7 @@
 import { type Deadline, type Endpoint, randomRatio, shuffle } from '@konsul/runtime/core';
 import { formatAddress } from './address.js';
 import { applyAlive, isOldNews, noteAccusedNamesake } from './alive-rule.js';
+import { DEFAULT_RECONNECT_TIMEOUT_MS } from './config.js';
 import type { SwimContext } from './context.js';
 import { applyDead } from './dead-rule.js';
 import { LARGE_MEMBER_COUNT, type LongWork, type Steps } from './long-work.js';
@@ -96,7 +97,7 @@ export class PushPull {
   #reconnect(): void {
     const { lost, table, config, nowMs, rng, isLeaving } = this.#context;
     this.#exchangeWithAny('dead');
-    lost.dropFailedBefore(nowMs - config.reconnectTimeoutMs);
+    lost.dropFailedBefore(nowMs - (config.reconnectTimeoutMs ?? DEFAULT_RECONNECT_TIMEOUT_MS));
     if (isLeaving || lost.count === 0 || randomRatio(rng) * table.liveCount > lost.count) return;
     const peer = lost.pick(rng);
     if (peer !== undefined) this.exchange(peer, { isJoin: true, isNameChecked: true });

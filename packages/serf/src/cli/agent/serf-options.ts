@@ -44,6 +44,7 @@ export function serfOptionsOf(parts: SerfOptionsParts): SerfOptions {
     logger: logBook.logger('serf'),
     wire: { compression: settings.isCompressionEnabled, ...given('label', settings.label) },
     seeds: settings.seeds,
+    seedsIgnoreOldEvents: !settings.isReplayingOnJoin,
     ...given('seedIntervalMs', settings.seedIntervalMs),
     isRejoinAfterLeave: settings.isRejoinAfterLeave,
     ...given('advertise', addresses.advertise),
