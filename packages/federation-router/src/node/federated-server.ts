@@ -15,7 +15,6 @@ import {
   checkOptions,
   createSystemRng,
   type Endpoint,
-  FaultLog,
   formatEndpoint,
   hostOutputs,
   type Logger,
@@ -42,6 +41,7 @@ import { refuseOption } from '../errors.js';
 import { attachPool } from './attach-pool.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
 import { createFederationRouter, type FederationRouter } from './federation-router.js';
+import { logOfflineDatacenters } from './offline-log.js';
 import { REACH_METHOD } from './reach.js';
 import { servingMethods } from './serving-methods.js';
 
@@ -185,13 +185,14 @@ export async function startFederatedServer(
   const router = createFederationRouter({ localDatacenter: datacenter, pool, rng, ...host });
   const areas = new Map<string, Serf>();
   listener.handle({ protocol: 'rpc' }, calls.accept);
-  logOfflineDatacenters(router, new FaultLog(host));
+  const stopLogging = logOfflineDatacenters(router, host);
 
   let closing: Promise<void> | undefined;
   const closeParts = async (): Promise<void> => {
     // Running handlers may still call other datacenters.
     await calls.close();
     router.stop();
+    stopLogging();
     await Promise.allSettled([...areas.values()].map((serf) => serf.stop()));
     await pool.close();
     await listener.close();
@@ -223,11 +224,7 @@ export async function startFederatedServer(
         pool: serf,
         rng,
         clock: host.clock,
-        toServer(member) {
-          const its = datacenterOfMember(member.name, [datacenter, peerDatacenter]);
-          if (its === undefined) return undefined;
-          return { name: member.name, endpoint: member.endpoint, datacenter: its };
-        },
+        toServer: (member) => serverOf(member, [datacenter, peerDatacenter]),
       });
       // Two joins, since the first answer ends one.
       await stayJoined(serf, { datacenter: peerDatacenter, addresses, ...host });
@@ -282,20 +279,13 @@ function readOptions(given: FederatedServerOptions): FederatedServerOptions {
   return options;
 }
 
-function logOfflineDatacenters(router: FederationRouter, faults: FaultLog): void {
-  router.on('datacenter-offline', ({ areaId, datacenter }) => {
-    const addresses = router
-      .servers(areaId, datacenter)
-      .map(({ endpoint }) => formatEndpoint(endpoint));
-    const cure = 'check that these servers run, and that their port can be reached';
-    const fields = { datacenter, addresses, cure };
-    faults.raise(`${areaId} ${datacenter}`, 'offline', 'no server of a datacenter answers', fields);
-  });
-  router.on('datacenter-online', ({ areaId, datacenter }) => {
-    faults.clear(`${areaId} ${datacenter}`, 'calls go to the datacenter again', {
-      datacenter,
-    });
-  });
+/** Returns undefined for a member whose name ends in none of the datacenters. */
+function serverOf(
+  { name, endpoint }: Pick<SerfMember, 'name' | 'endpoint'>,
+  datacenters: readonly string[],
+): { name: string; endpoint: Endpoint; datacenter: string } | undefined {
+  const datacenter = datacenterOfMember(name, datacenters);
+  return datacenter === undefined ? undefined : { name, endpoint, datacenter };
 }
 
 interface JoinTarget {
