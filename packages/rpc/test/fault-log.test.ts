@@ -53,7 +53,7 @@ test.each(['the same name', 'another name'])(
     });
     const [atServer, atCaller] = [recorder(), recorder()];
     const listener = { tls: createTlsCredentials(ours), logger: atServer.logger };
-    const { peer } = await cluster.server(methods, { listener });
+    const { peer, clock: serverClock } = await cluster.server(methods, { listener });
     const tls = createTlsCredentials(theirs);
     const { pool, clock } = cluster.pool({ tls, logger: atCaller.logger });
     await failure(pool.call(peer, 'echo', ''));
@@ -71,6 +71,7 @@ test.each(['the same name', 'another name'])(
     clock.advanceBy(60_000);
     await pool.call(peer, 'echo', '');
     expect(atCaller.lines.at(-1)).toMatchObject({ message: 'connected to the peer again' });
+    serverClock.advanceBy(120_000);
     expect(atServer.lines.at(-1)).toMatchObject({ message: containing('was accepted') });
   },
 );

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
 import { DialHandshake } from '../src/core/index.js';
 import { createTlsCredentials } from '../src/index.js';
+import { RefusalLog } from '../src/node/refusal-log.js';
 import { handshakeCodec } from '../src/wire/handshake-codec.js';
 import { Cluster, failure, text } from './cluster.js';
 
@@ -69,4 +70,17 @@ test("the reason for a refused certificate contains OpenSSL's name for it", asyn
       .then(({ peer }) => failure(cluster.pool({ tls: expired }).pool.call(peer, 'x', text(''))));
   });
   expect(await reported).toEqual({ reason: 'CERT_HAS_EXPIRED' });
+});
+
+test('a good process does not end the fault of a bad one at the same address', async () => {
+  const { clock } = await cluster.server({});
+  const log = new RefusalLog({ logger: { ...logger, info: logger.warn }, clock });
+  for (let count = 0; count < 10; count += 1) {
+    log.onRefused('tls-failed', address);
+    log.onAccepted(address);
+    clock.advanceBy(30_000);
+  }
+  expect(lines.map(([message]) => message)).toEqual([refused]);
+  clock.advanceBy(90_000);
+  expect(lines.slice(1)).toEqual([[expect.stringContaining('was accepted'), { address }]]);
 });

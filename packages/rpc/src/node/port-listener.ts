@@ -257,6 +257,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     this.#endpoint = undefined;
     for (const socket of this.#sockets) socket.destroy();
     await port?.close();
+    this.#refusals.close();
   }
 
   #prepareTls(tls: TlsCredentials): void {

@@ -1,4 +1,5 @@
 import {
+  type Cancel,
   type Clock,
   createOccasionalLog,
   escapeControls,
@@ -12,6 +13,14 @@ import { certificateCure } from './tls-cures.js';
 const REFUSED = 'a connection to the server port was refused';
 /** A detail can quote the peer's hello. */
 const DETAIL_LENGTH_MAX = 500;
+/**
+ * An accepted connection ends a fault only if no refusal follows for this long. Several processes can
+ * share an address, and one that fails in TLS has no name to tell it from the others.
+ */
+const QUIET_MS = 120_000;
+const ADDRESS_COUNT_MAX = 1024;
+const ENDED =
+  'a connection from a refused address was accepted, and none was refused for two minutes';
 
 /**
  * Reasons for a rejection that are not logged. Health checks routinely connect and close early. In
@@ -39,8 +48,12 @@ const CURES: Partial<Record<AcceptRejectReason, string>> = {
 export class RefusalLog {
   readonly #faults: FaultLog;
   readonly #occasional: OccasionalLog;
+  readonly #clock: Clock;
+  /** The addresses with a fault, each with the timer of its end once a connection was accepted. */
+  readonly #refused = new Map<string, Cancel | undefined>();
 
   constructor(parts: { readonly logger: Logger; readonly clock: Clock }) {
+    this.#clock = parts.clock;
     this.#faults = new FaultLog(parts);
     this.#occasional = createOccasionalLog(parts);
   }
@@ -54,12 +67,30 @@ export class RefusalLog {
       this.#occasional.warn(key, REFUSED, { reason, address });
       return;
     }
+    this.#drop(address);
+    this.#refused.set(address, undefined);
+    const [oldest = ''] = this.#refused.keys();
+    if (this.#refused.size > ADDRESS_COUNT_MAX) this.#drop(oldest);
     const said = detail && { detail: escapeControls(detail.slice(0, DETAIL_LENGTH_MAX)) };
     this.#faults.raise(address, reason, REFUSED, { reason, address, cure, ...said });
   }
 
   onAccepted(address: string): void {
-    this.#faults.clear(address, 'a connection from a refused address was accepted', { address });
+    if (!this.#refused.has(address) || this.#refused.get(address) !== undefined) return;
+    const cancel = this.#clock.schedule(this.#clock.nowMs() + QUIET_MS, () => {
+      this.#refused.delete(address);
+      this.#faults.clear(address, ENDED, { address });
+    });
+    this.#refused.set(address, cancel);
+  }
+
+  close(): void {
+    for (const address of this.#refused.keys()) this.#drop(address);
+  }
+
+  #drop(address: string): void {
+    this.#refused.get(address)?.();
+    this.#refused.delete(address);
   }
 
   /**
