@@ -69,7 +69,11 @@ async function writeCertificates() {
   writeFileSync(join(project, 'authority.pem'), authority.pem);
   writeFileSync(join(project, 'certificate.pem'), issued.certificatePem);
   writeFileSync(join(project, 'key.pem'), issued.privateKeyPem);
-  writeFileSync(join(project, 'other.pem'), (await createAuthority('Other CA')).pem);
+  const other = await createAuthority('Other CA');
+  const foreign = await other.issue({ dnsName: 'server.consul', ip: '127.0.0.1' });
+  writeFileSync(join(project, 'other.pem'), other.pem);
+  writeFileSync(join(project, 'other-certificate.pem'), foreign.certificatePem);
+  writeFileSync(join(project, 'other-key.pem'), foreign.privateKeyPem);
 }
 
 /** Starts and registers the services that the application calls. */

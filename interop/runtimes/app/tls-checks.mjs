@@ -39,6 +39,40 @@ export const tlsChecks = {
     }
   },
 
+  async 'rpc listener refuses callers without a trusted certificate'() {
+    const withFiles = (certificate, key) => ({
+      identity: { nodeName: 'app' },
+      tls: createTlsCredentials({
+        authorityPem: read('authority.pem'),
+        ...(certificate && { certificatePem: read(certificate), privateKeyPem: read(key) }),
+      }),
+    });
+    const own = withFiles('certificate.pem', 'key.pem');
+    const listener = createPortListener({ host, port: 0, ...own });
+    const served = [];
+    const methods = [['note', ({ metadata }) => String(served.push(metadata.user))]];
+    listener.handle({ protocol: 'rpc' }, createRpcServer({ methods }).accept);
+    const peer = await listener.listen();
+    // All callers trust the listener, so each refusal is the listener's.
+    const callers = {
+      trusted: own,
+      'no certificate': withFiles(),
+      'another authority': withFiles('other-certificate.pem', 'other-key.pem'),
+    };
+    try {
+      for (const [user, options] of Object.entries(callers)) {
+        const pool = createConnectionPool(options);
+        const call = pool.call(peer, 'note', '', { metadata: { user } });
+        const checked =
+          options === own ? call : assert.rejects(call, { code: 'HANDSHAKE_FAILED' }, user);
+        await checked.finally(() => pool.close());
+      }
+      assert.deepEqual(served, ['trusted']);
+    } finally {
+      await listener.close();
+    }
+  },
+
   async 'client with caFile'() {
     const own = { cert: read('certificate.pem'), key: read('key.pem') };
     const server = createServer(own, (_, response) => {
