@@ -68,7 +68,7 @@ describe('the comment of a setting', () => {
   it.each(Object.entries(defaultConfig))(
     'contains the default and the bounds of %s',
     (key, value) => {
-      const comment = new RegExp(`/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n {2}readonly ${key}:`);
+      const comment = new RegExp(`/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n {2}readonly ${key}\\??:`);
       const [, text] = sources.flatMap((source) => comment.exec(source) ?? []);
       const found = /Default ([\d.,]+(?: MiB)?); ([\d.,]+) to ([\d.,]+(?: MiB)?)\./.exec(
         (text ?? '').replace(/\n +\* /g, ' '),

@@ -28,7 +28,7 @@ export interface RaftConfig extends RaftCoreConfig {
    * half as long as writing a snapshot. It keeps the start of a state in memory short; 0 means
    * never. Default 0; 0 to 3,600,000.
    */
-  readonly snapshotReplayMs: number;
+  readonly snapshotReplayMs?: number;
   /** The number of snapshots kept on disk; older ones are removed. Default 2; 1 to 1,000. */
   readonly snapshotsKept: number;
   /**
@@ -121,7 +121,7 @@ const mebibyte = 1024 * 1024;
 const hourMs = 3_600_000;
 
 /** Lowest and highest value of every setting, both allowed. */
-const bounds: { readonly [Key in keyof RaftConfig]: readonly [min: number, max: number] } = {
+const bounds: { readonly [Key in keyof RaftConfig]-?: readonly [min: number, max: number] } = {
   heartbeatIntervalMs: [1, hourMs],
   electionTimeoutMinMs: [1, hourMs],
   electionTimeoutMaxMs: [1, hourMs],
@@ -213,7 +213,9 @@ function checkBounds(config: RaftConfigOptions): void {
   }
 }
 
-function checkOrder(config: RaftConfig, low: keyof RaftConfig, high: keyof RaftConfig): void {
+type RequiredKey = Exclude<keyof RaftConfig, 'laggingBytesMax' | 'snapshotReplayMs'>;
+
+function checkOrder(config: RaftConfig, low: RequiredKey, high: RequiredKey): void {
   if (config[low] <= config[high]) return;
   refuse(low, config[low], `at most ${high} (${config[high]})`);
 }

@@ -31,6 +31,7 @@ export type {
   Raft,
   RaftNodeStatus,
   RaftOptions,
+  RaftServer,
   ReadConsistency,
   ReadOptions,
 } from './node/raft.js';

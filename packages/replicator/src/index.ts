@@ -13,7 +13,7 @@ export type { Handler } from './node/memory-peers.js';
 export { MemoryPeers } from './node/memory-peers.js';
 export { MemoryStore } from './node/memory-store.js';
 export type { JoinPreview, KeyList } from './node/preview.js';
-export type { Replicator, ReplicatorOptions } from './node/replicator.js';
+export type { PacingReplicator, Replicator, ReplicatorOptions } from './node/replicator.js';
 export { createReplicator } from './node/replicator.js';
 export type { Route } from './node/seal.js';
 export { sealFinder, sealsOf } from './node/seal.js';

@@ -74,7 +74,13 @@ export type { ReportFile } from './sim/simulation-report.js';
 export { simulationReport, summaryLines } from './sim/simulation-report.js';
 export type { CoreParts, CreateCore, SimulatedCore } from './simulated-core.js';
 export type { SimulatedDns } from './simulated-dns.js';
-export type { Boot, NodeOptions, SimulatedHost, SimulatedNode } from './simulated-node.js';
+export type {
+  Boot,
+  NodeOptions,
+  ResolvingHost,
+  SimulatedHost,
+  SimulatedNode,
+} from './simulated-node.js';
 export type {
   MemberChange,
   MemberEnvironment,

@@ -46,16 +46,20 @@ export interface SimulatedHost extends SimulatedNode {
   /** `datagram` and `stream` as one object, for programs that take a network. */
   readonly network: Network;
   /**
-   * Resolves a name of `world.dns` after a millisecond; it fits the option `lookup` of SWIM and Serf.
-   * Rejects with the code `ENOTFOUND` when the name has no address.
-   */
-  lookup(host: string): Promise<readonly string[]>;
-  /**
    * Runs work that needs the real machine, such as compression in Node's thread pool. Virtual time
    * stands still until the work ends, so the work must not wait for anything in the world. Only the
    * world's asynchronous methods run it.
    */
   offload<Value>(work: () => Promise<Value>): Promise<Value>;
+}
+
+/** The node that a `World` gives to `boot`: a {@link SimulatedHost} that also resolves names. */
+export interface ResolvingHost extends SimulatedHost {
+  /**
+   * Resolves a name of `world.dns` after a millisecond; it fits the option `lookup` of SWIM and Serf.
+   * Rejects with the code `ENOTFOUND` when the name has no address.
+   */
+  lookup(host: string): Promise<readonly string[]>;
 }
 
 /** Starts a node with the transports, clock and disk of `node`. It is called again at each restart. */
@@ -86,7 +90,7 @@ export interface NodeParts {
 
 const LOOKUP_MS = 1;
 
-export function createSimulatedNode(parts: NodeParts): SimulatedHost {
+export function createSimulatedNode(parts: NodeParts): ResolvingHost {
   const { name, address, incarnation, clock, rng, disk, network, realWork, trace, fail } = parts;
   const endpoint = (port: number): Endpoint => ({ host: address, port });
   const own: Network = {

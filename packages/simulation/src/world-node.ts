@@ -3,7 +3,7 @@ import type { ClockView, ClockViewOptions } from './clock-view.js';
 import type { VirtualDiskOptions } from './disk-state.js';
 import type { MemoryNetwork } from './memory-network.js';
 import type { RealWork } from './real-work.js';
-import { type Boot, createSimulatedNode, type SimulatedHost } from './simulated-node.js';
+import { type Boot, createSimulatedNode, type ResolvingHost } from './simulated-node.js';
 import type { VirtualClock } from './virtual-clock.js';
 import { VirtualDisk } from './virtual-disk.js';
 
@@ -21,7 +21,7 @@ export interface CrashOptions {
 export interface WorldNodeOptions {
   readonly name: string;
   readonly address: string;
-  readonly boot: Boot<SimulatedHost>;
+  readonly boot: Boot<ResolvingHost>;
   readonly clockOptions: ClockViewOptions;
   readonly diskOptions: Omit<VirtualDiskOptions, 'rng' | 'clock'>;
   readonly clock: VirtualClock;

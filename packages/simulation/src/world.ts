@@ -9,7 +9,7 @@ import type { NetworkEvent } from './network-options.js';
 import { RealWork } from './real-work.js';
 import { type CreateCore, createSimulatedCore, type SimulatedCore } from './simulated-core.js';
 import { SimulatedDns } from './simulated-dns.js';
-import type { Boot, NodeOptions, SimulatedHost } from './simulated-node.js';
+import type { Boot, NodeOptions, ResolvingHost } from './simulated-node.js';
 import { requireOption, SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import { checksum, Trace } from './trace.js';
 import { watchUncaught } from './uncaught-watch.js';
@@ -102,7 +102,7 @@ export class World {
    * @param name - a text without spaces and without the separators of fault plans: `| > / *`.
    * @throws SimulationError `NODE_EXISTS` when the name or the address is taken, `OPTION_INVALID`.
    */
-  addNode(name: string, boot: Boot<SimulatedHost>, options: NodeOptions = {}): void {
+  addNode(name: string, boot: Boot<ResolvingHost>, options: NodeOptions = {}): void {
     requireOption('a text without blanks and | > / *', ['name', name], NODE_NAME.test(name));
     requireOption('a function', ['boot', boot], typeof boot === 'function');
     const address = this.#nodes.addressForNew(name, options.address);

@@ -7,6 +7,7 @@ import {
   createWalLogStore,
   type LogStore,
   type Raft,
+  type RaftServer,
   type SnapshotStore,
   type WalLogStoreOptions,
 } from '@konsul/raft';
@@ -102,7 +103,7 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
     logger,
     metrics,
   });
-  const raft: Raft<CommandResult> = createRaft({
+  const raft: RaftServer<CommandResult> = createRaft({
     id: nodeId,
     address,
     logStore,
@@ -128,7 +129,7 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
 
 /** Creates the functions that start and stop a Raft group and report on its start. */
 function lifeOf(
-  raft: Raft<CommandResult>,
+  raft: RaftServer<CommandResult>,
   replicated: ReplicatedState,
   { context, dataDirectory }: RaftGroupOptions,
 ): Omit<RaftGroup, 'raft' | 'replicated' | 'address'> {

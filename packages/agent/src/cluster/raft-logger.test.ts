@@ -8,7 +8,7 @@ it('leaves failed dials and their ends to the pool, and gives cures for operator
   const logger = raftLogger({ ...silentLogger, info: note, warn: note, error: note });
   for (const reason of ['connection-refused', 'other-id']) {
     logger.warn('a Raft peer cannot be reached', { peer: reason, reason });
-    logger.info('a Raft peer is reached again', { peer: reason });
+    logger.info('a Raft peer is reached again', { peer: reason, reason: 'reached' });
   }
   logger.warn('no leader', { reason: 'no-leader', cure: 'use recoverCluster' });
   logger.error('cannot follow', { peer: 'a', reason: 'conflict-below-commit' });
@@ -18,4 +18,16 @@ it('leaves failed dials and their ends to the pool, and gives cures for operator
     { cure: expect.stringContaining('konsul cluster recover') },
     { message: expect.stringContaining('konsul snapshot save -stale'), leader: 'a' },
   ]);
+});
+
+it.each([
+  ['left-behind', 'raft_trailing_logs'],
+  ['no-address', 'konsul members'],
+  ['other-cluster', 'datacenter'],
+  ['hello-other-cluster', 'datacenter'],
+])('the cure for %s names %s', (reason, words) => {
+  const cures: unknown[] = [];
+  const logger = raftLogger({ ...silentLogger, warn: (_, fields) => cures.push(fields?.['cure']) });
+  logger.warn('a fault', { peer: 'a', reason, cure: 'set an option of the library' });
+  expect(cures).toEqual([expect.stringContaining(words)]);
 });

@@ -11,6 +11,12 @@ const CURES: ReadonlyMap<unknown, string> = new Map([
   ]),
   ['storage-stalled', 'check the load and the health of the disk'],
   ['stays-learner', 'check that the server runs, and that its disk and its link keep up'],
+  ['left-behind', 'give the server a faster link or disk, write less, or raise raft_trailing_logs'],
+  ['no-address', 'check that the server runs, and that "konsul members" lists it'],
+  ...['other-cluster', 'hello-other-cluster'].map((reason): [string, string] => [
+    reason,
+    'the two servers have different datacenters; correct the setting datacenter, or remove the outdated address with "konsul operator raft remove-peer"',
+  ]),
 ]);
 
 /** The connection pool logs failed dials, and the founder a server that waits for its group. */
@@ -21,10 +27,8 @@ const LOGGED_ELSEWHERE: ReadonlySet<unknown> = new Set([
   'dial-failed',
   'no-group',
 ]);
-const ENDS: ReadonlySet<string> = new Set([
-  'a Raft peer is reached again',
-  'this server has a Raft leader again',
-]);
+/** The reasons of the lines that end those faults. */
+const ENDS: ReadonlySet<unknown> = new Set(['reached', 'leader-known']);
 const PEER_COUNT_MAX = 1024;
 
 /** Adapts the lines of Raft to the agent, whose operators cannot call the library. */
@@ -38,7 +42,7 @@ export function raftLogger(logger: Logger): Logger {
   return {
     debug: (message, fields) => logger.debug(message, fields),
     info(message, fields) {
-      const isEndOfOmitted = ENDS.has(message) && !warned.delete(fields?.['peer']);
+      const isEndOfOmitted = ENDS.has(fields?.['reason']) && !warned.delete(fields?.['peer']);
       logger[isEndOfOmitted ? 'debug' : 'info'](message, fields);
     },
     warn(message, fields) {

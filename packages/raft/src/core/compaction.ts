@@ -6,7 +6,7 @@ import { isInContact } from './step-down.js';
 /**
  * Drops the entries that the snapshot of `snapshotIndex` covers, but keeps the last
  * `trailingEntries` of them, so that a slightly slow follower needs no snapshot. A leader also keeps
- * the entries that its followers still need, up to `laggingBytesMax` and `laggingEntriesMax`.
+ * the entries that advancing followers still need, up to `laggingBytesMax` and `laggingEntriesMax`.
  *
  * Source: dissertation, section 5.1.
  */
@@ -16,7 +16,7 @@ export function compact(state: RaftState, snapshotIndex: number): void {
   const served = followers.filter((progress) => isWaitedFor(state, progress));
   const lowest = Math.max(
     snapshotIndex - config.laggingEntriesMax,
-    state.appliedSizes.indexWithin(config.laggingBytesMax),
+    state.appliedSizes.indexWithin(config.laggingBytesMax ?? Number.POSITIVE_INFINITY),
   );
   const wanted = Math.max(lowest, Math.min(...served.map(neededAfter)));
   const throughIndex = Math.min(snapshotIndex - config.trailingEntries, wanted);
@@ -41,6 +41,7 @@ export function compact(state: RaftState, snapshotIndex: number): void {
 export function noteCaughtUp(state: RaftState, leader: LeaderRole): void {
   const closeIndex = state.commitIndex - state.config.catchUpLagEntriesMax;
   for (const progress of leader.progress.values()) {
+    if (progress.matchIndex >= state.log.lastIndex) progress.advancedAtMs = state.nowMs;
     if (progress.state !== 'replicate' || progress.matchIndex < closeIndex) continue;
     if (progress.matchIndex < state.log.baseIndex) continue;
     progress.catchUpIndex = undefined;
@@ -55,9 +56,22 @@ export function noteCaughtUp(state: RaftState, leader: LeaderRole): void {
  * longer than others, since loading the snapshot can block its process.
  */
 function isWaitedFor(state: RaftState, progress: Progress): boolean {
+  if (!isAdvancing(state, progress)) return false;
   if (isInContact(state, progress)) return true;
   const silentMs = state.nowMs - progress.contactAtMs;
   return progress.catchUpIndex !== undefined && silentMs < state.config.snapshotTimeoutMs;
+}
+
+/**
+ * Answers to heartbeats are no progress. A snapshot counts while it travels or loads, since it fails
+ * when either stalls for `snapshotTimeoutMs`. So does one retry, because connections break.
+ */
+function isAdvancing(state: RaftState, progress: Progress): boolean {
+  const { failedSnapshotCount, advancedAtMs } = progress;
+  if (failedSnapshotCount > 1) return false;
+  if (progress.state === 'snapshot') return true;
+  const sinceMs = failedSnapshotCount === 0 ? advancedAtMs : progress.snapshotRetryAtMs;
+  return state.nowMs - sinceMs < state.config.snapshotTimeoutMs;
 }
 
 /** The follower needs the entries after this index. */

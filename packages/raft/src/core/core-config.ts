@@ -111,7 +111,7 @@ export interface RaftCoreConfig {
    * leader warns, and the follower needs a new snapshot. A program that sets only
    * `laggingEntriesMax` gets the maximum. Default 1,024 MiB; 0 to 1,048,576 MiB.
    */
-  readonly laggingBytesMax: number;
+  readonly laggingBytesMax?: number;
   /**
    * A request to make a learner a voter at once is refused if the learner is more than this many
    * entries behind. Automatic promotion uses catch-up rounds instead. Default 1,024; 0 to

@@ -89,6 +89,10 @@ export class Progress {
   catchUpIndex: number | undefined;
   /** True from the compaction of entries that the follower needed until it has caught up. */
   isLeftBehind = false;
+  /** The last time at which the follower acknowledged new entries, or lacked none. */
+  advancedAtMs: number;
+  /** The snapshots that failed or were not installed in time since `matchIndex` last rose. */
+  failedSnapshotCount = 0;
   promotion: PromotionRounds | undefined;
 
   constructor(start: { id: string; session: number; nextIndex: number; contactAtMs: number }) {
@@ -96,6 +100,7 @@ export class Progress {
     this.session = start.session;
     this.nextIndex = start.nextIndex;
     this.contactAtMs = start.contactAtMs;
+    this.advancedAtMs = start.contactAtMs;
   }
 
   /**

@@ -35,6 +35,7 @@ export function offerSnapshot(state: RaftState, leader: LeaderRole, progress: Pr
 
 /** Gives up a snapshot transfer for now and probes the follower again. */
 export function abandonSnapshot(state: RaftState, progress: Progress): void {
+  progress.failedSnapshotCount += 1;
   progress.snapshotRetryAtMs = state.nowMs + state.config.snapshotRetryDelayMs;
   progress.becomeProbe(progress.matchIndex + 1);
   notifyState(state, progress);

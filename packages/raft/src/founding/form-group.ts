@@ -55,6 +55,7 @@ const ASK_TIMEOUT_MS = 5000;
 /** Servers rarely start at the same instant, so the first rounds log no missing answer. */
 const QUIET_MS = 3000;
 const GROUP = '';
+const CAN_BE_SET = 'the members of the Raft group can be set again';
 
 const PASSING: ReadonlySet<RaftErrorCode | RaftErrorReason | undefined> = new Set([
   'NOT_LEADER',
@@ -133,10 +134,20 @@ class Formation implements GroupFormation {
     const { raft, address, addresses } = this.#options;
     const status = raft.status();
     if (!status.isRunning) return;
+    for (const member of allMembers(status.configuration)) {
+      const fields = { address: member.address };
+      this.#faults.clear(
+        member.address,
+        'a server that was waited for is in the Raft group',
+        fields,
+      );
+    }
     try {
       if (status.role === 'leader') await this.#admit(status);
       else if (status.lastIndex === 0 && address === addresses[0]) await this.#found();
-      this.#faults.clear(GROUP, 'the members of the Raft group can be set again');
+      else if (status.leader !== undefined) {
+        this.#faults.clear(GROUP, 'another server leads the Raft group and sets its members');
+      }
     } catch (error) {
       if (!isPassing(error)) {
         const fields = { error: reasonOf(error) };
@@ -158,6 +169,7 @@ class Formation implements GroupFormation {
     if (this.#isClosed || reports.length < addresses.length) return;
     if (mayFound(reports)) {
       await raft.bootstrap({ voters: reports.map(({ id, address }) => ({ id, address })) });
+      this.#faults.clear(GROUP, CAN_BE_SET);
       this.#logger.info('a new Raft group was founded', { addresses });
     } else if (reports.every(({ state }) => state !== 'member')) {
       throw new Error(
@@ -172,6 +184,7 @@ class Formation implements GroupFormation {
     const silent = peers.filter((peer) => peer.lastContactMs > ROUND_MS).map(({ id }) => id);
     const served = configuration.voters.filter(({ id }) => !silent.includes(id));
     const open = addresses.filter((address) => !served.some((voter) => voter.address === address));
+    if (open.length === 0) this.#faults.clear(GROUP, 'the Raft group has a voter at each address');
     // Raft itself logs a member that does not answer.
     const isMember = (address: string): boolean =>
       allMembers(configuration).some((one) => one.address === address);
@@ -186,6 +199,7 @@ class Formation implements GroupFormation {
       if (changes.length === 0) continue;
       const expected = { expectedConfigurationIndex: configurationIndex };
       if ((await raft.changeMembership(changes, expected)) === configurationIndex) continue;
+      this.#faults.clear(GROUP, CAN_BE_SET);
       this.#logger.info('a server was admitted to the Raft group', { changes });
       return;
     }

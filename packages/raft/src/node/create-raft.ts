@@ -8,7 +8,7 @@ import {
 import { resolveConfig } from '../config.js';
 import { refuseOption } from '../errors.js';
 import { RAFT_OPTION_RULES, refuseForeignParts } from './option-rules.js';
-import type { Raft, RaftOptions } from './raft.js';
+import type { RaftOptions, RaftServer } from './raft.js';
 import { RaftNode } from './raft-node.js';
 
 /**
@@ -16,7 +16,7 @@ import { RaftNode } from './raft-node.js';
  *
  * @throws RaftError INVALID_CONFIG
  */
-export function createRaft<Result>(options: RaftOptions<Result>): Raft<Result> {
+export function createRaft<Result>(options: RaftOptions<Result>): RaftServer<Result> {
   checkOptions(options, RAFT_OPTION_RULES, refuseOption);
   refuseForeignParts(options);
   return new RaftNode({

@@ -113,8 +113,9 @@ export class GroupLog {
     this.end();
     const fields = { leader, address: this.#peer(leader).address, term };
     if (term > this.#loggedTerm) this.#environment.logger.info('a Raft leader was elected', fields);
+    const end = `this server has a Raft leader${this.#loggedTerm > 0 ? ' again' : ''}`;
     this.#loggedTerm = term;
-    this.#faults.clear(GROUP, 'this server has a Raft leader again', fields);
+    this.#faults.clear(GROUP, end, { ...fields, reason: 'leader-known' });
   }
 
   #onRejected({ from, reason }: RaftEvents['message-rejected'][0]): void {

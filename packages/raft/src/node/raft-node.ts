@@ -38,15 +38,15 @@ import { notLeader, requireCommand } from './proposals.js';
 import type {
   CallOptions,
   ChangeMembershipOptions,
-  Raft,
   RaftNodeStatus,
+  RaftServer,
   ReadOptions,
 } from './raft.js';
 import type { RaftEnvironment } from './raft-environment.js';
 import type { RaftTransportHandlers } from './raft-transport.js';
 import { recoverNode } from './recover-node.js';
 
-export class RaftNode<Result> extends HubSource<RaftEvents> implements Raft<Result> {
+export class RaftNode<Result> extends HubSource<RaftEvents> implements RaftServer<Result> {
   readonly id: string;
   #environment: RaftEnvironment<Result>;
   readonly #events: EventHub<RaftEvents>;

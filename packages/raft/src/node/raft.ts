@@ -247,12 +247,6 @@ export interface Raft<Result> extends EventSource<RaftEvents>, AsyncDisposable {
    */
   takeSnapshot(): Promise<SnapshotMetadata>;
   /**
-   * Shortens the next start of a state in memory: call it before `stop`. It takes a snapshot unless
-   * the replay would take less than a twentieth of the time to write one, and waits for it at most
-   * 5 s. Never rejects, since no data depends on this snapshot.
-   */
-  snapshotBeforeStop(): Promise<void>;
-  /**
    * Changes settings while the node runs: limits, and the policy of snapshots and compaction.
    *
    * @throws RaftError INVALID_CONFIG when one is out of bounds or needs a restart; none is changed
@@ -267,4 +261,14 @@ export interface Raft<Result> extends EventSource<RaftEvents>, AsyncDisposable {
   /** The membership in force here, committed or not. */
   configuration(): Configuration;
   status(): RaftNodeStatus;
+}
+
+/** The result of `createRaft`: a {@link Raft}, with the methods that a stand-in for one need not have. */
+export interface RaftServer<Result> extends Raft<Result> {
+  /**
+   * Shortens the next start of a state in memory: call it before `stop`. It takes a snapshot unless
+   * the replay would take less than a twentieth of the time to write one, and waits for it at most
+   * 5 s. Never rejects, since no data depends on this snapshot.
+   */
+  snapshotBeforeStop(): Promise<void>;
 }

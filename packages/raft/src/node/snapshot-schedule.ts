@@ -148,7 +148,7 @@ export class SnapshotSchedule {
   }
 
   #isReplaySlow(): boolean {
-    const { snapshotReplayMs } = this.rules;
+    const { snapshotReplayMs = 0 } = this.rules;
     if (snapshotReplayMs === 0 || this.#appliedIndex < this.#options.replayIndex) return false;
     return this.#replayMs >= Math.max(snapshotReplayMs, this.snapshotMs * SHARE_WHILE_RUNNING);
   }

@@ -105,7 +105,7 @@ export class TransportLog {
   }
 
   linkWorks(peer: string, address: string | undefined): void {
-    this.#links.clear(peer, 'a Raft peer is reached again', { peer, address });
+    this.#links.clear(peer, 'a Raft peer is reached again', { peer, address, reason: 'reached' });
   }
 
   /** Only an accepted append ends a refusal: a server with a diverged log answers heartbeats. */

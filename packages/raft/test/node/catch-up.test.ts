@@ -1,12 +1,14 @@
 import { seededRng, silentLogger } from '@konsul/runtime';
 import { MemoryNetwork } from '@konsul/simulation';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { resolveConfig } from '../../src/config.js';
 import {
   createMemoryLogStore,
   createMemorySnapshotStore,
   createRaft,
   createStreamRaftTransport,
   type Raft,
+  type RaftConfig,
   type RaftConfigOptions,
 } from '../../src/index.js';
 import { VirtualTime } from '../virtual-time.js';
@@ -19,6 +21,8 @@ const COMMANDS_PER_SECOND = 12_000;
 /** A founder under a steady load, and a server that joins it with an empty disk. */
 class BusyGroup extends VirtualTime {
   readonly lines: string[] = [];
+  readonly followerSnapshots = createMemorySnapshotStore();
+  readonly leaderLog = createMemoryLogStore();
   installedCount = 0;
   /** The time for which loading a snapshot blocks the follower's process. */
   restoreMs = 0;
@@ -71,8 +75,8 @@ class BusyGroup extends VirtualTime {
       ...host,
       id,
       address,
-      logStore: createMemoryLogStore(),
-      snapshotStore: createMemorySnapshotStore(),
+      logStore: id === 'a' ? this.leaderLog : createMemoryLogStore(),
+      snapshotStore: id === 'b' ? this.followerSnapshots : createMemorySnapshotStore(),
       stateMachine: {
         apply: (entries) => entries.map(() => 0),
         snapshot: () => ({ data: [STATE] }),
@@ -124,10 +128,31 @@ test('beyond the bound of bytes the leader warns once, and logs the end', async 
   await group.join();
   await group.write(16, 1000);
   expect(group.installedCount).toBeGreaterThan(2);
-  expect(group.lines).toEqual([expect.stringMatching(/cannot catch up.*laggingBytesMax.*b.test/)]);
+  expect(group.lines).toEqual([expect.stringMatching(/cannot catch up.*b.test.*laggingBytesMax/)]);
   group.leader.reload({ laggingBytesMax: 1024 * 1024 });
   await group.write(11, 1000);
   expect(group.lag).toBe(0);
   expect(group.lines.slice(1)).toEqual(['a follower has caught up b,b.test:8300']);
   await group.stop();
+});
+
+test('the log is not kept for a follower that answers heartbeats but stores no snapshot', async () => {
+  const group = new BusyGroup({ ...small, snapshotTimeoutMs: 2000, snapshotBytesPerSecond: 0 });
+  const create = vi.spyOn(group.followerSnapshots, 'create');
+  create.mockRejectedValue(new Error('the disk is full'));
+  const compact = vi.spyOn(group.leaderLog, 'compact');
+  await group.join();
+  await group.write(20, 100);
+  const [throughIndex = 0] = compact.mock.lastCall ?? [];
+  expect(group.installedCount).toBe(0);
+  expect(group.leader.status().lastIndex - throughIndex).toBeLessThan(200);
+  create.mockRestore();
+  await group.pass(10_000);
+  expect(group.lag).toBe(0);
+  await group.stop();
+});
+
+test('a full config of 0.3 is complete', () => {
+  const { laggingBytesMax: _, snapshotReplayMs: __, ...released } = resolveConfig();
+  expect(resolveConfig(released satisfies RaftConfig).snapshotReplayMs).toBe(0);
 });

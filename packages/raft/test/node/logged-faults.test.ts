@@ -74,6 +74,12 @@ it('logs a server that nobody has added', async () => {
   group.add('a');
   await group.pass(20_000);
   expect(group.takeLines('a')).toMatchObject([{ level: 'warn', reason: 'no-group' }]);
+  group.add('b', named('b'));
+  await group.pass(1000);
+  await group.world.complete(group.raft('b').addVoter({ id: 'a', address: 'a' }));
+  expect(group.takeLines('a').map(({ message }) => message)).toContain(
+    'this server has a Raft leader',
+  );
 });
 
 it('logs an error on both sides when a founder without its disk founds a second group', async () => {
@@ -144,4 +150,34 @@ it('formGroup does not admit a server with the log of another group', async () =
   expect(warn.mock.calls).toMatchObject([
     [expect.any(String), { peer: 'b', reason: 'other-group' }],
   ]);
+});
+
+it('formGroup ends a fault only when it has seen the end', async () => {
+  const group = new StreamGroup();
+  const { world } = group;
+  group.add('a', named('a'));
+  group.add('b');
+  await group.pass(1000);
+  const lines: string[] = [];
+  const note = (message: string) => void lines.push(message);
+  const raft = group.raft('a');
+  const change = vi.spyOn(raft, 'changeMembership').mockRejectedValue(new Error('no room'));
+  const ask = vi.fn().mockRejectedValue(new Error('down'));
+  ask.mockResolvedValueOnce({ id: 'b', address: 'b', state: 'empty', members: [] });
+  const logger = { ...silentLogger, info: note, warn: note };
+  const addresses = ['a', 'b'];
+  const formation = formGroup({ raft, address: 'a', addresses, ask, logger, clock: world.clock });
+  await group.pass(5000);
+  expect(lines.splice(0)).toEqual([
+    'the members of the Raft group cannot be set',
+    'the Raft group waits for a server',
+  ]);
+  change.mockRestore();
+  await world.complete(raft.addVoter({ id: 'b', address: 'b' }));
+  await group.pass(3000);
+  expect(lines).toEqual([
+    'a server that was waited for is in the Raft group',
+    'the Raft group has a voter at each address',
+  ]);
+  await formation.close();
 });

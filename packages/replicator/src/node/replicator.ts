@@ -121,18 +121,22 @@ export interface Replicator extends EventSource<ReplicatorEvents>, AsyncDisposab
    */
   refusalOf(action: RoleAction): RoleRefusal | undefined;
   /**
-   * Returns a wait of at most a second while a majority of the voters lacks 1,000 items or 1 MiB,
-   * and otherwise undefined. A host that awaits it before each write that is not urgent keeps that
-   * majority within `wholeMax`, so that the next primary opens with whole writes. Never rejects.
-   */
-  writeDelay(): Promise<void> | undefined;
-  /**
    * Whether no other datacenter can have been elected. A host asks this before it answers a write.
    * Always true without elections.
    */
   hasLease(): boolean;
   status(): ReplicatorStatus;
   stop(): void;
+}
+
+/** The result of `createReplicator`: a {@link Replicator} that can also slow its host's writes down. */
+export interface PacingReplicator extends Replicator {
+  /**
+   * Returns a wait of at most a second while a majority of the voters lacks 1,000 items or 1 MiB,
+   * and otherwise undefined. A host that awaits it before each write that is not urgent keeps that
+   * majority within `wholeMax`, so that the next primary opens with whole writes. Never rejects.
+   */
+  writeDelay(): Promise<void> | undefined;
 }
 
 const RULES: OptionRules<ReplicatorOptions> = {
@@ -154,7 +158,7 @@ const RULES: OptionRules<ReplicatorOptions> = {
 };
 
 /** @throws ReplicatorError INVALID_CONFIG naming the option, its value and its bound. */
-export function createReplicator(options: ReplicatorOptions): Replicator {
+export function createReplicator(options: ReplicatorOptions): PacingReplicator {
   checkOptions(options, RULES, refuseOption);
   return new RunningReplicator(options);
 }
@@ -165,7 +169,7 @@ export function createReplicator(options: ReplicatorOptions): Replicator {
  */
 const KEEP_ALIVE_INTERVAL_MS = 2 ** 30;
 
-class RunningReplicator extends HubSource<ReplicatorEvents> implements Replicator {
+class RunningReplicator extends HubSource<ReplicatorEvents> implements PacingReplicator {
   readonly #options: ReplicatorOptions;
   readonly #config: ReplicatorConfig;
   readonly #clock: Clock;

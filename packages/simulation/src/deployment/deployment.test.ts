@@ -8,8 +8,8 @@ import {
   generateDeploymentPlan,
   parseDeploymentPlan,
   planEndMs,
+  type ResolvingHost,
   rollOut,
-  type SimulatedHost,
   World,
 } from '../index.js';
 
@@ -19,7 +19,7 @@ const options = { nodes, strangers: ['x'], dnsNames: ['pool'], durationMs: 10_00
 /** Each node notes the datagrams that it gets, and accepts streams. */
 function deploy() {
   const world = new World({ seed: 1 });
-  const hosts = new Map<string, SimulatedHost>();
+  const hosts = new Map<string, ResolvingHost>();
   const senders = new Map<string, (host: string) => void>();
   const heard: string[] = [];
   world.dns.set('pool', nodes);
@@ -31,7 +31,7 @@ function deploy() {
       await node.stream(2).listen(() => undefined);
     });
   }
-  const host = (name: string) => hosts.get(name) as SimulatedHost;
+  const host = (name: string) => hosts.get(name) as ResolvingHost;
   return {
     world,
     host,

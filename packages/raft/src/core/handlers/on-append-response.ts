@@ -29,6 +29,8 @@ export function noteMatch(state: RaftState, contact: Contact, index: number): vo
   const isProgress = index > progress.matchIndex;
   if (isProgress) {
     progress.matchIndex = index;
+    progress.advancedAtMs = state.nowMs;
+    progress.failedSnapshotCount = 0;
     progress.matchRound = leader.rounds.current;
     progress.nextIndex = Math.max(progress.nextIndex, index + 1);
   }

@@ -5,7 +5,7 @@ import {
   type ElectionStatus,
   holdsVersion,
   isPrimary,
-  type Replicator,
+  type PacingReplicator,
   type ReplicatorStatus,
   type RoleAction,
   type Version,
@@ -77,7 +77,7 @@ export class Federation {
   readonly #gates: WriteGate[] = [];
   readonly #stopListening: Cancel;
   #requester: Requester | undefined;
-  #replicator: Replicator | undefined;
+  #replicator: PacingReplicator | undefined;
   readonly #upkeep: FederationUpkeep;
   readonly #configured: ConfiguredPrimary;
   /**
@@ -133,7 +133,7 @@ export class Federation {
       isLeading: () => this.#replicator !== undefined,
       propose: (entry) => this.#runBegun.then(() => consensus.propose(entry)),
     });
-    const replicator = (): Replicator | undefined => this.#replicator;
+    const replicator = (): PacingReplicator | undefined => this.#replicator;
     this.#upkeep = new FederationUpkeep({ context, consensus, holder, replicator });
     this.#configured = new ConfiguredPrimary({
       context,
@@ -387,7 +387,7 @@ export class Federation {
     return await this.#reach().serve(federationCall, { from, message }, options);
   }
 
-  #leading(): Replicator {
+  #leading(): PacingReplicator {
     if (this.#replicator === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
     return this.#replicator;
   }

@@ -1,7 +1,7 @@
 import {
   hasElections,
   isPrimary,
-  type Replicator,
+  type PacingReplicator,
   type RoleAction,
   syncedVersionOf,
   type Version,
@@ -24,7 +24,7 @@ export interface PrimaryChecksOptions {
   readonly config: AgentContext['config'];
   readonly store: Pick<FederationStore, 'state'>;
   /** @throws RequestError unless this server leads. */
-  readonly replicator: () => Replicator;
+  readonly replicator: () => PacingReplicator;
   /** Why this datacenter's log accepts nothing. The primary then gives up its majority. */
   readonly logBlocker?: (() => string | undefined) | undefined;
 }
@@ -109,7 +109,7 @@ export class PrimaryChecks {
 
   /** Without `written`, the write has read or changed the primary's newest version. */
   async #confirm(
-    replicator: Replicator,
+    replicator: PacingReplicator,
     written: Version | undefined,
     durability: string | undefined,
   ): Promise<Confirmation> {
