@@ -35,7 +35,7 @@ test('the refusal of an ordinary certificate names the wanted name and the optio
   const { endpoint, peer } = await cluster.server(methods, { listener: { identity, tls } });
   const { pool } = cluster.pool({ identity, tls });
   await expect(pool.call(endpoint, 'where', '')).rejects.toThrow(
-    /jobs\.example\.com, not a server.* server\.consul or .*isServerNameVerified: false/,
+    /jobs\.example\.com, not a server.* server\.consul or .*the latter if either end has a datacenter; isServerNameVerified: false/,
   );
   await expect(pool.call(peer, 'where', '')).rejects.toThrow(
     /server\.dc1\.consul.*isServerNameVerified: false/,

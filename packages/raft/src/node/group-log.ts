@@ -28,7 +28,7 @@ const GROUP_FAULTS = {
   ],
   'no-group': [
     'this server belongs to no Raft group yet',
-    'let the leader add it with addVoter; only for a new group, call bootstrap or formGroup',
+    'if it was added already, or formGroup runs, see the warnings of the leader or of the first server; otherwise let the leader add it with addVoter; only for a new group, call bootstrap or formGroup',
   ],
 } as const;
 

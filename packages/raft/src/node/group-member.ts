@@ -25,6 +25,7 @@ import type { StagingOutcome } from './restore-staging.js';
 import { type AppliedWork, rulesOf, SnapshotSchedule } from './snapshot-schedule.js';
 import { SnapshotTaker } from './snapshot-taker.js';
 import { SnapshotTransfers } from './snapshot-transfers.js';
+import { stopFields } from './stop-fields.js';
 
 /** The parts of a member that differ between starts of a node. */
 export interface MemberStart {
@@ -256,7 +257,8 @@ export class GroupMember<Result> {
   /** Stops the node after an error that it cannot survive, so that the other servers take over. */
   #fail(cause: unknown): void {
     if (!this.#isRunning) return;
-    this.#environment.logger.error('the node stopped because of an error', { error: cause });
+    const fields = stopFields(cause, this.#applyLoop.applied.index);
+    this.#environment.logger.error('the node stopped because of an error', fields);
     this.#halt(new RaftError('STOPPED', 'the node stopped because of an error', { cause }));
     this.#events.emit('fault', cause);
   }

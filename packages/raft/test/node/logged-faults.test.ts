@@ -1,7 +1,7 @@
 import { silentLogger } from '@konsul/runtime';
 import { describe, expect, it, vi } from 'vitest';
 import { formGroup } from '../../src/index.js';
-import { command } from './key-value-machine.js';
+import { command, KeyValueMachine } from './key-value-machine.js';
 import { named, StreamGroup } from './stream-group.js';
 import { VirtualCluster } from './virtual-cluster.js';
 
@@ -74,6 +74,41 @@ it('logs a server that nobody has added', async () => {
   group.add('a');
   await group.pass(20_000);
   expect(group.takeLines('a')).toMatchObject([{ level: 'warn', reason: 'no-group' }]);
+});
+
+it('a voter that the leader cannot reach points to the log of the leader', async () => {
+  const group = new StreamGroup();
+  const voters = [...named('a', 'b'), { id: 'c', address: 'c:8301' }];
+  for (const id of ['a', 'b']) group.add(id, voters);
+  group.add('c');
+  await group.pass(8000);
+  const cure = expect.stringMatching(/^if it was added already.* warnings of the leader/);
+  expect(group.takeLines('c')).toMatchObject([{ reason: 'no-group', cure }]);
+  expect(group.takeLines(group.leader() ?? '')).toContainEqual(
+    expect.objectContaining({ peer: 'c', reason: 'connection-refused' }),
+  );
+});
+
+it('a server whose apply throws logs how far it came, and a cure that works', async () => {
+  const group = new StreamGroup();
+  const { world } = group;
+  group.add('a', named('a'));
+  await group.pass(1000);
+  const appliedIndex = group.raft('a').status().lastIndex;
+  const apply = vi.spyOn(KeyValueMachine.prototype, 'apply').mockImplementation(() => {
+    throw new Error('no such column');
+  });
+  const proposal = group.raft('a').propose(command('k', 'v'));
+  await world.complete(proposal.catch(() => undefined));
+  apply.mockRestore();
+  const errors = () => group.takeLines('a').filter(({ level }) => level === 'error');
+  const cure = expect.stringContaining('apply must return a result');
+  expect(errors()).toMatchObject([{ appliedIndex, cure }]);
+  world.crash('a', { type: 'process' });
+  world.restart('a');
+  await group.pass(1000);
+  expect(errors()).toEqual([]);
+  expect(await world.complete(group.raft('a').readIndex())).toBeGreaterThan(appliedIndex);
 });
 
 it('logs an error on both sides when a founder without its disk founds a second group', async () => {

@@ -227,7 +227,7 @@ function checkIsServer(peer: PeerCertificate, domain: string): Error | undefined
   const names = dnsNamesOf(peer);
   const plain = serverNameOf('', domain).toLowerCase();
   if (names.includes(plain) || serverNamesOf(peer, domain).length > 0) return undefined;
-  const wanted = `${plain} or ${serverNameOf('<datacenter>', domain)}`;
+  const wanted = `${plain} or ${serverNameOf('<datacenter>', domain)}, the latter if either end has a datacenter`;
   const found = names.join(', ') || 'no DNS name';
   return new Error(`certificate is for ${found}, not a server: it needs the DNS name ${wanted}`);
 }

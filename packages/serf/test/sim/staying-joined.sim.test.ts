@@ -160,6 +160,14 @@ describe.each(KINDS)('with %s', (kind) => {
     expect(lines).toMatchObject([{ node: 'd', address: `10.9.9.9:${PORT}` }]);
   });
 
+  test('a member that announces a wrong address is told to check its own address too', async () => {
+    const pools = await started(kind, ['a'], { retryJoin: ['ours'] });
+    pools.add(['d'], { retryJoin: ['ours'], advertise: { host: '10.9.9.9', port: 1 } });
+    await pools.run(20_000);
+    const hint = expect.stringContaining('both members announce');
+    expect(pools.logged('d', /not over UDP/)).toMatchObject([{ member: 'a', hint }]);
+  });
+
   test('two members with one name are logged once, with both addresses', async () => {
     const pools = await started(kind, ABC, { retryJoin: ['ours'] });
     pools.add(['twin'], { name: 'c', retryJoin: ['ours'] });

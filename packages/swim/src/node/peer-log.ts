@@ -16,7 +16,7 @@ const WORDINGS: Readonly<Record<PeerFaultKind, Wording>> = {
   },
   'datagrams-lost': {
     message: 'a member answers over TCP but not over UDP, so gossip and queries do not reach it',
-    hint: 'open the port for UDP in both directions, and check the address that this member announces',
+    hint: 'open the port for UDP in both directions, and check the addresses that both members announce (advertise), since answers go to the announced address',
     end: 'a member answers over UDP again',
   },
   'all-datagrams-lost': {
