@@ -1,3 +1,4 @@
+import { isRaftError } from '@konsul/raft';
 import type { LogFields, Logger } from '@konsul/runtime';
 
 const DIVERGED =
@@ -51,8 +52,11 @@ export function raftLogger(logger: Logger): Logger {
       if (fields?.['reason'] !== undefined) warned.add(fields['peer']);
       logger.warn(message, withCure(fields));
     },
-    error(message, fields) {
-      if (fields?.['reason'] !== 'conflict-below-commit') logger.error(message, fields);
+    error(message, fields = {}) {
+      const { cure: _, ...others } = fields;
+      // The cure for a failed state machine is for its programmer.
+      if (isRaftError(fields['error'], 'STATE_MACHINE_FAILED')) logger.error(message, others);
+      else if (fields['reason'] !== 'conflict-below-commit') logger.error(message, fields);
       else logger.warn(DIVERGED, { leader: fields['peer'] });
     },
   };

@@ -233,7 +233,7 @@ class Formation implements GroupFormation {
       this.#faults.raise(address, 'no-report', 'the Raft group waits for a server', {
         address,
         error: reasonOf(error),
-        cure: 'start the server or correct its address; a group is founded only when all answer',
+        cure: 'start the server, or correct its address or whatever the error names; a group is founded only when all answer',
       });
       return undefined;
     } finally {
