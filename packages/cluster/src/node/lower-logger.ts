@@ -1,3 +1,4 @@
+import { isRaftError } from '@konsul/raft';
 import type { Cancel, Clock, LogFields, Logger } from '@konsul/runtime';
 
 /** Gossip has given up a dead member by then, and a restarted one is back. */
@@ -38,6 +39,10 @@ export function lowerLogger(logger: Logger, clock: Clock, presenceOf: PresenceOf
   };
   return {
     ...logger,
+    error(message, fields = {}) {
+      // A member reports a fault that stops it by itself, in the terms of its own API.
+      logger[isRaftError(fields['error'], 'STATE_MACHINE_FAILED') ? 'debug' : 'error'](message, fields);
+    },
     info(message, fields = {}) {
       const address = String(fields['address']);
       held.get(address)?.cancel();
