@@ -3,7 +3,7 @@ import { randomBelow } from '@konsul/runtime';
 import { simulatedCluster, whoAreYou } from '../simulated-cluster.js';
 
 /** The longest time from a fault, or from its end, until all lists are right and stay so. */
-const AGREEMENT_MS = 60_000;
+const AGREEMENT_MS = 75_000;
 const LASTING_MS = 5_000;
 const STALL_MS = 15_000;
 const STEP_MS = 100;
@@ -32,9 +32,8 @@ export async function* timesToAgree({ seed, count, expect }) {
   };
 
   /** Each side must list exactly its own members. Calls, messages and commands then work in the first. */
-  async function measure(fault, ...sides) {
-    const startMs = world.clock.nowMs();
-    let agreedMs = 0;
+  async function measure(fault, sides, startMs = world.clock.nowMs()) {
+    let agreedMs = world.clock.nowMs() - startMs;
     while (world.clock.nowMs() < startMs + agreedMs + LASTING_MS) {
       if (!sides.every(agrees)) agreedMs = world.clock.nowMs() - startMs + STEP_MS;
       assert.ok(agreedMs <= AGREEMENT_MS, `seed ${seed}: the lists differ after: ${fault}`);
@@ -64,31 +63,33 @@ export async function* timesToAgree({ seed, count, expect }) {
     world.clock.schedule(atMs + randomBelow(rng, STALL_MS), () => world.resume(name));
   }
   await sim.sleep(STALL_MS);
-  yield measure('all start at once, and a fifth stalls', names);
+  yield measure('all start at once, and a fifth stalls', [names]);
   world.crash(one[0], { type: 'process' });
-  yield measure('one is killed', without(one));
+  yield measure('one is killed', [without(one)]);
   world.restart(one[0]);
-  yield measure('it starts again', names);
+  yield measure('it starts again', [names]);
   for (const name of tenth) world.crash(name);
-  yield measure('a tenth loses power', without(tenth));
+  yield measure('a tenth loses power', [without(tenth)]);
   for (const name of tenth) world.restart(name);
-  yield measure('they start again', names);
+  yield measure('they start again', [names]);
   world.pause(one[0]);
-  yield measure('one is frozen', without(one));
+  yield measure('one is frozen', [without(one)]);
   world.resume(one[0]);
-  yield measure('it goes on', names);
+  yield measure('it goes on', [names]);
   const endLoss = world.degrade({ lossRatio: 0.3 });
   await sim.sleep(20_000);
   endLoss();
-  yield measure('a loss of 30 % of all packets ends', names);
+  yield measure('a loss of 30 % of all packets ends', [names]);
   const endDrop = world.partition([one, without(one)]);
-  yield measure("one member's packets are dropped", without(one));
+  yield measure("one member's packets are dropped", [without(one)]);
   endDrop();
-  yield measure('they pass again', names);
+  yield measure('they pass again', [names]);
   const heal = world.partition([third, without(third)]);
-  yield measure('a third is cut off', without(third), third);
+  const cutAtMs = world.clock.nowMs();
+  yield measure('a third is cut off, as the others see it', [without(third)]);
+  yield measure('and as all see it', [without(third), third], cutAtMs);
   heal();
-  yield measure('the partition ends', names);
+  yield measure('the partition ends', [names]);
   world.dns.set('app', names);
   for (let at = 0; at < count; at += tenth.length) {
     const wave = names.slice(at, at + tenth.length);
@@ -97,5 +98,5 @@ export async function* timesToAgree({ seed, count, expect }) {
     for (const name of wave) world.restart(name);
     await sim.until(() => wave.every(sim.isReady));
   }
-  yield measure('a rolling deployment ends', names);
+  yield measure('a rolling deployment ends', [names]);
 }

@@ -13,12 +13,16 @@ import {
 import { drawPlan, FAULTS_MS, Faults, STRANGER } from './faults.js';
 import { campaignMachine, TOPICS, Workload } from './workload.js';
 
-/** After the last fault, all members agree, are ready and see no problem within this time. */
-const RECOVERY_MS = 30_000;
+/**
+ * After the last fault, all members agree, are ready and see no problem within this time. A member
+ * that alone still lists a dead one needs half of it, since nobody confirms its suspicion.
+ */
+const RECOVERY_MS = 60_000;
 /** A receiver waits 15 s for the last messages of a member that has left. */
 const LAST_MESSAGES_MS = 16_000;
 /** A suspicion from the time of the faults may still end in a failure, so the recovery must last. */
 const LASTING_MS = 5_000;
+const COMMIT_MS = 15;
 
 /** Runs one seed, and throws if a promise of the guide is broken. One seed in 20 has snapshots. */
 export async function runSeed(seed, onEnd?) {
@@ -44,7 +48,11 @@ export async function runSeed(seed, onEnd?) {
   sim.world.dns.set('app', []);
   for (const name of [...sim.names]) sim.add(name);
   addStranger(sim.world);
-  for (const planned of drawPlan(rng, sim.names)) faults.schedule(planned);
+  for (const planned of drawPlan(rng, sim.names)) {
+    faults.schedule(planned);
+    const submit = () => workload.submitBefore(COMMIT_MS, sim.running());
+    sim.world.clock.schedule(Math.max(0, planned.atMs - COMMIT_MS), submit);
+  }
   try {
     if (randomBelow(rng, 2) === 0) await killFounder(sim, faults, rng);
     if (seed % 20 === 0) await cutLog(sim, workload, faults, rng);

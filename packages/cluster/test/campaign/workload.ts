@@ -1,4 +1,4 @@
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow, randomBetween } from '@konsul/runtime';
 
 /** A member installs a snapshot only if it lacks entries from before this many. */
 const FILLER_COUNT = 16_500;
@@ -89,6 +89,16 @@ export class Workload {
   read(process) {
     const query = () => [process.machine.items.length, process.machine.items.at(-1)];
     return this.#record(this.reads, { process, timeoutMs: 15_000 }, process.group.read(query));
+  }
+
+  /** Submits just before a fault, so that it cuts some commands off from their answers. */
+  submitBefore(durationMs, running) {
+    for (const process of running.filter(({ group }) => group !== undefined)) {
+      const { clock, rng } = process.node;
+      const submit = () => process.isClosing || this.submit(process);
+      for (let count = 0; count < 3; count += 1)
+        clock.schedule(clock.nowMs() + randomBetween(rng, 0, durationMs), submit);
+    }
   }
 
   /** Submits so many commands that the log is cut. */
