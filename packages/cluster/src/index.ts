@@ -13,7 +13,6 @@ export type {
   SubscribeOptions,
   TextOrBytes,
   Topic,
-  WaitOptions,
 } from './cluster.js';
 export type { ClusterErrorCode, ClusterErrorOptions } from './errors.js';
 export { ClusterError, isClusterError } from './errors.js';
@@ -29,3 +28,7 @@ export type {
   SubmitOptions,
 } from './group.js';
 export { startCluster } from './node/start-cluster.js';
+export type { SqliteDatabase, SqliteStatement } from './sqlite/driver.js';
+export type { SqliteMachine, SqliteMachineOptions } from './sqlite/sqlite-machine.js';
+export { sqliteMachine } from './sqlite/sqlite-machine.js';
+export type { WaitOptions } from './wait-options.js';

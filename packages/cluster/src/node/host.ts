@@ -12,7 +12,7 @@ import {
   systemClock,
 } from '@konsul/runtime';
 import type { ClusterOptions } from '../cluster.js';
-import { lowerLogger } from './lower-logger.js';
+import { lowerLogger, type PresenceOf } from './lower-logger.js';
 
 /** The machine under a member, and its outputs. */
 export interface Host {
@@ -33,16 +33,13 @@ const standardErrorLogger: Logger = {
   error: (message, fields) => writeLine('error', message, fields),
 };
 
-export function hostOf(
-  options: ClusterOptions,
-  isSilenceExpected: (address: string) => boolean,
-): Host {
+export function hostOf(options: ClusterOptions, presenceOf: PresenceOf): Host {
   const { clock = systemClock, rng = createSystemRng(), disk = nodeDisk } = options;
   const { logger, metrics } = hostOutputs({
     logger: options.logger ?? standardErrorLogger,
     metrics: options.metrics,
   });
-  return { clock, rng, disk, logger, lowerLogger: lowerLogger(logger, isSilenceExpected), metrics };
+  return { clock, rng, disk, logger, lowerLogger: lowerLogger(logger, clock, presenceOf), metrics };
 }
 
 /** Twelve random hexadecimal digits. */

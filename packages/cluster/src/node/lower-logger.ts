@@ -1,22 +1,53 @@
-import type { LogFields, Logger } from '@konsul/runtime';
+import type { Cancel, Clock, LogFields, Logger } from '@konsul/runtime';
 
+/** Gossip has given up a dead member by then, and a restarted one is back. */
+const HOLD_MS = 15_000;
+const HELD_COUNT_MAX = 4;
 /** Raft's cures for these faults name functions that the users of a cluster do not call. */
 const GROUP_REASONS: ReadonlySet<unknown> = new Set(['no-leader', 'quorum-lost', 'no-group']);
 const GROUP_CURE = 'a majority of the voters must run and reach each other; see status().problem';
 
+/** The member at an address: a living one, one that is gone, or none that was ever known. */
+export type PresenceOf = (address: string) => 'alive' | 'gone' | undefined;
+
+interface Held {
+  readonly lines: (readonly [string, LogFields])[];
+  readonly cancel: Cancel;
+}
+
 /**
- * The logger of the packages below. They warn of every peer that they cannot reach, which is no
- * fault if the peer has closed, or this member is closing.
+ * The logger of the packages below. They warn of every peer that they cannot reach, and guess at
+ * causes. A member that dies or restarts has a line of its own, so such a warning is held back, and
+ * logged only if the member is still alive and the fault has not ended.
  */
-export function lowerLogger(
-  logger: Logger,
-  isSilenceExpected: (address: string) => boolean,
-): Logger {
-  const warn = (message: string, fields: LogFields = {}): void => {
-    if (isSilenceExpected(String(fields['address']))) logger.debug(message, fields);
-    else if (GROUP_REASONS.has(fields['reason']))
-      logger.warn(message, { ...fields, cure: GROUP_CURE });
-    else logger.warn(message, fields);
+export function lowerLogger(logger: Logger, clock: Clock, presenceOf: PresenceOf): Logger {
+  const held = new Map<string, Held>();
+  const release = (address: string): void => {
+    const level = presenceOf(address) === 'alive' ? 'warn' : 'debug';
+    for (const [message, fields] of held.get(address)?.lines ?? []) logger[level](message, fields);
+    held.delete(address);
   };
-  return { ...logger, warn };
+  const hold = (address: string, message: string, fields: LogFields): void => {
+    const entry = held.get(address) ?? {
+      lines: [],
+      cancel: clock.schedule(clock.nowMs() + HOLD_MS, () => release(address)),
+    };
+    held.set(address, entry);
+    if (entry.lines.length < HELD_COUNT_MAX) entry.lines.push([message, fields]);
+  };
+  return {
+    ...logger,
+    info(message, fields = {}) {
+      const address = String(fields['address']);
+      held.get(address)?.cancel();
+      logger[held.delete(address) ? 'debug' : 'info'](message, fields);
+    },
+    warn(message, fields = {}) {
+      const { reason, address } = fields;
+      if (reason === 'no-address') logger.debug(message, fields);
+      else if (presenceOf(String(address)) !== undefined) hold(String(address), message, fields);
+      else
+        logger.warn(message, GROUP_REASONS.has(reason) ? { ...fields, cure: GROUP_CURE } : fields);
+    },
+  };
 }

@@ -12,7 +12,6 @@ import type {
   ClusterMember,
   ClusterOptions,
   ClusterStatus,
-  WaitOptions,
 } from '../cluster.js';
 import type { Member } from '../core/member.js';
 import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
@@ -25,6 +24,7 @@ import {
   peersOf,
   WAIT_RULES,
 } from '../options.js';
+import type { WaitOptions } from '../wait-options.js';
 import type { Schema } from '../wire/json.js';
 import { Calls } from './calls.js';
 import { Discovery, type DiscoveryParts, type ResolvedPeers, resolvePeers } from './discovery.js';
@@ -55,7 +55,7 @@ export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const options = checkedClusterOptions(given);
   const { name: clusterName, network, lookup = systemLookup, methods = [] } = options;
   let member: RunningMember | undefined;
-  const host = hostOf(options, (address) => member?.expectsSilenceAt(address) === true);
+  const host = hostOf(options, (address) => member?.presenceOf(address));
   const firstPort = Number(options.port ?? DEFAULT_PORT);
   const peers = peersOf(options, firstPort);
   const tls = credentialsOf(options);
@@ -129,8 +129,11 @@ class RunningMember {
     this.#host.clock.defer(() => this.#calls.open());
   }
 
-  expectsSilenceAt(address: string): boolean {
-    return this.#closing.aborted || this.#membership.member(address)?.status === 'left';
+  /** To a member that is closing, all others are gone. */
+  presenceOf(address: string): 'alive' | 'gone' | undefined {
+    if (this.#closing.aborted) return 'gone';
+    const status = this.#membership.member(address)?.status;
+    return status === 'left' || status === 'failed' ? 'gone' : status;
   }
 
   #createApi(): Cluster {

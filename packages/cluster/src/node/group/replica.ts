@@ -1,6 +1,5 @@
 import { isRaftError } from '@konsul/raft';
 import { type CancelSignal, option } from '@konsul/runtime';
-import type { WaitOptions } from '../../cluster.js';
 import { candidatesOf } from '../../core/voters.js';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import type { Group, GroupStatus, ReplicateOptions, SubmitOptions } from '../../group.js';
@@ -11,6 +10,7 @@ import {
   SUBMIT_RULES,
   WAIT_RULES,
 } from '../../options.js';
+import type { WaitOptions } from '../../wait-options.js';
 import { encodeChecked, type Schema } from '../../wire/json.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
