@@ -225,6 +225,12 @@ test.each(['monitor -log-level=trace', 'monitor -log-json', 'debug -archive=fals
       return http(request.onData === undefined ? request : { ...request, onData });
     };
     Object.assign(host, { http: listening, pause: hasFailure, env: { KONSUL_HTTP_TOKEN: READER } });
+    // The monitor begins with the newest lines of the log, so let the handlers fail once more.
+    const failureCount = () => log.filter((one) => one.includes(failure)).length;
+    const countBefore = failureCount();
+    const node = { Node: 'other', Address: '127.0.0.1', NodeMeta: { line } };
+    await ask('PUT /v1/catalog/register', agent.config.acl.tokens.initialManagement ?? '', node);
+    await eventually(async () => expect(failureCount()).toBeGreaterThan(countBefore));
     const running = host.run(...line.split(' '));
     await hasFailure();
     host.signal('SIGINT');
