@@ -139,8 +139,8 @@ export interface Topic<Input, Output = Input> {
 /** The state of a member, for a probe or a page. */
 export interface ClusterStatus {
   /**
-   * Turns true when `ready` resolves. It turns false only for a fault of this member or `close`, so
-   * that the failure of one member does not take all others out of a load balancer.
+   * Turns true when `ready` resolves. After that only a fault of this member, a first `replicate` or
+   * `close` turns it false, so that the failure of one member does not take all others out of a load balancer.
    */
   readonly isReady: boolean;
   /** Says why this member is not ready, or why its group takes no commands. */
@@ -208,8 +208,9 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
   ready(options?: WaitOptions): Promise<void>;
   status(): ClusterStatus;
   /**
-   * Hands over leadership, vote and keys, lets running calls and commands end, sends the waiting
-   * messages, and stops. Each step has a limit of a few seconds. Never rejects.
+   * Hands over leadership, vote and keys, lets running handlers and open commands end, sends the waiting
+   * messages, and stops. Each step has a limit of a few seconds, but a restore of the state is
+   * waited for. Calls that fail with `CLOSED` do so when closing has ended. Never rejects.
    */
   close(): Promise<void>;
 }

@@ -18,7 +18,10 @@ export interface MemoryMachine<Command, Answer, Saved> {
    * An error that it throws becomes the answer; changes before the throw stay.
    */
   apply(command: Command, context: CommandContext): Answer;
-  /** The whole state: JSON, and also Map, Set, Date, BigInt and Uint8Array. */
+  /**
+   * The whole state: JSON, and also Map, Set, Date, BigInt and Uint8Array. An instance of another
+   * class returns as a plain object, and an object that is held twice as two.
+   */
   snapshot(): Saved;
   /** Replaces the whole state. */
   restore(saved: Saved): void;
@@ -62,7 +65,10 @@ export interface ReplicateOptions<Schema, Answer, Saved> {
   readonly directory: string;
   /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
   readonly expect: number | string;
-  /** The schema of commands, which travel as JSON. Default: any JSON. */
+  /**
+   * The schema of commands, which travel as JSON. Every member applies it, so it must have no random
+   * defaults. Default: any JSON.
+   */
   readonly commands?: Schema;
   /** The state, in memory or on disk. */
   readonly machine:

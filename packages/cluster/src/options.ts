@@ -205,3 +205,10 @@ function isHandlerList(value: unknown): boolean {
 function isIpWithPort(value: unknown): boolean {
   return typeof value === 'string' && isIP(parseEndpoint(value, 0)?.host ?? '') !== 0;
 }
+
+/** Passes on the answer of `apply`. A rejection must not end every member, again at each start. */
+export function refusePromise<Answer>(answer: Answer): Answer {
+  if (!(answer instanceof Promise)) return answer;
+  answer.catch(() => undefined);
+  return refuseOption('apply has returned a promise; it must do all its work before it returns');
+}

@@ -154,3 +154,21 @@ test('islands behind one name merge, and another cluster stays apart', async () 
     1,
   );
 });
+
+test('the owner of a key can pass its metadata on to all members', async () => {
+  const spread = defineMethod({ name: 'spread' });
+  const methods = (name) => [
+    spread.handle((_, { metadata }) => sim.at(name).cluster.callAll(whoAreYou, undefined, { metadata })),
+  ];
+  const sim = simulatedCluster({ expect: 0, methods });
+  const { cluster } = (await sim.settle()).at('n1');
+  const results = await sim.run(() => cluster.callOwner('key', spread, undefined));
+  expect(results.map(({ answer }) => answer)).toEqual(sim.names);
+});
+
+test('a call to the own member has the limits of any other', async () => {
+  const { sim, cluster } = await withMethods(1);
+  const refusal = (request, options?) => failureOf(sim, () => cluster.callOwner('key', whoAreYou, request, options));
+  expect(await refusal('x'.repeat(2 ** 24))).toMatchObject({ code: 'TOO_LARGE', mayHaveRun: false });
+  expect(await refusal(1, { metadata: { count: 1 } })).toMatchObject({ code: 'INVALID_CONFIG' });
+});

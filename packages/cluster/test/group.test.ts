@@ -388,3 +388,24 @@ describe('whileLeader', () => {
     expect(sim.log.filter(({ message }) => message.includes('whileLeader'))).toHaveLength(1);
   });
 });
+
+test('a command that is refused by close fails only when closing has ended', async () => {
+  const sim = await simulatedCluster().settle();
+  const { cluster, group } = sim.at('n1');
+  const ends = [];
+  const work = async () => {
+    for (;;) await group.submit({ add: 'a' });
+  };
+  const ended = [work().catch(({ code }) => ends.push(code)), cluster.close().then(() => ends.push('closed'))];
+  await sim.run(() => Promise.all(ended));
+  expect(ends).toEqual(['closed', 'CLOSED']);
+});
+
+test('a promise from apply is an error of that command, and ends no member', async () => {
+  const sim = simulatedCluster({ count: 1, expect: 1, isStarted: false });
+  const apply = () => Promise.reject(new Error('late'));
+  sim.options.replicate.n1 = { machine: { ...listMachine(), apply } };
+  sim.add('n1');
+  const { group } = (await sim.settle()).at('n1');
+  expect((await failureOf(sim, () => group.submit({ add: 'a' }))).message).toContain('apply has returned a promise');
+});

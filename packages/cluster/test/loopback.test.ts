@@ -179,6 +179,7 @@ test('replicate refuses a wrong machine and a foreign or damaged directory, and 
   const again = await start();
   await writeFile(file, '');
   await expect(again.replicate(options)).rejects.toThrow('server.json is damaged');
+  expect(again.status()).toMatchObject({ isReady: false, problem: expect.stringContaining('damaged') });
   await rm(file);
   await expect(again.replicate(options)).rejects.toThrow('it has a log but no server.json');
   await writeFile(file, saved);

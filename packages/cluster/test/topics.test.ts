@@ -133,3 +133,18 @@ test('a sender that was frozen for hours does not deliver its last batch twice',
   await sim.sleep(10_000);
   expect(sim.at('n2').heard.filter((value) => value !== 'gap')).toEqual([0, 1]);
 });
+
+test('a subscription that a listener makes begins with the next message', async () => {
+  const sim = await withTopic(1);
+  const { topic } = sim.at('n1');
+  const heard = [];
+  const subscribeOnce = () => {
+    const end = topic.subscribe((value) => {
+      end();
+      if (heard.push(value) < 10) subscribeOnce();
+    });
+  };
+  subscribeOnce();
+  await publishFor(sim, 'n1', [1, 2], 100);
+  expect(heard).toEqual([1, 2]);
+});

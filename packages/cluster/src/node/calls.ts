@@ -1,4 +1,4 @@
-import { isRpcError, type RpcErrorCode, type RpcHandler, type TypedMethod } from '@konsul/rpc';
+import { callMetadata, isRpcError, methodError, type RpcErrorCode, type RpcHandler, type TypedMethod } from '@konsul/rpc';
 import { option } from '@konsul/runtime';
 import type {
   ClusterCallOptions,
@@ -7,7 +7,7 @@ import type {
   MemberAnswer,
 } from '../cluster.js';
 import type { Member } from '../core/member.js';
-import { ClusterError, type ClusterErrorCode, closedError, reasonOf } from '../errors.js';
+import { ClusterError, type ClusterErrorCode, closedError, reasonOf, refuseOption } from '../errors.js';
 import { CALL_RULES, checkArgument, checked, DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
 import type { Host } from './host.js';
 import { type Attempt, isNotHere, type Links, notHere } from './links.js';
@@ -16,6 +16,8 @@ import { abortedError, Changes } from './waiting.js';
 
 /** The metadata with the key of `callOwner`. */
 const KEY = `${OWN_PREFIX}key`;
+/** Checked here, so that a call to this member itself has the same limit. It fits into a frame. */
+const BODY_BYTES_MAX = 15 * 1024 * 1024;
 const RETRY_MS = 50;
 const DRAIN_MS = 5_000;
 /** Two members that disagree on an owner for this long exchange their lists. */
@@ -95,13 +97,13 @@ export class Calls {
   ): Promise<Answer> {
     const name = typeof to === 'string' ? to : to?.name;
     checkArgument('member', name, option.text);
-    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata } = checked(options, CALL_RULES);
+    const attempt = attemptOf(options);
     const body = encode(method, request);
     const member = this.#parts.membership.member(name);
     if (this.#state === 'closed') throw closedError();
     if (member?.status !== 'alive')
       throw new ClusterError('UNREACHABLE', `${name} is no living member`);
-    return this.#attempt(member, method, body, { timeoutMs, signal, metadata });
+    return this.#attempt(member, method, body, attempt);
   }
 
   async callAll<Request, Answer>(
@@ -109,11 +111,11 @@ export class Calls {
     request: Request,
     options?: ClusterCallOptions,
   ): Promise<readonly MemberAnswer<Answer>[]> {
-    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata } = checked(options, CALL_RULES);
+    const attempt = attemptOf(options);
     const body = encode(method, request);
     if (this.#state === 'closed') throw closedError();
     const ask = (member: Member): Promise<MemberAnswer<Answer>> =>
-      this.#attempt(member, method, body, { timeoutMs, signal, metadata }).then(
+      this.#attempt(member, method, body, attempt).then(
         (answer) => ({ member: member.name, answer }),
         (error: ClusterError) => ({ member: member.name, error }),
       );
@@ -127,17 +129,15 @@ export class Calls {
     options?: ClusterCallOptions,
   ): Promise<Answer> {
     const { clock } = this.#parts.host;
-    const {
-      timeoutMs = DEFAULT_TIMEOUT_MS,
-      signal,
-      metadata: given,
-    } = checked(options, CALL_RULES);
+    const { timeoutMs, signal, metadata: given } = attemptOf(options);
     const body = encode(method, request);
+    checkArgument('key', key, KEY_RULE);
     const metadata = { ...given, [KEY]: key };
     const startMs = clock.nowMs();
     let mayHaveRun = false;
     for (let leftMs = timeoutMs; ; ) {
-      const owner = this.owner(key);
+      const owner = this.#parts.membership.owner(key);
+      if (owner === undefined) throw closedError(mayHaveRun);
       try {
         return await this.#attempt(owner, method, body, { timeoutMs: leftMs, signal, metadata });
       } catch (thrown) {
@@ -212,7 +212,9 @@ export class Calls {
         throw notHere('the member sees another owner of the key');
       this.#runningCount += 1;
       try {
-        return (await handler(context, body)) as Uint8Array;
+        const answer = (await handler(context, body)) as Uint8Array;
+        if (answer.length > BODY_BYTES_MAX) throw methodError('TOO_LARGE', tooLarge('the answer', answer));
+        return answer;
       } finally {
         this.#runningCount -= 1;
       }
@@ -222,11 +224,26 @@ export class Calls {
 
 function encode<Request>(method: TypedMethod<Request, unknown>, request: Request): Uint8Array {
   checkArgument('method', method, METHOD_RULE);
+  let body: Uint8Array;
   try {
-    return method.encodeRequest(request);
+    body = method.encodeRequest(request);
   } catch (cause) {
     throw new ClusterError('INVALID_VALUE', reasonOf(cause), { cause });
   }
+  if (body.length <= BODY_BYTES_MAX) return body;
+  throw new ClusterError('TOO_LARGE', tooLarge(`the request of ${method.name}`, body));
+}
+
+function tooLarge(subject: string, body: Uint8Array): string {
+  return `${subject} has ${body.length} bytes; the limit is ${BODY_BYTES_MAX}`;
+}
+
+/** A handler may pass its own metadata on, but its key says nothing about the next call. */
+function attemptOf(options: ClusterCallOptions | undefined): Attempt {
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata } = checked(options, CALL_RULES);
+  if (metadata === undefined) return { timeoutMs, signal };
+  const { [KEY]: _, ...others } = callMetadata({ metadata }, refuseOption) ?? {};
+  return { timeoutMs, signal, metadata: others };
 }
 
 /** An earlier attempt may have run, although the last one has not. */

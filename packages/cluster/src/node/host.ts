@@ -54,5 +54,6 @@ function writeLine(level: string, message: string, fields: LogFields = {}): void
     const lines = value instanceof Error ? String(value.stack).split('\n') : [String(value)];
     return ` ${key}=${lines.map((line) => escapeControls(line)).join('\n  ')}`;
   });
-  process.stderr.write(`cluster ${level}: ${message}${values.join('')}\n`);
+  // biome-ignore lint/suspicious/noConsole: unlike the stream, the console survives a closed pipe.
+  console.error('%s', `cluster ${level}: ${message}${values.join('')}`);
 }

@@ -11,7 +11,7 @@ import {
   type RpcHandler,
   type RpcServer,
 } from '@konsul/rpc';
-import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { Member } from '../core/member.js';
 import { failureOf, reasonOf } from '../errors.js';
 import { OWN_PREFIX } from '../options.js';
@@ -51,12 +51,14 @@ export class Links {
   readonly #handlers = new Map<string, RpcHandler>();
   readonly #server: RpcServer;
   readonly #ownHello: Hello;
+  readonly #occasionalLog: OccasionalLog;
 
   constructor(port: Port, membership: Membership, host: Host) {
     const { clock, logger, metrics } = host;
     this.#port = port;
     this.#membership = membership;
     this.#host = host;
+    this.#occasionalLog = createOccasionalLog(host);
     const methods: ReadonlyMap<string, MethodHandler> = this.#handlers;
     this.#server = createRpcServer({ methods, clock, logger, metrics });
     this.#ownHello = {
@@ -142,6 +144,8 @@ export class Links {
           if (context.cancellation.aborted) return;
           resolve((await handler(context, body)) as Uint8Array);
         } catch (error) {
+          const isFault = !isRpcError(error) && !context.cancellation.aborted;
+          if (isFault) this.#occasionalLog.warn(method, 'a handler threw', { method, error });
           reject(asRemote(error));
         }
         release();

@@ -14,7 +14,7 @@ import type {
   ClusterStatus,
 } from '../cluster.js';
 import type { Member } from '../core/member.js';
-import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
+import { ClusterError, closedError, isClusterError, reasonOf, refuseOption } from '../errors.js';
 import type { Group, ReplicateOptions } from '../group.js';
 import {
   checked,
@@ -82,6 +82,7 @@ class RunningMember {
   readonly #changes: Changes;
   readonly #closing = new Cancellation();
   #opening: Promise<Replica> | undefined;
+  #openingState: string | undefined;
   #replica: Replica | undefined;
   #fault: string | undefined;
   #closed: Promise<void> | undefined;
@@ -150,8 +151,8 @@ class RunningMember {
       topic: ((name: string, schema: Schema) =>
         this.#topics.topic(name, schema)) as Cluster['topic'],
       replicate: ((options: ReplicateOptions<Schema, unknown, unknown>) =>
-        this.#replicate(options)) as Cluster['replicate'],
-      ready: (options) => this.#ready(options),
+        this.#replicate(options).catch(this.#throwWhenClosed)) as Cluster['replicate'],
+      ready: (options) => this.#ready(options).catch(this.#throwWhenClosed),
       status: () => this.#status(),
       close: () => {
         this.#closed ??= this.#close();
@@ -166,6 +167,12 @@ class RunningMember {
     this.#events.emit('fault', error);
   };
 
+  /** A program may end at this error, so it comes only when everything has been handed over. */
+  readonly #throwWhenClosed = async (error: unknown): Promise<never> => {
+    if (isClusterError(error, 'CLOSED')) await this.#closed;
+    throw error;
+  };
+
   async #replicate(
     options: ReplicateOptions<Schema, unknown, unknown>,
   ): Promise<Group<unknown, unknown>> {
@@ -173,6 +180,7 @@ class RunningMember {
     if (this.#closing.aborted) throw closedError();
     if (this.#opening !== undefined)
       refuseOption('a cluster has one replicated state, and replicate has been called already');
+    this.#openingState = 'the directory is being opened';
     this.#opening = openReplica(options, {
       port: this.#port,
       membership: this.#membership,
@@ -184,18 +192,23 @@ class RunningMember {
     });
     try {
       this.#replica = await this.#opening;
-      return this.#replica.group;
+      const { group } = this.#replica;
+      return {
+        ...group,
+        submit: (command, given) => group.submit(command, given).catch(this.#throwWhenClosed),
+        read: (query, given) => group.read(query, given).catch(this.#throwWhenClosed),
+      };
     } catch (error) {
       this.#opening = undefined;
+      this.#openingState = `replicate has failed: ${reasonOf(error)}`;
       throw error;
     }
   }
 
   #status(): ClusterStatus {
     const replica = this.#replica;
-    const opening = this.#opening === undefined ? undefined : 'the directory is being opened';
     const closed = this.#closing.aborted ? closedError().detail : undefined;
-    const obstacle = closed ?? this.#fault ?? (replica === undefined ? opening : replica.obstacle);
+    const obstacle = closed ?? this.#fault ?? (replica === undefined ? this.#openingState : replica.obstacle);
     const problem = closed ?? replica?.problem ?? obstacle;
     return {
       isReady: obstacle === undefined,

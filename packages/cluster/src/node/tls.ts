@@ -40,7 +40,10 @@ export function credentialsOf(options: ClusterOptions): TlsCredentials | undefin
   const { name, secret, tls, network } = options;
   if (tls !== undefined && secret !== undefined) refuseOption('give secret or tls, not both');
   if (network !== undefined) return undefined;
-  if (tls !== undefined && 'acceptOptions' in tls) return tls;
+  if (tls !== undefined && 'acceptOptions' in tls) {
+    if (tls.acceptOptions().rejectUnauthorized !== false) return tls;
+    refuseOption('tls must not set isDiallerVerified to false, or anybody could join');
+  }
   const material = tls === undefined ? materialOf(name, secretsOf(options)) : pemOf(tls);
   try {
     // A member's name is an address that changes, so the authority alone decides who is one.

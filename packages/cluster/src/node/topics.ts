@@ -177,11 +177,17 @@ export class Topics {
     const source = { sender: effect.sender };
     if (effect.type === 'deliver') {
       for (const [topic, [value]] of effect.messages)
-        for (const one of this.#subscriptions.get(topic) ?? []) this.#deliver(one, value, source);
+        this.#deliverToAll(topic, value, source);
       return;
     }
     const all = [...this.#subscriptions.values()].flatMap((ofTopic) => [...ofTopic]);
     for (const one of all) if (one.sinceMs <= effect.untilMs) this.#reportGap(one, source);
+  }
+
+  #deliverToAll(topic: string, value: unknown, source: MessageSource): void {
+    const all = this.#subscriptions.get(topic);
+    // A subscription that a listener makes begins with the next message.
+    for (const one of [...(all ?? [])]) if (all?.has(one) === true) this.#deliver(one, value, source);
   }
 
   #deliver(subscription: Subscription, given: unknown, source: MessageSource): void {

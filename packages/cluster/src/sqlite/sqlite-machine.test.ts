@@ -291,3 +291,30 @@ test('mistakes in the options are named', async () => {
   await expect(withOpen(async () => ({}))).rejects.toThrow('the result of open');
   await expect(withOpen(() => new Libsql(':memory:'))).rejects.toThrow('the path that it gets');
 });
+
+test('machine.database inside apply sees the earlier commands of the transaction', async () => {
+  const apply = (database, name) => {
+    database.exec(insert(name));
+    return machine.database.prepare('SELECT * FROM items').all().length;
+  };
+  const machine = sqliteMachine({ open: openLibsql, schema: ITEMS, apply });
+  await machine.open(makeDirectory());
+  onTestFinished(() => machine.close());
+  machine.transaction(() => {
+    expect(['a', 'b'].map((name) => machine.apply(name, { index: 1, nowMs: 0 }))).toEqual([1, 2]);
+  });
+});
+
+test('the file shrinks with its data although open chooses WAL, and a wrong schema is named', async () => {
+  const openWithWal = (path) => {
+    const database = openLibsql(path);
+    database.exec('PRAGMA journal_mode = WAL');
+    return database;
+  };
+  const machine = sqliteMachine({ open: openWithWal, apply() {} });
+  await machine.open(makeDirectory());
+  onTestFinished(() => machine.close());
+  expect(machine.database.prepare('PRAGMA auto_vacuum').all()).toEqual([{ auto_vacuum: 1 }]);
+  const wrong = sqliteMachine({ open: openLibsql, schema: 'CREATE TABEL items', apply() {} });
+  await expect(wrong.open(makeDirectory())).rejects.toMatchObject({ code: 'INVALID_CONFIG' });
+});

@@ -2,7 +2,7 @@ import type { StateMachineSnapshot } from '@konsul/raft';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime';
 import { ClusterError, reasonOf, refuseOption } from '../errors.js';
 import type { CommandContext, DiskMachine, MachineRecords } from '../group.js';
-import { isAsync } from '../options.js';
+import { isAsync, refusePromise } from '../options.js';
 import { isSqliteFault, type SqliteDatabase } from './driver.js';
 import { StateDatabase } from './state-database.js';
 import { StateFiles } from './state-files.js';
@@ -27,7 +27,8 @@ export interface SqliteMachineOptions<Database, Command, Answer> {
 /** A replicated state in SQLite. */
 export interface SqliteMachine<Database, Command, Answer> extends DiskMachine<Command, Answer> {
   /**
-   * A connection that can only read, for `group.read`. A restore replaces it, so do not keep it.
+   * A connection that can only read, for `group.read`. Inside `apply` it is the one that `apply`
+   * gets. A restore replaces it, so do not keep it.
    *
    * @throws ClusterError CLOSED before `replicate` has resolved, and after `close`
    */
@@ -71,13 +72,16 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
   #parts: { readonly files: StateFiles; state: StateDatabase<Database> } | undefined;
   /** The changes of the open transaction, to repeat them if a statement rolls all of it back. */
   #changes: (() => unknown)[] = [];
+  #isInTransaction = false;
 
   constructor(options: SqliteMachineOptions<Database, Command, Answer>) {
     this.#options = options;
   }
 
   get database(): Database {
-    return this.#opened().state.reader;
+    const { writer, reader } = this.#opened().state;
+    // The reader lacks the earlier commands of a transaction, whose bounds differ between members.
+    return this.#isInTransaction ? writer : reader;
   }
 
   async open(directory: string): Promise<void> {
@@ -92,7 +96,8 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
     orFault(() => writer.exec('SAVEPOINT konsul_command'));
     let answer: Answer;
     try {
-      answer = this.#change(() => this.#options.apply(writer, command, context));
+      const run = (): Answer => refusePromise(this.#options.apply(writer, command, context));
+      answer = this.#change(run);
     } catch (error) {
       if (!this.isFault(error)) orFault(() => this.#undoCommand(writer));
       throw error;
@@ -108,6 +113,7 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
   transaction(work: () => void): void {
     const { writer } = this.#opened().state;
     writer.exec('BEGIN IMMEDIATE');
+    this.#isInTransaction = true;
     try {
       work();
       writer.exec('COMMIT');
@@ -120,6 +126,7 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
       throw error;
     } finally {
       this.#changes = [];
+      this.#isInTransaction = false;
     }
   }
 

@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, read, rmSync } from 'node:fs';
 import { promisify } from 'node:util';
 import type { StateMachineSnapshot } from '@konsul/raft';
-import { refuseOption } from '../errors.js';
+import { reasonOf, refuseOption } from '../errors.js';
 import type { MachineRecords } from '../group.js';
-import { numbersOf, type SqliteDatabase } from './driver.js';
+import { isSqliteFault, numbersOf, type SqliteDatabase } from './driver.js';
 
 const CHUNK_BYTES = 1024 * 1024;
 const RECORDS = 'konsul_records';
@@ -47,7 +47,11 @@ export class StateDatabase<Database extends SqliteDatabase> {
       writer.exec(SETTINGS);
       if (fstatSync(this.#descriptor).size === 0)
         refuseOption('open must open the path that it gets, and no other database');
-      writer.exec(`BEGIN IMMEDIATE; ${schema}\n; COMMIT`);
+      // The setting has no effect if `open` has written to the file, as one that chooses WAL does.
+      const [hasAutoVacuum] = numbersOf(writer, 'PRAGMA auto_vacuum');
+      const [tableCount] = numbersOf(writer, 'SELECT count(*) FROM sqlite_master');
+      if (hasAutoVacuum === 0 && tableCount === 1) writer.exec('VACUUM');
+      applySchema(writer, schema);
       this.writer = writer;
       this.records = recordsOf(writer);
       this.reader = open(path);
@@ -113,6 +117,15 @@ export class StateDatabase<Database extends SqliteDatabase> {
       throw error;
     }
     return imageOf(descriptor, release);
+  }
+}
+
+function applySchema(database: SqliteDatabase, schema: string): void {
+  try {
+    database.exec(`BEGIN IMMEDIATE; ${schema}\n; COMMIT`);
+  } catch (error) {
+    if (isSqliteFault(error)) throw error;
+    refuseOption(`schema: ${reasonOf(error)}`);
   }
 }
 

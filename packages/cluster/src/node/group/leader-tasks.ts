@@ -44,6 +44,7 @@ export class LeaderTasks {
 
   /** Aborts the tasks, and gives them a short time to end before another member begins. */
   async close(): Promise<void> {
+    if (this.#isClosed) return;
     this.#isClosed = true;
     this.#follow();
     await within(

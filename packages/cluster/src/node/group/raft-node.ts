@@ -17,6 +17,8 @@ import { groupIdOf, type ServerDirectory } from './server-directory.js';
 
 /** Elections begin after 0.5 to 1 s, so that a pause of the program's own code starts none. */
 const TIME_MULTIPLIER = 2;
+/** `apply` is synchronous, so a server that catches up takes some hundred commands in each turn. */
+const APPLY_BYTES = 64 * 1024;
 
 /** The parts that every piece of a replicated state works with. */
 export interface ServerParts {
@@ -62,7 +64,7 @@ export async function startRaftNode(
     stateMachine,
     transport,
     ...directory.storesOf(id, group),
-    config: { timeMultiplier: TIME_MULTIPLIER },
+    config: { timeMultiplier: TIME_MULTIPLIER, applyBytesMax: APPLY_BYTES },
     clock,
     rng,
     logger,

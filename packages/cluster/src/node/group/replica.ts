@@ -135,8 +135,7 @@ export class Replica {
     await server.changes.until(() => !this.#hasVoteToGive(), STEP_MS);
     await this.handOverLeadership();
     try {
-      await server.stop();
-      await state.close();
+      await server.stop().finally(() => state.close());
     } finally {
       await directory.close();
     }

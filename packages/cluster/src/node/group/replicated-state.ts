@@ -2,7 +2,7 @@ import type { CommandEntry, StateMachine } from '@konsul/raft';
 import { AnswerTable } from '../../core/answer-table.js';
 import { failureOf, reasonOf, refuseOption } from '../../errors.js';
 import type { CommandContext, DiskMachine, MemoryMachine } from '../../group.js';
-import { isOnDisk } from '../../options.js';
+import { isOnDisk, refusePromise } from '../../options.js';
 import { decodeEntry, encodeFailure } from '../../wire/command-codec.js';
 import { encodeValue, type Schema, textOfBytes, validated } from '../../wire/json.js';
 import { decodeState, encodeState } from '../../wire/state-json.js';
@@ -36,7 +36,12 @@ export async function openState(
 ): Promise<ReplicatedState> {
   if (!isOnDisk(machine)) return inMemory(machine, parts.commands, parts.host);
   await machine.open(parts.directory);
-  return onDisk(machine, parts.commands);
+  try {
+    return onDisk(machine, parts.commands);
+  } catch (error) {
+    await machine.close();
+    throw error;
+  }
 }
 
 function inMemory(
@@ -136,7 +141,7 @@ function applyOnce(
 function outcomeOf(machine: Machine, command: unknown, context: CommandContext): string {
   let answer: unknown;
   try {
-    answer = machine.apply(command, context);
+    answer = refusePromise(machine.apply(command, context));
   } catch (error) {
     if (isOnDisk(machine) && machine.isFault(error)) throw error;
     const { code, message } = failureOf(error);
