@@ -121,7 +121,8 @@ export interface Group<Command, Answer> {
   submit(command: Command, options?: SubmitOptions): Promise<Answer>;
   /**
    * Calls `query`, which reads this member's state, once that holds every command that was answered
-   * anywhere before. Errors of `query` pass through.
+   * anywhere before. Its result is not copied, so never change a part of the state that it returns.
+   * Errors of `query` pass through.
    *
    * @throws ClusterError TIMEOUT, ABORTED, STOPPED, CLOSED
    */

@@ -167,6 +167,7 @@ test('replicate refuses a wrong machine and a foreign or damaged directory, and 
   await expect(withMachine({ snapshot() {} })).rejects.toThrow(
     'machine.snapshot must return the state',
   );
+  await expect(withMachine({ restore: (saved) => saved.rows.length })).rejects.toThrow('machine.restore must take');
   await (await first.replicate(options)).submit({ add: 'a' });
   await expect(first.replicate(options)).rejects.toThrow('has been called already');
   await first.close();

@@ -107,7 +107,7 @@ function leaderProblem(view: GroupView, servers: ReadonlyMap<string, ServerMembe
     return { reason: 'no-leader', text: `no leader is known; ${here}` };
   const text =
     `the group has no majority: ${here}. Start the others with their directories. If those are ` +
-    'lost for good, restart the one survivor with the newest log with the option recover; ' +
+    'lost for good, restart the one survivor with the newest log with the option recover, which gives up the commands that it lacks; ' +
     `for this server that is recover: '${nextRecovery(own)}' (its log: term ${lastTerm}, index ${lastIndex})`;
   return { reason: 'no-majority', text };
 }

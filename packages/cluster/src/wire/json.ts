@@ -45,8 +45,18 @@ export function encodeValue(value: unknown, subject: string): Json {
  */
 export function encodeChecked(schema: Schema, value: unknown, subject: string): Json {
   const json = encodeValue(value, subject);
+  if (json.text.includes('{}')) refuseEmptied(value, subject);
   if (schema !== undefined) validated(schema, (JSON.parse(json.text) as unknown[])[0], subject);
   return json;
+}
+
+/** JSON writes these values as `{}`. A promise is usually a forgotten `await`. */
+function refuseEmptied(value: unknown, subject: string): void {
+  JSON.stringify(value, (_, item: unknown) => {
+    const kind = [Promise, Map, Set].find((type) => item instanceof type);
+    if (kind === undefined) return item;
+    throw new ClusterError('INVALID_VALUE', `${subject} holds a ${kind.name}, which JSON would empty`);
+  });
 }
 
 /**

@@ -23,7 +23,7 @@ const SERVER_METHOD = `${OWN_PREFIX}server`;
 const REVIEW_MS = 250;
 const RETRY_MS = 50;
 /** Elections and deployments cause shorter problems. */
-const LASTING_MS = 10_000;
+const LASTING_MS = 5_000;
 
 export interface GroupServerParts extends ServerParts {
   readonly state: ReplicatedState;
@@ -170,7 +170,8 @@ export class GroupServer {
   #setProblem(problem: Problem | undefined): void {
     const { clock, metrics } = this.#parts.host;
     const nowMs = clock.nowMs();
-    if (this.problem === undefined) this.#problemSinceMs = nowMs;
+    const hasEntered = this.problem?.reason === 'no-group' && problem?.reason !== 'no-group';
+    if (this.problem === undefined || hasEntered) this.#problemSinceMs = nowMs;
     this.problem = problem;
     metrics.gauge('cluster.group.works', Number(problem === undefined));
     if (problem === undefined) this.#faults.clear('group', 'the group takes commands');

@@ -1,4 +1,5 @@
 import type { CommandEntry, StateMachine } from '@konsul/raft';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import { AnswerTable } from '../../core/answer-table.js';
 import { failureOf, reasonOf, refuseOption } from '../../errors.js';
 import type { CommandContext, DiskMachine, MemoryMachine } from '../../group.js';
@@ -30,14 +31,20 @@ export interface ReplicatedState {
   close(): Promise<void>;
 }
 
+interface Rules {
+  readonly commands: Schema;
+  readonly occasionalLog: OccasionalLog;
+}
+
 export async function openState(
   machine: Machine,
   parts: { readonly commands: Schema; readonly directory: string; readonly host: Host },
 ): Promise<ReplicatedState> {
-  if (!isOnDisk(machine)) return inMemory(machine, parts.commands, parts.host);
+  const rules = { commands: parts.commands, occasionalLog: createOccasionalLog(parts.host) };
+  if (!isOnDisk(machine)) return inMemory(machine, rules, parts.host);
   await machine.open(parts.directory);
   try {
-    return onDisk(machine, parts.commands);
+    return onDisk(machine, rules);
   } catch (error) {
     await machine.close();
     throw error;
@@ -46,17 +53,24 @@ export async function openState(
 
 function inMemory(
   machine: MemoryMachine<unknown, unknown, unknown>,
-  commands: Schema,
+  rules: Rules,
   { clock, rng, logger }: Host,
 ): ReplicatedState {
-  // The first snapshot comes after thousands of commands, which is late to find a mistake.
-  if (machine.snapshot() === undefined) refuseOption('machine.snapshot must return the state');
+  // The first snapshot comes after thousands of commands, which is late to find a mistake, so the
+  // empty state goes through one.
+  const initial = machine.snapshot();
+  if (initial === undefined) refuseOption('machine.snapshot must return the state');
+  try {
+    machine.restore(decodeState(encodeState(initial, `$${randomId(rng)}`)));
+  } catch (error) {
+    refuseOption(`machine.restore must take the result of machine.snapshot: ${reasonOf(error)}`);
+  }
   let table = new AnswerTable();
   let hasCommands = false;
   const stateMachine: StateMachine<string> = {
     apply(entries) {
       hasCommands = true;
-      return entries.map((entry) => applyOnce(entry, { table, commands, machine }));
+      return entries.map((entry) => applyOnce(entry, { table, rules, machine }));
     },
     snapshot() {
       const startMs = clock.nowMs();
@@ -85,7 +99,7 @@ function inMemory(
   return { stateMachine, hasCommands: () => hasCommands, close: () => Promise.resolve() };
 }
 
-function onDisk(machine: DiskMachine<unknown, unknown>, commands: Schema): ReplicatedState {
+function onDisk(machine: DiskMachine<unknown, unknown>, rules: Rules): ReplicatedState {
   const changes = new Map<string, string | undefined>();
   let appliedIndex = 0;
   const load = (): AnswerTable => {
@@ -109,7 +123,7 @@ function onDisk(machine: DiskMachine<unknown, unknown>, commands: Schema): Repli
     apply(entries) {
       let outcomes: string[] = [];
       machine.transaction(() => {
-        outcomes = entries.map((entry) => applyOnce(entry, { table, commands, machine }));
+        outcomes = entries.map((entry) => applyOnce(entry, { table, rules, machine }));
         store(entries.at(-1)?.index ?? appliedIndex);
       });
       return outcomes;
@@ -127,23 +141,26 @@ function onDisk(machine: DiskMachine<unknown, unknown>, commands: Schema): Repli
 /** Throws if this server cannot do what the others do; to skip the entry would fork the state. */
 function applyOnce(
   { index, data }: CommandEntry,
-  parts: { readonly table: AnswerTable; readonly commands: Schema; readonly machine: Machine },
+  parts: { readonly table: AnswerTable; readonly rules: Rules; readonly machine: Machine },
 ): string {
   const entry = decodeEntry(textOfBytes(data));
   const run = (): string => {
     const subject = `the command at index ${index}, perhaps of a newer program,`;
-    const command = validated(parts.commands, entry.command, subject);
-    return outcomeOf(parts.machine, command, { index, nowMs: entry.nowMs });
+    const command = validated(parts.rules.commands, entry.command, subject);
+    return outcomeOf(parts.machine, command, { index, nowMs: entry.nowMs }, parts.rules.occasionalLog);
   };
   return parts.table.once(entry, index, run) ?? FORGOTTEN;
 }
 
-function outcomeOf(machine: Machine, command: unknown, context: CommandContext): string {
+function outcomeOf(machine: Machine, command: unknown, context: CommandContext, occasionalLog: OccasionalLog): string {
   let answer: unknown;
   try {
     answer = refusePromise(machine.apply(command, context));
   } catch (error) {
     if (isOnDisk(machine) && machine.isFault(error)) throw error;
+    // The caller gets no stack, and these two errors are mistakes of the program, not refusals.
+    if (error instanceof TypeError || error instanceof ReferenceError)
+      occasionalLog.warn('apply', 'apply threw', { index: context.index, error });
     const { code, message } = failureOf(error);
     const remote = { code, message: message.slice(0, 4096) };
     return encodeFailure({ code: 'REMOTE', message: `apply threw: ${remote.message}`, remote });
