@@ -9,12 +9,10 @@ export function campaignMachine() {
   const machine = {
     items: [],
     filler: [],
-    isRestored: false,
     apply: ({ add }) => (add.startsWith('#') ? machine.filler : machine.items).push(add) - 1,
     snapshot: () => [machine.items, machine.filler],
     restore(saved) {
       [machine.items, machine.filler] = saved;
-      machine.isRestored = true;
     },
   };
   return machine;
