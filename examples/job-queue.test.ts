@@ -35,7 +35,11 @@ test.runIf(hasSignals)(
         WEBHOOK: `http://127.0.0.1:${port}/${at}`,
         LEASE_MS: '3000',
       });
-    const workers = await Promise.all([0, 1, 2].map(start));
+    const workers = [await start(0)];
+    const readiness = async () => (await fetch(`${workers[0]?.url}/ready`)).status;
+    expect(await readiness()).toBe(503);
+    workers.push(...(await Promise.all([1, 2].map(start))));
+    await expect.poll(readiness).toBe(200);
     const get = async <Body>(at: number, path: string) =>
       (await (await fetch(`${workers[at]?.url}${path}`)).json()) as Body;
     const put = async (at: number, id: string) =>

@@ -1,6 +1,7 @@
 // Evicts the servers of deploy/kubernetes in turn, as a drain of their machines does, and checks
 // that the disruption budget admits no eviction that costs the quorum. The API server and the
-// controllers are Kubernetes' own; kubernetes/kubelet.mjs runs the pods.
+// controllers are Kubernetes' own; kubernetes/kubelet.mjs runs the pods. The same API server must
+// take the manifests of examples/job-queue.
 //   node interop/kubernetes-drain.mjs          two evictions, the first server away for 20 s
 //   node interop/kubernetes-drain.mjs --full   all three servers, each away for 30 s
 import assert from 'node:assert/strict';
@@ -11,6 +12,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { AgentProcess, eventually, ownCheckout } from '../test-support/processes/agent-process.mjs';
 import { kubernetesTest } from './kubernetes/control-plane.mjs';
+import { checkJobQueue } from './kubernetes/job-queue.mjs';
 import { Kubelet } from './kubernetes/kubelet.mjs';
 
 const IS_FULL = process.argv.includes('--full');
@@ -114,6 +116,8 @@ async function check(api, kubelet, directory) {
 const needs = { name: 'drain', programs: ['kube-controller-manager'] };
 await kubernetesTest(needs, async (machine) => {
   say('Kubernetes runs');
+  await checkJobQueue(machine.api);
+  say('it takes the manifests of examples/job-queue');
   const kubelet = new Kubelet({ ...machine, namespace: NAMESPACE, nodeOf: () => NODE });
   await Promise.race([kubelet.run(), check(machine.api, kubelet, machine.directory)]);
 });

@@ -40,6 +40,7 @@ jobs:
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
       - run: npm run e2e -- ipv6
+      - run: npm run e2e -- cluster
       - run: npm run e2e -- serving
       - run: npm run e2e -- election
       - run: npm run e2e -- envoy

@@ -4,7 +4,8 @@ import Fastify from 'fastify';
 import Database from 'libsql';
 import { z } from 'zod';
 
-const { CLUSTER_NAME: name = 'jobs', CLUSTER_PORT: port, CLUSTER_SECRET, PEERS } = process.env; // cluster
+const { CLUSTER_NAME: name = 'jobs', CLUSTER_PORT: port, PEERS } = process.env; // cluster
+const secret = [process.env.CLUSTER_SECRET, process.env.OLD_CLUSTER_SECRET]; // cluster
 const { DATA, HOST = '127.0.0.1', PORT, WEBHOOK, LEASE_MS = 30_000 } = process.env;
 
 const schema = `
@@ -30,7 +31,7 @@ function apply(database, { type, id, body, leaseMs, result }, { nowMs }) {
   return database.prepare(TAKE).all(nowMs + leaseMs, nowMs)[0];
 }
 
-const cluster = await startCluster({ name, port, peers: PEERS, secret: CLUSTER_SECRET }); // cluster
+const cluster = await startCluster({ name, port, peers: PEERS, secret }); // cluster
 const machine = sqliteMachine({ open: (path) => new Database(path), schema, apply }); // cluster
 const group = await cluster.replicate({ directory: DATA, expect: 3, commands, machine }); // cluster
 
@@ -42,6 +43,7 @@ app.put('/jobs/:id', async ({ params: { id }, body = null }, reply) => {
 const LIST = 'SELECT id, attempts, result FROM jobs ORDER BY rowid';
 app.get('/jobs', () => group.read(() => machine.database.prepare(LIST).all()));
 app.get('/status', async () => group.status()); // cluster
+app.get('/ready', (_, reply) => reply.code(cluster.status().isReady ? 200 : 503).send()); // cluster
 console.log(`listening at ${await app.listen({ host: HOST, port: Number(PORT) })}`);
 
 async function runOneJob() {
@@ -59,9 +61,11 @@ async function runOneJob() {
 }
 
 let isStopping = false;
-process.once('SIGTERM', () => {
+function stop() {
   isStopping = true;
-});
+}
+process.once('SIGTERM', stop).once('SIGINT', stop);
 while (!isStopping) await runOneJob().catch((error) => sleep(1000, console.error(error.message)));
 await app.close();
 await cluster.close(); // cluster
+process.disconnect?.(); // the channel to PM2 would keep the process alive

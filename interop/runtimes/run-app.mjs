@@ -11,11 +11,14 @@ import { startTestAgent } from '@konsul/agent/testing';
 import { build } from 'esbuild';
 import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { run } from '../publish/programs.mjs';
+import { runMixedCluster } from './mixed-cluster.mjs';
 
 const { project, nodes, modules } = JSON.parse(process.argv[2]);
 /** axios and grpc-js contain CommonJS, which needs this line in a bundle in ESM format. */
 const REQUIRE =
   "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
+const bun = [programOf('@oven', 'bin/bun'), '--no-install'];
+const deno = [programOf('@deno', 'deno'), 'run', '-A', '--cached-only'];
 
 /** The packages `bun` and `deno` have their program in a package for each platform. */
 function programOf(scope, path) {
@@ -31,7 +34,6 @@ async function bundle(entry, outfile, options) {
 }
 
 async function commands() {
-  const [bun, deno] = [programOf('@oven', 'bin/bun'), programOf('@deno', 'deno')];
   const jest = [nodes.node24, join(modules, 'jest/bin/jest.js')];
   const versionOf = async (...command) =>
     /\d+\.\d+\.\d+/.exec(await run([...command, '--version'], project))[0];
@@ -48,8 +50,8 @@ async function commands() {
   ];
   return await Promise.all([
     ...onNode,
-    [`Bun ${await versionOf(bun)}`, [bun, '--no-install', 'all.mjs']],
-    [`Deno ${await versionOf(deno)}`, [deno, 'run', '-A', '--cached-only', 'all.mjs']],
+    [`Bun ${await versionOf(bun[0])}`, [...bun, 'all.mjs']],
+    [`Deno ${await versionOf(deno[0])}`, [...deno, 'all.mjs']],
     [`Jest ${await versionOf(...jest)}`, [...jest, '--runInBand', '--no-watchman']],
     bundled('CommonJS', 'all.mjs', 'all.cjs', { format: 'cjs' }),
     bundled('ESM', 'konsul-alone.mjs', 'alone.mjs', { format: 'esm' }),
@@ -106,13 +108,18 @@ if (isInOwnNetwork()) {
     NO_PROXY: '*',
   };
   let hasFailed = false;
-  for (const [title, command] of await commands()) {
-    // `timeout` fails an application that does not end by itself.
-    const said = await run(['timeout', '120', ...command], project, env).catch(({ message }) => {
+  const report = async (title, outcome) => {
+    const said = await outcome.catch(({ message }) => {
       hasFailed = true;
       return `FAILED: ${message}`;
     });
     console.log(`${title}: ${said.trim()}`);
+  };
+  const mixed = [[nodes.node20], [nodes.node24], bun, deno];
+  await report('A cluster of Node 20 and 24, Bun and Deno', runMixedCluster(mixed, project, env));
+  for (const [title, command] of await commands()) {
+    // `timeout` fails an application that does not end by itself.
+    await report(title, run(['timeout', '120', ...command], project, env));
   }
   await agent.stop();
   process.exit(hasFailed ? 1 : 0);

@@ -8,6 +8,7 @@ import { createClient } from '@konsul/client';
 import { createServiceFetch, useServiceNames } from '@konsul/discovery/fetch';
 import { createServiceAgents } from '@konsul/discovery/http';
 import { createSerf } from '@konsul/serf';
+import { clusterChecks } from './cluster-checks.mjs';
 import { tlsChecks } from './tls-checks.mjs';
 
 export const WEB = 'http://web.service.global.consul/';
@@ -25,6 +26,7 @@ const postWith = (fetch) => async (body) => (await fetch(WEB, { method: 'POST', 
 
 export const checks = {
   ...tlsChecks,
+  ...clusterChecks,
 
   async client() {
     const konsul = createClient();
