@@ -26,16 +26,21 @@ const cluster = await startCluster({
   secret: SECRETS.split(','),
   methods: [echo.handle((key) => key)],
 });
+// PM2 then stops the worker that holds this one's directory.
+process.send?.('ready');
 const topic = cluster.topic('numbers');
 topic.subscribe((message) => note('heard', message), { onGap: (source) => note('gap', source) });
 note('started', { run, name: cluster.name, pid: process.pid });
 cluster.on('fault', (error) => note('failed', { reason: String(error) }));
 
 let isLoading = true;
-async function close() {
+let load;
+async function close(signal) {
   isLoading = false;
+  // PM2 may stop a majority at once, so its workers first await their commands, as the guide says.
+  // At SIGTERM the others run, and `close` itself must let the open commands end.
+  if (signal === 'SIGINT') await load;
   note('closing');
-  // Commands that are open at this moment must still get their answers.
   await cluster.close();
   note('closed');
   // The channel to PM2 would keep the process alive.
@@ -53,7 +58,7 @@ const machine = {
 };
 const group = await cluster.replicate({ directory: DATA, expect: 3, machine });
 group.whileLeader((_signal, token) => note('leads', { token }));
-const reporter = setInterval(() => console.log(run, cluster.status().problem), 5_000).unref();
+const reporter = setInterval(() => note('waiting', { reason: cluster.status().problem }), 1_000);
 await cluster.ready();
 clearInterval(reporter);
 
@@ -82,7 +87,7 @@ async function repeat(work) {
   }
 }
 
-const load = Promise.all([...Array(SUBMITTER_COUNT).fill(submit), publish, call].map(repeat));
+load = Promise.all([...Array(SUBMITTER_COUNT).fill(submit), publish, call].map(repeat));
 process.once('SIGUSR2', async () => {
   isLoading = false;
   await load;

@@ -11,9 +11,9 @@ module.exports = {
       // The workers get the directories 0, 1 and 2 in this folder, and keep them through a reload.
       cwd: '/var/lib/jobs',
       instance_var: 'DATA',
-      // A new worker waits for the directory of the old one, which PM2 stops after this time.
-      // Do not set `wait_ready`: the new worker cannot be ready before that.
-      listen_timeout: 2000,
+      // A new worker sends 'ready' before it waits for its directory. PM2 then stops the old one.
+      wait_ready: true,
+      listen_timeout: 30_000,
       // The default of 1.6 s would cut a running job and `close` short.
       kill_timeout: 60_000,
       env: { PORT: 8080 },

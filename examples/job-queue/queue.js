@@ -32,6 +32,7 @@ function apply(database, { type, id, body, leaseMs, result }, { nowMs }) {
 }
 
 const cluster = await startCluster({ name, port, peers: PEERS, secret }); // cluster
+process.send?.('ready'); // PM2 then stops the worker that holds this one's directory
 const machine = sqliteMachine({ open: (path) => new Database(path), schema, apply }); // cluster
 const group = await cluster.replicate({ directory: DATA, expect: 3, commands, machine }); // cluster
 
