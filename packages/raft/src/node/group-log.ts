@@ -28,7 +28,7 @@ const GROUP_FAULTS = {
   ],
   'no-group': [
     'this server belongs to no Raft group yet',
-    'let the leader add it with addVoter; only for a new group, call bootstrap or formGroup',
+    'if it was added already, or formGroup runs, see the warnings of the leader or of the first server; otherwise let the leader add it with addVoter; only for a new group, call bootstrap or formGroup',
   ],
 } as const;
 
@@ -113,8 +113,9 @@ export class GroupLog {
     this.end();
     const fields = { leader, address: this.#peer(leader).address, term };
     if (term > this.#loggedTerm) this.#environment.logger.info('a Raft leader was elected', fields);
+    const end = `this server has a Raft leader${this.#loggedTerm > 0 ? ' again' : ''}`;
     this.#loggedTerm = term;
-    this.#faults.clear(GROUP, 'this server has a Raft leader again', fields);
+    this.#faults.clear(GROUP, end, { ...fields, reason: 'leader-known' });
   }
 
   #onRejected({ from, reason }: RaftEvents['message-rejected'][0]): void {
