@@ -1,4 +1,5 @@
 import type { RemoteFailure } from '@konsul/rpc';
+import { isError } from '@konsul/runtime';
 
 /**
  * The cause of an error. {@link ClusterError.mayHaveRun} tells whether a call or a command may have
@@ -67,7 +68,7 @@ export class ClusterError extends Error {
 
 /** True when a value is a {@link ClusterError}; with `code`, only when it has that code. */
 export function isClusterError(value: unknown, code?: ClusterErrorCode): value is ClusterError {
-  if (!(value instanceof Error) || value.name !== 'ClusterError') return false;
+  if (!isError(value) || value.name !== 'ClusterError') return false;
   return code === undefined || (value as ClusterError).code === code;
 }
 
@@ -82,12 +83,12 @@ export function closedError(mayHaveRun = false): ClusterError {
 
 /** The message of a thrown value, without the code that this project's errors put before it. */
 export function reasonOf(thrown: unknown): string {
-  if (!(thrown instanceof Error)) return String(thrown);
+  if (!isError(thrown)) return String(thrown);
   return 'detail' in thrown && typeof thrown.detail === 'string' ? thrown.detail : thrown.message;
 }
 
 /** The code and the message of a thrown value, as a caller gets them. */
 export function failureOf(thrown: unknown): RemoteFailure {
-  const code = thrown instanceof Error && 'code' in thrown ? thrown.code : undefined;
+  const code = isError(thrown) && 'code' in thrown ? thrown.code : undefined;
   return { code: typeof code === 'string' ? code : 'INTERNAL', message: reasonOf(thrown) };
 }

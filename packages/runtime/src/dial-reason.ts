@@ -1,4 +1,5 @@
 import { type Endpoint, formatEndpoint } from './core/endpoint.js';
+import { isError } from './core/is-error.js';
 
 /**
  * The messages that Go programs print for failed system calls. Consul and its tools print the same
@@ -22,7 +23,7 @@ const REASONS: Readonly<Record<string, string>> = {
  * lacks, returns the TLS alert or the error's own message.
  */
 export function systemReason(cause: unknown): string {
-  const text = cause instanceof Error ? (alertOf(cause) ?? cause.message) : String(cause);
+  const text = isError(cause) ? (alertOf(cause) ?? cause.message) : String(cause);
   return REASONS[systemCode(cause)] ?? text;
 }
 
@@ -47,5 +48,5 @@ function alertOf(cause: Error): string | undefined {
 }
 
 function systemCode(cause: unknown): string {
-  return cause instanceof Error && 'code' in cause ? String(cause.code) : '';
+  return isError(cause) && 'code' in cause ? String(cause.code) : '';
 }

@@ -4,6 +4,7 @@ import {
   type Disk,
   escapeControls,
   hostOutputs,
+  isError,
   type LogFields,
   type Logger,
   type Metrics,
@@ -51,7 +52,7 @@ export function randomId(rng: Rng): string {
 function writeLine(level: string, message: string, fields: LogFields = {}): void {
   const values = Object.entries(fields).map(([key, value]) => {
     // Only a stack keeps its lines. Other texts may come from a peer.
-    const lines = value instanceof Error ? String(value.stack).split('\n') : [String(value)];
+    const lines = isError(value) ? String(value.stack).split('\n') : [String(value)];
     return ` ${key}=${lines.map((line) => escapeControls(line)).join('\n  ')}`;
   });
   process.stderr.write(`cluster ${level}: ${message}${values.join('')}\n`);

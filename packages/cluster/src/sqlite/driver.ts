@@ -1,3 +1,5 @@
+import { isError } from '@konsul/runtime';
+
 /** The part of a prepared statement that the cluster uses. */
 export interface SqliteStatement {
   run(...values: string[]): unknown;
@@ -34,7 +36,7 @@ const CAUSE_DEPTH_MAX = 8;
 /** Whether other members would not get this error. Query builders wrap it, so causes count too. */
 export function isSqliteFault(thrown: unknown): boolean {
   let error = thrown;
-  for (let depth = 0; depth < CAUSE_DEPTH_MAX && error instanceof Error; depth += 1) {
+  for (let depth = 0; depth < CAUSE_DEPTH_MAX && isError(error); depth += 1) {
     const { code, errcode } = error as { code?: unknown; errcode?: unknown };
     const name = /^SQLITE_([A-Z]+)/.exec(String(code))?.[1];
     if (name !== undefined && name in FAULTS) return true;

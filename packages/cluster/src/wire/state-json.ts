@@ -1,3 +1,5 @@
+import { types } from 'node:util';
+
 /** A value that JSON lacks is written as an object with one key, the mark. */
 type Marked = readonly [kind: string, content: never];
 
@@ -50,9 +52,9 @@ function markedOf(value: unknown): readonly [string, unknown] | undefined {
   if (typeof value === 'number')
     return Number.isFinite(value) ? undefined : ['Number', String(value)];
   if (typeof value !== 'object' || value === null) return undefined;
-  if (value instanceof Map) return ['Map', [...value]];
-  if (value instanceof Set) return ['Set', [...value]];
-  if (value instanceof Date) return ['Date', value.getTime()];
-  if (!(value instanceof Uint8Array)) return undefined;
+  if (types.isMap(value)) return ['Map', [...value]];
+  if (types.isSet(value)) return ['Set', [...value]];
+  if (types.isDate(value)) return ['Date', value.getTime()];
+  if (!types.isUint8Array(value)) return undefined;
   return [Buffer.isBuffer(value) ? 'Buffer' : 'Uint8Array', Buffer.from(value).toString('base64')];
 }

@@ -2,6 +2,7 @@ import {
   checkOptions,
   type Disk,
   type DiskFile,
+  isError,
   nodeDisk,
   type OptionRules,
   option,
@@ -170,7 +171,7 @@ class FileSnapshotStore implements SnapshotStore {
     try {
       file = await this.#disk.open(path);
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+      if (isError(error) && 'code' in error && error.code === 'ENOENT') return undefined;
       throw error;
     }
     const footer = await orClosed(file, readFooter(file));

@@ -1,4 +1,4 @@
-import type { CancelSignal } from '@konsul/runtime';
+import { type CancelSignal, isError } from '@konsul/runtime';
 import type { CallError } from '../core/index.js';
 import { isRpcError, RpcError } from '../errors.js';
 
@@ -42,8 +42,8 @@ export function describeFailure(error: unknown): CallError {
     const isNotRun = error.code === 'REMOTE' && !error.isReceived && !error.mayHaveRun;
     return { ...failure, isNotRun, isByProtocol: false };
   }
-  const message = error instanceof Error ? error.message : String(error);
-  const hasCode = error instanceof Error && 'code' in error && typeof error.code === 'string';
+  const message = isError(error) ? error.message : String(error);
+  const hasCode = isError(error) && 'code' in error && typeof error.code === 'string';
   const code = hasCode ? String(error.code) : 'INTERNAL';
   return { code, message, isNotRun: false, isByProtocol: false };
 }
@@ -55,7 +55,7 @@ export function describeFailure(error: unknown): CallError {
  */
 export function isHandlerFault(error: unknown, cancellation: CancelSignal): boolean {
   if (isRpcError(error)) return error.code === 'INVALID_BODY' || error.code === 'INVALID_CONFIG';
-  if (!(error instanceof Error)) return true;
+  if (!isError(error)) return true;
   if (cancellation.aborted && (error === cancellation.reason || error.name === 'AbortError')) {
     return false;
   }
@@ -69,5 +69,5 @@ export function isHandlerFault(error: unknown, cancellation: CancelSignal): bool
  * tells repeated faults from new ones.
  */
 export function originOf(error: unknown): string {
-  return error instanceof Error ? (/^ +at .*$/m.exec(String(error.stack))?.[0] ?? '') : '';
+  return isError(error) ? (/^ +at .*$/m.exec(String(error.stack))?.[0] ?? '') : '';
 }

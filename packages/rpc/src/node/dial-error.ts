@@ -1,4 +1,4 @@
-import { dialReason, type Endpoint, formatEndpoint, systemReason } from '@konsul/runtime';
+import { dialReason, type Endpoint, formatEndpoint, isError, systemReason } from '@konsul/runtime';
 import { isRpcError, RpcError, type RpcErrorCode } from '../errors.js';
 
 /** The step in which a dial failed. */
@@ -84,8 +84,8 @@ export function gatewayFailure(name: string, gateway: Endpoint, error: unknown):
 
 /** Whether a dial failed because the peer's certificate is valid, but names another server. */
 export function isOthersCertificate(error: unknown): boolean {
-  const cause: unknown = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && 'code' in cause && cause.code === 'ERR_TLS_CERT_ALTNAME_INVALID';
+  const cause: unknown = isError(error) ? error.cause : undefined;
+  return isError(cause) && 'code' in cause && cause.code === 'ERR_TLS_CERT_ALTNAME_INVALID';
 }
 
 interface Failure {

@@ -1,4 +1,4 @@
-import { type Clock, FaultLog, formatEndpoint, type Logger } from '@konsul/runtime';
+import { type Clock, FaultLog, formatEndpoint, isError, type Logger } from '@konsul/runtime';
 import { isRpcError, type RpcError } from '../errors.js';
 import type { Peer } from './dialer.js';
 import { routeKey } from './route-rule.js';
@@ -69,7 +69,7 @@ function routeOf(dialled: Dialled): string {
 }
 
 function codeOf({ refusalCode, cause, code }: RpcError): string {
-  return refusalCode ?? (cause instanceof Error && 'code' in cause ? String(cause.code) : code);
+  return refusalCode ?? (isError(cause) && 'code' in cause ? String(cause.code) : code);
 }
 
 function generalCure({ code }: RpcError): string {

@@ -4,6 +4,7 @@ import {
   checkOptions,
   disposable,
   type Endpoint,
+  isError,
   type OptionRules,
   option,
   type StreamTransport,
@@ -149,7 +150,7 @@ class ProtocolStreams implements StreamTransport {
 function withSystemCode(error: unknown): unknown {
   if (!isRpcError(error)) return error;
   const { cause, code } = error;
-  const systemCode = cause instanceof Error && 'code' in cause ? cause.code : undefined;
+  const systemCode = isError(cause) && 'code' in cause ? cause.code : undefined;
   if (code !== 'DIAL_TIMEOUT' && systemCode === undefined) return error;
   return Object.assign(new Error(error.detail, { cause: error }), {
     code: code === 'DIAL_TIMEOUT' ? 'ETIMEDOUT' : systemCode,

@@ -5,6 +5,7 @@ export type { Endpoint } from './endpoint.js';
 export { formatEndpoint, parseEndpoint } from './endpoint.js';
 export { formatGoDuration, parseGoDuration, parseGoDurationMs } from './go-duration.js';
 export { InvariantError, invariant, unreachable } from './invariant.js';
+export { isError } from './is-error.js';
 export { jsonMistakeOffset, placeInText } from './json-place.js';
 export { nearestWord, suggestion } from './nearest-word.js';
 export { normalizeOptions, type OptionNames, type OptionReport } from './normalize-options.js';

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { link, readFile, rm, writeFile } from 'node:fs/promises';
+import { isError } from '../core/is-error.js';
 import type { DiskLock } from '../disk.js';
 import { isListening, isSocketName, listenBeside, removeSocket } from './lock-socket.js';
 
@@ -120,7 +121,7 @@ interface StaleLock {
 }
 
 function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
+  return isError(error) && 'code' in error && error.code === code;
 }
 
 function lockedError(path: string, pid: number | undefined): Error {

@@ -12,6 +12,7 @@ import {
   statfs,
 } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { isError } from '../core/is-error.js';
 import type { Disk, DiskFile, DiskLock, OpenOptions } from '../disk.js';
 import { disposable } from '../disposable.js';
 import { lockFile } from './lock-file.js';
@@ -171,5 +172,5 @@ function nodeFile(handle: FileHandle): DiskFile {
 }
 
 function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
+  return isError(error) && 'code' in error && error.code === code;
 }

@@ -2,6 +2,7 @@ import {
   type Disk,
   type DiskFile,
   type DiskLock,
+  isError,
   type Logger,
   type Metrics,
   writeFileAtomically,
@@ -248,9 +249,9 @@ function merged(works: readonly Work[]): Work[] {
 }
 
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }
 
 function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
+  return isError(error) && 'code' in error && error.code === code;
 }

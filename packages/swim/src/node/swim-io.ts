@@ -2,6 +2,7 @@ import {
   type ByteStream,
   type Clock,
   type Endpoint,
+  isError,
   type Logger,
   type Metrics,
   silentLogger,
@@ -175,7 +176,7 @@ export class SwimIo {
       this.#input({ type: 'stream-opened', streamId });
     } catch (error) {
       if (!this.#opening.delete(streamId)) return;
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = isError(error) ? error.message : String(error);
       this.#input({ type: 'stream-failed', streamId, reason: openFailure(error), detail });
     }
   }
@@ -210,7 +211,7 @@ export class SwimIo {
 }
 
 function openFailure(error: unknown): StreamOpenFailure {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = isError(error) && 'code' in error ? error.code : undefined;
   if (code === 'ECONNREFUSED') return 'refused';
   const isTimeout = code === 'ETIMEDOUT' || /timed? ?out/i.test(String(error));
   return isTimeout ? 'timeout' : 'unreachable';
