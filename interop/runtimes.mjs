@@ -44,7 +44,9 @@ async function runLibraries() {
 
 async function install(project) {
   const tarballs = packPackages({ url: 'https://git.example.org/konsul', commit: 'abc' }, folder)
-    .filter(({ name }) => /\/(area-transport|client|cluster|discovery|raft|rpc|runtime|serf|swim)$/.test(name))
+    .filter(({ name }) =>
+      /\/(area-transport|client|cluster|discovery|raft|rpc|runtime|serf|swim)$/.test(name),
+    )
     .map(({ tarball }) => tarball);
   const manifest = JSON.parse(readFileSync(`${root}packages/discovery/package.json`, 'utf8'));
   const clients = ['axios', 'got', '@grpc/grpc-js'].map(

@@ -86,7 +86,11 @@ class Ledgers {
     for (const pid of pids) process.kill(pid, 'SIGHUP');
     await this.noted(pids, 'state');
     const commands = checkCommands(this.read());
-    const messages = await eventually('each message or its gap', () => checkMessages(this.read()), 20_000);
+    const messages = await eventually(
+      'each message or its gap',
+      () => checkMessages(this.read()),
+      20_000,
+    );
     return `${this.read().length} processes; ${commands}; ${messages}`;
   }
 }

@@ -31,7 +31,9 @@ async function test(parts) {
   deployment.secrets = [fresh, old];
   await step('a deployment adds a new secret', () => deployment.roll());
   deployment.secrets = [fresh];
-  await step('a deployment drops the old secret', () => deployment.roll((slot) => deployment.move(slot)));
+  await step('a deployment drops the old secret', () =>
+    deployment.roll((slot) => deployment.move(slot)),
+  );
   await step('nothing is lost or doubled, and all end', () => deployment.finish());
 }
 

@@ -57,7 +57,8 @@ async function test({ directory, ledgers }) {
   process.off('exit', killDaemon);
   const all = ledgers.read();
   assert.equal(all.length, 3 * (reloads.length + 1), 'no worker may crash and start again');
-  for (const ledger of all) assert.ok(ledger.first('closed'), 'each worker must have time to close');
+  for (const ledger of all)
+    assert.ok(ledger.first('closed'), 'each worker must have time to close');
   assert.doesNotMatch(readFileSync(join(home, 'pm2.log'), 'utf8'), /SIGKILL/);
 }
 

@@ -10,7 +10,13 @@ x-worker: &worker
     OLD_CLUSTER_SECRET: ${OLD_CLUSTER_SECRET:-}
     WEBHOOK: ${WEBHOOK:?}
   healthcheck:
-    test: [CMD, node, -e, "fetch('http://127.0.0.1:8080/ready').then(({ ok }) => process.exit(ok ? 0 : 1))"]
+    test:
+      [
+        CMD,
+        node,
+        -e,
+        "fetch('http://127.0.0.1:8080/ready').then(({ ok }) => process.exit(ok ? 0 : 1))",
+      ]
     interval: 5s
     start_period: 60s
 

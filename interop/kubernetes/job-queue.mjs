@@ -16,7 +16,8 @@ export async function checkJobQueue(api) {
     const object = document.toJS();
     await api.create({ ...object, metadata: { ...object.metadata, namespace } });
   }
-  const get = (path, group = 'api/v1') => api.call('GET', `/${group}/namespaces/${namespace}/${path}`);
+  const get = (path, group = 'api/v1') =>
+    api.call('GET', `/${group}/namespaces/${namespace}/${path}`);
   const [pod] = await eventually('the job queue has three pods, volumes and a budget', async () => {
     const { items } = await get('pods');
     assert.equal(items.length, 3);

@@ -33,11 +33,17 @@ export async function runMixedCluster(runtimes, project, env) {
       });
       return { program, child, exit: once(child, 'exit') };
     });
-    await Promise.all(members.map(({ child, exit }) => Promise.race([once(child.stdout, 'data'), exit])));
+    await Promise.all(
+      members.map(({ child, exit }) => Promise.race([once(child.stdout, 'data'), exit])),
+    );
     for (const { child } of members) child.kill('SIGTERM');
     const ends = await Promise.all(members.map(({ exit }) => exit));
     for (const [at, end] of ends.entries())
-      assert.deepEqual(end, [0, null], `${members[at].program} ends round ${round + 1} with ${end}`);
+      assert.deepEqual(
+        end,
+        [0, null],
+        `${members[at].program} ends round ${round + 1} with ${end}`,
+      );
   }
   return 'calls, topics and commands, with restarts and a new secret';
 }
