@@ -107,6 +107,7 @@ test('wrong values are refused at the sender, and are a gap to a stricter receiv
   expect(() => topic.publish(true)).toThrow(/INVALID_VALUE.*topic "news" does not fit/);
   expect(() => topic.publish('x'.repeat(2 ** 20))).toThrow(/TOO_LARGE/);
   expect(() => cluster.topic('dates', z.date()).publish(new Date(0))).toThrow(/as JSON/);
+  expect(() => cluster.topic('any').publish({ count: Promise.resolve(1) })).toThrow(/holds a Promise/);
   sim.at('n2').topic.subscribe(() => Promise.reject(new Error('a fault of the program')));
   cluster.topic('news').publish(true);
   await publishFor(sim, 'n1', [1], 1_000);
@@ -132,4 +133,19 @@ test('a sender that was frozen for hours does not deliver its last batch twice',
   sim.world.resume('n1');
   await sim.sleep(10_000);
   expect(sim.at('n2').heard.filter((value) => value !== 'gap')).toEqual([0, 1]);
+});
+
+test('a subscription that a listener makes begins with the next message', async () => {
+  const sim = await withTopic(1);
+  const { topic } = sim.at('n1');
+  const heard = [];
+  const subscribeOnce = () => {
+    const end = topic.subscribe((value) => {
+      end();
+      if (heard.push(value) < 10) subscribeOnce();
+    });
+  };
+  subscribeOnce();
+  await publishFor(sim, 'n1', [1, 2], 100);
+  expect(heard).toEqual([1, 2]);
 });

@@ -55,5 +55,6 @@ function writeLine(level: string, message: string, fields: LogFields = {}): void
     const lines = isError(value) ? String(value.stack).split('\n') : [String(value)];
     return ` ${key}=${lines.map((line) => escapeControls(line)).join('\n  ')}`;
   });
-  process.stderr.write(`cluster ${level}: ${message}${values.join('')}\n`);
+  // biome-ignore lint/suspicious/noConsole: unlike the stream, the console survives a closed pipe.
+  console.error('%s', `cluster ${level}: ${message}${values.join('')}`);
 }
