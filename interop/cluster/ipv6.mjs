@@ -1,6 +1,6 @@
 // Three members without the option `host`, on machines that have only IPv6.
 import assert from 'node:assert/strict';
-import { step } from '../../interop/peers/peer-test.mjs';
+import { step } from '../peers/peer-test.mjs';
 import { isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { Deployment } from './deployment.mjs';
 import { ledgerTest } from './ledgers.mjs';

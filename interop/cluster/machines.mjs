@@ -1,5 +1,5 @@
 // Kills, a lost disk, new addresses on empty disks, and a new secret, all under load.
-import { step } from '../../interop/peers/peer-test.mjs';
+import { step } from '../peers/peer-test.mjs';
 import { isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { Deployment, newSecret, SLOTS } from './deployment.mjs';
 import { ledgerTest } from './ledgers.mjs';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { PodNetwork } from '../../interop/kubernetes/pod-network.mjs';
+import { PodNetwork } from '../kubernetes/pod-network.mjs';
 import {
   endProgram,
   eventually,
