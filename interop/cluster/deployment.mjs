@@ -4,12 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { PodNetwork } from '../kubernetes/pod-network.mjs';
 import {
   endProgram,
   eventually,
   startCommand,
 } from '../../test-support/processes/agent-process.mjs';
+import { PodNetwork } from '../kubernetes/pod-network.mjs';
 import { PROGRAM } from './ledgers.mjs';
 
 const NAME = 'ledger.internal';

@@ -1,7 +1,7 @@
 // Three members without the option `host`, on machines that have only IPv6.
 import assert from 'node:assert/strict';
-import { step } from '../peers/peer-test.mjs';
 import { isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
+import { step } from '../peers/peer-test.mjs';
 import { Deployment } from './deployment.mjs';
 import { ledgerTest } from './ledgers.mjs';
 

@@ -1,6 +1,7 @@
 // Kills, a lost disk, new addresses on empty disks, and a new secret, all under load.
-import { step } from '../peers/peer-test.mjs';
+
 import { isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
+import { step } from '../peers/peer-test.mjs';
 import { Deployment, newSecret, SLOTS } from './deployment.mjs';
 import { ledgerTest } from './ledgers.mjs';
 

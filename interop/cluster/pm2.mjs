@@ -5,9 +5,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ecosystem from '../../examples/job-queue/ecosystem.config.cjs';
+import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { step } from '../peers/peer-test.mjs';
 import { installPackages } from '../publish/programs.mjs';
-import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { newSecret } from './deployment.mjs';
 import { ledgerTest, PROGRAM } from './ledgers.mjs';
 

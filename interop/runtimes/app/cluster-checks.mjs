@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { defineMethod, startCluster } from '@konsul/cluster';
+import { defineMethod, silentLogger, startCluster } from '@konsul/cluster';
 
 const whoAreYou = defineMethod({ name: 'who' });
 
@@ -46,10 +46,12 @@ export async function meetOthers({ size, total = size, directory, ...options }) 
 export const clusterChecks = {
   async cluster() {
     const folder = mkdtempSync(join(tmpdir(), 'cluster-'));
-    const options = { name: `app ${process.pid}`, secret: 'a'.repeat(32), size: 3 };
+    // The wrong secret would fill the output with warnings.
+    const common = { name: `app ${process.pid}`, logger: silentLogger };
+    const options = { ...common, secret: 'a'.repeat(32), size: 3 };
     const start = (name) => meetOthers({ ...options, directory: join(folder, name) });
     const clusters = await Promise.all(['a', 'b', 'c'].map(start));
-    const stranger = startCluster({ name: options.name, secret: 'b'.repeat(32) });
+    const stranger = startCluster({ ...common, secret: 'b'.repeat(32) });
     await assert.rejects(stranger, { code: 'WRONG_SECRET' });
     await Promise.all(clusters.map((cluster) => cluster.close()));
     rmSync(folder, { recursive: true });
