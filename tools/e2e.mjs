@@ -35,7 +35,7 @@ const TESTS = [
   ['authorities', 2, 'certificates of every kind of authority'],
   ['backup-store', 1, 'an automatic backup goes encrypted to a store, and restores new servers'],
   ['churn', 13, 'a million instances come and go, while the heap of each agent must level off'],
-  ['cluster', 3, 'a service on @konsul/cluster under kills, deployments, IPv6 and PM2'],
+  ['cluster', 2, 'a service on @konsul/cluster under kills, deployments, IPv6 and PM2'],
   ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
   ['demo', 2, '`konsul demo` with each network model'],
   ['election', 6, 'three copies of a service elect a leader, while all are killed and paused'],
