@@ -75,7 +75,8 @@ test('followers and read replicas answer with new data, new rights and the heade
 });
 
 test('the reads of client agents spread over all servers', async () => {
-  await inDatacenter({ clientCount: 12 }, async (federation, { leader, followers }) => {
+  // Each client agent picks one server at random. With 12, one seed in 40 leaves a server out.
+  await inDatacenter({ clientCount: 24 }, async (federation, { leader, followers }) => {
     await put(leader, '1');
     const clients = federation.agents.filter(({ isServer }) => !isServer);
     const counts = (): Promise<number[]> =>

@@ -141,7 +141,7 @@ test('a global write at a former leader outlasts a long election', async () => {
 
 test('an ordinary election moves no waiting query', async () => {
   await inDatacenter(async (datacenter) => {
-    const { world, sleep, clients, leader, followers } = datacenter;
+    const { world, sleep, clients, leader } = datacenter;
     requireOk(await leader.request('PUT', '/v1/kv/a', { body: 'old' }));
     const index = (await leader.request('GET', KEY)).headers['x-consul-index'];
     const waiting = clients.flatMap((client) =>
@@ -152,9 +152,10 @@ test('an ordinary election moves no waiting query', async () => {
     const dials = () => Promise.all(clients.map((client) => counterAt(client, 'rpc_pool_dials')));
     const before = await dials();
     expect(before).not.toContain(0);
-    const heal = world.partition([[leader.name], followers.map(({ name }) => name)]);
+    // After a cut, TCP would keep the old leader behind for so long that its callers may look around.
+    world.pause(leader.name);
     await sleep(900);
-    heal();
+    world.resume(leader.name);
     await sleep(5000);
     expect((await rolesIn(datacenter)).leader).not.toBe(leader);
     requireOk(await leader.request('PUT', '/v1/kv/a', { body: 'new' }));
