@@ -13,10 +13,15 @@ await subscriber.subscribe('news');
 
 serveCommands({
   async load({ conc, secs }) {
-    const load = { operation: () => redis.incr(keyOf()), callerCount: conc, durationMs: secs * 1000 };
+    const load = {
+      operation: () => redis.incr(keyOf()),
+      callerCount: conc,
+      durationMs: secs * 1000,
+    };
     emit({ ev: 'load', ...(await runLoad(load)) });
   },
-  publish: (command) => publishInBursts(command, (text) => redis.publish('news', JSON.stringify(text)), counter),
+  publish: (command) =>
+    publishInBursts(command, (text) => redis.publish('news', JSON.stringify(text)), counter),
   heard: counter.report,
 });
 emit({ ev: 'up' });

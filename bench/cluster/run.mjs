@@ -34,11 +34,18 @@ async function load(process, command) {
   return result;
 }
 
-const calling = (conc) => async (side) => (await load(side.processes[0], { op: 'increment', conc })).count;
-const submitting = (conc) => async (side) => (await load((await side.roles()).follower, { op: 'put', conc })).count;
+const calling = (conc) => async (side) =>
+  (await load(side.processes[0], { op: 'increment', conc })).count;
+const submitting = (conc) => async (side) =>
+  (await load((await side.roles()).follower, { op: 'put', conc })).count;
 
 const MEASURES = [
-  ['topic', 'messages in bursts of 64', 'redis', publishing({ count: 128_000, burst: 64, pauseMs: 0 })],
+  [
+    'topic',
+    'messages in bursts of 64',
+    'redis',
+    publishing({ count: 128_000, burst: 64, pauseMs: 0 }),
+  ],
   ['topic', 'lone messages', 'redis', publishing({ count: 1_000, burst: 1, pauseMs: 1 })],
   ['calls', `callOwner or INCR, ${CALLER_COUNT} open`, 'redis', calling(CALLER_COUNT)],
   ['calls', 'callOwner or INCR, one by one', 'redis', calling(1)],
@@ -55,11 +62,26 @@ async function measureOnce(side, work) {
 
 /** The sides take turns. The first run of each only warms it up. */
 async function compare(ours, peer, work) {
-  const runs = new Map([ours, peer].filter(Boolean).map((side) => [side, /** @type {any[]} */ ([])]));
+  const runs = new Map(
+    [ours, peer].filter(Boolean).map((side) => [side, /** @type {any[]} */ ([])]),
+  );
   for (let run = 0; run <= options.runs; run += 1)
     for (const [side, results] of runs) results.push(await measureOnce(side, work));
-  const of = (side, figure) => rounded(median(runs.get(side)?.slice(1).map((one) => one[figure]) ?? []));
-  return { rate: of(ours, 'rate'), peerRate: of(peer, 'rate'), cpuUs: of(ours, 'cpuUs'), peerCpuUs: of(peer, 'cpuUs') };
+  const of = (side, figure) =>
+    rounded(
+      median(
+        runs
+          .get(side)
+          ?.slice(1)
+          .map((one) => one[figure]) ?? [],
+      ),
+    );
+  return {
+    rate: of(ours, 'rate'),
+    peerRate: of(peer, 'rate'),
+    cpuUs: of(ours, 'cpuUs'),
+    peerCpuUs: of(peer, 'cpuUs'),
+  };
 }
 
 /** The longest wait of a caller at a follower while the leader ends. */
@@ -74,12 +96,17 @@ async function measurePause(ours, how) {
     pausesMs.push((await loaded).max);
     await ours.restart(leaderId);
   }
-  return { leader: how, medianMs: rounded(median(pausesMs)), longestMs: rounded(Math.max(...pausesMs)) };
+  return {
+    leader: how,
+    medianMs: rounded(median(pausesMs)),
+    longestMs: rounded(Math.max(...pausesMs)),
+  };
 }
 
 await withDirectory(async (directory) => {
   const ours = await startOurs(options, directory);
-  const [speeds, pauses] = [[], []];
+  const speeds = [];
+  const pauses = [];
   try {
     for (const [name, start] of Object.entries({ redis: startRedis, etcd: startEtcd })) {
       const measures = MEASURES.filter((measure) => measure[2] === name);

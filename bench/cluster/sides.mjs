@@ -19,7 +19,8 @@ async function cpuOf(processes) {
 export async function startOurs({ port, profile }, directory) {
   const flags = profile === '' ? [] : ['--cpu-prof', `--cpu-prof-dir=${profile}`];
   const command = nodeCommand('./member.mjs', import.meta.url, flags);
-  const start = (id) => new JsonLinesProcess(command, { port, directory: `${directory}/member-${id}` });
+  const start = (id) =>
+    new JsonLinesProcess(command, { port, directory: `${directory}/member-${id}` });
   const processes = IDS.map(start);
   const side = {
     processes,
@@ -31,9 +32,9 @@ export async function startOurs({ port, profile }, directory) {
       return { leaderId, follower: processes[(leaderId + 1) % IDS.length] };
     },
     async restart(id) {
-      await processes[id].kill();
+      await processes[id]?.kill();
       processes[id] = start(id);
-      await processes[id].find(isUp);
+      await processes[id]?.find(isUp);
     },
   };
   await Promise.all(processes.map((one) => one.find(isUp)));

@@ -158,7 +158,9 @@ test('islands behind one name merge, and another cluster stays apart', async () 
 test('the owner of a key can pass its metadata on to all members', async () => {
   const spread = defineMethod({ name: 'spread' });
   const methods = (name) => [
-    spread.handle((_, { metadata }) => sim.at(name).cluster.callAll(whoAreYou, undefined, { metadata })),
+    spread.handle((_, { metadata }) =>
+      sim.at(name).cluster.callAll(whoAreYou, undefined, { metadata }),
+    ),
   ];
   const sim = simulatedCluster({ expect: 0, methods });
   const { cluster } = (await sim.settle()).at('n1');
@@ -168,7 +170,11 @@ test('the owner of a key can pass its metadata on to all members', async () => {
 
 test('a call to the own member has the limits of any other', async () => {
   const { sim, cluster } = await withMethods(1);
-  const refusal = (request, options?) => failureOf(sim, () => cluster.callOwner('key', whoAreYou, request, options));
-  expect(await refusal('x'.repeat(2 ** 24))).toMatchObject({ code: 'TOO_LARGE', mayHaveRun: false });
+  const refusal = (request, options?) =>
+    failureOf(sim, () => cluster.callOwner('key', whoAreYou, request, options));
+  expect(await refusal('x'.repeat(2 ** 24))).toMatchObject({
+    code: 'TOO_LARGE',
+    mayHaveRun: false,
+  });
   expect(await refusal(1, { metadata: { count: 1 } })).toMatchObject({ code: 'INVALID_CONFIG' });
 });

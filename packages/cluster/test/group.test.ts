@@ -344,7 +344,8 @@ describe('repair', () => {
 test('a restart is logged once, and a broken link when it lasts', async () => {
   const sim = await simulatedCluster().settle();
   const [{ name }, leader] = [sim.followers()[0], sim.leader()];
-  const warnings = () => sim.log.filter((line) => line.node === leader.name && line.level === 'warn');
+  const warnings = () =>
+    sim.log.filter((line) => line.node === leader.name && line.level === 'warn');
   sim.world.crash(name, { type: 'process' });
   await sim.sleep(3_000);
   sim.world.restart(name);
@@ -352,7 +353,9 @@ test('a restart is logged once, and a broken link when it lasts', async () => {
   expect(warnings().map(({ message }) => message)).toEqual(['a member has failed']);
   sim.world.block([leader.name], [name]);
   await sim.sleep(60_000);
-  expect(warnings().slice(1)).toContainEqual(expect.objectContaining({ address: sim.at(name).cluster.name }));
+  expect(warnings().slice(1)).toContainEqual(
+    expect.objectContaining({ address: sim.at(name).cluster.name }),
+  );
 });
 
 describe('whileLeader', () => {
@@ -396,7 +399,10 @@ test('a command that is refused by close fails only when closing has ended', asy
   const work = async () => {
     for (;;) await group.submit({ add: 'a' });
   };
-  const ended = [work().catch(({ code }) => ends.push(code)), cluster.close().then(() => ends.push('closed'))];
+  const ended = [
+    work().catch(({ code }) => ends.push(code)),
+    cluster.close().then(() => ends.push('closed')),
+  ];
   await sim.run(() => Promise.all(ended));
   expect(ends).toEqual(['closed', 'CLOSED']);
 });
@@ -407,5 +413,7 @@ test('a promise from apply is an error of that command, and ends no member', asy
   sim.options.replicate.n1 = { machine: { ...listMachine(), apply } };
   sim.add('n1');
   const { group } = (await sim.settle()).at('n1');
-  expect((await failureOf(sim, () => group.submit({ add: 'a' }))).message).toContain('apply has returned a promise');
+  expect((await failureOf(sim, () => group.submit({ add: 'a' }))).message).toContain(
+    'apply has returned a promise',
+  );
 });

@@ -167,7 +167,9 @@ test('replicate refuses a wrong machine and a foreign or damaged directory, and 
   await expect(withMachine({ snapshot() {} })).rejects.toThrow(
     'machine.snapshot must return the state',
   );
-  await expect(withMachine({ restore: (saved) => saved.rows.length })).rejects.toThrow('machine.restore must take');
+  await expect(withMachine({ restore: (saved) => saved.rows.length })).rejects.toThrow(
+    'machine.restore must take',
+  );
   await (await first.replicate(options)).submit({ add: 'a' });
   await expect(first.replicate(options)).rejects.toThrow('has been called already');
   await first.close();
@@ -180,7 +182,10 @@ test('replicate refuses a wrong machine and a foreign or damaged directory, and 
   const again = await start();
   await writeFile(file, '');
   await expect(again.replicate(options)).rejects.toThrow('server.json is damaged');
-  expect(again.status()).toMatchObject({ isReady: false, problem: expect.stringContaining('damaged') });
+  expect(again.status()).toMatchObject({
+    isReady: false,
+    problem: expect.stringContaining('damaged'),
+  });
   await rm(file);
   await expect(again.replicate(options)).rejects.toThrow('it has a log but no server.json');
   await writeFile(file, saved);

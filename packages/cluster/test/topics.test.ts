@@ -107,7 +107,9 @@ test('wrong values are refused at the sender, and are a gap to a stricter receiv
   expect(() => topic.publish(true)).toThrow(/INVALID_VALUE.*topic "news" does not fit/);
   expect(() => topic.publish('x'.repeat(2 ** 20))).toThrow(/TOO_LARGE/);
   expect(() => cluster.topic('dates', z.date()).publish(new Date(0))).toThrow(/as JSON/);
-  expect(() => cluster.topic('any').publish({ count: Promise.resolve(1) })).toThrow(/holds a Promise/);
+  expect(() => cluster.topic('any').publish({ count: Promise.resolve(1) })).toThrow(
+    /holds a Promise/,
+  );
   sim.at('n2').topic.subscribe(() => Promise.reject(new Error('a fault of the program')));
   cluster.topic('news').publish(true);
   await publishFor(sim, 'n1', [1], 1_000);

@@ -1,4 +1,11 @@
-import { callMetadata, isRpcError, methodError, type RpcErrorCode, type RpcHandler, type TypedMethod } from '@konsul/rpc';
+import {
+  callMetadata,
+  isRpcError,
+  methodError,
+  type RpcErrorCode,
+  type RpcHandler,
+  type TypedMethod,
+} from '@konsul/rpc';
 import { option } from '@konsul/runtime';
 import type {
   ClusterCallOptions,
@@ -7,7 +14,13 @@ import type {
   MemberAnswer,
 } from '../cluster.js';
 import type { Member } from '../core/member.js';
-import { ClusterError, type ClusterErrorCode, closedError, reasonOf, refuseOption } from '../errors.js';
+import {
+  ClusterError,
+  type ClusterErrorCode,
+  closedError,
+  reasonOf,
+  refuseOption,
+} from '../errors.js';
 import { CALL_RULES, checkArgument, checked, DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
 import type { Host } from './host.js';
 import { type Attempt, isNotHere, type Links, notHere } from './links.js';
@@ -213,7 +226,8 @@ export class Calls {
       this.#runningCount += 1;
       try {
         const answer = (await handler(context, body)) as Uint8Array;
-        if (answer.length > BODY_BYTES_MAX) throw methodError('TOO_LARGE', tooLarge('the answer', answer));
+        if (answer.length > BODY_BYTES_MAX)
+          throw methodError('TOO_LARGE', tooLarge('the answer', answer));
         return answer;
       } finally {
         this.#runningCount -= 1;

@@ -5,7 +5,8 @@ import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim';
 import {
   type Alias,
   type PeersView,
-  placeBehind, placesToAsk,
+  placeBehind,
+  placesToAsk,
   silentAddresses,
 } from '../core/peer-addresses.js';
 import { ClusterError, reasonOf } from '../errors.js';

@@ -11,7 +11,12 @@ import {
   type RpcHandler,
   type RpcServer,
 } from '@konsul/rpc';
-import { Cancellation, type CancelSignal, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import {
+  Cancellation,
+  type CancelSignal,
+  createOccasionalLog,
+  type OccasionalLog,
+} from '@konsul/runtime';
 import type { Member } from '../core/member.js';
 import { failureOf, reasonOf } from '../errors.js';
 import { OWN_PREFIX } from '../options.js';

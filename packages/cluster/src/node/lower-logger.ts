@@ -41,7 +41,10 @@ export function lowerLogger(logger: Logger, clock: Clock, presenceOf: PresenceOf
     ...logger,
     error(message, fields = {}) {
       // A member reports a fault that stops it by itself, in the terms of its own API.
-      logger[isRaftError(fields['error'], 'STATE_MACHINE_FAILED') ? 'debug' : 'error'](message, fields);
+      logger[isRaftError(fields['error'], 'STATE_MACHINE_FAILED') ? 'debug' : 'error'](
+        message,
+        fields,
+      );
     },
     info(message, fields = {}) {
       const address = String(fields['address']);

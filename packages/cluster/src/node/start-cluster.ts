@@ -208,7 +208,8 @@ class RunningMember {
   #status(): ClusterStatus {
     const replica = this.#replica;
     const closed = this.#closing.aborted ? closedError().detail : undefined;
-    const obstacle = closed ?? this.#fault ?? (replica === undefined ? this.#openingState : replica.obstacle);
+    const obstacle =
+      closed ?? this.#fault ?? (replica === undefined ? this.#openingState : replica.obstacle);
     const problem = closed ?? replica?.problem ?? obstacle;
     return {
       isReady: obstacle === undefined,

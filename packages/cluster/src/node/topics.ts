@@ -176,8 +176,7 @@ export class Topics {
   #executeReceiving(effect: ReceiverEffect<TopicMessage>): void {
     const source = { sender: effect.sender };
     if (effect.type === 'deliver') {
-      for (const [topic, [value]] of effect.messages)
-        this.#deliverToAll(topic, value, source);
+      for (const [topic, [value]] of effect.messages) this.#deliverToAll(topic, value, source);
       return;
     }
     const all = [...this.#subscriptions.values()].flatMap((ofTopic) => [...ofTopic]);
@@ -187,7 +186,8 @@ export class Topics {
   #deliverToAll(topic: string, value: unknown, source: MessageSource): void {
     const all = this.#subscriptions.get(topic);
     // A subscription that a listener makes begins with the next message.
-    for (const one of [...(all ?? [])]) if (all?.has(one) === true) this.#deliver(one, value, source);
+    for (const one of [...(all ?? [])])
+      if (all?.has(one) === true) this.#deliver(one, value, source);
   }
 
   #deliver(subscription: Subscription, given: unknown, source: MessageSource): void {

@@ -1,5 +1,5 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, disposable, type OptionRules, option } from '@konsul/runtime';
 import { ClusterError, reasonOf, refuseOption } from '../errors.js';
 import type { CommandContext, DiskMachine, MachineRecords } from '../group.js';
 import { isAsync, refusePromise } from '../options.js';
@@ -25,7 +25,9 @@ export interface SqliteMachineOptions<Database, Command, Answer> {
 }
 
 /** A replicated state in SQLite. */
-export interface SqliteMachine<Database, Command, Answer> extends DiskMachine<Command, Answer> {
+export interface SqliteMachine<Database, Command, Answer>
+  extends DiskMachine<Command, Answer>,
+    AsyncDisposable {
   /**
    * A connection that can only read, for `group.read`. Inside `apply` it is the one that `apply`
    * gets. A restore replaces it, so do not keep it.
@@ -57,11 +59,11 @@ export function sqliteMachine<Database extends SqliteDatabase, Command, Answer>(
     refuseOption(
       'schema must have no foreign key that is INITIALLY DEFERRED: commands share a transaction, so one violation would fail all of them',
     );
-  return new Machine(options);
+  return disposable(new Machine(options));
 }
 
 class Machine<Database extends SqliteDatabase, Command, Answer>
-  implements SqliteMachine<Database, Command, Answer>
+  implements Omit<SqliteMachine<Database, Command, Answer>, keyof AsyncDisposable>
 {
   readonly records: MachineRecords = {
     entries: () => this.#opened().state.records.entries(),

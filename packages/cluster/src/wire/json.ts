@@ -55,7 +55,10 @@ function refuseEmptied(value: unknown, subject: string): void {
   JSON.stringify(value, (_, item: unknown) => {
     const kind = [Promise, Map, Set].find((type) => item instanceof type);
     if (kind === undefined) return item;
-    throw new ClusterError('INVALID_VALUE', `${subject} holds a ${kind.name}, which JSON would empty`);
+    throw new ClusterError(
+      'INVALID_VALUE',
+      `${subject} holds a ${kind.name}, which JSON would empty`,
+    );
   });
 }
 

@@ -14,6 +14,7 @@ import { ApplyLoop } from './apply-loop.js';
 import { BackupCheck } from './backup-check.js';
 import { CatchUpLog } from './catch-up-log.js';
 import { Meters } from './meters.js';
+import { nodeStatusOf } from './node-status.js';
 import { emitNotification } from './notifications.js';
 import { Proposals } from './proposals.js';
 import type { RaftNodeStatus } from './raft.js';
@@ -203,33 +204,12 @@ export class GroupMember<Result> {
   }
 
   nodeStatus(): RaftNodeStatus {
-    const status = this.#core.status();
-    const nowMs = this.#environment.clock.nowMs();
-    const { leaderContactAtMs } = status;
-    // A stopped node reports itself as a follower, whatever its last role was.
-    const role = this.#isRunning ? status.role : 'follower';
-    const ownContactMs = role === 'leader' ? 0 : undefined;
-    return {
-      id: status.id,
+    return nodeStatusOf(this.#core.status(), {
       isRunning: this.#isRunning,
-      role,
-      term: status.term,
       leader: this.leader(),
-      leaderContactMs: leaderContactAtMs === undefined ? ownContactMs : nowMs - leaderContactAtMs,
-      commitIndex: status.commitIndex,
-      appliedIndex: this.#applyLoop.applied.index,
-      appliedTerm: this.#applyLoop.applied.term,
-      lastIndex: status.lastIndex,
-      lastTerm: status.lastTerm,
-      snapshotIndex: status.snapshotIndex,
-      configuration: status.configuration,
-      configurationIndex: status.configurationIndex,
-      peers: (role === 'leader' ? status.peers : []).map(
-        ({ id, state, matchIndex, contactAtMs }) => {
-          return { id, state, matchIndex, lastContactMs: nowMs - contactAtMs };
-        },
-      ),
-    };
+      applied: this.#applyLoop.applied,
+      nowMs: this.#environment.clock.nowMs(),
+    });
   }
 
   /** Stops permanently and rejects all pending calls with `error`. */

@@ -147,12 +147,22 @@ function applyOnce(
   const run = (): string => {
     const subject = `the command at index ${index}, perhaps of a newer program,`;
     const command = validated(parts.rules.commands, entry.command, subject);
-    return outcomeOf(parts.machine, command, { index, nowMs: entry.nowMs }, parts.rules.occasionalLog);
+    return outcomeOf(
+      parts.machine,
+      command,
+      { index, nowMs: entry.nowMs },
+      parts.rules.occasionalLog,
+    );
   };
   return parts.table.once(entry, index, run) ?? FORGOTTEN;
 }
 
-function outcomeOf(machine: Machine, command: unknown, context: CommandContext, occasionalLog: OccasionalLog): string {
+function outcomeOf(
+  machine: Machine,
+  command: unknown,
+  context: CommandContext,
+  occasionalLog: OccasionalLog,
+): string {
   let answer: unknown;
   try {
     answer = refusePromise(machine.apply(command, context));

@@ -135,7 +135,10 @@ export async function lockDirectory(
       if (failureOf(cause).code !== 'LOCKED') throw unusable(path, reason, cause);
       if (clock.nowMs() >= endMs) throw unusable(path, `${reason}; ${cure}`, cause);
       if (isFirst)
-        logger.warn(`waiting up to a minute for another process to release the directory; ${cure}`, { reason });
+        logger.warn(
+          `waiting up to a minute for another process to release the directory; ${cure}`,
+          { reason },
+        );
       await sleep(clock, LOCK_RETRY_MS, closing);
     }
   }

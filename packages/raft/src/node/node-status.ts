@@ -1,0 +1,39 @@
+import type { ServerAddress } from '../core/membership.js';
+import type { RaftStatus } from '../core/status.js';
+import type { RaftNodeStatus } from './raft.js';
+
+/** The facts that a driver knows better than its core. */
+export interface DriverFacts {
+  readonly isRunning: boolean;
+  readonly leader: ServerAddress | undefined;
+  readonly applied: { readonly index: number; readonly term: number };
+  readonly nowMs: number;
+}
+
+/** The status that a program gets, with ages in place of the core's instants. */
+export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeStatus {
+  const { isRunning, leader, applied, nowMs } = facts;
+  const { leaderContactAtMs } = status;
+  // A stopped node reports itself as a follower, whatever its last role was.
+  const role = isRunning ? status.role : 'follower';
+  const ownContactMs = role === 'leader' ? 0 : undefined;
+  return {
+    id: status.id,
+    isRunning,
+    role,
+    term: status.term,
+    leader,
+    leaderContactMs: leaderContactAtMs === undefined ? ownContactMs : nowMs - leaderContactAtMs,
+    commitIndex: status.commitIndex,
+    appliedIndex: applied.index,
+    appliedTerm: applied.term,
+    lastIndex: status.lastIndex,
+    lastTerm: status.lastTerm,
+    snapshotIndex: status.snapshotIndex,
+    configuration: status.configuration,
+    configurationIndex: status.configurationIndex,
+    peers: (role === 'leader' ? status.peers : []).map(({ id, state, matchIndex, contactAtMs }) => {
+      return { id, state, matchIndex, lastContactMs: nowMs - contactAtMs };
+    }),
+  };
+}
