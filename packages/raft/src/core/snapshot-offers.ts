@@ -1,10 +1,12 @@
 import type { Progress } from './progress.js';
 import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
+import { isInContact } from './step-down.js';
 
 /**
  * Offers the newest snapshot to a follower whose next entry is no longer in the log. If there is no
- * snapshot, or a failed one may not be retried yet, the offer is postponed.
+ * snapshot, or a failed one may not be retried yet, the offer is postponed. So it is while the
+ * follower is silent, since the log is kept only for a follower that answers.
  *
  * Source: dissertation, section 5.1.
  */
@@ -12,7 +14,8 @@ export function offerSnapshot(state: RaftState, leader: LeaderRole, progress: Pr
   // Mark the probe as sent, which pauses sending to this follower. If no snapshot can be offered
   // yet, the next heartbeat round then tries again.
   progress.isProbeSent = true;
-  if (state.snapshot === undefined || state.nowMs < progress.snapshotRetryAtMs) {
+  const isDue = state.nowMs >= progress.snapshotRetryAtMs && isInContact(state, progress);
+  if (state.snapshot === undefined || !isDue) {
     if (progress.state !== 'probe') progress.becomeProbe(progress.nextIndex);
     progress.isProbeSent = true;
     return;

@@ -39,12 +39,16 @@ class BusyGroup extends VirtualTime {
     });
   }
 
-  async join(): Promise<void> {
+  async join(awaySeconds = 0): Promise<void> {
     await this.until(this.leader.bootstrap({ voters: [{ id: 'a', address: 'a.test:8300' }] }));
-    await this.until(Promise.all([this.leader.start(), this.follower.start()]));
+    await this.until(this.leader.start());
+    if (awaySeconds === 0) await this.until(this.follower.start());
     await this.until(this.leader.waitForLeader());
     await this.write(2);
     await this.until(this.leader.addLearner({ id: 'b', address: 'b.test:8300' }));
+    if (awaySeconds === 0) return;
+    await this.write(awaySeconds, 200);
+    await this.until(this.follower.start());
   }
 
   async write(seconds: number, perSecond = COMMANDS_PER_SECOND): Promise<void> {
@@ -118,6 +122,15 @@ test('the log is kept for a follower that is silent while it loads its snapshot'
   group.restoreMs = 3000;
   await group.join();
   await group.write(15, 200);
+  expect(group.lag).toBe(0);
+  expect(group.installedCount).toBe(1);
+  await group.stop();
+});
+
+test('the log is kept for a follower that was down while it was offered snapshots', async () => {
+  const group = new BusyGroup(small);
+  await group.join(70);
+  await group.write(9, 200);
   expect(group.lag).toBe(0);
   expect(group.installedCount).toBe(1);
   await group.stop();
