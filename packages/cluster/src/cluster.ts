@@ -210,7 +210,8 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
   /**
    * Hands over leadership, vote and keys, lets running handlers and open commands end, sends the waiting
    * messages, and stops. Each step has a limit of a few seconds, but a restore of the state is
-   * waited for. Calls that fail with `CLOSED` do so when closing has ended. Never rejects.
+   * waited for. `replicate`, `ready`, `submit` and `read` fail with `CLOSED` only when closing has
+   * ended. Never rejects.
    */
   close(): Promise<void>;
 }

@@ -178,3 +178,17 @@ test('a call to the own member has the limits of any other', async () => {
   });
   expect(await refusal(1, { metadata: { count: 1 } })).toMatchObject({ code: 'INVALID_CONFIG' });
 });
+
+test('a handler that asks for readiness does not hold up close, and a large answer is refused', async () => {
+  const sized = defineMethod({ name: 'sized' });
+  const answer = async (length) => {
+    await sim.at('n1').cluster.ready();
+    return 'x'.repeat(length);
+  };
+  const sim = simulatedCluster({ count: 2, expect: 0, methods: () => [sized.handle(answer)] });
+  const { cluster } = (await sim.settle()).at('n1');
+  const large = () => cluster.call(cluster.name, sized, 2 ** 24);
+  expect(await failureOf(sim, large)).toMatchObject({ code: 'TOO_LARGE', mayHaveRun: true });
+  void cluster.close();
+  expect(await sim.run(() => cluster.call(cluster.name, sized, 1), 100)).toBe('x');
+});

@@ -48,7 +48,13 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
       name: 'app',
       peers: 'app',
       methods: [whoAreYou.handle(() => name), ...(settings.methods?.(name) ?? [])],
-      ...{ host, clock, rng, disk, network, lookup, logger },
+      host,
+      clock,
+      rng,
+      disk,
+      network,
+      lookup,
+      logger,
       ...options.cluster[name],
     });
     settings.onStart?.(process);

@@ -22,7 +22,7 @@ export type { IdentityOptions } from './identity.js';
 // For the side that accepts connections and answers calls.
 export type { Body } from './node/body.js';
 export type { CallContext, MethodHandler, RpcHandler } from './node/call-context.js';
-export { type MethodErrorOptions, methodError } from './node/call-failure.js';
+export { isHandlerFault, type MethodErrorOptions, methodError } from './node/call-failure.js';
 // For the side that opens connections and makes calls.
 export { callMetadata } from './node/call-metadata.js';
 export { callTimeoutMs } from './node/call-options.js';

@@ -31,6 +31,7 @@ import { abortedError, Changes } from './waiting.js';
 const KEY = `${OWN_PREFIX}key`;
 /** Checked here, so that a call to this member itself has the same limit. It fits into a frame. */
 const BODY_BYTES_MAX = 15 * 1024 * 1024;
+const TOO_LARGE = `${OWN_PREFIX}TOO_LARGE`;
 const RETRY_MS = 50;
 const DRAIN_MS = 5_000;
 /** Two members that disagree on an owner for this long exchange their lists. */
@@ -88,6 +89,11 @@ export class Calls {
   async drain(): Promise<void> {
     this.#state = 'draining';
     await this.#changes.until(() => this.#runningCount === 0, DRAIN_MS);
+  }
+
+  /** No handler runs, and none will. */
+  get isDrained(): boolean {
+    return this.#state !== 'running' && this.#runningCount === 0;
   }
 
   close(): void {
@@ -195,6 +201,7 @@ export class Calls {
         remote: own === 'REMOTE' ? remote : undefined,
       });
     if (isNotHere(cause)) return error('UNREACHABLE', remote?.message ?? '');
+    if (remote?.code === TOO_LARGE) return error('TOO_LARGE', remote.message);
     if (remote?.code === 'INVALID_BODY') return error('INVALID_VALUE', remote.message);
     if (code === 'UNKNOWN_METHOD')
       return error('UNKNOWN_METHOD', 'the member has no handler for it in its option methods');
@@ -227,7 +234,7 @@ export class Calls {
       try {
         const answer = (await handler(context, body)) as Uint8Array;
         if (answer.length > BODY_BYTES_MAX)
-          throw methodError('TOO_LARGE', tooLarge('the answer', answer));
+          throw methodError(TOO_LARGE, tooLarge('the answer', answer));
         return answer;
       } finally {
         this.#runningCount -= 1;

@@ -3,6 +3,7 @@ import {
   type CallMetadata,
   createRpcServer,
   type Hello,
+  isHandlerFault,
   isRpcError,
   type MethodHandler,
   methodError,
@@ -149,7 +150,7 @@ export class Links {
           if (context.cancellation.aborted) return;
           resolve((await handler(context, body)) as Uint8Array);
         } catch (error) {
-          const isFault = !isRpcError(error) && !context.cancellation.aborted;
+          const isFault = isHandlerFault(error, context.cancellation);
           if (isFault) this.#occasionalLog.warn(method, 'a handler threw', { method, error });
           reject(asRemote(error));
         }

@@ -12,6 +12,7 @@ const GROUP_CURE = 'a majority of the voters must run and reach each other; see 
 export type PresenceOf = (address: string) => string | null | undefined;
 
 interface Held {
+  readonly run: ReturnType<PresenceOf>;
   readonly lines: (readonly [string, LogFields])[];
   readonly cancel: Cancel;
 }
@@ -23,16 +24,20 @@ interface Held {
  */
 export function lowerLogger(logger: Logger, clock: Clock, presenceOf: PresenceOf): Logger {
   const held = new Map<string, Held>();
-  const release = (address: string, run: unknown): void => {
+  const release = (address: string): void => {
+    const { run, lines = [], cancel } = held.get(address) ?? {};
     const level = run !== null && presenceOf(address) === run ? 'warn' : 'debug';
-    for (const [message, fields] of held.get(address)?.lines ?? []) logger[level](message, fields);
+    cancel?.();
+    for (const [message, fields] of lines) logger[level](message, fields);
     held.delete(address);
   };
   const hold = (address: string, message: string, fields: LogFields): void => {
     const run = presenceOf(address);
+    if (held.get(address)?.run !== run) release(address);
     const entry = held.get(address) ?? {
+      run,
       lines: [],
-      cancel: clock.schedule(clock.nowMs() + HOLD_MS, () => release(address, run)),
+      cancel: clock.schedule(clock.nowMs() + HOLD_MS, () => release(address)),
     };
     held.set(address, entry);
     if (entry.lines.length < HELD_COUNT_MAX) entry.lines.push([message, fields]);

@@ -84,6 +84,7 @@ class RunningMember {
   #opening: Promise<Replica> | undefined;
   #openingState: string | undefined;
   #replica: Replica | undefined;
+  #wasReadyAtClose = false;
   #fault: string | undefined;
   #closed: Promise<void> | undefined;
 
@@ -220,6 +221,8 @@ class RunningMember {
 
   async #ready(options: WaitOptions | undefined): Promise<void> {
     const { signal, timeoutMs = Number.POSITIVE_INFINITY } = checked(options, WAIT_RULES);
+    // A handler may ask while `close` waits for it.
+    if (this.#closing.aborted && this.#wasReadyAtClose && !this.#calls.isDrained) return;
     const isDone = (): boolean =>
       this.#status().isReady ||
       this.#closing.aborted ||
@@ -235,6 +238,7 @@ class RunningMember {
   }
 
   async #close(): Promise<void> {
+    this.#wasReadyAtClose = this.#status().isReady;
     this.#closing.abort();
     this.#discovery.stop();
     const replica = await this.#opening?.catch(() => undefined);
