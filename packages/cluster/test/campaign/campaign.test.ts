@@ -9,3 +9,7 @@ test.each(Array.from({ length: SEED_COUNT }, (_, index) => SEED_FROM + index))(
   async (seed) => void (await runSeed(seed)),
   120_000,
 );
+
+test('a founder that returns after another founding is not told to empty its directory', async () => {
+  await runSeed(487);
+});

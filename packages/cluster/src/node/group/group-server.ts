@@ -140,7 +140,8 @@ export class GroupServer {
         });
     }
     const text = choice.type === 'wait' ? choice.reason : 'this server is entering its group';
-    this.#setProblem(status === undefined ? { reason: 'no-group', text } : this.#problemOf(status));
+    const isBetween = status === undefined || choice.type === 'enter';
+    this.#setProblem(isBetween ? { reason: 'no-group', text } : this.#problemOf(status));
     if (status?.role === 'leader' && !this.isBarred) this.#changeVoters(status);
     this.#tell();
   }
