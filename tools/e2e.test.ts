@@ -13,6 +13,7 @@ const programs = readdirSync(`${rootDirectory}e2e`).flatMap(
 );
 const withOtherPrograms = [
   'backup-store',
+  'cluster',
   'envoy',
   'generated-clients',
   'move-federation',
