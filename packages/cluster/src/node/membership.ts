@@ -60,8 +60,12 @@ export class Membership {
         reconnectTimeoutMs: 3_600_000,
         tombstoneTimeoutMs: 300_000,
       },
-      // A stream ping costs a TLS handshake, just when a late probe shows that the CPU is short.
-      swim: { isStreamPingEnabled: false },
+      swim: {
+        // A stream ping costs a TLS handshake, just when a late probe shows that the CPU is short.
+        isStreamPingEnabled: false,
+        // Only a full exchange mends a list that has missed a join. At 100 members it is three times as rare.
+        pushPullIntervalMs: 10_000,
+      },
       clock,
       rng,
       logger,
