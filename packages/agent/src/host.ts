@@ -51,6 +51,8 @@ export interface AgentHost {
    * since the heap belongs to the application.
    */
   readonly heap?: HostHeap | undefined;
+  /** The size of the heap, for an agent without `heap`. Its caches of long lists grow with it. */
+  readonly heapLimitBytes?: number | undefined;
 }
 
 /** A host with all its parts. Without a network, each listener uses the machine's sockets. */
@@ -61,6 +63,7 @@ export interface Host {
   readonly network: Network | undefined;
   readonly probeNetwork?: Network | undefined;
   readonly heap?: HostHeap | undefined;
+  readonly heapLimitBytes?: number | undefined;
   readonly offload: <Value>(work: () => Promise<Value>) => Promise<Value>;
 }
 
@@ -73,6 +76,7 @@ export function resolveHost(host: AgentHost = {}): Host {
     network: host.network,
     probeNetwork: host.probeNetwork,
     heap: host.heap,
+    heapLimitBytes: host.heapLimitBytes,
     offload: (work) => host.offload?.(work) ?? work(),
   };
 }

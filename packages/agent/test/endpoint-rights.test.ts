@@ -192,6 +192,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
     ...{ type: 'deregister', node: 'n1', serviceId: '', checkId: '', datacenter: '' },
   }),
   'Catalog.ListNodes': less('node:read')(),
+  'Catalog.FilterServices': less('service:read')(),
   'Catalog.ListServices': less('service:read')(),
   'Catalog.NodeServices': instances({ name: 'n1' }),
   'Catalog.Register': refused(

@@ -170,6 +170,7 @@ export function createRequestPath(
     rng,
     turns,
     cacheShare: context.cacheShare,
+    heapLimitBytes: context.heapLimitBytes,
     admit: takeOne,
     overloaded: conditionOf(context.conditions, 'overloaded'),
     metrics: context.metrics,

@@ -81,6 +81,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     tracer: telemetry.tracer,
     turns: new Turns(host),
     heap: host.heap,
+    heapLimitBytes: host.heap?.limitBytes ?? host.heapLimitBytes,
     cacheShare: config.isServer ? host.heap && cacheShareOf(host.heap.limitBytes) : undefined,
   };
   const running = new RunningAgent(context, { ...options, live, tokens, dataDirectory, telemetry });

@@ -46,7 +46,9 @@ export async function startProcessAgent(
   // restart already run during the startup.
   const guard = guardProcess({ source: process, logger, clock: systemClock });
   try {
-    const host = config.isServer ? { heap: openServerHeap(logger) } : {};
+    const host = config.isServer
+      ? { heap: openServerHeap(logger) }
+      : { heapLimitBytes: heapLimitBytes() };
     const options = { logger, loadConfig, loadChangedConfig, onPhase, host };
     const agent = await startAgent(config, options);
     applyHeapPlan(plan);

@@ -20,6 +20,8 @@ export interface AgentContext {
   readonly heap?: HostHeap | undefined;
   /** The factor for the bounds of the caches, at most 1. Default 1. */
   readonly cacheShare?: number | undefined;
+  /** The caches of long lists grow with it. */
+  readonly heapLimitBytes?: number | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly conditions: AgentConditions;

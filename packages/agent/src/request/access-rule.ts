@@ -53,6 +53,11 @@ export interface AclPermissions {
   (demand: AclDemand): boolean;
   /** The identity of the caller. Absent while access control is off. */
   readonly bearer?: AclBearer;
+  /**
+   * Equal for callers whose rules and default policy are equal. It does not cover `withheld`. Absent
+   * if the rights do not come from rules.
+   */
+  readonly rulesId?: () => string;
   /** Whether a caller needs the right `list` on a prefix to list the keys below it. */
   readonly isListingGuarded?: boolean;
   /**

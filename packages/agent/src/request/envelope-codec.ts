@@ -44,6 +44,7 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   isDurable: maybe(flag(20)),
   takesParts: maybe(flag(22)),
   heldParts: maybe(passingBytes(23)),
+  partsWeightMax: maybe(count(24)),
   node: maybe(text(30)),
   mayRefuse: maybe(flag(40)),
 });

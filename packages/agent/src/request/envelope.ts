@@ -20,6 +20,8 @@ export interface RequestEnvelope {
   readonly takesLong?: boolean;
   /** Whether the caller can put a list together from shared parts. */
   readonly takesParts?: boolean;
+  /** The heaviest list that the caller takes in parts. Absent: `LIST_WEIGHT_MAX`. */
+  readonly partsWeightMax?: number;
   /** The hashes of the parts that the caller holds, one after the other. */
   readonly heldParts?: Uint8Array;
   /** The other datacenters that passed the call on, the nearest one last; absent: none. */

@@ -30,7 +30,7 @@ function read(key: string, minIndex: number): Promise<StateRead<readonly KvPair[
     },
     createWatchSet: () => holder.createWatchSet(),
   } as ServerRole;
-  const options = { role, world, minIndex, waitMs: 300_000, signal: undefined };
+  const options = { role, world, minIndex, untilMs: 300_000, signal: undefined };
   return readLocally(kvGet, { key }, options);
 }
 

@@ -5,7 +5,6 @@ import type { Crowd } from './crowd.js';
 import type { ReadEndpoint } from './endpoint.js';
 import { RequestError } from './request-error.js';
 import type { ServerRole } from './server-role.js';
-import { jitteredWaitMs } from './wait-time.js';
 
 export interface WaitingRead {
   /** Called before the state is read again. Throws if the caller has lost its rights meanwhile. */
@@ -13,7 +12,8 @@ export interface WaitingRead {
   /** Replaces `waitForFire`. */
   readonly wait?: typeof waitForFire | undefined;
   readonly minIndex: number;
-  readonly waitMs: number;
+  /** The end of the wait. */
+  readonly untilMs: number;
   readonly signal: CancelSignal | undefined;
 }
 
@@ -56,7 +56,7 @@ export async function readLocally<Request, Found>(
   request: Request,
   options: WaitingRead & { readonly role: ServerRole; readonly world: WaitingWorld },
 ): Promise<StateRead<Found>> {
-  const { role, world, minIndex, signal, onWake, wait = waitForFire } = options;
+  const { role, world, minIndex, untilMs, signal, onWake, wait = waitForFire } = options;
   const { restoredIndex = 0 } = role;
   /** Drops a result that is no answer yet: it would keep its state in memory during the wait. */
   const read = (isAnswer: (index: number) => boolean): StateRead<Found> | Unanswered => {
@@ -69,7 +69,6 @@ export async function readLocally<Request, Found>(
   // state has a lower index. The index that the caller waits for may never be reached.
   let result = read((index) => minIndex === 0 || (index < minIndex && minIndex <= restoredIndex));
   if (!('watch' in result)) return result;
-  const untilMs = world.clock.nowMs() + jitteredWaitMs(options.waitMs, world.rng);
   while ('watch' in result) {
     const isFired = await wait(result.watch, { untilMs, signal, clock: world.clock });
     if (isFired) await world.crowd.enter();

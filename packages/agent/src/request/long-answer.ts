@@ -92,10 +92,13 @@ export interface LongListOptions {
   /** Leaves out the items that the caller may not see. */
   readonly show: (part: readonly unknown[]) => readonly unknown[];
   readonly turns: TurnSource;
+  /** Ends the work, also while no item is shown. */
+  readonly signal?: CancelSignal | undefined;
 }
 
 /** A long list from this agent's own state. */
-export function ownLongList({ codec, first, rest, show, turns }: LongListOptions): LongAnswer {
+export function ownLongList(options: LongListOptions): LongAnswer {
+  const { codec, first, rest, show, turns, signal } = options;
   const values = async function* (): AsyncGenerator<readonly unknown[]> {
     let hasShown = false;
     for (let part = first; ; part = rest.take()) {
@@ -106,6 +109,7 @@ export function ownLongList({ codec, first, rest, show, turns }: LongListOptions
       }
       if (rest.isDone) break;
       await turns.next();
+      if (signal?.aborted === true) throw cancelled();
     }
     if (!hasShown) yield [];
   };

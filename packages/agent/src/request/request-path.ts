@@ -14,6 +14,7 @@ import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './en
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
+import { listBoundsOf } from './lists/bounds.js';
 import { ListCalls } from './lists/list-calls.js';
 import { Job, timed } from './load/job.js';
 import { Scheduler, type SchedulerOptions } from './load/scheduler.js';
@@ -68,6 +69,8 @@ export interface RequestPathOptions
   readonly waitingCountMax?: number;
   /** The factor for the bounds of the caches. Default 1. */
   readonly cacheShare?: number | undefined;
+  /** The caches of long lists grow with it. */
+  readonly heapLimitBytes?: number | undefined;
 }
 
 /** The endpoints of the request path itself. */
@@ -110,7 +113,8 @@ export class RequestPath implements Requester {
       role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
     const isOutside = (other: string): boolean =>
       (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
-    const lists = new ListCalls({ isOutside, ...parts }, options.cacheShare);
+    const { sharedBytes, heldBytes } = listBoundsOf(options);
+    const lists = new ListCalls({ isOutside, ...parts }, heldBytes);
     this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
     const answerHere = (call: Call): Promise<Answer> => (this.#local as LocalService).answer(call);
     const forwarder = this.#forwarder;
@@ -128,6 +132,8 @@ export class RequestPath implements Requester {
               parts,
               tracer,
               cacheShare: options.cacheShare,
+              listsBytesMax: sharedBytes,
+              metrics: options.metrics,
               defaultWait: defaultReads?.wait,
               validatorOf: (call, watch) => this.#localValidator(role, call, watch),
             },

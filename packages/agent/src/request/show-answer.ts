@@ -2,6 +2,7 @@ import type { CancelSignal } from '@konsul/runtime';
 import type { AccessRule, AclPermissions, Visible } from './access-rule.js';
 import { Answer, type Call } from './call.js';
 import type { AnswerMetadata } from './envelope.js';
+import { Hidden, type ItemFilter } from './lists/sharing.js';
 import { cancelled } from './local-read.js';
 import { isList, ListParts, ownLongList } from './long-answer.js';
 import type { TurnSource } from './turns.js';
@@ -19,7 +20,7 @@ export function partOptionsOf({ job }: Call, options: PartOptions): PartOptions 
 }
 
 /** The result of an endpoint, before the items that the caller may not see are removed. */
-export interface Found {
+export interface Found<Shared = never> {
   readonly value: unknown;
   /**
    * Produces the value a second time, since an iterator can only be read once. Without it, only
@@ -28,7 +29,9 @@ export interface Found {
   readonly again?: () => unknown;
   readonly metadata: AnswerMetadata;
   /** Gives the answer instead, if the value turns out to be a long list. */
-  readonly share?: (() => Promise<Answer>) | undefined;
+  readonly share?: (() => Promise<Shared>) | undefined;
+  /** Selects among the items that the caller may see. */
+  readonly filter?: ItemFilter | undefined;
 }
 
 /** The report of hidden items. */
@@ -39,11 +42,11 @@ export type Mark = Pick<AnswerMetadata, 'isTrimmed' | 'isByRegion'>;
  * one turn of the event loop is sent in parts. The header that reports hidden items precedes the
  * first part, so the whole list is searched for hidden items beforehand.
  */
-export async function showAnswer(
+export async function showAnswer<Shared = never>(
   call: Call,
-  { value, again, metadata, share }: Found,
+  { value, again, metadata, share, filter }: Found<Shared>,
   { may, parts }: { readonly may: AclPermissions; readonly parts: PartOptions },
-): Promise<Answer> {
+): Promise<Answer | Shared> {
   const { endpoint } = call;
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
   const markIn = (part: unknown, { isTrimmed }: Visible<unknown>): Mark | undefined =>
@@ -55,12 +58,16 @@ export async function showAnswer(
     return Answer.ofValue(endpoint, shown.value, marked(markIn(value, shown)));
   }
   const { turns, partWeightMax } = partOptionsOf(call, parts);
-  const rest = new ListParts(value, partWeightMax);
+  const matching = ({ value: items }: Visible<unknown>): readonly unknown[] => {
+    const visible = items as readonly unknown[];
+    return filter === undefined ? visible : visible.filter((item) => filter.matches(item));
+  };
+  const rest = new ListParts(value, partWeightMax / (filter?.cost ?? 1));
   const first = rest.take();
   if (!rest.isDone && share !== undefined) return await share();
   const shown = show(first);
   const firstMark = markIn(first, shown);
-  if (rest.isDone) return Answer.ofValue(endpoint, shown.value, marked(firstMark));
+  if (rest.isDone) return Answer.ofValue(endpoint, matching(shown), marked(firstMark));
   const laterMark = async (): Promise<Mark | undefined> => {
     if (!isTold(may) && may.withheld === undefined) return undefined;
     // Never search `value` itself unless it is an array: that would use up the answer.
@@ -75,24 +82,35 @@ export async function showAnswer(
     codec: endpoint.response,
     first,
     rest,
-    show: (part) => show(part).value as readonly unknown[],
+    show: (part) => matching(show(part)),
     turns,
+    signal: filter && call.signal,
   });
-  return Answer.ofParts(endpoint, list, marked(mark));
+  // A filter may take any time, and only a stream has no time limit.
+  const isStreamed = filter !== undefined && call.longAnswerUse === 'notice';
+  return Answer.ofParts(
+    endpoint,
+    isStreamed ? { ...list, bytesMin: Infinity } : list,
+    marked(mark),
+  );
 }
 
 /**
  * The report for a value of which the rule hides something. It ignores the caller's `?filter=`: if
  * only hidden items that match were reported, a caller could find out their contents by trying filters.
  */
-export function markOf(
+function markOf(
   rule: AccessRule<unknown, unknown>,
   value: unknown,
   may: AclPermissions,
 ): Mark | undefined {
-  const granted = may.withheld?.granted;
-  const isByRegion = granted !== undefined && !rule.show(value, granted).isTrimmed;
-  if (isByRegion) return { isTrimmed: true, isByRegion };
+  const hidden = Hidden.from(may, (granted) => !rule.show(value, granted).isTrimmed);
+  return markFor(hidden, may);
+}
+
+/** The report of hidden items, as far as the caller may know of them. */
+export function markFor(hidden: Hidden, may: AclPermissions): Mark | undefined {
+  if (hidden === Hidden.byRegion) return { isTrimmed: true, isByRegion: true };
   return isTold(may) ? { isTrimmed: true } : undefined;
 }
 

@@ -1,15 +1,17 @@
 import type { ByteString } from './byte-string.js';
+import { type ChangeCursor, ChangeLog } from './change-log.js';
 import {
   type CancelWatch,
   CollectedWatches,
   type DroppedKeys,
   type TouchedKeys,
   type WaitableWatchSet,
+  type WatchCallback,
 } from './watch-set.js';
 
 /** A waiting request with the keys and prefixes that it watches, until it is woken or cancelled. */
 interface Waiter {
-  readonly callback: () => void;
+  readonly callback: WatchCallback;
   readonly keys: ReadonlyMap<string, ReadonlySet<ByteString>>;
   readonly prefixes: ReadonlyMap<string, ReadonlySet<ByteString>>;
 }
@@ -98,6 +100,7 @@ export class WatchRegistry {
   readonly #tables: Map<string, TableWaiters> = new Map();
   readonly #waiters: Set<Waiter> = new Set();
   readonly #watchCountMax: number;
+  readonly #log: ChangeLog = new ChangeLog();
   #version = 0;
 
   constructor(options: WatchRegistryOptions = {}) {
@@ -125,6 +128,7 @@ export class WatchRegistry {
   fire(touched: readonly TouchedKeys[]): void {
     if (touched.length === 0) return;
     this.#version += 1;
+    const changes = this.#log.append(touched);
     if (this.#waiters.size === 0) return;
     const woken = new Set<Waiter>();
     for (const { table, keys, dropped = [] } of touched) {
@@ -133,13 +137,13 @@ export class WatchRegistry {
       for (const key of keys) waiters.collect(key, woken);
       for (const keysOfPrefix of dropped) waiters.collectDropped(keysOfPrefix, woken);
     }
-    this.#wake(woken);
+    this.#wake(woken, changes);
   }
 
   /** Wakes all waiting requests, because the whole state was replaced. */
   fireAll(): void {
     this.#version += 1;
-    this.#wake(new Set(this.#waiters));
+    this.#wake(new Set(this.#waiters), this.#log.cut());
   }
 
   #wait(waiter: Waiter, version: number): CancelWatch {
@@ -161,12 +165,12 @@ export class WatchRegistry {
    * Wakes these requests. Removes all of them before the first callback runs, since a callback may
    * begin to wait again.
    */
-  #wake(waiters: ReadonlySet<Waiter>): void {
+  #wake(waiters: ReadonlySet<Waiter>, changes: ChangeCursor): void {
     for (const waiter of waiters) this.#remove(waiter);
     const failures: unknown[] = [];
     for (const waiter of waiters) {
       try {
-        waiter.callback();
+        waiter.callback(changes);
       } catch (error) {
         failures.push(error);
       }

@@ -1,4 +1,5 @@
 import type { ByteString } from './byte-string.js';
+import type { ChangeCursor } from './change-log.js';
 
 /** Cancels a watch. Further calls have no effect. */
 export type CancelWatch = () => void;
@@ -19,6 +20,9 @@ export interface WatchSet {
 /** A watch set that does nothing, for queries that do not wait for a change. */
 export const ignoredWatches: WatchSet = { addKey(): void {}, addPrefix(): void {} };
 
+/** Gets the changes from the commit that has fired the watch on, if they are known. */
+export type WatchCallback = (changes?: ChangeCursor) => void;
+
 /** A watch set that can be waited on. */
 export interface WaitableWatchSet extends WatchSet {
   /**
@@ -28,7 +32,7 @@ export interface WaitableWatchSet extends WatchSet {
    * changed since this set was made, `callback` runs before this function returns, because the
    * result may be outdated.
    */
-  onFire(callback: () => void): CancelWatch;
+  onFire(callback: WatchCallback): CancelWatch;
 }
 
 /** The keys that one commit changed in one table. */
@@ -55,7 +59,7 @@ export interface CollectedWatchesOptions {
   /** Maximum number of keys and prefixes. If there are more, whole tables are watched. */
   readonly watchCountMax: number;
   /** Registers a waiting request for all collected keys and prefixes. */
-  wait(set: CollectedWatches, callback: () => void): CancelWatch;
+  wait(set: CollectedWatches, callback: WatchCallback): CancelWatch;
 }
 
 /**
@@ -82,7 +86,7 @@ export class CollectedWatches implements WaitableWatchSet {
     this.#add(this.prefixes, table, prefix);
   }
 
-  onFire(callback: () => void): CancelWatch {
+  onFire(callback: WatchCallback): CancelWatch {
     return this.#options.wait(this, callback);
   }
 

@@ -43,6 +43,12 @@ const requests: readonly MetricDescription[] = [
       'Requests refused because too many were running or waiting at the same time.',
     ],
     ['http.tls_handshakes_failed', 'Connections without a usable TLS handshake.'],
+    [
+      'rpc.lists.sent_whole',
+      'Long lists that this server sent to another agent in full, instead of their changed parts.',
+      'op',
+      'reason',
+    ],
     ['rpc.queue.refused', 'Requests refused because they would have waited too long.', 'op'],
     [
       'rpc.reads.at_follower',

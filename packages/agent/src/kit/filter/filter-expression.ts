@@ -12,10 +12,29 @@ export interface FilterFailure {
   readonly message: string;
 }
 
+/** A valid filter. */
+export interface Filter {
+  readonly type: 'filter';
+  readonly matches: FilterPredicate;
+  /** The first name of each selector. */
+  readonly fields: readonly string[];
+  /** The most time for a test, as a multiple of the time that encoding the object takes. At least 1. */
+  readonly cost: number;
+}
+
 /** The result of compiling a filter: a test, or the reason why there is none. */
-export type CompiledFilter =
-  | { readonly type: 'filter'; readonly matches: FilterPredicate }
-  | FilterFailure;
+export type CompiledFilter = Filter | FilterFailure;
+
+/** The cost of a comparison, and of each step of a regular expression. */
+const COMPARISON_COST = 1 / 16;
+const PATTERN_STEP_COST = 1 / 8;
+
+/** The schema of a filter, and the facts that compiling it finds out. */
+interface Compiling {
+  readonly schema: FilterField;
+  readonly fields: string[];
+  cost: number;
+}
 
 type ValueTest = (value: unknown) => boolean;
 type MatchNode = Extract<FilterNode, { type: 'match' }>;
@@ -26,7 +45,9 @@ type MatchNode = Extract<FilterNode, { type: 'match' }>;
  */
 export function compileFilter(expression: string, schema: FilterField): CompiledFilter {
   try {
-    return { type: 'filter', matches: compileNode(parseFilter(expression), schema) };
+    const compiling: Compiling = { schema, fields: [], cost: 1 };
+    const matches = compileNode(parseFilter(expression), compiling);
+    return { type: 'filter', matches, fields: compiling.fields, cost: Math.floor(compiling.cost) };
   } catch (error) {
     if (!(error instanceof FilterSyntaxError)) throw error;
     const message = `Failed to create boolean expression evaluator: ${error.detail}`;
@@ -34,28 +55,30 @@ export function compileFilter(expression: string, schema: FilterField): Compiled
   }
 }
 
-function compileNode(node: FilterNode, schema: FilterField): FilterPredicate {
+function compileNode(node: FilterNode, compiling: Compiling): FilterPredicate {
   switch (node.type) {
     case 'or': {
-      const [left, right] = [compileNode(node.left, schema), compileNode(node.right, schema)];
+      const [left, right] = [compileNode(node.left, compiling), compileNode(node.right, compiling)];
       return (view) => left(view) || right(view);
     }
     case 'and': {
-      const [left, right] = [compileNode(node.left, schema), compileNode(node.right, schema)];
+      const [left, right] = [compileNode(node.left, compiling), compileNode(node.right, compiling)];
       return (view) => left(view) && right(view);
     }
     case 'not': {
-      const operand = compileNode(node.operand, schema);
+      const operand = compileNode(node.operand, compiling);
       return (view) => !operand(view);
     }
     case 'match':
-      return compileMatch(node, schema);
+      return compileMatch(node, compiling);
   }
 }
 
-function compileMatch(node: MatchNode, schema: FilterField): FilterPredicate {
-  const { steps, field } = resolve(node.selector, schema);
-  const test = compileTest(node, field);
+function compileMatch(node: MatchNode, compiling: Compiling): FilterPredicate {
+  const { steps, field } = resolve(node.selector, compiling.schema);
+  compiling.fields.push(node.selector[0] ?? '');
+  compiling.cost += COMPARISON_COST;
+  const test = compileTest(node, field, compiling);
   const { isNegated } = node;
   return (view) => anyValue(view, steps, (value) => test(value) !== isNegated);
 }
@@ -127,7 +150,7 @@ const operatorsByType: Readonly<Record<FilterField['type'], readonly FilterOpera
   record: [],
 };
 
-function compileTest(node: MatchNode, field: FilterField): ValueTest {
+function compileTest(node: MatchNode, field: FilterField, compiling: Compiling): ValueTest {
   const { operator, value, selector } = node;
   if (!operatorsByType[field.type].includes(operator)) {
     throw new FilterSyntaxError(
@@ -143,6 +166,7 @@ function compileTest(node: MatchNode, field: FilterField): ValueTest {
       const pattern = compilePattern(value);
       if (pattern.type === 'failure')
         throw new FilterSyntaxError(`error parsing regexp: ${pattern.message}`);
+      compiling.cost += PATTERN_STEP_COST * (pattern.stepCount ?? 0);
       return (held) => typeof held === 'string' && pattern.test(held);
     }
     case 'empty':

@@ -4,13 +4,20 @@ import { kvList } from '../../features/data/kv/endpoints.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { Turns } from '../turns.js';
 import { type CutList, cutList } from './cut-list.js';
+import { EncodedParts } from './encoded-parts.js';
 import { Pace } from './pace.js';
 
 const partWeightMax = 8000;
 
 function cut(items: readonly unknown[], former?: CutList): Promise<CutList | undefined> {
   const pace = new Pace({ turns: new Turns(), partWeightMax }, undefined);
-  return cutList(items, { endpoint: kvList as SharedEndpoint, former, partWeightMax, pace });
+  return cutList(items, {
+    endpoint: kvList as SharedEndpoint,
+    encoded: new EncodedParts(0),
+    former,
+    partWeightMax,
+    pace,
+  });
 }
 
 const itemsOf = (list: CutList | undefined) => list?.parts.map((part) => part.items);

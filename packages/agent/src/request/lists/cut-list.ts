@@ -1,79 +1,92 @@
 import { filteredOut } from '../../store/filtered.js';
-import { isSame } from '../../store/structural-equality.js';
-import type { AclDemand } from '../access-rule.js';
-import type { SharedEndpoint } from '../endpoint.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
-import { weightOf } from '../weight.js';
+import { Chunker, type ChunkerOptions, REUSE_WORK } from './chunker.js';
 import type { Pace } from './pace.js';
-import { Cutter, Part, type Run } from './part.js';
-import { SufficientRights } from './sufficient-rights.js';
-import { LIST_WEIGHT_MAX } from './wire.js';
+import type { Part } from './part.js';
+import { Hidden } from './sharing.js';
 
-/** The most work for one item. Cutting does not look into long texts and values. */
-const ITEM_WORK_MAX = 2048;
+/** The indexes that are remembered for one content. A blocking query looks once, when it first wakes. */
+const INDEX_COUNT_MAX = 64;
 
-interface KnownPart {
-  readonly part: Part;
-  readonly rights: SufficientRights;
+/** Stands for the items of a list. All versions of a list that have equal items share it. */
+export class Content {
+  readonly #indexes = new Set<number>();
+
+  /** Notes that a caller has got these items with this index. */
+  noteAnswer(index: number): void {
+    // A caller gives the index 1 to get an answer at once.
+    if (index > 1) this.#indexes.add(index);
+    if (this.#indexes.size <= INDEX_COUNT_MAX) return;
+    const [oldest] = this.#indexes;
+    this.#indexes.delete(oldest as number);
+  }
+
+  /** Whether the list is known to have had these items at an index. */
+  wasAt(index: number): boolean {
+    return this.#indexes.has(index);
+  }
 }
 
-/** One version of a list, with all its items, whoever may see them. */
+/** One version of a list. */
 export interface CutList {
   readonly parts: readonly Part[];
   readonly weight: number;
-  /** A caller with these rights may see every item. */
-  readonly demands: readonly AclDemand[];
-  /** The parts by the name of their first item, for cutting the next version. */
-  readonly byName: ReadonlyMap<string, KnownPart>;
+  readonly itemCount: number;
+  /** Set if the list was made for one caller's rights, and lacks something because of them. */
+  readonly hidden: Hidden | undefined;
+  readonly content: Content;
 }
 
-export interface CutOptions {
-  readonly endpoint: SharedEndpoint;
+export interface CutOptions extends ChunkerOptions {
   /** An earlier version of the list, whose unchanged parts are reused. */
   readonly former: CutList | undefined;
-  readonly partWeightMax: number;
   readonly pace: Pace;
+  /** Asked before each further turn. False ends the work. */
+  readonly fits?: (size: Pick<CutList, 'weight' | 'itemCount'>) => boolean;
 }
 
-/** Cuts a list into parts. @returns undefined if it is too long to be shared. */
+/** Walks a whole list, and cuts it into parts. @returns undefined if it does not fit. */
 export async function cutList(
   items: Iterable<unknown>,
-  { endpoint, former, partWeightMax, pace }: CutOptions,
+  options: CutOptions,
 ): Promise<CutList | undefined> {
-  const cutter = new Cutter(partWeightMax);
-  const parts: Part[] = [];
-  const byName = new Map<string, KnownPart>();
-  const rights = new SufficientRights();
-  let listWeight = 0;
-  /** The former part that has the same items as the present run so far. */
-  let same: KnownPart | undefined;
-  const close = (): void => {
-    const run = cutter.cut();
-    const known = same?.part.items.length === run.items.length ? same : newPart(run, endpoint);
-    parts.push(known.part);
-    byName.set(endpoint.sharing.nameOf(run.items[0]), known);
-    for (const demand of known.rights.demands) rights.add(demand);
-  };
-  /** @returns the work that it took. */
-  const add = (item: unknown): number => {
-    const name = endpoint.sharing.nameOf(item);
-    const at = cutter.length;
-    if (at === 0) same = former?.byName.get(name);
-    if (!isSame(item, same?.part.items[at])) same = undefined;
-    const weight = same?.part.weights[at] ?? weightOf(item);
-    listWeight += weight;
-    if (cutter.add(item, name, weight)) close();
-    return Math.min(weight / 4, ITEM_WORK_MAX);
-  };
+  const { former, pace, fits } = options;
+  const chunker = await chunkerAfter(options);
+  let hidden: Hidden | undefined;
   for (const item of items) {
-    const work = PASSED_OVER_WEIGHT + (item === filteredOut ? 0 : add(item));
-    if (listWeight > LIST_WEIGHT_MAX) return undefined;
-    if (pace.isDue(work)) await pace.next();
+    let work = PASSED_OVER_WEIGHT;
+    if (item instanceof Hidden) hidden = item.join(hidden);
+    else if (item !== filteredOut) work = Math.max(work, chunker.add(item));
+    if (!pace.isDue(work)) continue;
+    if (fits?.(chunker) === false) return undefined;
+    await pace.next();
   }
-  if (cutter.length > 0) close();
-  return { parts, weight: listWeight, demands: rights.demands, byName };
+  return finishList(chunker, former, hidden);
 }
 
-function newPart(run: Run, { response, rule }: SharedEndpoint): KnownPart {
-  return { part: new Part(run, response), rights: SufficientRights.of(rule, run.items) };
+/** A chunker that may reuse every part of the former version. */
+export async function chunkerAfter(options: CutOptions): Promise<Chunker> {
+  const { former, pace } = options;
+  const chunker = new Chunker(options);
+  for (const part of former?.parts ?? []) {
+    chunker.offer(part);
+    if (pace.isDue(2 * REUSE_WORK)) await pace.next();
+  }
+  return chunker;
+}
+
+/** @returns `former` itself if nothing has changed. */
+export function finishList(
+  chunker: Chunker,
+  former: CutList | undefined,
+  hidden?: Hidden,
+): CutList {
+  const parts = chunker.finish();
+  const isSame =
+    former?.parts.length === parts.length &&
+    former.hidden === hidden &&
+    former.parts.every((part, at) => part === parts[at]);
+  if (isSame) return former;
+  const { weight, itemCount } = chunker;
+  return { parts, weight, itemCount, hidden, content: new Content() };
 }

@@ -4,10 +4,10 @@ import { RequestError } from '../request-error.js';
 import { weightOf } from '../weight.js';
 import type { HeldLists, HeldPart } from './held-lists.js';
 import type { Pace } from './pace.js';
-import { hashOf, LIST_WEIGHT_MAX, type Step, stepsCodec } from './wire.js';
+import { hashOf, type Step, stepsCodec } from './wire.js';
 
-/** It exceeds the sender's limit, because items may weigh more in another release. */
-const JOINED_WEIGHT_MAX = 4 * LIST_WEIGHT_MAX;
+/** A list may exceed the sender's limit by this factor, because items may weigh more in another release. */
+const WEIGHT_TOLERANCE = 4;
 
 export interface JoinOptions {
   readonly endpoint: Endpoint;
@@ -16,6 +16,8 @@ export interface JoinOptions {
   readonly held: HeldLists;
   /** The key under which `held` keeps the list. */
   readonly key: string;
+  /** The heaviest list that the request has allowed. */
+  readonly weightMax: number;
   readonly pace: Pace;
 }
 
@@ -30,6 +32,7 @@ export async function joinParts(
   options: JoinOptions,
 ): Promise<readonly HeldPart[] | undefined> {
   const { held, key, pace } = options;
+  const weightMax = WEIGHT_TOLERANCE * options.weightMax;
   const parts: HeldPart[] = [];
   let weight = 0;
   try {
@@ -40,7 +43,7 @@ export async function joinParts(
         parts.push(part);
         weight += part.weight;
       }
-      if (weight > JOINED_WEIGHT_MAX) throw malformed(`it exceeds ${JOINED_WEIGHT_MAX} bytes`);
+      if (weight > weightMax) throw malformed(`it exceeds ${weightMax} bytes`);
       if (pace.isDue(step.part.length)) await pace.next();
     }
     return held.keep(key, parts);

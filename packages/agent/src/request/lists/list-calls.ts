@@ -7,9 +7,7 @@ import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { HeldLists, type HeldPart } from './held-lists.js';
 import { joinParts } from './join-parts.js';
 import { Pace, valuesInTurns } from './pace.js';
-import { encodeHashes, latin1 } from './wire.js';
-
-const HELD_BYTES_MAX = 33_554_432;
+import { encodeHashes, LIST_WEIGHT_MAX, latin1, PARTS_WEIGHT_MAX } from './wire.js';
 
 /** One attempt to have a call answered by another agent. */
 export interface Hop {
@@ -32,13 +30,20 @@ export interface ListCallsOptions extends PartOptions {
 export class ListCalls {
   readonly #options: ListCallsOptions;
   readonly #held: HeldLists;
+  /** The heaviest list that this agent takes in parts. */
+  readonly #weightMax: number;
   /** The streamed answers under way, by peer and list, each with the calls that wait for it. */
   readonly #fetches = new Map<string, Set<(isHeld: boolean) => void>>();
   /** The bytes of hashes in unanswered calls. */
   #offeredBytes = 0;
 
-  constructor(options: ListCallsOptions, cacheShare = 1) {
-    this.#held = new HeldLists(HELD_BYTES_MAX * cacheShare);
+  /** @param bytesMax - the bound of the lists that this agent holds. */
+  constructor(options: ListCallsOptions, bytesMax: number = 2 * LIST_WEIGHT_MAX) {
+    this.#held = new HeldLists(bytesMax);
+    // One list must leave room for others.
+    this.#weightMax = Math.floor(
+      Math.max(LIST_WEIGHT_MAX, Math.min(PARTS_WEIGHT_MAX, bytesMax / 2)),
+    );
     this.#options = options;
   }
 
@@ -82,7 +87,8 @@ export class ListCalls {
     if (answer.isNotice) return answer;
     const named = offered.map((part) => (typeof part === 'string' ? held.part(part) : part));
     const pace = new Pace(partOptionsOf(call, this.#options));
-    const joining = { endpoint: call.endpoint, named, held, key: keyOf(call), pace };
+    const weightMax = this.#weightMax;
+    const joining = { endpoint: call.endpoint, named, held, key: keyOf(call), weightMax, pace };
     const parts = await joinParts(answer.messages(), joining).catch(throwRpcError);
     if (parts === undefined) return await this.#exchange(call.with({ minIndex: 0 }), hop, use);
     return this.#answerOf(call, parts, answer);
@@ -94,10 +100,11 @@ export class ListCalls {
     use: LongAnswerUse,
   ): { readonly asked: Call; readonly offered: readonly (HeldPart | string)[] } {
     const parts = this.#held.bytes === 0 ? [] : this.#held.list(keyOf(call));
-    if (parts.length === 0) return { asked: call.with({ takesParts: true }, use), offered: parts };
+    const takes = { takesParts: true, partsWeightMax: this.#weightMax };
+    if (parts.length === 0) return { asked: call.with(takes, use), offered: parts };
     const heldParts = encodeHashes(parts.map(({ hash }) => hash));
     const offered = call.options.minIndex > 0 ? parts.map(({ id }) => id) : parts;
-    return { asked: call.with({ takesParts: true, heldParts }, use), offered };
+    return { asked: call.with({ heldParts, ...takes }, use), offered };
   }
 
   #send(call: Call, { peer, send }: Hop): Promise<Answer> {

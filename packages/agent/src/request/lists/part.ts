@@ -1,6 +1,7 @@
-import { Buffer } from 'node:buffer';
-import type { Codec } from '../../store/codec.js';
-import { cutRepeated } from '../cut-repeated.js';
+import type { AclDemand } from '../access-rule.js';
+import type { SharedEndpoint } from '../endpoint.js';
+import type { BytesSlot, EncodedParts } from './encoded-parts.js';
+import { SufficientRights } from './sufficient-rights.js';
 import { hashOf } from './wire.js';
 
 /** Some neighbouring items of a list. */
@@ -9,54 +10,8 @@ export interface Run {
   /** The weight of each item. */
   readonly weights: readonly number[];
   readonly weight: number;
-}
-
-/**
- * Cuts a list into runs. Where a run ends depends only on the names and weights of its own items.
- * So a change moves only the cuts next to it, and all servers cut a list alike.
- */
-export class Cutter {
-  readonly #weightMax: number;
-  #items: unknown[] = [];
-  #weights: number[] = [];
-  #weight = 0;
-
-  /** A run has at least an eighth of `weightMax`, and a quarter on average. */
-  constructor(weightMax: number) {
-    this.#weightMax = weightMax;
-  }
-
-  /** The number of items since the last cut. */
-  get length(): number {
-    return this.#items.length;
-  }
-
-  /** @returns whether the run ends with this item. */
-  add(item: unknown, name: string, weight: number): boolean {
-    const weightMin = this.#weightMax / 8;
-    this.#items.push(item);
-    this.#weights.push(weight);
-    this.#weight += weight;
-    if (this.#weight < weightMin) return false;
-    return this.#weight >= this.#weightMax || fractionOf(name) * weightMin < weight;
-  }
-
-  cut(): Run {
-    const run = { items: this.#items, weights: this.#weights, weight: this.#weight };
-    this.#items = [];
-    this.#weights = [];
-    this.#weight = 0;
-    return run;
-  }
-}
-
-/** Spreads names evenly from 0 to 1: FNV-1a, mixed again since names often differ only at the end. */
-function fractionOf(name: string): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < name.length; at += 1) {
-    hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);
-  }
-  return (Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) >>> 0) / 2 ** 32;
+  /** False if only the end of its list has ended it, so that a further item would join it. */
+  readonly isClosed: boolean;
 }
 
 /** The hash and the length of a part's bytes. */
@@ -65,32 +20,39 @@ export interface Digest {
   readonly length: number;
 }
 
-/**
- * A part of a list at a server. It is encoded when another agent first needs it. It keeps its bytes
- * only while a cached list retains it, so that slow readers hold no bytes beyond the cache's bound.
- */
+/** The things that all parts of a list have in common. */
+export interface PartKind {
+  readonly endpoint: SharedEndpoint;
+  readonly encoded: EncodedParts;
+}
+
+/** A part of a list at a server. It is encoded when another agent first needs it. */
 export class Part implements Run {
   readonly items: readonly unknown[];
   readonly weights: readonly number[];
   readonly weight: number;
-  readonly #codec: Pick<Codec<unknown>, 'encode'>;
-  #retainCount = 0;
-  #bytes: Uint8Array | undefined;
-  /** The offset at which each item ends in the bytes. */
-  #ends: readonly number[] | undefined;
+  readonly isClosed: boolean;
+  readonly #kind: PartKind;
+  #slot: BytesSlot | undefined;
   #digest: Digest | undefined;
+  #demands: readonly AclDemand[] | undefined;
 
-  constructor({ items, weights, weight }: Run, codec: Pick<Codec<unknown>, 'encode'>) {
+  constructor({ items, weights, weight, isClosed }: Run, kind: PartKind) {
     this.items = items;
     this.weights = weights;
     this.weight = weight;
-    this.#codec = codec;
+    this.isClosed = isClosed;
+    this.#kind = kind;
   }
 
-  /** A part of items from other parts, whose bytes it copies in place of encoding them. */
-  static from(run: Run, sources: readonly (readonly [part: Part, at: number])[]): Part {
-    const encode = (): Uint8Array => Buffer.concat(sources.map(([part, at]) => part.#bytesAt(at)));
-    return new Part(run, { encode });
+  /** A caller with these rights may see every item. */
+  get demands(): readonly AclDemand[] {
+    this.#demands ??= SufficientRights.of(this.#kind.endpoint.rule, this.items).demands;
+    return this.#demands;
+  }
+
+  get hasDemands(): boolean {
+    return this.#demands !== undefined;
   }
 
   get hasDigest(): boolean {
@@ -105,25 +67,11 @@ export class Part implements Run {
   }
 
   bytes(): Uint8Array {
-    if (this.#retainCount === 0) return this.#codec.encode(this.items);
+    this.#slot ??= { bytes: undefined };
+    if (this.#slot.bytes !== undefined) return this.#slot.bytes;
     // Copy the bytes: the encoder's buffer also holds other messages.
-    this.#bytes ??= new Uint8Array(this.#codec.encode(this.items));
-    return this.#bytes;
-  }
-
-  retain(): void {
-    this.#retainCount += 1;
-  }
-
-  release(): void {
-    this.#retainCount -= 1;
-    if (this.#retainCount === 0) this.#bytes = undefined;
-  }
-
-  #bytesAt(at: number): Uint8Array {
-    if (this.#retainCount === 0) return this.#codec.encode([this.items[at]]);
-    const bytes = this.bytes();
-    this.#ends ??= cutRepeated(bytes, 0).map(({ byteOffset, length }) => byteOffset + length);
-    return bytes.subarray(this.#ends[at - 1] ?? 0, this.#ends[at]);
+    const bytes = new Uint8Array(this.#kind.endpoint.response.encode(this.items));
+    this.#kind.encoded.keep(this.#slot, bytes);
+    return bytes;
   }
 }

@@ -13,10 +13,12 @@ import { Job } from '../load/job.js';
 import { Scheduler } from '../load/scheduler.js';
 import type { ServerRole } from '../server-role.js';
 import { Turns } from '../turns.js';
-import { OUTDATED_MS_MAX, SharedLists } from './shared-lists.js';
+import { OUTDATED_MS_MAX } from './list-version.js';
+import { SharedLists } from './shared-lists.js';
 
 const endpoint = kvList as SharedEndpoint;
 const callOf = (prefix: string): Call => Call.ofRequest(endpoint, { prefix, separator: '' }, {});
+const wanted = (call: Call) => ({ endpoint, call, may: () => true });
 
 function setUp(): {
   holder: StateHolder;
@@ -37,7 +39,7 @@ function setUp(): {
   };
   const options = { turns: new Turns(), partWeightMax: 1000 };
   const role = holder as unknown as ServerRole;
-  const lists = new SharedLists(role, { clock, crowd: new Crowd(clock) }, options, 500_000);
+  const lists = new SharedLists(role, { clock, crowd: new Crowd(clock) }, options, 250_000);
   return { holder, clock, lists, put };
 }
 
@@ -45,7 +47,7 @@ test('a server keeps no more lists than fit, and no former state for them', asyn
   const { holder, lists, put } = setUp();
   for (const key of 'abcd') {
     put(key);
-    await lists.present(endpoint, callOf(key));
+    await lists.present(wanted(callOf(key)));
   }
   const former = new WeakRef(holder.state.trees);
   put('other');
@@ -58,7 +60,7 @@ test.each(['during', 'after'])('a row that is replaced %s a cut is freed soon', 
   const { clock, lists, put } = setUp();
   put('a');
   const row = lists
-    .present(endpoint, callOf('a'))
+    .present(wanted(callOf('a')))
     .then((list) => new WeakRef(list?.parts[0]?.items[0] as object));
   if (when === 'after') await row;
   put('a');
@@ -73,7 +75,7 @@ test('neither a current list nor a replaced one has a timer', async () => {
   const { clock, lists, put } = setUp();
   for (let count = 0; count < 2; count += 1) {
     put('a');
-    await lists.present(endpoint, callOf('a'));
+    await lists.present(wanted(callOf('a')));
     expect(clock.pendingCount).toBe(0);
   }
 });
@@ -85,8 +87,8 @@ test('a cut goes on for other callers if the one that began it leaves before its
   const first = Call.ofRequest(endpoint, { prefix: 'a', separator: '' }, { signal });
   const scheduler = new Scheduler({ clock, turns: new Turns() });
   first.job = new Job(scheduler, endpoint, first.options, signal);
-  const left = lists.present(endpoint, first).catch((error: unknown) => error);
-  const staying = lists.present(endpoint, callOf('a'));
+  const left = lists.present(wanted(first)).catch((error: unknown) => error);
+  const staying = lists.present(wanted(callOf('a')));
   signal.abort();
   expect((await staying)?.parts.flatMap(({ items }) => items)).toHaveLength(3);
   expect(await left).toMatchObject({ code: 'CANCELLED' });

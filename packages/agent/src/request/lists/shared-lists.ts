@@ -1,121 +1,75 @@
-import type { Cancel, CancelSignal, Clock } from '@konsul/runtime';
-import type { CancelWatch, WaitableWatchSet } from '../../store/watch-set.js';
-import { AnswerCache, type Cacheable } from '../cache/answer-cache.js';
+import type { Clock } from '@konsul/runtime';
+import type { State } from '../../store/state.js';
+import type { AclDemand } from '../access-rule.js';
+import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
 import type { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { cancelled, type WaitingWorld } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
-import { type CutList, cutList } from './cut-list.js';
+import { REUSE_WORK } from './chunker.js';
+import { type CutList, type CutOptions, cutList } from './cut-list.js';
+import { editList, editsOf } from './edit-list.js';
+import { EncodedParts } from './encoded-parts.js';
+import { Callers, type Cut, ListVersion } from './list-version.js';
 import { Pace } from './pace.js';
-import { latin1 } from './wire.js';
+import { SelectedLists, type WantedList } from './selected-lists.js';
+import { rightsKeyOf } from './sharing.js';
+import { SufficientRights } from './sufficient-rights.js';
+import { LIST_WEIGHT_MAX, latin1 } from './wire.js';
 
-export const LISTS_BYTES_MAX = 134_217_728;
-/** The memory of a list besides its items: its watches and entries in maps. */
-const OVERHEAD_BYTES = 4000;
-/** An outdated version lends its parts to the next cut for this long. It keeps deleted rows in memory. */
-export const OUTDATED_MS_MAX = 10_000;
+/** The memory of a list for each item. The rows themselves belong to the state. */
+const ITEM_BYTES = 64;
+/** The bound of the encoded parts, as a share of the bound of the lists. */
+const ENCODED_SHARE = 1 / 4;
 
-/**
- * A list between two changes. A watch tells when it ends, since an index can stand for two different
- * lists: it goes back after a restore, and when tombstones are deleted.
- */
-class Version implements Cacheable {
-  isCurrent = true;
-  bytes = 0;
-  /** Undefined while it is being cut, and if it is too long. */
-  list: CutList | undefined;
-  readonly #cancelWatch: CancelWatch;
-  #startTimer: (() => Cancel) | undefined;
-  #cancelTimer: Cancel | undefined;
-
-  constructor(watch: WaitableWatchSet) {
-    this.#cancelWatch = watch.onFire(() => {
-      this.isCurrent = false;
-      this.#cancelTimer = this.#startTimer?.();
-    });
-  }
-
-  fill(key: string, list: CutList | undefined): void {
-    this.list = list;
-    // The weight counts twice: for the encoded bytes, and for rows that the state has dropped.
-    this.bytes = OVERHEAD_BYTES + key.length + 2 * (list?.weight ?? 0);
-    for (const part of list?.parts ?? []) part.retain();
-  }
-
-  /** Calls `drop` some time after the list has changed, unless this version is released before. */
-  expire(clock: Clock, drop: () => void): void {
-    this.#startTimer = () => clock.schedule(clock.nowMs() + OUTDATED_MS_MAX, drop);
-    if (!this.isCurrent) this.#cancelTimer = this.#startTimer();
-  }
-
-  release(): void {
-    this.#cancelTimer?.();
-    this.#cancelWatch();
-    for (const part of this.list?.parts ?? []) part.release();
-  }
-}
-
-/** The callers that wait for one cut. Once all have left, no other may join. */
-class Callers {
-  readonly #signals: (CancelSignal | undefined)[];
-
-  constructor(first: CancelSignal | undefined) {
-    this.#signals = [first];
-  }
-
-  get aborted(): boolean {
-    while (this.#signals.at(-1)?.aborted === true) this.#signals.pop();
-    return this.#signals.length === 0;
-  }
-
-  join(signal: CancelSignal | undefined): boolean {
-    return this.#signals.length > 0 && this.#signals.push(signal) > 0;
-  }
-}
-
-interface Cut {
-  readonly version: Version;
-  readonly callers: Callers;
-  readonly done: Promise<CutList | undefined>;
-}
-
-/** The long lists that a server has cut into parts. All callers share them, whatever their token. */
+/** The lists that a server has cut into parts. All callers share them, whatever their token. */
 export class SharedLists {
   readonly #role: ServerRole;
   readonly #clock: Clock;
   readonly #crowd: Crowd;
   readonly #options: PartOptions;
-  readonly #versions: AnswerCache<Version>;
+  readonly #bytesMax: number;
+  readonly #versions: AnswerCache<ListVersion>;
+  readonly #encoded: EncodedParts;
+  readonly #selected: SelectedLists;
   /** The newest cut under way for each list. */
   readonly #cuts = new Map<string, Cut>();
+  /** The memory of the cuts under way that are above `LIST_WEIGHT_MAX`. */
+  readonly #heavyBytes = new Map<ListVersion, number>();
+  #versionCount = 0;
 
   constructor(
     role: ServerRole,
     { clock, crowd }: Pick<WaitingWorld, 'clock' | 'crowd'>,
     options: PartOptions,
-    bytesMax: number = LISTS_BYTES_MAX,
+    bytesMax: number,
   ) {
     this.#role = role;
     this.#clock = clock;
     this.#crowd = crowd;
     this.#options = options;
+    this.#bytesMax = bytesMax;
     this.#versions = new AnswerCache(bytesMax);
+    this.#encoded = new EncodedParts(bytesMax * ENCODED_SHARE);
+    const shared = { cache: this.#versions, encoded: this.#encoded, clock };
+    this.#selected = new SelectedLists(options, shared);
   }
 
   /** Whether a list is known to be long, so that nobody needs to read its beginning to find out. */
   isLong(call: Call): boolean {
     if (this.#versions.size + this.#cuts.size === 0) return false;
-    const key = keyOf(call);
+    const key = keyOf(call.endpoint as SharedEndpoint, call);
     const version = this.#cuts.get(key)?.version ?? this.#versions.find(key);
     if (version === undefined) return false;
     return version.isCurrent || (version.list?.weight ?? Infinity) >= this.#options.partWeightMax;
   }
 
   /** Whether an answer can be made without cutting a list from nothing. */
-  isKnown(call: Call): boolean {
-    const key = keyOf(call);
+  isKnown(wanted: WantedList): boolean {
+    const key = sharedKeyOf(wanted);
+    if (key === undefined) return false;
     return this.#cuts.has(key) || this.#versions.find(key)?.list !== undefined;
   }
 
@@ -123,66 +77,152 @@ export class SharedLists {
    * Waits while an outdated version of a list is being cut. All callers that arrive meanwhile then
    * share the next cut, however often the list changes.
    */
-  outdatedCut(call: Call): Promise<unknown> | undefined {
-    const cut = this.#cuts.get(keyOf(call));
+  outdatedCut(wanted: WantedList): Promise<unknown> | undefined {
+    const cut = this.#cuts.get(sharedKeyOf(wanted) ?? '');
     // The failure of a cut is reported to its own callers.
     return cut?.version.isCurrent === false ? cut.done.catch(() => undefined) : undefined;
   }
 
-  /** The list in the state at the time of this call; undefined if it is too long to be shared. */
-  async present(endpoint: SharedEndpoint, call: Call): Promise<CutList | undefined> {
-    const { signal } = call;
-    const key = keyOf(call);
-    const known = this.#versions.find(key);
-    if (known?.isCurrent === true) return known.list;
-    if (signal?.aborted) throw cancelled();
-    const running = this.#cuts.get(key);
-    const hasJoined = running?.version.isCurrent === true && running.callers.join(signal);
-    const list = await (hasJoined ? running : this.#begin(endpoint, call, known?.list)).done;
-    await this.#crowd.enter();
-    if (signal?.aborted) throw cancelled();
-    return list;
+  /**
+   * The items that a caller gets, from the state at the time of this call.
+   *
+   * @returns undefined if the list is too long to be shared.
+   */
+  async present(wanted: WantedList): Promise<CutList | undefined> {
+    const key = sharedKeyOf(wanted);
+    const known = key === undefined ? undefined : this.#versions.find(key);
+    const version = known?.isCurrent === true ? known : await this.#cut(wanted, key, known);
+    if (version.list === undefined || wanted.endpoint.sharing.summing) return version.list;
+    return await this.#selected.of(version, wanted);
   }
 
-  #begin(endpoint: SharedEndpoint, call: Call, former: CutList | undefined): Cut {
-    const key = keyOf(call);
+  async #cut(
+    wanted: WantedList,
+    key: string | undefined,
+    known: ListVersion | undefined,
+  ): Promise<ListVersion> {
+    const { signal } = wanted.call;
+    if (signal?.aborted) throw cancelled();
+    const running = this.#cuts.get(key ?? '');
+    const hasJoined = running?.version.isCurrent === true && running.callers.join(signal);
+    const version = await (hasJoined ? running : this.#begin(wanted, key, known)).done;
+    await this.#crowd.enter();
+    if (signal?.aborted) throw cancelled();
+    return version;
+  }
+
+  #begin(wanted: WantedList, key: string | undefined, known: ListVersion | undefined): Cut {
+    const { endpoint, call } = wanted;
+    const { state, restoredIndex } = this.#role;
     const watch = this.#role.createWatchSet('cache');
-    const items = endpoint.read(this.#role.state, call.request, watch).value as Iterable<unknown>;
-    const version = new Version(watch);
+    const items = endpoint.read(state, call.request, watch).value as Iterable<unknown>;
+    this.#versionCount += 1;
+    const version = new ListVersion(this.#versionCount, watch);
+    version.restoredIndex = restoredIndex;
+    // Equal parts from before a restore would keep a second copy of their rows.
+    const former = known?.restoredIndex === restoredIndex ? known : undefined;
     const callers = new Callers(call.signal);
     // The next version of a known list goes ahead of all jobs, because many callers wait for it.
     // A job that can still be refused would end the cut for all of its callers.
-    const isQueued = former === undefined && call.job?.isAdmitted === true;
-    const options = isQueued ? partOptionsOf(call, this.#options) : this.#options;
-    const pace = new Pace(options, callers);
-    const { partWeightMax } = this.#options;
-    const end = (): boolean => this.#cuts.get(key)?.version === version && this.#cuts.delete(key);
-    const done = cutList(items, { endpoint, former, partWeightMax, pace }).then(
-      (list) => {
-        version.fill(key, list);
-        const isNewest = end();
-        if (isNewest) this.#keep(key, version);
-        else version.release();
-        return list;
-      },
-      (error: unknown) => {
-        end();
-        version.release();
-        throw error;
-      },
-    );
-    const cut = { version, callers, done };
-    this.#cuts.set(key, cut);
+    const isQueued = former?.list === undefined && call.job?.isAdmitted === true;
+    const options: CutOptions = {
+      endpoint,
+      encoded: this.#encoded,
+      partWeightMax: this.#options.partWeightMax,
+      former: former?.list,
+      pace: new Pace(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
+    };
+    const { summing } = endpoint.sharing;
+    const making = summing
+      ? cutList(summing.readAs(state, call.request, wanted.may), options)
+      : this.#make(version, { state, request: call.request, items, former }, options);
+    const cut = { version, callers, done: this.#finish(key, version, making) };
+    if (key !== undefined) this.#cuts.set(key, cut);
     return cut;
   }
 
-  /** Apart from `#begin`, so that the callback keeps none of that method's variables in memory. */
-  #keep(key: string, version: Version): void {
-    if (!this.#versions.keep(key, version)) return;
-    version.expire(this.#clock, () => this.#versions.drop(key, version));
+  /** Edits the former version if the changes since then are known, and else walks the items. */
+  async #make(
+    version: ListVersion,
+    source: {
+      readonly state: State;
+      readonly request: unknown;
+      readonly items: Iterable<unknown>;
+      readonly former: ListVersion | undefined;
+    },
+    given: CutOptions,
+  ): Promise<CutList | undefined> {
+    const options = { ...given, fits: this.#fits.bind(this, version) };
+    const { endpoint, former, pace } = options;
+    const { editing } = endpoint.sharing;
+    const changes = editing && former && source.former?.changes?.read();
+    const edits =
+      changes && (await editsOf(changes, editing.editors(source.state, source.request), pace));
+    const list = edits
+      ? await editList(edits, { ...options, former, positionOf: editing.positionOf })
+      : await cutList(source.items, options);
+    const isSame = list === former && source.former !== undefined;
+    version.demands = isSame ? source.former.demands : await demandsOf(list, pace);
+    return list;
+  }
+
+  /** Apart from `#begin`, so that nothing which is kept refers to that method's state. */
+  async #finish(
+    key: string | undefined,
+    version: ListVersion,
+    making: Promise<CutList | undefined>,
+  ): Promise<ListVersion> {
+    let isKept = false;
+    try {
+      version.list = await making;
+      version.bytes = version.list === undefined ? 0 : bytesOf(version.list);
+      isKept = true;
+      return version;
+    } finally {
+      this.#heavyBytes.delete(version);
+      const isNewest = key !== undefined && this.#cuts.get(key)?.version === version;
+      if (isNewest) this.#cuts.delete(key);
+      if (isNewest && isKept) version.keepIn(this.#versions, key, this.#clock);
+      else version.release();
+    }
+  }
+
+  /** The heavy lists that are cut at the same time must fit into the cache together. */
+  #fits(version: ListVersion, size: Pick<CutList, 'weight' | 'itemCount'>): boolean {
+    if (size.weight <= LIST_WEIGHT_MAX) return true;
+    this.#heavyBytes.set(version, bytesOf(size));
+    let sum = 0;
+    for (const bytes of this.#heavyBytes.values()) sum += bytes;
+    return sum <= this.#bytesMax;
   }
 }
 
-function keyOf({ endpoint, body }: Call): string {
-  return `${endpoint.name} ${latin1(body)}`;
+/** The weight counts for rows that the state drops before the list is made again. */
+function bytesOf({ weight, itemCount }: Pick<CutList, 'weight' | 'itemCount'>): number {
+  return Math.min(weight, LIST_WEIGHT_MAX) + ITEM_BYTES * itemCount;
+}
+
+async function demandsOf(list: CutList | undefined, pace: Pace): Promise<readonly AclDemand[]> {
+  const rights = new SufficientRights();
+  for (const part of list?.parts ?? []) {
+    const work = part.hasDemands ? REUSE_WORK : 2 * REUSE_WORK * part.items.length;
+    for (const demand of part.demands) rights.add(demand);
+    if (pace.isDue(work)) await pace.next();
+  }
+  return rights.demands;
+}
+
+/** The key of the list from which all filters of a request select. */
+function keyOf({ name, request: codec, sharing }: SharedEndpoint, call: Call): string {
+  const unfiltered = sharing.filtering?.without(call.request);
+  return `${name} ${latin1(unfiltered === undefined ? call.body : codec.encode(unfiltered))}`;
+}
+
+/** Undefined if the list depends on rights that no other caller is known to have. */
+function sharedKeyOf({ endpoint, call, may }: WantedList): string | undefined {
+  const { summing } = endpoint.sharing;
+  const key = keyOf(endpoint, call);
+  if (summing === undefined || summing.demands.every((demand) => may(demand))) return key;
+  const rights = rightsKeyOf(may);
+  return rights && `as ${rights} ${key}`;
 }

@@ -1,43 +1,52 @@
 import { concatenate } from '../../store/snapshot.js';
 import type { AclPermissions } from '../access-rule.js';
 import { Answer, type Call } from '../call.js';
-import type { SharedEndpoint } from '../endpoint.js';
 import type { AnswerMetadata } from '../envelope.js';
-import { type PartOptions, partOptionsOf } from '../show-answer.js';
+import { markFor, type PartOptions, partOptionsOf } from '../show-answer.js';
 import type { CutList } from './cut-list.js';
 import { Pace, valuesInTurns } from './pace.js';
 import { Part } from './part.js';
-import { visibleParts } from './visible-parts.js';
-import { positionsIn, stepsCodec } from './wire.js';
+import { LIST_WEIGHT_MAX, PARTS_WEIGHT_MAX, positionsIn, stepsCodec } from './wire.js';
 
 const NO_BYTES = new Uint8Array(0);
 
 /** A part to send, or some neighbouring parts that the caller holds. */
 type PlannedStep = Part | { readonly from: number; count: number };
 
+/** The reason why a long list travels whole to another agent. */
+export type WholeReason =
+  /** It is sorted by distance. */
+  | 'order'
+  /** It is too large for the cache of the server or of the caller. */
+  | 'size'
+  /** An agent on the way has a release without parts. */
+  | 'release'
+  /** The caller watches the list, but names none of its parts. */
+  | 'not_held';
+
 export interface ShownList {
-  readonly endpoint: SharedEndpoint;
+  /** Only the items that the caller gets. */
   readonly list: CutList;
   readonly metadata: AnswerMetadata;
   readonly may: AclPermissions;
+  readonly onWhole: (reason: WholeReason) => void;
 }
 
 /**
- * Answers from a shared list. The caller's rights select the parts first. Its hashes only decide
+ * Answers from a shared list. The caller's rights have selected the parts. Its hashes only decide
  * which of these are left out, so a hash gets or confirms nothing that the caller may not read.
  */
 export async function showList(
   call: Call,
-  { endpoint, list, metadata: unmarked, may }: ShownList,
+  { list: { parts, hidden }, metadata: unmarked, may, onWhole }: ShownList,
   common: PartOptions,
 ): Promise<Answer> {
+  const { endpoint } = call;
   const options = partOptionsOf(call, common);
-  const { partWeightMax } = options;
   const pace = new Pace(options, call.signal);
-  const { parts, mark } = await visibleParts(list, { endpoint, may, partWeightMax, pace });
-  const metadata = mark === undefined ? unmarked : { ...unmarked, ...mark };
+  const metadata = hidden === undefined ? unmarked : { ...unmarked, ...markFor(hidden, may) };
   const { values, sharedWeight } = valuesInTurns(parts, common, call.job);
-  if (sharedWeight < partWeightMax) {
+  if (sharedWeight < options.partWeightMax) {
     const items = parts.flatMap((part) => part.items);
     return Answer.ofValue(endpoint, items, metadata);
   }
@@ -46,18 +55,16 @@ export async function showList(
   if (call.longAnswerUse === 'parts') {
     return Answer.ofParts(endpoint, { values, messages: whole, sharedWeight }, metadata);
   }
+  const { takesParts, heldParts, partsWeightMax = LIST_WEIGHT_MAX, minIndex } = call.options;
+  if (takesParts !== true || sharedWeight > Math.min(partsWeightMax, PARTS_WEIGHT_MAX)) {
+    onWhole(takesParts === true ? 'size' : 'release');
+    return Answer.ofParts(endpoint, { values, messages: whole }, metadata);
+  }
+  if (minIndex > 1 && !heldParts?.length) onWhole('not_held');
   for (const part of parts) {
     if (part.hasDigest) continue;
     part.digest();
     if (pace.isDue(part.weight)) await pace.next();
-  }
-  const { takesParts, heldParts } = call.options;
-  if (takesParts !== true) {
-    return Answer.ofParts(
-      endpoint,
-      { values, messages: whole, bytesMin: lengthOf(parts) },
-      metadata,
-    );
   }
   const steps = plan(parts, positionsIn(heldParts));
   const messages = (): AsyncIterable<Uint8Array> => messagesOf(steps, encodeStep, pace);

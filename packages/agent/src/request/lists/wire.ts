@@ -4,11 +4,13 @@ import type { Codec } from '../../store/codec.js';
 import { count, listCodec, messageCodec, passingBytes } from '../../store/message.js';
 
 const HASH_BYTES = 16;
-/** A server ignores further hashes. The longest shared list has half as many parts. */
-const HELD_COUNT_MAX = 4096;
 
-/** A heavier list is not shared, but read from the state while it is sent. */
+/** The heaviest list that an agent takes in parts, unless its request names another weight. */
 export const LIST_WEIGHT_MAX = 16_777_216;
+/** The most that a request may name. */
+export const PARTS_WEIGHT_MAX: number = 16 * LIST_WEIGHT_MAX;
+/** A server ignores further hashes. The heaviest list has half as many parts. */
+const HELD_COUNT_MAX = 65_536;
 
 /**
  * One step in putting a list together: `count` of the caller's parts, beginning at position `from`

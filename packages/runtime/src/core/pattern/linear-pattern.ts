@@ -3,7 +3,12 @@ import { compileSteps, type Step } from './pattern-steps.js';
 
 /** A compiled pattern, or the reason why the source is invalid. */
 export type LinearPattern =
-  | { readonly type: 'pattern'; readonly test: (text: string) => boolean }
+  | {
+      readonly type: 'pattern';
+      readonly test: (text: string) => boolean;
+      /** The most steps that `test` takes for each character. */
+      readonly stepCount?: number;
+    }
   | { readonly type: 'failure'; readonly message: string };
 
 /**
@@ -26,7 +31,11 @@ export function compileWholePattern(source: string): LinearPattern {
 function compile(source: string, isWhole: boolean): LinearPattern {
   try {
     const steps = compileSteps(source, false);
-    return { type: 'pattern', test: (text) => hasMatch(steps, text, isWhole) };
+    return {
+      type: 'pattern',
+      stepCount: steps.length,
+      test: (text) => hasMatch(steps, text, isWhole),
+    };
   } catch (error) {
     if (!(error instanceof PatternSyntaxError)) throw error;
     return { type: 'failure', message: error.detail };

@@ -22,7 +22,8 @@ export function permissionsFrom(parts: {
     const spelling = rules?.guardedSpellingOf(demand);
     return spelling && `Lookups ignore letter case, and a rule forbids writing "${spelling}"`;
   };
-  return Object.assign(may, { bearer, reasonAgainst });
+  const rulesId = (): string => (rules === undefined ? 'none' : `${defaultPolicy}/${rules.id}`);
+  return Object.assign(may, { bearer, reasonAgainst, rulesId });
 }
 
 /** The parts of a caller's token that may be shown to others: never its secret. */

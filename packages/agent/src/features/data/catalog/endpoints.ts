@@ -33,12 +33,8 @@ import {
   registerCommand,
 } from './commands.js';
 import { failoverProblem } from './failover-targets.js';
-import {
-  instanceSharing,
-  isVisibleInstance,
-  nodeMetaFilter,
-  serviceQueryOf,
-} from './instance-query.js';
+import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
+import { instanceSharing } from './instance-sharing.js';
 import { withoutLoweringNote } from './lowered-checks.js';
 import { meshProblem } from './mesh.js';
 import {
@@ -56,10 +52,12 @@ import {
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
 import { claimFailure } from './node-claims.js';
-import { isByDistance, sortByDistance } from './node-order.js';
+import { sortByDistance } from './node-order.js';
+import { nodesSharing } from './node-sharing.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
-import { listServices, type ServiceTags, tagFilterOf } from './service-tags.js';
+import { listSelectedServices, servicesSharing } from './selected-services.js';
+import { type ServiceTags, showService } from './service-tags.js';
 import { instancesOfService, type ServiceInstance, servicesOfNode } from './services.js';
 import { deregistrationDemands, registrationDemands } from './write-rights.js';
 
@@ -85,14 +83,14 @@ export const catalogListNodes: ReadEndpoint<
   rule: listOf(({ node }, may) => may(nodeRead(node))),
   request: nodesRequestCodec,
   response: nodesCodec,
-  sharing: { nameOf: ({ node }) => node, isUnwatched: isByDistance },
+  sharing: nodesSharing,
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
     return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
   },
 };
 
-/** Lists all services with their tags, sorted by name. */
+/** Lists the services with their tags, sorted by name. Servers of older releases ignore a filter. */
 export const catalogListServices: ReadEndpoint<
   NodesRequest,
   readonly ServiceTags[],
@@ -103,15 +101,22 @@ export const catalogListServices: ReadEndpoint<
   rule: {
     authorise: () => undefined,
     show(services, may) {
-      const readable = services.filter(({ service }) => may(serviceRead(service)));
-      const value = readable.map(tagFilterOf(may));
+      const show = showService(may);
+      const value = services.flatMap((found) => show(found) ?? []);
       const isWhole = services.every(({ tags }, at) => value[at]?.tags.length === tags.length);
       return { value, isTrimmed: !isWhole };
     },
   },
   request: nodesRequestCodec,
   response: servicesCodec,
-  read: (state, { nodeMeta }, watch) => listServices(state, watch, nodeMetaFilter(nodeMeta)),
+  sharing: servicesSharing,
+  read: listSelectedServices,
+};
+
+/** The same under a name that older releases refuse, so that no filter is ignored. */
+export const catalogFilterServices: typeof catalogListServices = {
+  ...catalogListServices,
+  name: 'Catalog.FilterServices',
 };
 
 /** The instances of a service, whatever their health. */
@@ -125,7 +130,7 @@ export const catalogServiceNodes: ReadEndpoint<
   rule: listOf(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
-  sharing: instanceSharing,
+  sharing: instanceSharing('service'),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };

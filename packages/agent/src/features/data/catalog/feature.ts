@@ -6,6 +6,7 @@ import { coordinateTable } from './coordinates.js';
 import {
   catalogDatacenters,
   catalogDeregister,
+  catalogFilterServices,
   catalogListNodes,
   catalogListServices,
   catalogNodeServices,
@@ -34,6 +35,7 @@ export const catalog: Feature = defineFeature({
     catalogConnectNodes,
     catalogDatacenters,
     catalogDeregister,
+    catalogFilterServices,
     catalogListNodes,
     catalogListServices,
     catalogNodeServices,

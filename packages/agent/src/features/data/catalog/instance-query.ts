@@ -1,8 +1,6 @@
 import type { AclPermissions } from '../../../request/access-rule.js';
-import type { ListSharing } from '../../../request/endpoint.js';
 import type { ServiceRequest } from './messages.js';
 import type { CatalogNode, TextMap } from './model.js';
-import { isByDistance } from './node-order.js';
 import type { ServiceInstance, ServiceQuery } from './services.js';
 
 /** Makes a filter for nodes whose metadata contains all pairs of `wanted`; undefined if `wanted` is empty. */
@@ -36,8 +34,3 @@ export function isVisibleInstance(
     may({ resource: 'service', name: service.service, access: 'read' })
   );
 }
-
-export const instanceSharing: ListSharing<ServiceRequest, ServiceInstance> = {
-  nameOf: ({ service }) => `${service.node}/${service.id}`,
-  isUnwatched: isByDistance,
-};

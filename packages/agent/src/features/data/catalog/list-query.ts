@@ -6,9 +6,14 @@ import type { HttpConfig } from '../../../kit/http/route.js';
 import type { NodesRequest } from './messages.js';
 import type { TextMap } from './model.js';
 
-/** Reads from the URL's query which nodes to list, and in what order. */
+/**
+ * Reads from the URL's query which items to list, and in what order. The route must still apply the
+ * filter to the answer, which may come from Consul or from a server of an older release.
+ */
 export function nodesRequestOf(request: ApiRequest, config: HttpConfig): NodesRequest {
-  return { nodeMeta: nodeMetaOf(request), near: nearOf(request, config) };
+  const nodes = { nodeMeta: nodeMetaOf(request), near: nearOf(request, config) };
+  const filter = request.text('filter');
+  return filter === '' ? nodes : { filter, isTranslated: isTranslated(request, config), ...nodes };
 }
 
 function nodeMetaOf(request: ApiRequest): TextMap {

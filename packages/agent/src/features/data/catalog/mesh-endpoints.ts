@@ -1,7 +1,8 @@
 import { demandAll, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Filtered } from '../../../store/filtered.js';
-import { instanceSharing, isVisibleInstance, serviceQueryOf } from './instance-query.js';
+import { isVisibleInstance, serviceQueryOf } from './instance-query.js';
+import { healthSharing, instanceSharing } from './instance-sharing.js';
 import { meshInstancesOf } from './mesh-instances.js';
 import {
   type ServiceRequest,
@@ -24,7 +25,7 @@ export const catalogConnectNodes: ReadEndpoint<
   rule: listOf(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
-  sharing: instanceSharing,
+  sharing: instanceSharing('connect'),
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -48,7 +49,7 @@ export const healthConnectNodes: ReadEndpoint<
   },
   request: serviceRequestCodec,
   response: serviceHealthCodec,
-  sharing: instanceSharing,
+  sharing: healthSharing('connect'),
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };

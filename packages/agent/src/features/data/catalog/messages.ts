@@ -24,6 +24,10 @@ export interface NodesRequest {
   readonly nodeMeta: TextMap;
   /** Sort by distance from this node; empty: sort by name. */
   readonly near: string;
+  /** The expression of `?filter=`. Servers of older releases ignore it. */
+  readonly filter?: string;
+  /** Whether the filter sees WAN addresses. */
+  readonly isTranslated?: boolean;
 }
 
 /** The request for the instances of a service. */
@@ -69,6 +73,8 @@ export function joinNode(parts: readonly NodePart[]): NodeWithServices | undefin
 export const nodesRequestCodec: Codec<NodesRequest> = messageCodec<NodesRequest>({
   nodeMeta: textMap(1),
   near: text(2),
+  filter: maybe(text(14)),
+  isTranslated: maybe(flag(15)),
 });
 
 /** Codec of {@link ServiceRequest}. */
@@ -78,6 +84,8 @@ export const serviceRequestCodec: Codec<ServiceRequest> = messageCodec<ServiceRe
   nodeMeta: textMap(3),
   near: text(4),
   passingOnly: flag(5),
+  filter: maybe(text(14)),
+  isTranslated: maybe(flag(15)),
 });
 
 /** Codec of {@link ChecksRequest}. */
@@ -85,6 +93,8 @@ export const checksRequestCodec: Codec<ChecksRequest> = messageCodec<ChecksReque
   name: text(1),
   nodeMeta: textMap(2),
   near: text(3),
+  filter: maybe(text(14)),
+  isTranslated: maybe(flag(15)),
 });
 
 /** Codec of nodes. */

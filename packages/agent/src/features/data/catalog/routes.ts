@@ -1,13 +1,7 @@
 import type * as api from '@konsul/client/api';
-import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
+import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import {
-  type ApiResponse,
-  asMap,
-  inField,
-  json,
-  jsonList,
-} from '../../../kit/http/api-response.js';
+import { type ApiResponse, asMap, inField, json } from '../../../kit/http/api-response.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { deregistrationBody, registrationBody } from './catalog-registration.js';
@@ -15,20 +9,18 @@ import {
   catalogDatacenters,
   catalogDeregister,
   catalogListNodes,
-  catalogListServices,
   catalogNodeServices,
   catalogRegister,
   catalogServiceNodes,
-  internalNodeDump,
 } from './endpoints.js';
 import { nodeSchema, serviceNodeSchema, serviceSchema } from './filter-schemas.js';
-import { answerServicesEverywhere } from './global-view.js';
 import { listInstances } from './instance-routes.js';
 import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
 import { catalogConnectNodes } from './mesh-endpoints.js';
 import type { NodePart } from './messages.js';
 import { nodeView } from './node-views.js';
 import { nodeServiceView, serviceNodeView } from './service-view.js';
+import { listServices } from './services-route.js';
 
 const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
 
@@ -130,50 +122,6 @@ function listNodes(
     answer: (nodes) => json(filter.list(nodes.map((node) => nodeView(node, addresses)))),
     ofPeer: [],
     isDiscovery: true,
-  });
-}
-
-/**
- * Lists the services. A filter applies to their instances; the answer then has only the names and
- * tags of matching instances.
- */
-function listServices(
-  context: RouteContext,
-  request: ApiRequest,
-): Promise<AnswerTo<'GET /v1/catalog/services'>> {
-  if (request.datacenter === '*') return answerServicesEverywhere(context, request);
-  const filter = filterOf(request, serviceNodeSchema);
-  const query = nodesRequestOf(request, context.config);
-  const shared = { query, ofPeer: {}, isDiscovery: true };
-  if (!filter.isActive) {
-    return answerRead(context, request, {
-      ...shared,
-      endpoint: catalogListServices,
-      answer: (services) =>
-        asMap(json(services.map(({ service, tags }) => [service, tags] as const))),
-    });
-  }
-  const addresses = { isTranslated: isTranslated(request, context.config) };
-  const tagsOf = new Map<string, Set<string>>();
-  return answerGathered(context, request, {
-    ...shared,
-    endpoint: internalNodeDump,
-    gather(dumps) {
-      for (const { node, services } of dumps) {
-        for (const service of services) {
-          if (!filter.matches(serviceNodeView({ node, service }, addresses))) continue;
-          const tags = tagsOf.get(service.service) ?? new Set();
-          tagsOf.set(service.service, tags);
-          for (const tag of service.tags) tags.add(tag);
-        }
-      }
-    },
-    answer() {
-      const names = [...tagsOf.keys()].sort();
-      return asMap(
-        jsonList(names, (name) => [name, [...(tagsOf.get(name) ?? [])].sort()] as const),
-      );
-    },
   });
 }
 

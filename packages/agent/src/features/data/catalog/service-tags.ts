@@ -1,11 +1,11 @@
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
-import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import { SubtreeDigests } from '../../../store/subtree-digests.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import type { CatalogNode, NodeService } from './model.js';
-import { nodeTable, serviceTable } from './table.js';
+import type { NodeService } from './model.js';
+import { serviceTable } from './table.js';
 
 /** The tags of an instance, and the node whose readers may see them. */
 export type TaggedInstance = Pick<NodeService, 'node' | 'tags'>;
@@ -40,28 +40,21 @@ export function tagFilterOf(may: AclPermissions): (found: ServiceTags) => Servic
   };
 }
 
+/** Like {@link tagFilterOf}. The function returns undefined if the caller may not read the service. */
+export function showService(may: AclPermissions): (found: ServiceTags) => ServiceTags | undefined {
+  const visible = tagFilterOf(may);
+  return (found) =>
+    may({ resource: 'service', name: found.service, access: 'read' }) ? visible(found) : undefined;
+}
+
 /** Every service with its tags, by name. Names that differ in letter case count separately. */
-export function listServices(
-  state: State,
-  watch: WatchSet,
-  nodeFilter?: (node: CatalogNode) => boolean,
-): QueryAnswer<Filtered<ServiceTags>> {
-  const instances = treeOf(state, serviceTable, 'service');
-  watch.addPrefix(instances.name, '');
-  if (nodeFilter === undefined) {
-    return { index: tablesIndex(state, serviceTable), value: joined(cachedParts.of(instances)) };
-  }
-  watch.addPrefix(nodeTable.name, '');
-  const nodes = treeOf(state, nodeTable);
-  const parts = filterMap(instances.entries(), ({ value }) => {
-    const node = nodes.get(tableKey(value.node));
-    return node !== undefined && nodeFilter(node) ? [partOf(value.service, [value])] : filteredOut;
-  });
-  return { index: tablesIndex(state, nodeTable, serviceTable), value: joined(parts) };
+export function listServices(state: State, watch: WatchSet): QueryAnswer<Filtered<ServiceTags>> {
+  watch.addPrefix(serviceTable.treeNames.service, '');
+  return { index: tablesIndex(state, serviceTable), value: joinServices(runsOf(state)) };
 }
 
 /** Some instances of a service that spell its name alike. */
-interface Part {
+export interface Part {
   readonly service: string;
   /** The same for all spellings. */
   readonly key: ByteString;
@@ -70,13 +63,21 @@ interface Part {
   readonly instances: readonly NodeService[];
 }
 
-const cachedParts = new SubtreeDigests<NodeService, readonly Part[]>((instances) => {
+/** Some neighbouring instances. It is the same object for as long as none of them changes. */
+export type Run = readonly Part[];
+
+const cachedRuns = new SubtreeDigests<NodeService, Run>((instances) => {
   const bySpelling = new Map<string, NodeService[]>();
   for (const instance of instances) append(bySpelling, instance.service, instance);
   return Array.from(bySpelling, ([service, own]) => partOf(service, own));
 });
 
-function partOf(service: string, instances: readonly NodeService[]): Part {
+/** All instances, by service. */
+export function runsOf(state: State): Filtered<Run> {
+  return cachedRuns.of(treeOf(state, serviceTable, 'service'));
+}
+
+export function partOf(service: string, instances: readonly NodeService[]): Part {
   return { service, key: tableKey(service), tags: tagsOf(instances), instances };
 }
 
@@ -98,23 +99,34 @@ function append<Item>(lists: Map<string, Item[]>, name: string, item: Item): voi
  */
 const STEP_INSTANCE_COUNT = 16;
 
-/** Joins parts that are sorted by key into services. */
-function* joined(runs: Filtered<readonly Part[]>): Generator<ServiceTags | typeof filteredOut> {
+/**
+ * Joins runs into services.
+ *
+ * @param readsAllNodes - whether the caller's rights spare it the visit of the instances.
+ */
+export function* joinServices(
+  runs: Filtered<Run>,
+  readsAllNodes: boolean = false,
+): Generator<ServiceTags | typeof filteredOut> {
   let key = '';
   let uncounted = 0;
   const bySpelling = new Map<string, Part[]>();
   for (const run of runs) {
-    for (const part of run === filteredOut ? [] : run) {
+    if (run === filteredOut) {
+      yield run;
+      continue;
+    }
+    uncounted += 1;
+    for (const part of run) {
       if (part.key !== key) {
         for (const [service, parts] of bySpelling) yield new JoinedParts(service, parts);
         bySpelling.clear();
         key = part.key;
       }
       append(bySpelling, part.service, part);
-      uncounted += Math.max(part.instances.length, part.tags.length);
-      for (; uncounted >= STEP_INSTANCE_COUNT; uncounted -= STEP_INSTANCE_COUNT) yield filteredOut;
+      uncounted += Math.max(readsAllNodes ? 1 : part.instances.length, part.tags.length);
     }
-    yield filteredOut;
+    for (; uncounted >= STEP_INSTANCE_COUNT; uncounted -= STEP_INSTANCE_COUNT) yield filteredOut;
   }
   for (const [service, parts] of bySpelling) yield new JoinedParts(service, parts);
 }

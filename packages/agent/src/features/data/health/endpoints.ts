@@ -1,17 +1,12 @@
 import { type NameRequest, nameRequestCodec } from '../../../kit/plain-codecs.js';
 import { type AccessRule, type AclPermissions, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
-import { tableKey } from '../../../store/byte-string.js';
-import { type Filtered, keep } from '../../../store/filtered.js';
-import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { Filtered } from '../../../store/filtered.js';
+import { type QueryAnswer, type State, tablesIndex } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
-import {
-  instanceSharing,
-  isVisibleInstance,
-  nodeMetaFilter,
-  serviceQueryOf,
-} from '../catalog/instance-query.js';
+import { isVisibleInstance, serviceQueryOf } from '../catalog/instance-query.js';
+import { healthSharing } from '../catalog/instance-sharing.js';
 import {
   type ChecksRequest,
   checksCodec,
@@ -20,11 +15,18 @@ import {
   serviceHealthCodec,
   serviceRequestCodec,
 } from '../catalog/messages.js';
-import type { CheckStatus, HealthCheck } from '../catalog/model.js';
-import { isByDistance, sortByDistance } from '../catalog/node-order.js';
+import type { HealthCheck } from '../catalog/model.js';
+import { sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
+import {
+  checksInStateSharing,
+  isStatus,
+  nodeChecksSharing,
+  onNodesWith,
+  serviceChecksSharing,
+} from './check-sharing.js';
 
 function maySeeCheck(check: HealthCheck, may: AclPermissions): boolean {
   return (
@@ -32,10 +34,6 @@ function maySeeCheck(check: HealthCheck, may: AclPermissions): boolean {
     (check.serviceName === '' ||
       may({ resource: 'service', name: check.serviceName, access: 'read' }))
   );
-}
-
-function nameOf({ node, checkId }: HealthCheck): string {
-  return `${node}/${checkId}`;
 }
 
 const checksRule: AccessRule<unknown, readonly HealthCheck[]> = listOf(maySeeCheck);
@@ -51,7 +49,7 @@ export const healthServiceNodes: ReadEndpoint<
   rule: listOf<ServiceHealth>(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceHealthCodec,
-  sharing: instanceSharing,
+  sharing: healthSharing('service'),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };
@@ -69,7 +67,7 @@ export const healthNodeChecks: ReadEndpoint<
   rule: checksRule,
   request: nameRequestCodec,
   response: checksCodec,
-  sharing: { nameOf },
+  sharing: nodeChecksSharing,
   read: (state, { name }, watch) => checksOfNode(state, name, watch),
 };
 
@@ -84,7 +82,7 @@ export const healthServiceChecks: ReadEndpoint<
   rule: checksRule,
   request: checksRequestCodec,
   response: checksCodec,
-  sharing: { nameOf, isUnwatched: isByDistance },
+  sharing: serviceChecksSharing,
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
 };
@@ -103,17 +101,13 @@ export const healthChecksInState: ReadEndpoint<
   rule: checksRule,
   request: checksRequestCodec,
   response: checksCodec,
-  sharing: { nameOf, isUnwatched: isByDistance },
+  sharing: checksInStateSharing,
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
     const found = checksInStatus(state, request.name, watch);
     return arrange(state, { request, watch, found });
   },
 };
-
-function isStatus(name: string): name is CheckStatus | 'any' {
-  return ['any', 'passing', 'warning', 'critical'].includes(name);
-}
 
 /** Drops the checks of nodes that do not match the request, and sorts the rest by distance. */
 function arrange(
@@ -125,16 +119,12 @@ function arrange(
   },
 ): QueryAnswer<Filtered<HealthCheck>> {
   const { request, watch, found } = query;
-  const isWanted = nodeMetaFilter(request.nodeMeta);
   const order = { near: request.near, nodeOf: ({ node }: HealthCheck) => node };
-  if (isWanted === undefined) {
+  if (Object.keys(request.nodeMeta).length === 0) {
     return { index: found.index, value: sortByDistance(state, found.value, order) };
   }
   watch.addPrefix(nodeTable.name, '');
-  const wanted = keep(found.value, (check) => {
-    const node = treeOf(state, nodeTable).get(tableKey(check.node));
-    return node !== undefined && isWanted(node);
-  });
+  const wanted = onNodesWith(state, request.nodeMeta, found.value);
   return {
     index: Math.max(found.index, tablesIndex(state, nodeTable)),
     value: sortByDistance(state, wanted, order),

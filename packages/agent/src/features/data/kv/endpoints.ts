@@ -23,6 +23,7 @@ import {
 import { GLOBAL_PREFIX } from './global-keys.js';
 import { refuseUnreadLock, withGlobalHolder, withGlobalHolders } from './global-lock-table.js';
 import { globalKvRule, lockedWriteOf } from './global-write.js';
+import { keysSharing, pairsSharing } from './key-sharing.js';
 import { acquireKvCommand, type LockCommand, releaseKvCommand } from './locks.js';
 import { getKv, listKv, listKvKeys } from './pairs.js';
 import { type KvPair, keyCodec, kvPairCodec } from './table.js';
@@ -108,7 +109,7 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
   rule: listedKeys(({ key }) => key),
   request: keysRequestCodec,
   response: kvPairsCodec,
-  sharing: { nameOf: ({ key }) => key },
+  sharing: pairsSharing,
   read: (state, { prefix }, watch) =>
     withGlobalHolders(state, { prefix, ...listKv(state, prefix, watch) }, watch),
 };
@@ -124,7 +125,7 @@ export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<B
   rule: listedKeys((key) => key),
   request: keysRequestCodec,
   response: keysCodec,
-  sharing: { nameOf: (key) => key },
+  sharing: keysSharing,
   read: (state, request, watch) => listKvKeys(state, request, watch),
 };
 

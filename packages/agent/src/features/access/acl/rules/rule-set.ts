@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { AclDemand, AclResource } from '../../../../request/access-rule.js';
 import { foldCase, toByteString } from '../../../../store/byte-string.js';
 import { type AccessLevel, type AclRule, allows, strongerLevel } from './rule.js';
@@ -20,6 +21,7 @@ const CASELESS: readonly AclResource[] = ['intention', 'node', 'query', 'service
 /** The joined rules of any number of policies, indexed for fast decisions. */
 export class RuleSet {
   readonly #ruled = new Map<AclResource, Ruled>();
+  #id: string | undefined;
 
   /** If several rules name the same thing, `deny` wins, or else the rule that allows the most. */
   constructor(rules: Iterable<AclRule>) {
@@ -31,6 +33,22 @@ export class RuleSet {
       const lengths = new Set(Array.from(ruled.prefixes.keys(), (prefix) => prefix.length));
       ruled.lengths = [...lengths].sort((left, right) => right - left);
     }
+  }
+
+  /** A hash of the rules, so that tokens with the same policies can share results. */
+  get id(): string {
+    this.#id ??= createHash('sha256')
+      .update(
+        JSON.stringify(
+          Array.from(this.#ruled, ([word, { exact, prefixes }]) => [
+            word,
+            [...exact],
+            [...prefixes],
+          ]),
+        ),
+      )
+      .digest('base64');
+    return this.#id;
   }
 
   /**

@@ -1,0 +1,240 @@
+import { compileFilter, type Filter } from '../../../kit/filter/filter-expression.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
+import { Hidden, type ListSharing, rightsKeyOf } from '../../../request/lists/sharing.js';
+import { RequestError } from '../../../request/request-error.js';
+import { tableKey } from '../../../store/byte-string.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
+import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { WatchSet } from '../../../store/watch-set.js';
+import { serviceNodeSchema } from './filter-schemas.js';
+import { isVisibleInstance, nodeMetaFilter } from './instance-query.js';
+import type { NodesRequest } from './messages.js';
+import type { CatalogNode, NodeService } from './model.js';
+import {
+  joinServices,
+  partOf,
+  type Run,
+  runsOf,
+  type ServiceTags,
+  showService,
+} from './service-tags.js';
+import { serviceNodeView } from './service-view.js';
+import { checkTable, nodeTable, serviceTable } from './table.js';
+
+/** The number of requests whose results are cached for each run of instances. */
+export const SELECTION_COUNT_MAX = 32;
+/** Making the JSON of an instance takes as long as this many steps of a list. */
+const VIEW_STEPS = 2;
+
+const READ_ALL = [
+  { resource: 'node', name: '', access: 'read', isPrefix: true },
+  { resource: 'service', name: '', access: 'read', isPrefix: true },
+] as const;
+
+/** The instances of a run that a request selects. */
+interface Selected {
+  readonly run: Run;
+  /** Set if the caller may not read an instance, so that the filter was not applied to it. */
+  readonly hidden: Hidden | undefined;
+  /** The sum of the indexes of the instances' nodes; undefined if the nodes do not matter. */
+  readonly nodeIndexes: number | undefined;
+  /** The version of the nodes for which that sum was last checked. */
+  checkedFor: object;
+}
+
+const NO_RUN: Run = [];
+/** The request that was used longest ago comes first. */
+const selections = new Map<string, WeakMap<Run, Selected>>();
+const stamps = new WeakMap<object, object>();
+
+/** Shares the list of services among the callers with equal rights. */
+export const servicesSharing: ListSharing<NodesRequest, ServiceTags> = {
+  nameOf: ({ service }) => service,
+  isSelective: () => true,
+  summing: { demands: READ_ALL, readAs: servicesFor },
+};
+
+/** The services that have instances which match a request, for a caller with all rights. */
+export function listSelectedServices(
+  state: State,
+  request: NodesRequest,
+  watch: WatchSet,
+): QueryAnswer<Filtered<ServiceTags>> {
+  const hasFilter = Boolean(request.filter);
+  const hasNodes = hasFilter || Object.keys(request.nodeMeta).length > 0;
+  watch.addPrefix(serviceTable.treeNames.service, '');
+  if (hasNodes) watch.addPrefix(nodeTable.name, '');
+  // Older releases count the checks too, and an index must not fall when a caller changes its server.
+  const tables = [
+    serviceTable,
+    ...(hasNodes ? [nodeTable] : []),
+    ...(hasFilter ? [checkTable] : []),
+  ];
+  const runs = selectedRuns(state, request, undefined, () => {});
+  return { index: tablesIndex(state, ...tables), value: joinServices(runs) };
+}
+
+function* servicesFor(
+  state: State,
+  request: NodesRequest,
+  may: AclPermissions,
+): Generator<ServiceTags | Hidden | typeof filteredOut> {
+  const readsAll = READ_ALL.every((demand) => may(demand));
+  let hidden: Hidden | undefined;
+  const runs = selectedRuns(state, request, readsAll ? undefined : may, (one) => {
+    hidden = one.join(hidden);
+  });
+  const show = showService(may);
+  for (const found of joinServices(runs, may(READ_ALL[0]))) {
+    if (found === filteredOut) {
+      yield found;
+      continue;
+    }
+    const shown = show(found);
+    if (shown !== undefined) yield shown;
+    if (shown?.tags.length === found.tags.length) continue;
+    yield Hidden.from(
+      may,
+      (rights) => showService(rights)(found)?.tags.length === found.tags.length,
+    );
+  }
+  if (hidden !== undefined) yield hidden;
+}
+
+/** @param may - undefined for a caller with all rights. */
+function* selectedRuns(
+  state: State,
+  request: NodesRequest,
+  may: AclPermissions | undefined,
+  onHidden: (hidden: Hidden) => void,
+): Generator<Run | typeof filteredOut> {
+  const { filter = '', nodeMeta, isTranslated = false } = request;
+  if (filter === '' && Object.keys(nodeMeta).length === 0) {
+    yield* runsOf(state);
+    return;
+  }
+  // Without a filter, the rights are applied to the finished list.
+  const reader = filter === '' ? undefined : may;
+  const rights = reader === undefined ? '' : rightsKeyOf(reader);
+  const key = rights === undefined ? undefined : [rights, filter, nodeMeta, isTranslated];
+  const cache = key === undefined ? undefined : cacheOf(JSON.stringify(key));
+  const selector = new Selector(state, request, reader);
+  for (const run of runsOf(state)) {
+    if (run === filteredOut) {
+      yield run;
+      continue;
+    }
+    let selected = cache?.get(run);
+    if (
+      selected === undefined ||
+      !(selector.isFresh(selected) || (yield* selector.holds(run, selected)))
+    ) {
+      selected = yield* selector.select(run);
+      cache?.set(run, selected);
+    }
+    if (selected.hidden !== undefined) onHidden(selected.hidden);
+    yield selected.run;
+  }
+}
+
+function cacheOf(key: string): WeakMap<Run, Selected> {
+  const cache = selections.get(key) ?? new WeakMap<Run, Selected>();
+  selections.delete(key);
+  selections.set(key, cache);
+  const [oldest] = selections.keys();
+  if (selections.size > SELECTION_COUNT_MAX) selections.delete(oldest as string);
+  return cache;
+}
+
+/** Applies one request to the runs of one state. */
+class Selector {
+  readonly #nodes: { get(key: string): CatalogNode | undefined };
+  /** Stands for this version of the nodes, without keeping it in memory. */
+  readonly #stamp: object;
+  readonly #knownNodes = new Map<string, CatalogNode | undefined>();
+  readonly #hasMeta: ((node: CatalogNode) => boolean) | undefined;
+  readonly #filter: Filter | undefined;
+  readonly #addresses: { readonly isTranslated: boolean };
+  readonly #may: AclPermissions | undefined;
+  readonly #readsNodes: boolean;
+
+  /** @throws RequestError INVALID if this release cannot read the filter. */
+  constructor(state: State, request: NodesRequest, may: AclPermissions | undefined) {
+    const filter = request.filter ? compileFilter(request.filter, serviceNodeSchema) : undefined;
+    if (filter?.type === 'failure') {
+      throw new RequestError('INVALID', filter.message, { reason: 'UNSUPPORTED' });
+    }
+    this.#nodes = treeOf(state, nodeTable);
+    this.#stamp = stamps.get(this.#nodes) ?? {};
+    stamps.set(this.#nodes, this.#stamp);
+    this.#hasMeta = nodeMetaFilter(request.nodeMeta);
+    this.#filter = filter;
+    this.#addresses = { isTranslated: request.isTranslated ?? false };
+    this.#may = may;
+    const isOfNode = (field: string): boolean => !/^(Service|CreateIndex|ModifyIndex)/.test(field);
+    this.#readsNodes = this.#hasMeta !== undefined || filter?.fields.some(isOfNode) === true;
+  }
+
+  isFresh({ nodeIndexes, checkedFor }: Selected): boolean {
+    return nodeIndexes === undefined || checkedFor === this.#stamp;
+  }
+
+  /** Whether the nodes of a run are those of an earlier result. The index of a node only rises. */
+  *holds(run: Run, selected: Selected): Generator<typeof filteredOut, boolean> {
+    let sum = 0;
+    for (const { instances } of run) {
+      for (const instance of instances) sum += this.#nodeOf(instance)?.modifyIndex ?? 0;
+      for (let left = instances.length; left > 0; left -= 8) yield filteredOut;
+    }
+    if (sum !== selected.nodeIndexes || !Number.isSafeInteger(sum)) return false;
+    selected.checkedFor = this.#stamp;
+    return true;
+  }
+
+  *select(run: Run): Generator<typeof filteredOut, Selected> {
+    const steps = this.#filter === undefined ? 1 : VIEW_STEPS * this.#filter.cost;
+    const parts = [];
+    let hidden: Hidden | undefined;
+    let nodeIndexes = 0;
+    let readsNodes = this.#readsNodes;
+    for (const part of run) {
+      const matching: NodeService[] = [];
+      for (const service of part.instances) {
+        const node = this.#nodeOf(service);
+        // An import may bring an instance before its node.
+        readsNodes ||= node === undefined;
+        nodeIndexes += node?.modifyIndex ?? 0;
+        const verdict = node !== undefined && this.#judge(node, service);
+        if (verdict === true) matching.push(service);
+        else if (verdict !== false) hidden = verdict.join(hidden);
+        for (let left = steps; left > 0; left -= 1) yield filteredOut;
+      }
+      if (matching.length === part.instances.length) parts.push(part);
+      else if (matching.length > 0) parts.push(partOf(part.service, matching));
+    }
+    return {
+      run: parts.length === 0 ? NO_RUN : parts.slice(),
+      hidden,
+      nodeIndexes: readsNodes ? nodeIndexes : undefined,
+      checkedFor: this.#stamp,
+    };
+  }
+
+  #judge(node: CatalogNode, service: NodeService): boolean | Hidden {
+    if (this.#hasMeta?.(node) === false) return false;
+    const instance = { node, service };
+    const may = this.#may;
+    if (may !== undefined && !isVisibleInstance(instance, may)) {
+      return Hidden.from(may, (rights) => isVisibleInstance(instance, rights));
+    }
+    return this.#filter?.matches(serviceNodeView(instance, this.#addresses)) ?? true;
+  }
+
+  #nodeOf({ node: name }: NodeService): CatalogNode | undefined {
+    const known = this.#knownNodes.get(name);
+    if (known !== undefined) return known;
+    const node = this.#nodes.get(tableKey(name));
+    this.#knownNodes.set(name, node);
+    return node;
+  }
+}

@@ -1,0 +1,103 @@
+import type { Cancel, CancelSignal, Clock } from '@konsul/runtime';
+import type { ChangeCursor } from '../../store/change-log.js';
+import type { CancelWatch, WaitableWatchSet } from '../../store/watch-set.js';
+import type { AclDemand } from '../access-rule.js';
+import type { AnswerCache, Cacheable } from '../cache/answer-cache.js';
+import type { CutList } from './cut-list.js';
+import type { Part } from './part.js';
+import type { Selection } from './select-items.js';
+
+/** An outdated version lends its parts to the next one for this long. It keeps deleted rows in memory. */
+export const OUTDATED_MS_MAX = 10_000;
+/** The memory of a list besides its items: its watches and entries in maps. */
+const OVERHEAD_BYTES = 4000;
+
+/**
+ * A list between two changes. A watch tells when it ends, since an index can stand for two different
+ * lists: it goes back after a restore, and when tombstones are deleted.
+ */
+export class ListVersion implements Cacheable {
+  /** Higher for a later state. A selection has the number of the list that it was made from. */
+  readonly number: number;
+  isCurrent = true;
+  bytes = 0;
+  /** Tells the states before and after a restore apart. */
+  restoredIndex: number | undefined;
+  /** Undefined while it is being cut, and if it is too long. */
+  list: CutList | undefined;
+  /** A caller with these rights may see every item. */
+  demands: readonly AclDemand[] = [];
+  /** The changes since it was current; undefined if they are not known. */
+  changes: ChangeCursor | undefined;
+  /** For a selection: its result for each part of the whole list. */
+  selections: WeakMap<Part, Selection> | undefined;
+  readonly #cancelWatch: CancelWatch;
+  readonly #listeners = new Set<() => void>();
+  #cancelExpiry: CancelWatch | undefined;
+  #cancelTimer: Cancel | undefined;
+
+  constructor(number: number, watch: Pick<WaitableWatchSet, 'onFire'>) {
+    this.number = number;
+    this.#cancelWatch = watch.onFire((changes) => {
+      this.changes = changes;
+      this.#end();
+    });
+  }
+
+  /** Calls back when this version is outdated or released. */
+  onFire(callback: () => void): CancelWatch {
+    if (this.isCurrent) this.#listeners.add(callback);
+    else callback();
+    return () => void this.#listeners.delete(callback);
+  }
+
+  /** Puts this version into the cache, until some time after it is outdated. */
+  keepIn(cache: AnswerCache<ListVersion>, key: string, clock: Clock): void {
+    this.bytes += OVERHEAD_BYTES + key.length;
+    if (!cache.keep(key, this)) return;
+    this.#cancelExpiry = this.onFire(() => {
+      const atMs = clock.nowMs() + OUTDATED_MS_MAX;
+      this.#cancelTimer = clock.schedule(atMs, () => cache.drop(key, this));
+    });
+  }
+
+  release(): void {
+    this.#cancelExpiry?.();
+    this.#cancelTimer?.();
+    this.#cancelWatch();
+    this.changes = undefined;
+    this.#end();
+  }
+
+  #end(): void {
+    this.isCurrent = false;
+    const listeners = [...this.#listeners];
+    this.#listeners.clear();
+    for (const listener of listeners) listener();
+  }
+}
+
+/** The callers that wait for one piece of work. Once all have left, no other may join. */
+export class Callers {
+  readonly #signals: (CancelSignal | undefined)[];
+
+  constructor(first: CancelSignal | undefined) {
+    this.#signals = [first];
+  }
+
+  get aborted(): boolean {
+    while (this.#signals.at(-1)?.aborted === true) this.#signals.pop();
+    return this.#signals.length === 0;
+  }
+
+  join(signal: CancelSignal | undefined): boolean {
+    return this.#signals.length > 0 && this.#signals.push(signal) > 0;
+  }
+}
+
+/** A version that is being made. */
+export interface Cut {
+  readonly version: ListVersion;
+  readonly callers: Callers;
+  readonly done: Promise<ListVersion>;
+}

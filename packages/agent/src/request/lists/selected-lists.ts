@@ -1,0 +1,118 @@
+import type { Clock } from '@konsul/runtime';
+import type { AclPermissions } from '../access-rule.js';
+import type { AnswerCache } from '../cache/answer-cache.js';
+import type { Call } from '../call.js';
+import type { SharedEndpoint } from '../endpoint.js';
+import { cancelled } from '../local-read.js';
+import { type PartOptions, partOptionsOf } from '../show-answer.js';
+import type { CutList } from './cut-list.js';
+import type { EncodedParts } from './encoded-parts.js';
+import { Callers, type Cut, ListVersion } from './list-version.js';
+import { Pace } from './pace.js';
+import { selectItems } from './select-items.js';
+import { rightsKeyOf } from './sharing.js';
+import { latin1 } from './wire.js';
+
+/** The memory of a selection for each of its items, and for each part of the whole list. */
+const ITEM_BYTES = 40;
+const SOURCE_PART_BYTES = 80;
+
+/** A list that a caller asks for. */
+export interface WantedList {
+  readonly endpoint: SharedEndpoint;
+  readonly call: Call;
+  readonly may: AclPermissions;
+}
+
+/** The things that selections share with the whole lists. */
+interface Shared {
+  readonly cache: AnswerCache<ListVersion>;
+  readonly encoded: EncodedParts;
+  readonly clock: Clock;
+}
+
+/**
+ * The items that rights and filters select from whole lists. Callers with equal rules and an equal
+ * filter share a selection, and after a change only the changed parts are judged again.
+ */
+export class SelectedLists {
+  readonly #options: PartOptions;
+  readonly #shared: Shared;
+  readonly #cuts = new Map<string, Cut>();
+
+  constructor(options: PartOptions, shared: Shared) {
+    this.#options = options;
+    this.#shared = shared;
+  }
+
+  /** The items of one version that a caller gets. */
+  async of(whole: ListVersion, wanted: WantedList): Promise<CutList | undefined> {
+    const { endpoint, call, may } = wanted;
+    const seesAll = whole.demands.every((demand) => may(demand));
+    const hasFilter = endpoint.sharing.filtering?.without(call.request) !== undefined;
+    if (seesAll && !hasFilter) return whole.list;
+    const rights = seesAll ? 'all' : rightsKeyOf(may);
+    const key = rights && `for ${rights} ${endpoint.name} ${latin1(call.body)}`;
+    for (;;) {
+      if (call.signal?.aborted === true) throw cancelled();
+      const known = key === undefined ? undefined : this.#shared.cache.find(key);
+      if (known?.number === whole.number) return known.list;
+      const running = this.#cuts.get(key ?? '');
+      if (running === undefined) {
+        // A job that can still be refused would end the work for all of its callers.
+        const admitting = known === undefined && hasFilter ? call.job?.admit() : undefined;
+        if (admitting === undefined) return (await this.#begin(whole, wanted, key).done).list;
+        await admitting;
+      } else if (running.version.number === whole.number && running.callers.join(call.signal)) {
+        return (await running.done).list;
+      } else {
+        // Its results save most of the work. Its failure is reported to its own callers.
+        await running.done.catch(() => undefined);
+      }
+    }
+  }
+
+  #begin(whole: ListVersion, { endpoint, call, may }: WantedList, key: string | undefined): Cut {
+    const { cache, encoded } = this.#shared;
+    const source = whole.list as CutList;
+    const known = key === undefined ? undefined : cache.find(key);
+    const former = known?.restoredIndex === whole.restoredIndex ? known : undefined;
+    const version = new ListVersion(whole.number, whole);
+    version.restoredIndex = whole.restoredIndex;
+    version.selections = former?.selections ?? new WeakMap();
+    version.bytes = SOURCE_PART_BYTES * source.parts.length;
+    const callers = new Callers(call.signal);
+    const isQueued = call.job?.isAdmitted === true;
+    const making = selectItems(source, {
+      endpoint,
+      encoded,
+      partWeightMax: this.#options.partWeightMax,
+      former: former?.list,
+      pace: new Pace(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
+      may,
+      filter: endpoint.sharing.filtering?.compile(call.request),
+      selections: version.selections,
+    });
+    const cut = { version, callers, done: this.#finish(key, version, making) };
+    if (key !== undefined) this.#cuts.set(key, cut);
+    return cut;
+  }
+
+  async #finish(
+    key: string | undefined,
+    version: ListVersion,
+    making: Promise<CutList>,
+  ): Promise<ListVersion> {
+    const { cache, clock } = this.#shared;
+    try {
+      version.list = await making;
+      version.bytes += ITEM_BYTES * version.list.itemCount;
+      return version;
+    } finally {
+      if (key !== undefined) this.#cuts.delete(key);
+      const isNewest = key !== undefined && (cache.find(key)?.number ?? 0) < version.number;
+      if (isNewest && version.list !== undefined) version.keepIn(cache, key, clock);
+      else version.release();
+    }
+  }
+}

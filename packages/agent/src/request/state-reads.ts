@@ -1,0 +1,132 @@
+import { ignoredWatches } from '../store/watch-set.js';
+import type { AclPermissions } from './access-rule.js';
+import type { Authorizer } from './authorizer.js';
+import type { AnswerTracker } from './cache/answer-tracker.js';
+import type { CacheValidator } from './cache/cache-validator.js';
+import { type ReadWatch, readWatched } from './cache/watched-read.js';
+import { type Answer, type Call, isKeepable } from './call.js';
+import { isShared, type ReadEndpoint } from './endpoint.js';
+import type { AnswerMetadata } from './envelope.js';
+import {
+  type FirstRead,
+  SharedReads,
+  type SharedReadsOptions,
+  Unchanged,
+  type Waiting,
+} from './lists/shared-reads.js';
+import { timed } from './load/job.js';
+import {
+  readLocally,
+  readPresent,
+  type StateRead,
+  type WaitingWorld,
+  type waitForFire,
+} from './local-read.js';
+import type { ServerRole } from './server-role.js';
+import { showAnswer } from './show-answer.js';
+import { jitteredWaitMs } from './wait-time.js';
+
+export interface StateReadsOptions extends SharedReadsOptions {
+  readonly authorizer: Authorizer;
+  readonly tracker: AnswerTracker;
+  readonly validatorOf: (call: Call, watch: ReadWatch) => CacheValidator;
+  /** How a call waits for a change, if not by `waitForFire`. */
+  readonly waitOf: (call: Call) => typeof waitForFire | undefined;
+  readonly metadataOf: (call: Call, index: number) => AnswerMetadata;
+}
+
+/** Answers reads from this server's state, at once or after a change. */
+export class StateReads {
+  readonly #role: ServerRole;
+  readonly #world: WaitingWorld;
+  readonly #options: StateReadsOptions;
+  readonly #lists: SharedReads;
+
+  constructor(role: ServerRole, world: WaitingWorld, options: StateReadsOptions) {
+    this.#role = role;
+    this.#world = world;
+    this.#options = options;
+    this.#lists = new SharedReads(role, world, options);
+  }
+
+  /** A read that does not block is one synchronous step, so that the scheduler sees its time. */
+  async answer(
+    endpoint: ReadEndpoint<unknown, unknown>,
+    call: Call,
+    judged: AclPermissions | undefined,
+  ): Promise<Answer> {
+    if (call.options.minIndex > 0) return await this.#readBlocking(endpoint, call);
+    const cached = this.#readToCache(endpoint, call);
+    const read = cached ?? readPresent(endpoint, call.request, this.#role.state);
+    const metadata = Object.assign(this.#options.metadataOf(call, read.index), cached?.tracking);
+    const { index, value, state } = read;
+    const first = { index, value, state, metadata, may: judged };
+    return (await this.#show(endpoint, call, first)) as Answer;
+  }
+
+  async #readBlocking(endpoint: ReadEndpoint<unknown, unknown>, call: Call): Promise<Answer> {
+    const { clock, rng } = this.#world;
+    const untilMs = clock.nowMs() + jitteredWaitMs(call.options.waitMs, rng);
+    for (let waiting: Waiting = { untilMs, last: undefined }; ; ) {
+      const result = await this.#awaitIndex(endpoint, call, waiting);
+      if (!(result instanceof Unchanged)) return result;
+      await this.#lists.pause(call, waiting, result);
+      waiting = { untilMs, last: result };
+    }
+  }
+
+  /** Apart from `#readBlocking`, so that a query keeps no former state in memory while it waits on. */
+  async #awaitIndex(
+    endpoint: ReadEndpoint<unknown, unknown>,
+    call: Call,
+    waiting: Waiting,
+  ): Promise<Answer | Unchanged> {
+    const read = await readLocally(endpoint, call.request, {
+      role: this.#role,
+      world: this.#world,
+      wait: this.#options.waitOf(call),
+      minIndex: waiting.last?.index ?? call.options.minIndex,
+      untilMs: waiting.untilMs,
+      signal: call.signal,
+      // Check the rights again: the token may have expired or been deleted while the caller waited.
+      onWake: () => void this.#options.judge(call),
+    });
+    const first = { metadata: this.#options.metadataOf(call, read.index), may: undefined, ...read };
+    return await this.#show(endpoint, call, first, waiting);
+  }
+
+  #show(
+    endpoint: ReadEndpoint<unknown, unknown>,
+    call: Call,
+    first: FirstRead,
+    waiting?: Waiting,
+  ): Promise<Answer | Unchanged> {
+    if (isShared(endpoint)) return this.#lists.answer(endpoint, call, first, waiting);
+    const { state, value, metadata } = first;
+    const again = (): unknown => endpoint.read(state, call.request, ignoredWatches).value;
+    return timed(call, () => {
+      const may = first.may ?? this.#options.judge(call);
+      return showAnswer(call, { value, again, metadata }, { may, parts: this.#options.parts });
+    });
+  }
+
+  /**
+   * Reads on behalf of a caller that wants to cache the answer. A local caller receives the watch
+   * on the answer; for a remote caller, the `AnswerTracker` keeps it. Returns undefined, without
+   * reading, if the answer is not to be cached.
+   */
+  #readToCache(
+    endpoint: ReadEndpoint<unknown, unknown>,
+    call: Call,
+  ): (StateRead<unknown> & { readonly tracking?: Partial<AnswerMetadata> }) | undefined {
+    const { onValidator, options } = call;
+    const { watchRights } = this.#options.authorizer;
+    const isWanted = onValidator !== undefined || Boolean(options.subscriber);
+    if (!isWanted || !isKeepable(call) || watchRights === undefined) return undefined;
+    const read = readWatched(endpoint, call, { role: this.#role, watchRights });
+    if (onValidator === undefined)
+      return { tracking: this.#options.tracker.track(call, read.watch), ...read };
+    onValidator(this.#options.validatorOf(call, read.watch));
+    return read;
+  }
+}

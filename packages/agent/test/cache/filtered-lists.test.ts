@@ -1,0 +1,318 @@
+import { silentMetrics } from '@konsul/runtime';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import {
+  healthChecksInState,
+  healthServiceNodes,
+} from '../../src/features/data/health/endpoints.js';
+import { kvList } from '../../src/features/data/kv/endpoints.js';
+import { RECHECK_MS } from '../../src/request/lists/shared-reads.js';
+import { NOTICE_AFTER_MS, REJOIN_MS } from '../../src/request/lists/slow-answer.js';
+import { LIST_WEIGHT_MAX } from '../../src/request/lists/wire.js';
+import { Turns } from '../../src/request/turns.js';
+import { PART_WEIGHT_MAX } from '../../src/request/weight.js';
+import { type Command, encodeCommand } from '../support/commands.js';
+import * as make from './commands.js';
+import { type ClusterChanges, SmallCluster, settle } from './small-cluster.js';
+import { type HttpResult, Surfaces } from './surfaces.js';
+
+const { SECRETS } = make;
+const NODE_COUNT = 250;
+const MIB = 1_048_576;
+const filtered = (path: string, filter: string) =>
+  `/v1/${path}?filter=${encodeURIComponent(filter)}`;
+const CHECKS = filtered('health/state/passing', 'ServiceName == db');
+const SERVICES = filtered('catalog/services', 'ServiceName matches "^d"');
+const HIDDEN = 'X-Consul-Results-Filtered-By-ACLs';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** All nodes run `web`, and two of them `db`. */
+class Scene {
+  readonly turns = new Turns();
+  readonly whole: string[] = [];
+  readonly cluster: SmallCluster;
+  readonly client: Surfaces;
+
+  constructor(changes: ClusterChanges = {}, heapLimitBytes = 0) {
+    const increment = (name: string, _?: number, labels?: Record<string, unknown>): void => {
+      if (name === 'rpc.lists.sent_whole') this.whole.push(String(labels?.['reason']));
+    };
+    const real = { partWeightMax: PART_WEIGHT_MAX, heapLimitBytes };
+    const first = { ...real, turns: this.turns, metrics: { ...silentMetrics, increment } };
+    this.cluster = new SmallCluster({ path: { first, second: real, client: real }, ...changes });
+    this.commit(...make.firstCommands(this.cluster.clock.wallMs()));
+    for (let at = 0; at < NODE_COUNT; at += 1) this.commit(make.register(at, 'web'));
+    this.commit(make.register(1, 'db'), make.register(2, 'db'));
+    const settings = { defaultToken: SECRETS.direct, version: 0 };
+    this.client = new Surfaces(this.cluster, 'client', { settings, responseCacheBytesMax: 0 });
+  }
+
+  commit(...commands: Command[]): void {
+    for (const command of commands) this.cluster.commit(encodeCommand(command));
+    this.cluster.answerBytes = 0;
+  }
+
+  /** Reads, runs `meanwhile`, and begins a blocking query. The list gets its answer. */
+  async watch(url: string, meanwhile = () => {}): Promise<HttpResult[]> {
+    const { headers } = await this.client.get(url);
+    meanwhile();
+    const answers: HttpResult[] = [];
+    const blocking = `${url}&wait=10s&index=${headers['X-Consul-Index']}`;
+    void this.client.get(blocking).then((answer) => answers.push(answer));
+    await this.idle();
+    return answers;
+  }
+
+  async idle(): Promise<void> {
+    for (let count = -1; count !== this.turns.count; await settle()) count = this.turns.count;
+  }
+}
+
+/** Notes the node of each check that the server tests against a filter. */
+function spyOnFilter(): string[] {
+  const filtering = healthChecksInState.sharing!.filtering!;
+  const { compile } = filtering;
+  const nodes: string[] = [];
+  vi.spyOn(filtering, 'compile').mockImplementation((request) => {
+    const filter = compile(request);
+    return (
+      filter && { ...filter, matches: (one) => nodes.push(one.node) > 0 && filter.matches(one) }
+    );
+  });
+  return nodes;
+}
+
+describe('a filter', () => {
+  test.each([
+    [CHECKS, 2],
+    [SERVICES, 1],
+    [filtered('health/service/web', 'Node.Node == n7'), 1],
+    [filtered('catalog/service/web', 'Node == n7'), 1],
+    [filtered('catalog/nodes', 'Node == n7'), 1],
+    [`${filtered('health/service/web', 'Node.Node == n7')}&near=n1`, 1],
+  ])('of %s runs at the server', async (url, count) => {
+    const scene = new Scene();
+    const { body } = await scene.client.get(url);
+    expect(Object.keys(JSON.parse(body))).toHaveLength(count);
+    expect(scene.cluster.answerBytes).toBeLessThan(300);
+  });
+
+  test('tests only the changed part, once for all tokens', async () => {
+    const scene = new Scene();
+    await scene.client.get(CHECKS);
+    const tested = spyOnFilter();
+    scene.commit(make.register(3, 'db'));
+    const reads = Object.values(SECRETS).map((token) =>
+      scene.client.get(`${CHECKS}&token=${token}`),
+    );
+    for (const { body } of await Promise.all(reads)) expect(JSON.parse(body)).toHaveLength(3);
+    expect(tested).toContain('n3');
+    expect(tested.length).toBeLessThan(NODE_COUNT / 3);
+  });
+
+  test.each(['', '&near=n1'])(
+    'never sees a hidden item, and does not tell whether one matches %s',
+    async (near) => {
+      const scene = new Scene();
+      scene.commit(make.setPolicy(`${make.RULES[0]} node "n2" { policy = "deny" }`));
+      const tested = spyOnFilter();
+      for (const node of ['n2', 'none']) {
+        const answer = await scene.client.get(
+          filtered('health/state/any', `Node == ${node}`) + near,
+        );
+        expect([answer.body, answer.headers[HIDDEN]]).toEqual(['[]', 'true']);
+      }
+      expect(tested).toContain('n1');
+      expect(tested).not.toContain('n2');
+    },
+  );
+
+  test.each([
+    ['health/state/any', ''],
+    ['health/state/any', '&near=n1'],
+    ['catalog/services', ''],
+  ])('that is costly takes turns in %s%s', async (path, near) => {
+    const scene = new Scene();
+    const turnsOf = async (filter: string): Promise<number> => {
+      const before = scene.turns.count;
+      expect((await scene.client.get(filtered(path, filter) + near)).status).toBe(200);
+      return scene.turns.count - before;
+    };
+    expect(await turnsOf('Node == x')).toBeLessThan(20);
+    expect(await turnsOf('Node matches "(.?){400}x"')).toBeGreaterThan(NODE_COUNT / 4);
+  });
+
+  test.each([true, false])(
+    'that is slow goes on in a stream, while its caller stays: %s',
+    async (stays) => {
+      const scene = new Scene();
+      const { cluster } = scene;
+      const tested = spyOnFilter();
+      const caller = new AbortController();
+      const url = filtered('health/state/any', 'Node matches "(.?){400}n7$"');
+      const answer = scene.client.get(url, {}, caller.signal);
+      while (tested.length === 0) await new Promise(setImmediate);
+      cluster.clock.advanceBy(NOTICE_AFTER_MS);
+      await settle();
+      expect(cluster.calls).toHaveLength(2);
+      if (!stays) caller.abort();
+      cluster.clock.advanceBy(REJOIN_MS);
+      const { body } = await answer;
+      await scene.idle();
+      if (stays) expect([JSON.parse(body).length, tested.length]).toEqual([1, NODE_COUNT + 2]);
+      else expect(tested.length).toBeLessThan(NODE_COUNT / 2);
+    },
+  );
+
+  test('gives the same answers with a server that knows nothing of it', async () => {
+    const old = new Scene({
+      request(right) {
+        if (right.endpoint === 'Catalog.FilterServices') return { ...right, endpoint: 'Unknown' };
+        if (right.endpoint !== healthChecksInState.name) return right;
+        const body = healthChecksInState.request.encode({
+          name: 'passing',
+          nodeMeta: {},
+          near: '',
+        });
+        return { ...right, body };
+      },
+    });
+    for (const url of [CHECKS, SERVICES]) {
+      expect(await old.client.get(url)).toEqual(await new Scene().client.get(url));
+    }
+    expect(old.cluster.answerBytes).toBeGreaterThan(50 * NODE_COUNT);
+  });
+});
+
+describe.each([
+  [CHECKS, make.register(3, 'db'), 'passing'],
+  [SERVICES, make.register(3, 'dns'), 'passing'],
+  ['/v1/catalog/services?stale', make.register(3, 'dns'), 'passing'],
+  ['/v1/health/service/web?passing', make.register(3, 'web', 'critical'), 'critical'],
+] as const)('a watch of %s', (url, change, status) => {
+  const unrelated = (at: number) => make.register(NODE_COUNT + at, 'web', status);
+
+  test('ends only when its answer changes', async () => {
+    const scene = new Scene();
+    const answers = await scene.watch(url, () => scene.commit(unrelated(0)));
+    scene.cluster.clock.advanceBy(1000);
+    scene.commit(unrelated(1));
+    await scene.idle();
+    expect(answers).toEqual([]);
+    scene.commit(change);
+    await scene.idle();
+    expect(answers.map(({ body }) => body)).toEqual([(await scene.client.get(url)).body]);
+  });
+
+  test('ends in time, with the present index, however often it is woken', async () => {
+    const scene = new Scene();
+    const answers = await scene.watch(url);
+    for (let at = 0; at < 11; at += 1) {
+      expect(answers).toEqual([]);
+      scene.commit(unrelated(at));
+      await scene.idle();
+      scene.cluster.clock.advanceBy(1000);
+    }
+    await scene.idle();
+    expect(answers).toEqual([await scene.client.get(url)]);
+  });
+
+  test('sees a change among many others after a short time', async () => {
+    const scene = new Scene();
+    const answers = await scene.watch(url);
+    for (const command of [unrelated(0), unrelated(1), unrelated(2), change]) {
+      scene.commit(command);
+      await scene.idle();
+    }
+    expect(answers).toEqual([]);
+    scene.cluster.clock.advanceBy(RECHECK_MS);
+    await scene.idle();
+    expect(answers).toHaveLength(1);
+  });
+});
+
+test('a caller that got its list from another server is not left with it', async () => {
+  const scene = new Scene();
+  await scene.client.get(SERVICES);
+  scene.commit(make.register(3, 'dns'));
+  const { index } = await scene.cluster.paths.second.read(
+    healthChecksInState,
+    { name: 'any', nodeMeta: {}, near: '' },
+    { token: SECRETS.root, consistency: 'stale' },
+  );
+  scene.commit(make.deregister(3, 'dns'));
+  expect((await scene.client.get(`${SERVICES}&index=${index}`)).body).toBe('{"db":[]}');
+});
+
+test('a watch of keys ends when only a value changes', async () => {
+  const scene = new Scene();
+  for (let at = 0; at < 100; at += 1) scene.commit(make.put(`k/${at}${'x'.repeat(900)}`, ''));
+  const answers = await scene.watch('/v1/kv/k/?keys');
+  scene.commit(make.put(`k/1${'x'.repeat(900)}`, 'new'));
+  await scene.idle();
+  expect(answers).toHaveLength(1);
+});
+
+test('a change reads only the items next to it', async () => {
+  const scene = new Scene();
+  await scene.client.get('/v1/health/service/web');
+  const { read } = healthServiceNodes;
+  let count = 0;
+  vi.spyOn(healthServiceNodes, 'read').mockImplementation((...given) => {
+    const { index, value } = read(...given);
+    const counted = function* () {
+      for (const item of value) {
+        count += 1;
+        yield item;
+      }
+    };
+    return { index, value: counted() };
+  });
+  scene.commit(make.register(7, 'web', 'critical'), make.deregister(100, 'web'));
+  const { body } = await scene.client.get('/v1/health/service/web');
+  expect([JSON.parse(body).length, body.includes('critical'), count]).toEqual([
+    NODE_COUNT - 1,
+    true,
+    0,
+  ]);
+});
+
+describe('a list above 16 MiB', () => {
+  const COUNT = 1.25 * (LIST_WEIGHT_MAX / (MIB / 4));
+  async function bytesOfChange(scene: Scene): Promise<number> {
+    const put = (at: number, text: string) => make.put(`k/${at}`, text.repeat(MIB / 4));
+    for (let at = 0; at < COUNT; at += 1) scene.commit(put(at, 'x'));
+    const read = () =>
+      scene.cluster.paths.client.read(
+        kvList,
+        { prefix: 'k/', separator: '' },
+        { token: SECRETS.root },
+      );
+    await read();
+    scene.commit(put(7, 'y'));
+    expect((await read()).value).toHaveLength(COUNT);
+    return scene.cluster.answerBytes;
+  }
+
+  test('travels in parts to an agent with enough memory', async () => {
+    const scene = new Scene({}, 1024 * MIB);
+    expect(await bytesOfChange(scene)).toBeLessThan(MIB / 2);
+    expect(scene.whole).toEqual([]);
+  });
+
+  test('travels whole to an agent that does not ask for it in parts, and is counted', async () => {
+    const scene = new Scene({ request: ({ partsWeightMax: _, ...known }) => known }, 1024 * MIB);
+    expect(await bytesOfChange(scene)).toBeGreaterThan(LIST_WEIGHT_MAX);
+    expect(scene.whole).toEqual(['size', 'size']);
+  });
+});
+
+test.each([
+  ['order', '&near=n1', {}],
+  ['release', '', { takesParts: false }],
+  ['not_held', '&index=2', {}],
+])('a list that travels whole is counted with the reason %s', async (reason, query, options) => {
+  const scene = new Scene({ request: (right) => ({ ...right, ...options }) });
+  await scene.client.get(`/v1/health/service/web?stale${query}`);
+  expect(scene.whole).toEqual([reason]);
+});
