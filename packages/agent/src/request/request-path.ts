@@ -114,7 +114,7 @@ export class RequestPath implements Requester {
     const isOutside = (other: string): boolean =>
       (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
     const { sharedBytes, heldBytes } = listBoundsOf(options);
-    const lists = new ListCalls({ isOutside, ...parts }, heldBytes);
+    const lists = new ListCalls({ isOutside, metrics: options.metrics, ...parts }, heldBytes);
     this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
     const answerHere = (call: Call): Promise<Answer> => (this.#local as LocalService).answer(call);
     const forwarder = this.#forwarder;

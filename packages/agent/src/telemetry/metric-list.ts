@@ -44,8 +44,8 @@ const requests: readonly MetricDescription[] = [
     ],
     ['http.tls_handshakes_failed', 'Connections without a usable TLS handshake.'],
     [
-      'rpc.lists.sent_whole',
-      'Long lists that this server sent to another agent in full, instead of their changed parts.',
+      'rpc.lists.whole',
+      'Long lists that travelled between agents in full, instead of their changed parts.',
       'op',
       'reason',
     ],

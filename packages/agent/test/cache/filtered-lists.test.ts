@@ -35,7 +35,7 @@ class Scene {
 
   constructor(changes: ClusterChanges = {}, heapLimitBytes = 0) {
     const increment = (name: string, _?: number, labels?: Record<string, unknown>): void => {
-      if (name === 'rpc.lists.sent_whole') this.whole.push(String(labels?.['reason']));
+      if (name === 'rpc.lists.whole') this.whole.push(String(labels?.['reason']));
     };
     const real = { partWeightMax: PART_WEIGHT_MAX, heapLimitBytes };
     const first = { ...real, turns: this.turns, metrics: { ...silentMetrics, increment } };
@@ -44,7 +44,7 @@ class Scene {
     for (let at = 0; at < NODE_COUNT; at += 1) this.commit(make.register(at, 'web'));
     this.commit(make.register(1, 'db'), make.register(2, 'db'));
     const settings = { defaultToken: SECRETS.direct, version: 0 };
-    this.client = new Surfaces(this.cluster, 'client', { settings, responseCacheBytesMax: 0 });
+    this.client = new Surfaces(this.cluster, 'client', { settings, responseCacheBytesMax: 3e7 });
   }
 
   commit(...commands: Command[]): void {
@@ -188,13 +188,13 @@ describe.each([
   [CHECKS, make.register(3, 'db'), 'passing'],
   [SERVICES, make.register(3, 'dns'), 'passing'],
   ['/v1/catalog/services?stale', make.register(3, 'dns'), 'passing'],
-  ['/v1/health/service/web?passing', make.register(3, 'web', 'critical'), 'critical'],
+  ['/v1/health/service/web?passing&consistent', make.register(3, 'web', 'critical'), 'critical'],
 ] as const)('a watch of %s', (url, change, status) => {
   const unrelated = (at: number) => make.register(NODE_COUNT + at, 'web', status);
 
-  test('ends only when its answer changes', async () => {
+  test.each([0, 1])('ends only when its answer changes, after %i writes before it', async (count) => {
     const scene = new Scene();
-    const answers = await scene.watch(url, () => scene.commit(unrelated(0)));
+    const answers = await scene.watch(url, () => scene.commit(...Array(count).fill(unrelated(0))));
     scene.cluster.clock.advanceBy(1000);
     scene.commit(unrelated(1));
     await scene.idle();
@@ -310,9 +310,22 @@ describe('a list above 16 MiB', () => {
 test.each([
   ['order', '&near=n1', {}],
   ['release', '', { takesParts: false }],
-  ['not_held', '&index=2', {}],
 ])('a list that travels whole is counted with the reason %s', async (reason, query, options) => {
   const scene = new Scene({ request: (right) => ({ ...right, ...options }) });
   await scene.client.get(`/v1/health/service/web?stale${query}`);
   expect(scene.whole).toEqual([reason]);
+});
+
+test('an agent counts the lists that it reads again after they had to make room', async () => {
+  const increment = vi.fn();
+  const real = { partWeightMax: PART_WEIGHT_MAX };
+  const client = { ...real, cacheShare: 0.012, metrics: { ...silentMetrics, increment } };
+  const scene = new Scene({ path: { first: real, client } });
+  for (let at = 0; at < NODE_COUNT; at += 1) scene.commit(make.register(at, 'api'));
+  for (const name of ['web', 'web', 'api', 'web']) {
+    await scene.client.get(`/v1/health/service/${name}?consistent`);
+  }
+  expect(increment.mock.calls.filter(([name]) => name === 'rpc.lists.whole')).toEqual([
+    ['rpc.lists.whole', 1, { op: 'Health.ServiceNodes', reason: 'evicted' }],
+  ]);
 });

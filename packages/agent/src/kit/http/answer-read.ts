@@ -119,7 +119,9 @@ async function answerWith<Request, Response, Body>(
   const read = found.answer;
   const isOfPeer = route.ofPeer !== undefined && request.text('peer') !== '';
   if (isOfPeer) await forgoRest(read);
-  const response = isOfPeer ? json(route.ofPeer as Body) : await show(read);
+  const shown = isOfPeer ? json(route.ofPeer as Body) : await show(read);
+  const isSelective = shown.type === 'json' && endpoint.sharing?.isSelective?.(query) === true;
+  const response = isSelective ? { ...shown, isSelective } : shown;
   return withHeaders(response, Object.assign(readHeaders(read, isDiscovery), cacheHeaders(found)));
 }
 

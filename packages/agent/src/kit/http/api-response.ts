@@ -55,6 +55,8 @@ export type ApiResponse<Body = unknown> =
       readonly rest?: (turns: Turns) => AsyncIterable<ListPart>;
       /** Whether `rest` comes from shared parts, which are all in memory. */
       readonly isShared?: boolean;
+      /** Whether its index often rises while its content stays. Servers then let queries wait on. */
+      readonly isSelective?: boolean;
       /** The JSON around the list in `value` and `rest`. */
       readonly frame?: JsonFrame;
       readonly status?: number;

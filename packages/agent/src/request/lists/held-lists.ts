@@ -1,3 +1,7 @@
+import { hashOf } from './wire.js';
+
+/** The number of evicted lists that are remembered. */
+const EVICTED_COUNT_MAX = 4096;
 /** The memory of a list besides its parts, and for its reference to each part. */
 const OVERHEAD_BYTES = 200;
 const REFERENCE_BYTES = 8;
@@ -24,6 +28,8 @@ export class HeldLists {
   readonly #parts = new Map<string, { readonly part: HeldPart; useCount: number }>();
   /** The parts of lists that are still arriving. They belong to their calls, so they are not counted. */
   readonly #pinned = new Map<string, { readonly part: HeldPart; useCount: number }>();
+  /** Hashes of the keys of lists that had to make room. */
+  readonly #evicted = new Set<string>();
   #bytes = 0;
 
   constructor(bytesMax: number) {
@@ -36,6 +42,11 @@ export class HeldLists {
 
   list(key: string): readonly HeldPart[] {
     return this.#lists.get(key) ?? [];
+  }
+
+  /** Whether a list had to make room for others. True only once for each eviction. */
+  takeEviction(key: string): boolean {
+    return this.#evicted.size > 0 && !this.#lists.has(key) && this.#evicted.delete(hashOf(key));
   }
 
   part(id: string): HeldPart | undefined {
@@ -64,6 +75,8 @@ export class HeldLists {
     for (const oldest of this.#lists.keys()) {
       if (this.#bytes <= this.#bytesMax) break;
       this.drop(oldest);
+      if (this.#evicted.size >= EVICTED_COUNT_MAX) this.#evicted.clear();
+      this.#evicted.add(hashOf(oldest));
     }
     return kept;
   }

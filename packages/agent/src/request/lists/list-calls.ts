@@ -1,5 +1,5 @@
 import { isRpcError, type Peer } from '@konsul/rpc';
-import type { CancelSignal } from '@konsul/runtime';
+import type { CancelSignal, Metrics } from '@konsul/runtime';
 import { Answer, type Call, type LongAnswerUse } from '../call.js';
 import { HELD_PARTS_BYTES_MAX } from '../call-limits.js';
 import { RequestError } from '../request-error.js';
@@ -20,6 +20,7 @@ export interface Hop {
 export interface ListCallsOptions extends PartOptions {
   /** Whether a datacenter is outside of a region that this server enforces. */
   readonly isOutside: (datacenter: string) => boolean;
+  readonly metrics?: Metrics | undefined;
 }
 
 /**
@@ -85,6 +86,10 @@ export class ListCalls {
       return answer;
     }
     if (answer.isNotice) return answer;
+    if (offered.length === 0 && held.takeEviction(keyOf(call))) {
+      const labels = { op: call.endpoint.name, reason: 'evicted' };
+      this.#options.metrics?.increment('rpc.lists.whole', 1, labels);
+    }
     const named = offered.map((part) => (typeof part === 'string' ? held.part(part) : part));
     const pace = new Pace(partOptionsOf(call, this.#options));
     const weightMax = this.#weightMax;

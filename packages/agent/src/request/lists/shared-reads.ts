@@ -163,6 +163,6 @@ export class SharedReads {
   /** A caller in this process needs no bytes, and one that fetches after a notice was counted. */
   #countWhole({ longAnswerUse, endpoint }: Call, reason: WholeReason): void {
     if (longAnswerUse === 'parts' || longAnswerUse === 'known-long') return;
-    this.#options.metrics?.increment('rpc.lists.sent_whole', 1, { op: endpoint.name, reason });
+    this.#options.metrics?.increment('rpc.lists.whole', 1, { op: endpoint.name, reason });
   }
 }

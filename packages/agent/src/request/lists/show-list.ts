@@ -20,9 +20,7 @@ export type WholeReason =
   /** It is too large for the cache of the server or of the caller. */
   | 'size'
   /** An agent on the way has a release without parts. */
-  | 'release'
-  /** The caller watches the list, but names none of its parts. */
-  | 'not_held';
+  | 'release';
 
 export interface ShownList {
   /** Only the items that the caller gets. */
@@ -55,12 +53,11 @@ export async function showList(
   if (call.longAnswerUse === 'parts') {
     return Answer.ofParts(endpoint, { values, messages: whole, sharedWeight }, metadata);
   }
-  const { takesParts, heldParts, partsWeightMax = LIST_WEIGHT_MAX, minIndex } = call.options;
+  const { takesParts, heldParts, partsWeightMax = LIST_WEIGHT_MAX } = call.options;
   if (takesParts !== true || sharedWeight > Math.min(partsWeightMax, PARTS_WEIGHT_MAX)) {
     onWhole(takesParts === true ? 'size' : 'release');
     return Answer.ofParts(endpoint, { values, messages: whole }, metadata);
   }
-  if (minIndex > 1 && !heldParts?.length) onWhole('not_held');
   for (const part of parts) {
     if (part.hasDigest) continue;
     part.digest();

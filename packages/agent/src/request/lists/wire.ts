@@ -29,7 +29,7 @@ export const stepsCodec: Codec<readonly Step[]> = listCodec(
 );
 
 /** The first 128 bits of a part's SHA-256, with one character for each byte. */
-export function hashOf(part: Uint8Array): string {
+export function hashOf(part: Uint8Array | string): string {
   return createHash('sha256').update(part).digest().toString('latin1', 0, HASH_BYTES);
 }
 

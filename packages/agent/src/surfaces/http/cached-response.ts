@@ -17,6 +17,8 @@ export interface AnswerOrigin {
   readonly configVersion: unknown;
   /** The labels of its route in the metric `api.http`. */
   readonly labels: MetricLabels;
+  /** See `ApiResponse`. */
+  readonly isSelective?: boolean;
 }
 
 /**
@@ -27,12 +29,14 @@ export class CachedHttpResponse implements Cacheable {
   readonly validator: CacheValidator;
   readonly configVersion: unknown;
   readonly labels: MetricLabels;
+  readonly isSelective: boolean;
   readonly index: number;
   readonly bytes: number;
   readonly #lastContactAt: number;
   readonly #knownLeaderAt: number;
 
-  constructor(response: WholeResponse, { key, validator, configVersion, labels }: AnswerOrigin) {
+  constructor(response: WholeResponse, origin: AnswerOrigin) {
+    const { key, validator, configVersion, labels, isSelective = false } = origin;
     const { head, body } = response;
     const placeOf = (name: string): number =>
       head.findIndex((text, at) => at % 2 === 0 && text === name) + 1;
@@ -40,6 +44,7 @@ export class CachedHttpResponse implements Cacheable {
     this.validator = validator;
     this.configVersion = configVersion;
     this.labels = labels;
+    this.isSelective = isSelective;
     this.index = Number(head[placeOf('X-Consul-Index')]);
     this.bytes = OVERHEAD_BYTES + key.length + body.length;
     this.#lastContactAt = placeOf('X-Consul-Lastcontact');

@@ -84,7 +84,9 @@ export class HttpCache {
       if (!isShared && response.body.length > ANSWER_BYTES_MAX) return { response };
       const validator = validators.pop() as CacheValidator;
       const labels = dispatcher.labelsOfRead(incoming.target.path);
-      const cached = new CachedHttpResponse(response, { key, validator, configVersion, labels });
+      const isSelective = answer.type === 'json' && answer.isSelective === true;
+      const origin = { key, validator, configVersion, labels, isSelective };
+      const cached = new CachedHttpResponse(response, origin);
       return this.#keep(key, cached) ? { response, cached, isShared } : { response };
     } finally {
       for (const validator of validators) validator.release();

@@ -88,7 +88,11 @@ export class SharedWaits {
    */
   async wait(request: WaitingRequest): Promise<CachedHttpResponse | undefined> {
     const known = await this.#present(request, request.minIndex);
-    if (known === undefined || known.index > request.minIndex) return known;
+    if (known === undefined) return undefined;
+    // Only a server can tell whether a selective answer has changed since the caller's index.
+    if (known.index > request.minIndex) {
+      return known.isSelective && request.minIndex > 1 ? undefined : known;
+    }
     // Leave the request to its route if it waits for an index above the current one: the route can
     // tell whether that index dates from before a restore.
     if (known.index < request.minIndex || request.isCancelled) return undefined;
@@ -215,8 +219,11 @@ export class SharedWaits {
       const isSame =
         requests.some(({ minIndex }) => minIndex === answer?.index) &&
         answer?.hasContentOf(group.answer) === true;
+      // A server lets these queries wait on, without a read for each change that does not matter.
+      const isUnchanged = answer?.isSelective === true && answer.hasContentOf(group.answer);
       for (const request of requests) {
         if (answer === undefined || answer.index < request.minIndex) request.wake?.(undefined);
+        else if (isUnchanged && answer.index > request.minIndex) request.wake?.(undefined);
         else if (answer.index > request.minIndex || !isSame) request.wake?.(answer);
         else if (count > IDLE_READ_COUNT_MAX) request.wake?.(undefined);
       }
