@@ -28,6 +28,8 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/test/authorities.test.ts',
   'packages/agent/test/cache/cached-answers.property.test.ts',
   'packages/agent/test/cache/cached-answers.test.ts',
+  'packages/agent/test/cache/edited-lists.property.test.ts',
+  'packages/agent/test/cache/filtered-lists.test.ts',
   'packages/agent/test/cache/shared-lists.property.test.ts',
   'packages/agent/test/cache/shared-lists.test.ts',
   'packages/agent/test/client/overloaded-release.test.ts',

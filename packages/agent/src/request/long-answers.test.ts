@@ -57,10 +57,11 @@ interface AgentParts {
   readonly servers?: Readonly<Record<string, { readonly host: string; readonly port: number }>>;
   readonly turns?: Turns;
   readonly authorizer?: Authorizer;
+  readonly cacheShare?: number;
 }
 
 function createPath(parts: AgentParts): RequestPath {
-  const { datacenter = 'dc1', role, servers = {}, turns, authorizer } = parts;
+  const { datacenter = 'dc1', role, servers = {}, turns, authorizer, cacheShare } = parts;
   const connections: ConnectionPool = createConnectionPool({
     identity: { datacenter, nodeName: 'asker' },
   });
@@ -100,6 +101,7 @@ function createPath(parts: AgentParts): RequestPath {
     holdTimeoutMs: 7000,
     callTimeoutMs: () => 60_000,
     usesTls: false,
+    cacheShare,
     clock: systemClock,
     rng,
     ...(turns === undefined ? {} : { turns }),
@@ -228,13 +230,18 @@ describe('lists that are longer than a frame', () => {
 });
 
 describe('a long list whose last item is hidden is marked as filtered', () => {
-  const may = Object.assign(({ name }: AclDemand) => name !== keys.at(-1), {
+  const isHidden = ({ name, isPrefix }: AclDemand): boolean =>
+    isPrefix ? (keys.at(-1) ?? '').startsWith(name) : name === keys.at(-1);
+  const may = Object.assign((demand: AclDemand) => !isHidden(demand), {
     bearer: { accessorId: 'reader', isAnonymous: false },
   });
   const authorizer: Authorizer = { permissionsOf: () => may };
 
-  test('if it is read from the state', async () => {
-    const leader = await listen(createPath({ role: {}, authorizer }));
+  test.each([
+    ['read from the state', 0.01],
+    ['shared', 1],
+  ])('if it is %s', async (_, cacheShare) => {
+    const leader = await listen(createPath({ role: {}, authorizer, cacheShare }));
     const answer = await createPath({ servers: { dc1: leader } }).read(kvList, everything);
     expect([keysOf(answer.value), answer.isTrimmed]).toEqual([keys.slice(0, -1), true]);
   });

@@ -67,11 +67,11 @@ export class StateReads {
   async #readBlocking(endpoint: ReadEndpoint<unknown, unknown>, call: Call): Promise<Answer> {
     const { clock, rng } = this.#world;
     const untilMs = clock.nowMs() + jitteredWaitMs(call.options.waitMs, rng);
-    for (let waiting: Waiting = { untilMs, last: undefined }; ; ) {
+    for (let waiting: Waiting = { untilMs }; ; ) {
       const result = await this.#awaitIndex(endpoint, call, waiting);
       if (!(result instanceof Unchanged)) return result;
-      await this.#lists.pause(call, waiting, result);
-      waiting = { untilMs, last: result };
+      await this.#lists.pause(call, result, this.#options.waitOf(call));
+      waiting = result;
     }
   }
 
@@ -85,7 +85,7 @@ export class StateReads {
       role: this.#role,
       world: this.#world,
       wait: this.#options.waitOf(call),
-      minIndex: waiting.last?.index ?? call.options.minIndex,
+      minIndex: waiting.index ?? call.options.minIndex,
       untilMs: waiting.untilMs,
       signal: call.signal,
       // Check the rights again: the token may have expired or been deleted while the caller waited.

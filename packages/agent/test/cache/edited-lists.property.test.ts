@@ -231,7 +231,7 @@ test('an edited list equals the plain answer, is cut like a new one, and keeps i
               faults.push(`${question} is cut differently`);
             }
             const last = before.get(question);
-            const isKept = last?.list.content === list.content;
+            const isKept = last?.list.contentId === list.contentId;
             if (isKept && !isSame(last.answer, answer)) faults.push(`${question} hides a change`);
             // A caller that begins or ceases to see all of a list goes over to another one.
             if (!isKept && !isRestored && at === 0 && isSame(last?.answer, answer)) {

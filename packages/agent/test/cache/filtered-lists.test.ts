@@ -53,19 +53,33 @@ class Scene {
   }
 
   /** Reads, runs `meanwhile`, and begins a blocking query. The list gets its answer. */
-  async watch(url: string, meanwhile = () => {}): Promise<HttpResult[]> {
+  async watch(
+    url: string,
+    meanwhile: () => unknown = () => {},
+    wait = '10s',
+  ): Promise<HttpResult[]> {
     const { headers } = await this.client.get(url);
-    meanwhile();
+    await meanwhile();
     const answers: HttpResult[] = [];
-    const blocking = `${url}&wait=10s&index=${headers['X-Consul-Index']}`;
+    const blocking = `${url}&wait=${wait}&index=${headers['X-Consul-Index']}`;
     void this.client.get(blocking).then((answer) => answers.push(answer));
     await this.idle();
     return answers;
   }
 
   async idle(): Promise<void> {
-    for (let count = -1; count !== this.turns.count; await settle()) count = this.turns.count;
+    for (let count = -1; count !== this.turns.count; await settle()) {
+      count = this.turns.count;
+      await settle();
+      // Runs the timers that are due already.
+      this.cluster.clock.advanceBy(0);
+    }
   }
+}
+
+function inRack(at: number, service: string): Command {
+  const command = make.register(at, service) as Extract<Command, { type: 'register' }>;
+  return { ...command, node: { ...command.node, meta: { rack: 'r1' } } };
 }
 
 /** Notes the node of each check that the server tests against a filter. */
@@ -139,7 +153,7 @@ describe('a filter', () => {
       return scene.turns.count - before;
     };
     expect(await turnsOf('Node == x')).toBeLessThan(20);
-    expect(await turnsOf('Node matches "(.?){400}x"')).toBeGreaterThan(NODE_COUNT / 4);
+    expect(await turnsOf('Node matches "(.?){200}x"')).toBeGreaterThan(NODE_COUNT / 8);
   });
 
   test.each([true, false])(
@@ -149,7 +163,7 @@ describe('a filter', () => {
       const { cluster } = scene;
       const tested = spyOnFilter();
       const caller = new AbortController();
-      const url = filtered('health/state/any', 'Node matches "(.?){400}n7$"');
+      const url = filtered('health/state/any', 'Node matches "(.?){200}n7$"');
       const answer = scene.client.get(url, {}, caller.signal);
       while (tested.length === 0) await new Promise(setImmediate);
       cluster.clock.advanceBy(NOTICE_AFTER_MS);
@@ -185,24 +199,30 @@ describe('a filter', () => {
 });
 
 describe.each([
-  [CHECKS, make.register(3, 'db'), 'passing'],
-  [SERVICES, make.register(3, 'dns'), 'passing'],
-  ['/v1/catalog/services?stale', make.register(3, 'dns'), 'passing'],
-  ['/v1/health/service/web?passing&consistent', make.register(3, 'web', 'critical'), 'critical'],
-] as const)('a watch of %s', (url, change, status) => {
-  const unrelated = (at: number) => make.register(NODE_COUNT + at, 'web', status);
+  [CHECKS, make.register(3, 'db')],
+  [SERVICES, make.register(3, 'dns')],
+  ['/v1/catalog/services?stale', make.register(3, 'dns')],
+  ['/v1/catalog/services?node-meta=rack:r1', inRack(3, 'dns')],
+] as const)('a watch of %s', (url, change) => {
+  const unrelated = (at: number) => make.register(NODE_COUNT + at, 'web');
 
-  test.each([0, 1])('ends only when its answer changes, after %i writes before it', async (count) => {
-    const scene = new Scene();
-    const answers = await scene.watch(url, () => scene.commit(...Array(count).fill(unrelated(0))));
-    scene.cluster.clock.advanceBy(1000);
-    scene.commit(unrelated(1));
-    await scene.idle();
-    expect(answers).toEqual([]);
-    scene.commit(change);
-    await scene.idle();
-    expect(answers.map(({ body }) => body)).toEqual([(await scene.client.get(url)).body]);
-  });
+  test.each([0, 1])(
+    'ends only when its answer changes, after %i writes before it',
+    async (count) => {
+      const scene = new Scene();
+      const answers = await scene.watch(url, () =>
+        scene.commit(...Array(count).fill(unrelated(0))),
+      );
+      scene.cluster.clock.advanceBy(1000);
+      scene.commit(unrelated(1));
+      await scene.idle();
+      expect(answers).toEqual([]);
+      scene.cluster.clock.advanceBy(1000);
+      scene.commit(change);
+      await scene.idle();
+      expect(answers.map(({ body }) => body)).toEqual([(await scene.client.get(url)).body]);
+    },
+  );
 
   test('ends in time, with the present index, however often it is woken', async () => {
     const scene = new Scene();
@@ -230,6 +250,41 @@ describe.each([
     expect(answers).toHaveLength(1);
   });
 });
+
+test('a caller whose rights have grown since its last answer gets the items of others', async () => {
+  const scene = new Scene();
+  scene.commit(make.setPolicy(`${make.RULES[0]} service "db" { policy = "deny" }`));
+  const answers = await scene.watch(SERVICES, async () => {
+    await scene.client.get(`${SERVICES}&token=${SECRETS.root}`);
+    scene.commit(make.setPolicy(make.RULES[0]!), make.register(NODE_COUNT, 'web'));
+  });
+  expect(answers.map(({ body }) => body)).toEqual(['{"db":[]}']);
+});
+
+test.each([
+  ['/v1/catalog/services?stale', 1],
+  [SERVICES, 0],
+])('a watch of %s reports a higher index within 30 s: %i', async (url, count) => {
+  const scene = new Scene();
+  const answers = await scene.watch(url, undefined, '5m');
+  scene.commit(make.register(NODE_COUNT, 'web'));
+  for (const stepMs of [0, RECHECK_MS, 30_000 - RECHECK_MS]) {
+    expect(answers).toEqual([]);
+    scene.cluster.clock.advanceBy(stepMs);
+    await scene.idle();
+  }
+  expect(answers).toHaveLength(count);
+});
+
+test.each(['health/state/any', 'catalog/services'])(
+  'a filter of %s whose single test could stall a server runs at the agent',
+  async (path) => {
+    const scene = new Scene();
+    const url = filtered(path, `Node == n7${' and Node matches "(.?){400}"'.repeat(4)}`);
+    expect(Object.keys(JSON.parse((await scene.client.get(url)).body))).toHaveLength(1);
+    expect(scene.cluster.answerBytes).toBeGreaterThan(20 * NODE_COUNT);
+  },
+);
 
 test('a caller that got its list from another server is not left with it', async () => {
   const scene = new Scene();

@@ -5,27 +5,7 @@ import type { Pace } from './pace.js';
 import type { Part } from './part.js';
 import { Hidden } from './sharing.js';
 
-/** The indexes that are remembered for one content. A blocking query looks once, when it first wakes. */
-const INDEX_COUNT_MAX = 64;
-
-/** Stands for the items of a list. All versions of a list that have equal items share it. */
-export class Content {
-  readonly #indexes = new Set<number>();
-
-  /** Notes that a caller has got these items with this index. */
-  noteAnswer(index: number): void {
-    // A caller gives the index 1 to get an answer at once.
-    if (index > 1) this.#indexes.add(index);
-    if (this.#indexes.size <= INDEX_COUNT_MAX) return;
-    const [oldest] = this.#indexes;
-    this.#indexes.delete(oldest as number);
-  }
-
-  /** Whether the list is known to have had these items at an index. */
-  wasAt(index: number): boolean {
-    return this.#indexes.has(index);
-  }
-}
+let lastContentId = 0;
 
 /** One version of a list. */
 export interface CutList {
@@ -34,7 +14,8 @@ export interface CutList {
   readonly itemCount: number;
   /** Set if the list was made for one caller's rights, and lacks something because of them. */
   readonly hidden: Hidden | undefined;
-  readonly content: Content;
+  /** Stays the same from one version to the next while the items do. */
+  readonly contentId: number;
 }
 
 export interface CutOptions extends ChunkerOptions {
@@ -88,5 +69,6 @@ export function finishList(
     former.parts.every((part, at) => part === parts[at]);
   if (isSame) return former;
   const { weight, itemCount } = chunker;
-  return { parts, weight, itemCount, hidden, content: new Content() };
+  lastContentId += 1;
+  return { parts, weight, itemCount, hidden, contentId: lastContentId };
 }

@@ -4,7 +4,6 @@ import { filteredOut } from '../../store/filtered.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
 import { Chunker, REUSE_WORK } from './chunker.js';
 import { type CutList, type CutOptions, finishList } from './cut-list.js';
-import type { Pace } from './pace.js';
 import type { Part } from './part.js';
 import type { Edit, Editor } from './sharing.js';
 
@@ -32,13 +31,15 @@ export interface EditOptions extends CutOptions {
 export async function editsOf(
   changes: readonly TreeChange[],
   editors: Readonly<Record<string, Editor<unknown>>>,
-  pace: Pace,
+  { former, pace }: Pick<EditOptions, 'former' | 'pace'>,
 ): Promise<readonly Edit<unknown>[] | undefined> {
+  let keysLeft = Math.max(EDIT_COUNT_MAX, 4 * former.itemCount);
   const edits = new Map<ByteString, Edit<unknown>>();
   for (const { table, keys } of changes) {
     const editor = editors[table];
     if (editor === undefined) continue;
-    if (keys === undefined) return undefined;
+    keysLeft -= keys?.length ?? 0;
+    if (keys === undefined || keysLeft < 0) return undefined;
     for (const key of keys) {
       const edit = editor(key);
       if (edit !== undefined && edit.to > (edits.get(edit.from)?.to ?? '')) {

@@ -4,11 +4,11 @@ import type { CancelWatch, WaitableWatchSet } from '../../store/watch-set.js';
 import type { AclDemand } from '../access-rule.js';
 import type { AnswerCache, Cacheable } from '../cache/answer-cache.js';
 import type { CutList } from './cut-list.js';
-import type { Part } from './part.js';
-import type { Selection } from './select-items.js';
 
 /** An outdated version lends its parts to the next one for this long. It keeps deleted rows in memory. */
 export const OUTDATED_MS_MAX = 10_000;
+/** A list that sums up rows keeps none of them, and is often polled. */
+const SUMMED_OUTDATED_MS_MAX = 300_000;
 /** The memory of a list besides its items: its watches and entries in maps. */
 const OVERHEAD_BYTES = 4000;
 
@@ -29,17 +29,19 @@ export class ListVersion implements Cacheable {
   demands: readonly AclDemand[] = [];
   /** The changes since it was current; undefined if they are not known. */
   changes: ChangeCursor | undefined;
-  /** For a selection: its result for each part of the whole list. */
-  selections: WeakMap<Part, Selection> | undefined;
+  /** See `Memo`. */
+  results: WeakMap<object, unknown> | undefined;
+  readonly #outdatedMsMax: number;
   readonly #cancelWatch: CancelWatch;
   readonly #listeners = new Set<() => void>();
   #cancelExpiry: CancelWatch | undefined;
   #cancelTimer: Cancel | undefined;
 
-  constructor(number: number, watch: Pick<WaitableWatchSet, 'onFire'>) {
+  constructor(number: number, watch: Pick<WaitableWatchSet, 'onFire'>, isSummed: boolean = false) {
     this.number = number;
+    this.#outdatedMsMax = isSummed ? SUMMED_OUTDATED_MS_MAX : OUTDATED_MS_MAX;
     this.#cancelWatch = watch.onFire((changes) => {
-      this.changes = changes;
+      if (!isSummed) this.changes = changes;
       this.#end();
     });
   }
@@ -56,7 +58,7 @@ export class ListVersion implements Cacheable {
     this.bytes += OVERHEAD_BYTES + key.length;
     if (!cache.keep(key, this)) return;
     this.#cancelExpiry = this.onFire(() => {
-      const atMs = clock.nowMs() + OUTDATED_MS_MAX;
+      const atMs = clock.nowMs() + this.#outdatedMsMax;
       this.#cancelTimer = clock.schedule(atMs, () => cache.drop(key, this));
     });
   }

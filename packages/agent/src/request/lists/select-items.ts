@@ -19,7 +19,7 @@ export interface SelectOptions extends CutOptions {
   readonly may: AclPermissions;
   readonly filter: ItemFilter | undefined;
   /** The results so far for these rights and this filter. */
-  readonly selections: WeakMap<Part, Selection>;
+  readonly selections: WeakMap<object, Selection>;
 }
 
 /**

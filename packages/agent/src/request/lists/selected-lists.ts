@@ -1,7 +1,8 @@
 import type { Clock } from '@konsul/runtime';
 import type { AclPermissions } from '../access-rule.js';
-import type { AnswerCache } from '../cache/answer-cache.js';
+import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
+import type { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { cancelled } from '../local-read.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
@@ -9,7 +10,7 @@ import type { CutList } from './cut-list.js';
 import type { EncodedParts } from './encoded-parts.js';
 import { Callers, type Cut, ListVersion } from './list-version.js';
 import { Pace } from './pace.js';
-import { selectItems } from './select-items.js';
+import { type Selection, selectItems } from './select-items.js';
 import { rightsKeyOf } from './sharing.js';
 import { latin1 } from './wire.js';
 
@@ -26,7 +27,7 @@ export interface WantedList {
 
 /** The things that selections share with the whole lists. */
 interface Shared {
-  readonly cache: AnswerCache<ListVersion>;
+  readonly crowd: Crowd;
   readonly encoded: EncodedParts;
   readonly clock: Clock;
 }
@@ -38,9 +39,13 @@ interface Shared {
 export class SelectedLists {
   readonly #options: PartOptions;
   readonly #shared: Shared;
+  readonly #cache: AnswerCache<ListVersion>;
+  /** Selections from versions that a newer one has overtaken, while callers still come for them. */
+  readonly #late = new WeakMap<ListVersion, Map<string | undefined, CutList>>();
   readonly #cuts = new Map<string, Cut>();
 
-  constructor(options: PartOptions, shared: Shared) {
+  constructor(options: PartOptions, shared: Shared, bytesMax: number) {
+    this.#cache = new AnswerCache(bytesMax);
     this.#options = options;
     this.#shared = shared;
   }
@@ -55,31 +60,36 @@ export class SelectedLists {
     const key = rights && `for ${rights} ${endpoint.name} ${latin1(call.body)}`;
     for (;;) {
       if (call.signal?.aborted === true) throw cancelled();
-      const known = key === undefined ? undefined : this.#shared.cache.find(key);
-      if (known?.number === whole.number) return known.list;
+      const known = key === undefined ? undefined : this.#cache.find(key);
+      const list = known?.number === whole.number ? known.list : this.#late.get(whole)?.get(key);
+      if (list !== undefined) return list;
       const running = this.#cuts.get(key ?? '');
       if (running === undefined) {
         // A job that can still be refused would end the work for all of its callers.
-        const admitting = known === undefined && hasFilter ? call.job?.admit() : undefined;
+        const isLong = (whole.list?.weight ?? 0) >= this.#options.partWeightMax;
+        const admitting = !known && hasFilter && isLong ? call.job?.admit() : undefined;
         if (admitting === undefined) return (await this.#begin(whole, wanted, key).done).list;
         await admitting;
       } else if (running.version.number === whole.number && running.callers.join(call.signal)) {
-        return (await running.done).list;
+        const version = await running.done;
+        await this.#shared.crowd.enter();
+        return version.list;
       } else {
         // Its results save most of the work. Its failure is reported to its own callers.
         await running.done.catch(() => undefined);
+        await this.#shared.crowd.enter();
       }
     }
   }
 
   #begin(whole: ListVersion, { endpoint, call, may }: WantedList, key: string | undefined): Cut {
-    const { cache, encoded } = this.#shared;
+    const { encoded } = this.#shared;
     const source = whole.list as CutList;
-    const known = key === undefined ? undefined : cache.find(key);
+    const known = key === undefined ? undefined : this.#cache.find(key);
     const former = known?.restoredIndex === whole.restoredIndex ? known : undefined;
     const version = new ListVersion(whole.number, whole);
     version.restoredIndex = whole.restoredIndex;
-    version.selections = former?.selections ?? new WeakMap();
+    version.results = former?.results ?? new WeakMap();
     version.bytes = SOURCE_PART_BYTES * source.parts.length;
     const callers = new Callers(call.signal);
     const isQueued = call.job?.isAdmitted === true;
@@ -91,27 +101,30 @@ export class SelectedLists {
       pace: new Pace(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
       may,
       filter: endpoint.sharing.filtering?.compile(call.request),
-      selections: version.selections,
+      selections: version.results as WeakMap<object, Selection>,
     });
-    const cut = { version, callers, done: this.#finish(key, version, making) };
+    const cut = { version, callers, done: this.#finish(key, { version, whole }, making) };
     if (key !== undefined) this.#cuts.set(key, cut);
     return cut;
   }
 
   async #finish(
     key: string | undefined,
-    version: ListVersion,
+    { version, whole }: { readonly version: ListVersion; readonly whole: ListVersion },
     making: Promise<CutList>,
   ): Promise<ListVersion> {
-    const { cache, clock } = this.#shared;
+    const cache = this.#cache;
     try {
       version.list = await making;
       version.bytes += ITEM_BYTES * version.list.itemCount;
+      if (key !== undefined && !whole.isCurrent) {
+        this.#late.set(whole, (this.#late.get(whole) ?? new Map()).set(key, version.list));
+      }
       return version;
     } finally {
       if (key !== undefined) this.#cuts.delete(key);
       const isNewest = key !== undefined && (cache.find(key)?.number ?? 0) < version.number;
-      if (isNewest && version.list !== undefined) version.keepIn(cache, key, clock);
+      if (isNewest && version.list !== undefined) version.keepIn(cache, key, this.#shared.clock);
       else version.release();
     }
   }

@@ -15,14 +15,14 @@ import { EncodedParts } from './encoded-parts.js';
 import { Callers, type Cut, ListVersion } from './list-version.js';
 import { Pace } from './pace.js';
 import { SelectedLists, type WantedList } from './selected-lists.js';
-import { rightsKeyOf } from './sharing.js';
+import { type Memo, rightsKeyOf } from './sharing.js';
 import { SufficientRights } from './sufficient-rights.js';
 import { LIST_WEIGHT_MAX, latin1 } from './wire.js';
 
 /** The memory of a list for each item. The rows themselves belong to the state. */
 const ITEM_BYTES = 64;
-/** The bound of the encoded parts, as a share of the bound of the lists. */
-const ENCODED_SHARE = 1 / 4;
+/** The bounds of the encoded parts and of the selections, each as a share of that of the lists. */
+const FURTHER_SHARE = 1 / 4;
 
 /** The lists that a server has cut into parts. All callers share them, whatever their token. */
 export class SharedLists {
@@ -52,9 +52,9 @@ export class SharedLists {
     this.#options = options;
     this.#bytesMax = bytesMax;
     this.#versions = new AnswerCache(bytesMax);
-    this.#encoded = new EncodedParts(bytesMax * ENCODED_SHARE);
-    const shared = { cache: this.#versions, encoded: this.#encoded, clock };
-    this.#selected = new SelectedLists(options, shared);
+    this.#encoded = new EncodedParts(bytesMax * FURTHER_SHARE);
+    const shared = { encoded: this.#encoded, clock, crowd };
+    this.#selected = new SelectedLists(options, shared, bytesMax * FURTHER_SHARE);
   }
 
   /** Whether a list is known to be long, so that nobody needs to read its beginning to find out. */
@@ -117,7 +117,8 @@ export class SharedLists {
     const watch = this.#role.createWatchSet('cache');
     const items = endpoint.read(state, call.request, watch).value as Iterable<unknown>;
     this.#versionCount += 1;
-    const version = new ListVersion(this.#versionCount, watch);
+    const { summing } = endpoint.sharing;
+    const version = new ListVersion(this.#versionCount, watch, summing !== undefined);
     version.restoredIndex = restoredIndex;
     // Equal parts from before a restore would keep a second copy of their rows.
     const former = known?.restoredIndex === restoredIndex ? known : undefined;
@@ -132,11 +133,11 @@ export class SharedLists {
       former: former?.list,
       pace: new Pace(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
     };
-    const { summing } = endpoint.sharing;
-    const making = summing
-      ? cutList(summing.readAs(state, call.request, wanted.may), options)
+    const memo = summing && { results: former?.results ?? new WeakMap(), bytes: 0 };
+    const making = memo
+      ? cutList(summing.readAs(state, call.request, wanted.may, memo), options)
       : this.#make(version, { state, request: call.request, items, former }, options);
-    const cut = { version, callers, done: this.#finish(key, version, making) };
+    const cut = { version, callers, done: this.#finish(key, version, making, memo) };
     if (key !== undefined) this.#cuts.set(key, cut);
     return cut;
   }
@@ -157,7 +158,8 @@ export class SharedLists {
     const { editing } = endpoint.sharing;
     const changes = editing && former && source.former?.changes?.read();
     const edits =
-      changes && (await editsOf(changes, editing.editors(source.state, source.request), pace));
+      changes &&
+      (await editsOf(changes, editing.editors(source.state, source.request), { former, pace }));
     const list = edits
       ? await editList(edits, { ...options, former, positionOf: editing.positionOf })
       : await cutList(source.items, options);
@@ -171,11 +173,13 @@ export class SharedLists {
     key: string | undefined,
     version: ListVersion,
     making: Promise<CutList | undefined>,
+    memo: Memo | undefined,
   ): Promise<ListVersion> {
     let isKept = false;
     try {
       version.list = await making;
-      version.bytes = version.list === undefined ? 0 : bytesOf(version.list);
+      version.bytes = version.list === undefined ? 0 : bytesOf(version.list) + (memo?.bytes ?? 0);
+      version.results = memo?.results;
       isKept = true;
       return version;
     } finally {

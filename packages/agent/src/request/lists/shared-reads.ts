@@ -6,16 +6,17 @@ import type { SharedEndpoint } from '../endpoint.js';
 import type { AnswerMetadata } from '../envelope.js';
 import { timed } from '../load/job.js';
 import { type StateRead, type WaitingWorld, waitForFire } from '../local-read.js';
+import { ListParts } from '../long-answer.js';
 import type { ServerRole } from '../server-role.js';
 import { type PartOptions, showAnswer } from '../show-answer.js';
-import type { Content } from './cut-list.js';
+import { type GivenAnswer, GivenAnswers } from './given-answers.js';
 import { SharedLists } from './shared-lists.js';
 import { showList, type WholeReason } from './show-list.js';
 import { noticeIfSlow } from './slow-answer.js';
 
 /**
- * A list whose watch fires all the time, although its items stay the same, is looked at only at
- * multiples of this time. All of its callers then share that work.
+ * A query that was woken for nothing looks at its list again only at the next multiple of this time.
+ * So a table that changes all the time costs little, and all callers share that work.
  */
 export const RECHECK_MS = 200;
 
@@ -36,23 +37,21 @@ export interface FirstRead extends StateRead<unknown> {
 }
 
 /** A blocking query that waits on, since its caller has the present items already. */
-export class Unchanged {
+export class Unchanged implements GivenAnswer {
   readonly index: number;
-  readonly content: Content;
-  readonly atMs: number;
+  readonly contentId: number;
+  /** The end of the wait from here on. */
+  readonly untilMs: number;
 
-  constructor(index: number, content: Content, atMs: number) {
+  constructor({ index, contentId }: GivenAnswer, untilMs: number) {
     this.index = index;
-    this.content = content;
-    this.atMs = atMs;
+    this.contentId = contentId;
+    this.untilMs = untilMs;
   }
 }
 
-/** A blocking query that may wait on. */
-export interface Waiting {
-  readonly untilMs: number;
-  readonly last: Unchanged | undefined;
-}
+/** A blocking query that may wait on: at first only its end, and later what it has last seen. */
+export type Waiting = Pick<Unchanged, 'untilMs'> & Partial<GivenAnswer>;
 
 /** Answers the reads of endpoints whose lists are shared. */
 export class SharedReads {
@@ -60,6 +59,7 @@ export class SharedReads {
   readonly #world: WaitingWorld;
   readonly #options: SharedReadsOptions;
   readonly #lists: SharedLists;
+  readonly #given = new GivenAnswers();
 
   constructor(role: ServerRole, world: WaitingWorld, options: SharedReadsOptions) {
     this.#role = role;
@@ -80,20 +80,31 @@ export class SharedReads {
       return this.#stream(endpoint, call, first, 'order');
     }
     const { metadata } = first;
-    const share = (asked: Call = call): Promise<Answer | Unchanged> =>
-      this.#share(endpoint, asked, metadata, waiting);
     if (sharing.isSelective?.(call.request) === true) {
-      return noticeIfSlow(call, { clock: this.#world.clock, metadata }, share);
+      const asked = { metadata, isShort: this.#isShort(endpoint, call, first), waiting };
+      return noticeIfSlow(call, { clock: this.#world.clock, metadata }, (slow) =>
+        this.#share(endpoint, slow, asked),
+      );
     }
+    const share = (): Promise<Answer | Unchanged> => this.#share(endpoint, call, { metadata });
     return this.#lists.isLong(call) ? share() : this.#show(endpoint, call, first, share);
   }
 
-  /** Delays a query that was woken for nothing twice within a short time. */
-  async pause(call: Call, { untilMs, last }: Waiting, { atMs }: Unchanged): Promise<void> {
-    if (last === undefined || atMs - last.atMs > 2 * RECHECK_MS) return;
-    const nextMs = Math.min(untilMs, (Math.floor(atMs / RECHECK_MS) + 1) * RECHECK_MS);
-    const wait = { untilMs: nextMs, signal: call.signal, clock: this.#world.clock };
-    await waitForFire({ onFire: () => () => {} }, wait);
+  /** Delays a query that was woken for nothing. `wait` may reject, as for any blocking query. */
+  async pause(call: Call, { untilMs }: Unchanged, wait = waitForFire): Promise<void> {
+    const { clock, crowd } = this.#world;
+    const nextMs = Math.min(untilMs, (Math.floor(clock.nowMs() / RECHECK_MS) + 1) * RECHECK_MS);
+    await wait({ onFire: () => () => {} }, { untilMs: nextMs, signal: call.signal, clock });
+    await crowd.enter();
+  }
+
+  /** A short list does not wait in the queue of long answers. */
+  #isShort({ sharing }: SharedEndpoint, call: Call, { state, value }: FirstRead): boolean {
+    if (sharing.summing !== undefined) return sharing.summing.isShort(state);
+    if (this.#lists.isLong(call)) return false;
+    const parts = new ListParts(value as Iterable<unknown>, this.#options.parts.partWeightMax);
+    parts.take();
+    return parts.isDone;
   }
 
   /**
@@ -103,33 +114,41 @@ export class SharedReads {
   async #share(
     endpoint: SharedEndpoint,
     call: Call,
-    first: AnswerMetadata,
-    waiting: Waiting | undefined,
+    first: {
+      readonly metadata: AnswerMetadata;
+      readonly isShort?: boolean;
+      readonly waiting?: Waiting | undefined;
+    },
   ): Promise<Answer | Unchanged> {
     const { judge, parts } = this.#options;
     const asked = { endpoint, call, may: judge(call) };
-    if (!this.#lists.isKnown(asked)) await call.job?.admit();
+    if (first.isShort !== true && !this.#lists.isKnown(asked)) await call.job?.admit();
     // The callers resume in one turn, since a change between two turns would begin another cut. So
     // nothing before `present` may walk the list.
     await this.#lists.outdatedCut(asked);
     const { state } = this.#role;
     const may = judge(call);
     const { index, value } = endpoint.read(state, call.request, ignoredWatches);
-    const metadata = { ...first, index };
+    const metadata = { ...first.metadata, index };
     const list = await this.#lists.present({ endpoint, call, may });
     if (list === undefined) {
       return await this.#stream(endpoint, call, { state, index, value, metadata, may }, 'size');
     }
-    const { content } = list;
+    const { contentId } = list;
+    const { waiting } = first;
+    const { minIndex } = call.options;
     const nowMs = this.#world.clock.nowMs();
-    if (waiting !== undefined && nowMs < waiting.untilMs && !endpoint.sharing.reportsEachIndex) {
-      const { minIndex } = call.options;
-      const isKnown = content === waiting.last?.content || content.wasAt(minIndex);
-      if (isKnown && index > (waiting.last?.index ?? minIndex)) {
-        return new Unchanged(index, content, nowMs);
-      }
+    if (waiting !== undefined && nowMs < waiting.untilMs && index > (waiting.index ?? minIndex)) {
+      const isKnown =
+        contentId === waiting.contentId ||
+        this.#given.has(call, may, { contentId, index: minIndex });
+      const delayMs = endpoint.sharing.indexDelayMsMax?.(call.request) ?? Infinity;
+      if (isKnown)
+        return new Unchanged({ contentId, index }, Math.min(waiting.untilMs, nowMs + delayMs));
     }
-    content.noteAnswer(index);
+    if (endpoint.sharing.isSelective?.(call.request) === true) {
+      this.#given.add(call, may, { contentId, index });
+    }
     const onWhole = (reason: WholeReason): void => this.#countWhole(call, reason);
     return await timed(call, () => showList(call, { list, metadata, may, onWhole }, parts));
   }

@@ -13,10 +13,13 @@ export interface ListSharing<Request, Item> {
   nameOf(item: Item): string;
   /** Whether the answer to a request can change without firing a watch. It is then not shared. */
   isUnwatched?(request: Request): boolean;
-  /** Whether a request reads far more than it answers. Its list is then shared even if it is short. */
+  /**
+   * Whether a request reads far more than it answers. Its list is then shared even if it is short, and
+   * its blocking queries wait on while the items stay the same.
+   */
   isSelective?(request: Request): boolean;
-  /** Whether a blocking query ends with each higher index, also if its items are unchanged. */
-  readonly reportsEachIndex?: boolean;
+  /** The longest time for which such a query keeps a higher index from its caller. Default: any. */
+  indexDelayMsMax?(request: Request): number;
   /** Without it, each change walks the whole list. */
   readonly editing?: ListEditing<Request, Item>;
   readonly filtering?: ListFiltering<Request, Item>;
@@ -78,8 +81,17 @@ export interface ItemFilter<Item = unknown> {
 export interface ListSumming<Request, Item> {
   /** All callers with these rights get the same list. */
   readonly demands: readonly AclDemand[];
+  /** Whether every request of it takes less than a turn of the event loop. */
+  isShort(state: State): boolean;
   /** Reads the list for one caller. It depends on no more than `read` watches. */
-  readAs(state: State, request: Request, may: AclPermissions): Filtered<Item | Hidden>;
+  readAs(state: State, request: Request, may: AclPermissions, memo: Memo): Filtered<Item | Hidden>;
+}
+
+/** Results that one version of a list leaves to the next, by the objects that they are made from. */
+export interface Memo {
+  readonly results: WeakMap<object, unknown>;
+  /** The memory of the results that this version has used. */
+  bytes: number;
 }
 
 /** Stands for something that a caller may not see. */

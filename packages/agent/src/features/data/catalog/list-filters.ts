@@ -1,6 +1,7 @@
-import { compileFilter } from '../../../kit/filter/filter-expression.js';
+import { compileFilter, type Filter } from '../../../kit/filter/filter-expression.js';
 import type { FilterField } from '../../../kit/filter/filter-schema.js';
 import type { ListFiltering } from '../../../request/lists/sharing.js';
+import { PART_WEIGHT_MAX, weightOf } from '../../../request/weight.js';
 import type { NodesRequest } from './messages.js';
 import type { AddressView } from './reachable-address.js';
 
@@ -19,9 +20,20 @@ export function filteringOf<Request extends NodesRequest, Item>(
       const filter = expression ? compileFilter(expression, schema) : undefined;
       if (filter?.type !== 'filter') return undefined;
       const addresses = { isTranslated };
-      return { cost: filter.cost, matches: (item) => filter.matches(viewOf(item, addresses)) };
+      const matches = (item: Item): boolean =>
+        isTooCostly(filter, item) || filter.matches(viewOf(item, addresses));
+      return { cost: filter.cost, matches };
     },
   };
+}
+
+/**
+ * Whether the test of one item could stall a server, since it cannot be cut into turns. The caller's
+ * agent then has to make that test.
+ */
+export function isTooCostly({ cost }: Filter, item: unknown): boolean {
+  const weightMax = (2 * PART_WEIGHT_MAX) / cost;
+  return cost > 1 && weightOf(item, weightMax) > weightMax;
 }
 
 /** Whether a request has a filter or asks for metadata of nodes. */

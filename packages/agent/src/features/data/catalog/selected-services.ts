@@ -1,6 +1,6 @@
 import { compileFilter, type Filter } from '../../../kit/filter/filter-expression.js';
 import type { AclPermissions } from '../../../request/access-rule.js';
-import { Hidden, type ListSharing, rightsKeyOf } from '../../../request/lists/sharing.js';
+import { Hidden, type ListSharing, type Memo } from '../../../request/lists/sharing.js';
 import { RequestError } from '../../../request/request-error.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
@@ -8,6 +8,7 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../stor
 import type { WatchSet } from '../../../store/watch-set.js';
 import { serviceNodeSchema } from './filter-schemas.js';
 import { isVisibleInstance, nodeMetaFilter } from './instance-query.js';
+import { isSelective, isTooCostly } from './list-filters.js';
 import type { NodesRequest } from './messages.js';
 import type { CatalogNode, NodeService } from './model.js';
 import {
@@ -21,8 +22,13 @@ import {
 import { serviceNodeView } from './service-view.js';
 import { checkTable, nodeTable, serviceTable } from './table.js';
 
-/** The number of requests whose results are cached for each run of instances. */
-export const SELECTION_COUNT_MAX = 32;
+/** The memory of the result for one run, and for each instance of a part that matches only partly. */
+const RESULT_BYTES = 200;
+const INSTANCE_BYTES = 8;
+/** A catalogue with no more instances takes one turn of the event loop. */
+const SHORT_COUNT_MAX = 256;
+/** Some programs watch the index of the plain list, to learn that any instance has changed. */
+const INDEX_DELAY_MS_MAX = 30_000;
 /** Making the JSON of an instance takes as long as this many steps of a list. */
 const VIEW_STEPS = 2;
 
@@ -34,6 +40,7 @@ const READ_ALL = [
 /** The instances of a run that a request selects. */
 interface Selected {
   readonly run: Run;
+  readonly bytes: number;
   /** Set if the caller may not read an instance, so that the filter was not applied to it. */
   readonly hidden: Hidden | undefined;
   /** The sum of the indexes of the instances' nodes; undefined if the nodes do not matter. */
@@ -43,15 +50,18 @@ interface Selected {
 }
 
 const NO_RUN: Run = [];
-/** The request that was used longest ago comes first. */
-const selections = new Map<string, WeakMap<Run, Selected>>();
 const stamps = new WeakMap<object, object>();
 
 /** Shares the list of services among the callers with equal rights. */
 export const servicesSharing: ListSharing<NodesRequest, ServiceTags> = {
   nameOf: ({ service }) => service,
   isSelective: () => true,
-  summing: { demands: READ_ALL, readAs: servicesFor },
+  indexDelayMsMax: (request) => (isSelective(request) ? Infinity : INDEX_DELAY_MS_MAX),
+  summing: {
+    demands: READ_ALL,
+    isShort: (state) => treeOf(state, serviceTable).size <= SHORT_COUNT_MAX,
+    readAs: servicesFor,
+  },
 };
 
 /** The services that have instances which match a request, for a caller with all rights. */
@@ -61,7 +71,7 @@ export function listSelectedServices(
   watch: WatchSet,
 ): QueryAnswer<Filtered<ServiceTags>> {
   const hasFilter = Boolean(request.filter);
-  const hasNodes = hasFilter || Object.keys(request.nodeMeta).length > 0;
+  const hasNodes = isSelective(request);
   watch.addPrefix(serviceTable.treeNames.service, '');
   if (hasNodes) watch.addPrefix(nodeTable.name, '');
   // Older releases count the checks too, and an index must not fall when a caller changes its server.
@@ -70,7 +80,7 @@ export function listSelectedServices(
     ...(hasNodes ? [nodeTable] : []),
     ...(hasFilter ? [checkTable] : []),
   ];
-  const runs = selectedRuns(state, request, undefined, () => {});
+  const runs = selectedRuns(state, request, {});
   return { index: tablesIndex(state, ...tables), value: joinServices(runs) };
 }
 
@@ -78,12 +88,14 @@ function* servicesFor(
   state: State,
   request: NodesRequest,
   may: AclPermissions,
+  memo: Memo,
 ): Generator<ServiceTags | Hidden | typeof filteredOut> {
   const readsAll = READ_ALL.every((demand) => may(demand));
   let hidden: Hidden | undefined;
-  const runs = selectedRuns(state, request, readsAll ? undefined : may, (one) => {
+  const onHidden = (one: Hidden): void => {
     hidden = one.join(hidden);
-  });
+  };
+  const runs = selectedRuns(state, request, { may: readsAll ? undefined : may, memo, onHidden });
   const show = showService(may);
   for (const found of joinServices(runs, may(READ_ALL[0]))) {
     if (found === filteredOut) {
@@ -101,49 +113,40 @@ function* servicesFor(
   if (hidden !== undefined) yield hidden;
 }
 
-/** @param may - undefined for a caller with all rights. */
+/** @param caller - without `may`, one with all rights. */
 function* selectedRuns(
   state: State,
   request: NodesRequest,
-  may: AclPermissions | undefined,
-  onHidden: (hidden: Hidden) => void,
+  caller: {
+    readonly may?: AclPermissions | undefined;
+    readonly memo?: Memo;
+    readonly onHidden?: (hidden: Hidden) => void;
+  },
 ): Generator<Run | typeof filteredOut> {
-  const { filter = '', nodeMeta, isTranslated = false } = request;
-  if (filter === '' && Object.keys(nodeMeta).length === 0) {
+  if (!isSelective(request)) {
     yield* runsOf(state);
     return;
   }
+  const { may, memo, onHidden } = caller;
   // Without a filter, the rights are applied to the finished list.
-  const reader = filter === '' ? undefined : may;
-  const rights = reader === undefined ? '' : rightsKeyOf(reader);
-  const key = rights === undefined ? undefined : [rights, filter, nodeMeta, isTranslated];
-  const cache = key === undefined ? undefined : cacheOf(JSON.stringify(key));
-  const selector = new Selector(state, request, reader);
+  const selector = new Selector(state, request, request.filter ? may : undefined);
   for (const run of runsOf(state)) {
     if (run === filteredOut) {
       yield run;
       continue;
     }
-    let selected = cache?.get(run);
-    if (
-      selected === undefined ||
-      !(selector.isFresh(selected) || (yield* selector.holds(run, selected)))
-    ) {
-      selected = yield* selector.select(run);
-      cache?.set(run, selected);
+    let selected = memo?.results.get(run) as Selected | undefined;
+    if (selected !== undefined && !selector.isFresh(selected)) {
+      if (!(yield* selector.holds(run, selected))) selected = undefined;
     }
-    if (selected.hidden !== undefined) onHidden(selected.hidden);
+    if (selected === undefined) {
+      selected = yield* selector.select(run);
+      memo?.results.set(run, selected);
+    }
+    if (memo !== undefined) memo.bytes += selected.bytes;
+    if (selected.hidden !== undefined) onHidden?.(selected.hidden);
     yield selected.run;
   }
-}
-
-function cacheOf(key: string): WeakMap<Run, Selected> {
-  const cache = selections.get(key) ?? new WeakMap<Run, Selected>();
-  selections.delete(key);
-  selections.set(key, cache);
-  const [oldest] = selections.keys();
-  if (selections.size > SELECTION_COUNT_MAX) selections.delete(oldest as string);
-  return cache;
 }
 
 /** Applies one request to the runs of one state. */
@@ -172,7 +175,8 @@ class Selector {
     this.#addresses = { isTranslated: request.isTranslated ?? false };
     this.#may = may;
     const isOfNode = (field: string): boolean => !/^(Service|CreateIndex|ModifyIndex)/.test(field);
-    this.#readsNodes = this.#hasMeta !== undefined || filter?.fields.some(isOfNode) === true;
+    // The rights depend on the spelling of a node's name.
+    this.#readsNodes = Boolean(may || this.#hasMeta || filter?.fields.some(isOfNode));
   }
 
   isFresh({ nodeIndexes, checkedFor }: Selected): boolean {
@@ -195,6 +199,7 @@ class Selector {
     const steps = this.#filter === undefined ? 1 : VIEW_STEPS * this.#filter.cost;
     const parts = [];
     let hidden: Hidden | undefined;
+    let bytes = RESULT_BYTES;
     let nodeIndexes = 0;
     let readsNodes = this.#readsNodes;
     for (const part of run) {
@@ -210,22 +215,31 @@ class Selector {
         for (let left = steps; left > 0; left -= 1) yield filteredOut;
       }
       if (matching.length === part.instances.length) parts.push(part);
-      else if (matching.length > 0) parts.push(partOf(part.service, matching));
+      else if (matching.length > 0) {
+        parts.push(partOf(part.service, matching.slice()));
+        bytes += RESULT_BYTES + INSTANCE_BYTES * matching.length;
+      }
     }
     return {
       run: parts.length === 0 ? NO_RUN : parts.slice(),
+      bytes,
       hidden,
       nodeIndexes: readsNodes ? nodeIndexes : undefined,
       checkedFor: this.#stamp,
     };
   }
 
+  /** @throws RequestError INVALID, so that the caller's agent applies the filter. */
   #judge(node: CatalogNode, service: NodeService): boolean | Hidden {
     if (this.#hasMeta?.(node) === false) return false;
     const instance = { node, service };
     const may = this.#may;
     if (may !== undefined && !isVisibleInstance(instance, may)) {
       return Hidden.from(may, (rights) => isVisibleInstance(instance, rights));
+    }
+    if (this.#filter !== undefined && isTooCostly(this.#filter, instance)) {
+      const text = 'the filter is too costly for a server';
+      throw new RequestError('INVALID', text, { reason: 'UNSUPPORTED' });
     }
     return this.#filter?.matches(serviceNodeView(instance, this.#addresses)) ?? true;
   }

@@ -46,7 +46,7 @@ export async function listServices(context: RouteContext, request: ApiRequest): 
   } catch (error) {
     if (!isUnsupported(error)) throw error;
   }
-  // An agent on the way has an older release, so all instances must travel.
+  // The filter is too costly for a server, or an agent on the way has an older release.
   const addresses = { isTranslated: isTranslated(request, context.config) };
   return await answerGathered(context, request, {
     ...read,

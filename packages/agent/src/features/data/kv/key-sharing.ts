@@ -13,7 +13,6 @@ interface Listing {
 
 export const pairsSharing: ListSharing<Listing, KvPair> = {
   nameOf: ({ key }) => key,
-  reportsEachIndex: true,
   editing: {
     positionOf: ({ key }) => key,
     editors(state, { prefix }) {
@@ -32,8 +31,6 @@ export const pairsSharing: ListSharing<Listing, KvPair> = {
 
 export const keysSharing: ListSharing<Listing, ByteString> = {
   nameOf: (key) => key,
-  // Programs watch the keys of a prefix to learn cheaply that one of its values has changed.
-  reportsEachIndex: true,
   editing: {
     positionOf: (key) => key,
     editors(state, { prefix, separator }) {
