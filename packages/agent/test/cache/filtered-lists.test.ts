@@ -268,7 +268,7 @@ test.each([
   const scene = new Scene();
   const answers = await scene.watch(url, undefined, '5m');
   scene.commit(make.register(NODE_COUNT, 'web'));
-  for (const stepMs of [0, RECHECK_MS, 30_000 - RECHECK_MS]) {
+  for (const stepMs of [0, 1000, 28_000, 3000]) {
     expect(answers).toEqual([]);
     scene.cluster.clock.advanceBy(stepMs);
     await scene.idle();
