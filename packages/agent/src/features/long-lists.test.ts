@@ -3,9 +3,9 @@ import { encodeCommand } from '../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../test/support/definitions.js';
 import { ListParts } from '../request/long-answer.js';
 import type { Filtered } from '../store/filtered.js';
-import type { RadixNode } from '../store/radix-node.js';
-import type { RadixTree } from '../store/radix-tree.js';
 import { emptyState, type State } from '../store/state.js';
+import type { Page } from '../store/tree/page.js';
+import type { Tree } from '../store/tree/tree.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import { stateEndpoints } from './registry.js';
 import { applyCommand, stateSchema } from './state-machine.js';
@@ -66,31 +66,35 @@ function filledState(): State {
 
 let lookedAt = 0;
 
-/** A copy of a subtree that counts the visits to its leaves. */
-function countingNode(node: RadixNode<unknown>): RadixNode<unknown> {
-  const get = (): readonly RadixNode<unknown>[] => {
-    if (node.entry !== undefined) lookedAt += 1;
-    return node.children.map(countingNode);
+/** A copy of a subtree that counts the rows that are read from its leaves, each once. */
+function countingPage(page: Page): Page {
+  if (!page.isLeaf) return { ...page, items: (page.items as Page[]).map(countingPage) };
+  const seen = new Set<string | symbol>(['length']);
+  const get = (items: unknown[], name: string | symbol): unknown => {
+    if (!seen.has(name)) lookedAt += 1;
+    seen.add(name);
+    return Reflect.get(items, name);
   };
-  return Object.create(node, { children: { get } }) as RadixNode<unknown>;
+  return { ...page, items: new Proxy(page.items, { get }) };
 }
 
 /** A copy of a tree that counts the entries that are read. */
-function counting(tree: RadixTree<unknown>): RadixTree<unknown> {
+function counting(tree: Tree<unknown>): Tree<unknown> {
   const count = function* (entries: ReturnType<typeof tree.entries>): typeof entries {
     for (const entry of entries) {
       lookedAt += 1;
       yield entry;
     }
   };
-  return Object.assign(Object.create(tree, { root: { get: () => countingNode(tree.root) } }), {
+  return Object.assign(Object.create(tree, { root: { get: () => countingPage(tree.root) } }), {
     get: (key: string) => tree.get(key),
     getWatched: (key: string) => tree.get(key),
     entries: (prefix?: string) => count(tree.entries(prefix)),
     entriesWatched: (prefix: string) => count(tree.entries(prefix)),
+    pageOf: (prefix: string) => tree.pageOf(prefix),
     count: (prefix: string) => tree.count(prefix),
     newestIndex: (prefix?: string) => tree.newestIndex(prefix),
-  }) as RadixTree<unknown>;
+  }) as Tree<unknown>;
 }
 
 const filled = filledState();

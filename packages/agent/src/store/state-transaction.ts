@@ -1,8 +1,9 @@
+import type { ByteString } from './byte-string.js';
 import type { Hooks } from './hooks.js';
-import { emptyTree, type RadixTransaction, type RadixTree } from './radix-tree.js';
 import type { State } from './state.js';
 import type { Table } from './table.js';
 import { type OpenTrees, TableChange } from './table-change.js';
+import type { Tree, TreeTransaction } from './tree/tree.js';
 import type { TouchedKeys } from './watch-set.js';
 
 /** The result of a committed transaction. */
@@ -20,7 +21,7 @@ export class StateTransaction implements OpenTrees {
   readonly index: number;
   /** The state before the command. */
   readonly base: State;
-  readonly #open: Map<string, RadixTransaction<unknown>> = new Map();
+  readonly #open: Map<string, TreeTransaction<unknown>> = new Map();
   readonly #bumped: Set<string> = new Set();
   readonly #changes: Map<string, TableChange<unknown, string>> = new Map();
   #putOff: Iterable<unknown>[] = [];
@@ -47,16 +48,25 @@ export class StateTransaction implements OpenTrees {
    * Returns a tree for reading, with this transaction's changes. Only {@link TableChange} calls
    * this.
    */
-  current<Value>(tree: string): RadixTransaction<Value> | RadixTree<Value> {
-    return (this.#open.get(tree) as RadixTransaction<Value> | undefined) ?? this.#treeOf(tree);
+  current<Value>(empty: Tree<Value>): TreeTransaction<Value> | Tree<Value> {
+    return (
+      (this.#open.get(empty.name) as TreeTransaction<Value> | undefined) ?? this.#treeOf(empty)
+    );
+  }
+
+  find<Value, Further extends string>(
+    table: Table<Value, Further>,
+    key: ByteString,
+  ): Value | undefined {
+    return this.current(table.emptyTree).get(key);
   }
 
   /** Returns a tree for writing. Only {@link TableChange} calls this. */
-  open<Value>(tree: string): RadixTransaction<Value> {
-    const open = this.#open.get(tree);
-    if (open !== undefined) return open as RadixTransaction<Value>;
-    const begun = this.#treeOf<Value>(tree).begin();
-    this.#open.set(tree, begun as RadixTransaction<unknown>);
+  open<Value>(empty: Tree<Value>): TreeTransaction<Value> {
+    const open = this.#open.get(empty.name);
+    if (open !== undefined) return open as TreeTransaction<Value>;
+    const begun = this.#treeOf(empty).begin();
+    this.#open.set(empty.name, begun as TreeTransaction<unknown>);
     return begun;
   }
 
@@ -104,7 +114,7 @@ export class StateTransaction implements OpenTrees {
   commit(): StateCommit {
     this.settle();
     const touched: TouchedKeys[] = [];
-    let trees: Record<string, RadixTree<unknown>> = { ...this.base.trees };
+    let trees: Record<string, Tree<unknown>> = { ...this.base.trees };
     for (const [name, open] of this.#open) {
       const { tree, keys, dropped } = open.commit();
       if (keys.length === 0 && dropped.length === 0) continue;
@@ -128,13 +138,13 @@ export class StateTransaction implements OpenTrees {
     };
   }
 
-  #treeOf<Value>(name: string): RadixTree<Value> {
-    return (this.base.trees[name] as RadixTree<Value> | undefined) ?? emptyTree(name);
+  #treeOf<Value>(empty: Tree<Value>): Tree<Value> {
+    return (this.base.trees[empty.name] as Tree<Value> | undefined) ?? empty;
   }
 }
 
 /** Sorts by name, so that equal states are also equal in the order of their tables. */
-function byName<Value>(things: Readonly<Record<string, Value>>): Record<string, Value> {
+export function byName<Value>(things: Readonly<Record<string, Value>>): Record<string, Value> {
   return Object.fromEntries(
     Object.entries(things).sort(([left], [right]) => (left < right ? -1 : 1)),
   );

@@ -1,6 +1,6 @@
 import type { HasHooks, Hooks } from './hooks.js';
-import { emptyTree, type RadixTree } from './radix-tree.js';
-import { furtherName, type Table } from './table.js';
+import type { Table } from './table.js';
+import type { Tree } from './tree/tree.js';
 
 /**
  * Everything that is replicated through Raft, at one log index. A state is immutable: to keep a
@@ -8,10 +8,10 @@ import { furtherName, type Table } from './table.js';
  */
 export interface State {
   /**
-   * The radix trees of all tables. Each table has one tree for its primary key and one for each
+   * The trees of all tables. Each table has one tree for its primary key and one for each
    * further (secondary) key. Empty trees are left out.
    */
-  readonly trees: Readonly<Record<string, RadixTree<unknown>>>;
+  readonly trees: Readonly<Record<string, Tree<unknown>>>;
   /** The log index of the last change to each table. Tables that never changed are missing. */
   readonly tableIndexes: Readonly<Record<string, number>>;
   /** The hooks of the state's schema. They are the same in all states, and never stored. */
@@ -41,9 +41,9 @@ export function treeOf<Value, Further extends string>(
   { trees }: Pick<State, 'trees'>,
   table: Table<Value, Further>,
   further?: NoInfer<Further>,
-): RadixTree<Value> {
-  const name = further === undefined ? table.name : furtherName(table, further);
-  return (trees[name] as RadixTree<Value> | undefined) ?? emptyTree(name);
+): Tree<Value> {
+  const empty = further === undefined ? table.emptyTree : table.emptyTrees[further];
+  return (trees[empty.name] as Tree<Value> | undefined) ?? empty;
 }
 
 /**

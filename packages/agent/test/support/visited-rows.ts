@@ -1,13 +1,13 @@
 import { vi } from 'vitest';
-import type { RadixEntry } from '../../src/store/radix-node.js';
-import { RadixTransaction, RadixTree } from '../../src/store/radix-tree.js';
+import type { TreeEntry } from '../../src/store/tree/leaf-format.js';
+import { Tree, TreeTransaction } from '../../src/store/tree/tree.js';
 
-type Scan = (this: unknown, prefix?: string) => Iterable<RadixEntry<unknown>>;
+type Scan = (this: unknown, prefix?: string) => Iterable<TreeEntry<unknown>>;
 
 /** Counts the rows that `work` takes from the state's trees: a measure of work that needs no clock. */
 export function countVisitedRows(work: () => void): number {
   let count = 0;
-  function* counted(rows: Iterable<RadixEntry<unknown>>): Generator<RadixEntry<unknown>> {
+  function* counted(rows: Iterable<TreeEntry<unknown>>): Generator<TreeEntry<unknown>> {
     for (const row of rows) {
       count += 1;
       yield row;
@@ -22,9 +22,9 @@ export function countVisitedRows(work: () => void): number {
     });
   };
   const spies = [
-    spy(RadixTree.prototype, 'entries'),
-    spy(RadixTransaction.prototype, 'entries', true),
-    spy(RadixTransaction.prototype, 'scan'),
+    spy(Tree.prototype, 'entries'),
+    spy(TreeTransaction.prototype, 'entries', true),
+    spy(TreeTransaction.prototype, 'scan'),
   ];
   try {
     work();

@@ -1,7 +1,7 @@
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
-import type { RadixEntry } from '../../../store/radix-node.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import { ignoredWatches, type WatchSet } from '../../../store/watch-set.js';
 import type { AclPolicy, AclRole, AclToken } from './model.js';
 import {
@@ -24,7 +24,7 @@ export interface NamedLookup<Value> {
   byName(name: string): Value | undefined;
 }
 
-function firstOf<Value>(entries: Iterable<RadixEntry<Value>>): Value | undefined {
+function firstOf<Value>(entries: Iterable<TreeEntry<Value>>): Value | undefined {
   for (const { value } of entries) return value;
   return undefined;
 }

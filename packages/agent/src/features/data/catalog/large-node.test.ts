@@ -2,8 +2,8 @@ import { expect, test, vi } from 'vitest';
 import { type Command, encodeCommand } from '../../../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
-import { RadixTransaction } from '../../../store/radix-tree.js';
 import { type State, treeOf } from '../../../store/state.js';
+import { TreeTransaction } from '../../../store/tree/tree.js';
 import { applyCommandInSteps } from '../../state-machine.js';
 import { noRecord } from '../transactions/messages.js';
 import type { NodeDefinition } from './model.js';
@@ -66,8 +66,8 @@ test.each<[string, Command]>([
 ])('no step of an entry takes long when a node with very many services %s', (_name, command) => {
   const log = largeNode();
   const changes = [
-    vi.spyOn(RadixTransaction.prototype, 'put'),
-    vi.spyOn(RadixTransaction.prototype, 'delete'),
+    vi.spyOn(TreeTransaction.prototype, 'put'),
+    vi.spyOn(TreeTransaction.prototype, 'delete'),
   ];
   const countChanges = (): number => changes.reduce((sum, { mock }) => sum + mock.calls.length, 0);
   const steps = applyCommandInSteps(log.state, encodeCommand(command), COUNT + 1);

@@ -1,14 +1,15 @@
-import { tableKey } from '../../../store/byte-string.js';
+import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import type { Filtered } from '../../../store/filtered.js';
-import { entriesOf, findPrefix, type RadixNode } from '../../../store/radix-node.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { Page } from '../../../store/tree/page.js';
+import type { Tree } from '../../../store/tree/tree.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { NodeService } from './model.js';
 import { instancesAmong, type ServiceInstance, type ServiceQuery } from './services.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
 
-/** A write replaces the nodes above its key, so the names below a node never change. */
-const knownNames = new WeakMap<RadixNode<NodeService>, ReadonlySet<string>>();
+/** A write replaces the pages above its key, so the names below a page never change. */
+const knownNames = new WeakMap<Page, Map<ByteString, ReadonlySet<string>>>();
 
 /**
  * The instances through which the service mesh reaches a service, by node and id: its proxies, and
@@ -22,7 +23,7 @@ export function meshInstancesOf(
   const known = treeOf(state, serviceTable, 'connect');
   const key = tableKey(query.service);
   watch.addPrefix(known.name, key);
-  const names = namesIn(findPrefix(known.root, key));
+  const names = namesIn(known, key);
   // Include the index of the whole service table, because that is the only index that rises when an
   // instance is removed.
   const tables = names.size > 0 ? [serviceTable] : [serviceTable, nodeTable, checkTable];
@@ -35,11 +36,12 @@ export function meshInstancesOf(
 }
 
 /** The service names of some instances. Thousands of watchers ask for them after one change. */
-function namesIn(instances: RadixNode<NodeService> | undefined): ReadonlySet<string> {
-  if (instances === undefined) return new Set();
+function namesIn(instances: Tree<NodeService>, key: ByteString): ReadonlySet<string> {
+  const page = instances.pageOf(key);
+  const byKey = knownNames.get(page) ?? new Map<ByteString, ReadonlySet<string>>();
   const names =
-    knownNames.get(instances) ??
-    new Set(Array.from(entriesOf(instances), ({ value }) => value.service));
-  knownNames.set(instances, names);
+    byKey.get(key) ?? new Set(Array.from(instances.entries(key), ({ value }) => value.service));
+  // A request may name any service, so only those with instances are remembered.
+  if (names.size > 0) knownNames.set(page, byKey.set(key, names));
   return names;
 }

@@ -2,11 +2,11 @@ import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type Filtered, filteredOut, keep } from '../../../store/filtered.js';
 import { withFields } from '../../../store/indexed.js';
-import type { RadixEntry } from '../../../store/radix-node.js';
 import { listValues } from '../../../store/read-table.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
+import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { awaitedNodeTable } from './awaited-nodes.js';
 import { deleteCoordinates } from './coordinates.js';
@@ -111,11 +111,11 @@ const FOUND_COUNT = 64;
  * because the scan restarts from the beginning.
  */
 function* firstOnes<Value>(
-  table: { scan(prefix: ByteString): Iterable<RadixEntry<Value>> },
+  table: { scan(prefix: ByteString): Iterable<TreeEntry<Value>> },
   node: ByteString,
-): Generator<RadixEntry<Value>> {
+): Generator<TreeEntry<Value>> {
   for (;;) {
-    const found: RadixEntry<Value>[] = [];
+    const found: TreeEntry<Value>[] = [];
     for (const entry of table.scan(node)) {
       found.push(entry);
       if (found.length === FOUND_COUNT) break;

@@ -26,9 +26,9 @@ export const serviceTable: Table<NodeService, 'service' | 'connect' | 'kind'> = 
   name: 'services',
   number: 3,
   record: serviceCodec,
-  key: ({ node, id }) => tableKey(node, id),
+  key: ['node', 'id'],
   keys: {
-    service: ({ service, node, id }) => tableKey(service, node, id),
+    service: ['service', 'node', 'id'],
     connect(instance) {
       const name = connectNameOf(instance);
       return name === undefined ? undefined : tableKey(name, instance.node, instance.id);
@@ -76,11 +76,11 @@ export const checkTable: Table<HealthCheck, 'service' | 'instance' | 'status' | 
     name: 'checks',
     number: 4,
     record: checkCodec,
-    key: ({ node, checkId }) => tableKey(node, checkId),
+    key: ['node', 'checkId'],
     keys: {
-      service: ({ serviceName, node, checkId }) => tableKey(serviceName, node, checkId),
-      instance: ({ node, serviceId, checkId }) => tableKey(node, serviceId, checkId),
-      status: ({ status, node, checkId }) => tableKey(status, node, checkId),
+      service: ['serviceName', 'node', 'checkId'],
+      instance: ['node', 'serviceId', 'checkId'],
+      status: ['status', 'node', 'checkId'],
       session(check) {
         const name = sessionNameOf(check);
         return name === undefined ? undefined : tableKey(check.node, name, check.checkId);

@@ -66,7 +66,7 @@ export const kvTable: Table<KvPair> = defineTable({
   name: 'kv',
   number: 5,
   record: kvPairCodec,
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });
 
@@ -77,7 +77,7 @@ export const tombstoneTable: Table<Tombstone> = defineTable({
   name: 'tombstones',
   number: 6,
   record: tombstoneCodec,
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });
 
@@ -100,6 +100,6 @@ export const lockTable: Table<HeldLock, 'session'> = defineTable({
   number: 23,
   isIndexed: false,
   record: messageCodec({ key: nested(1, keyCodec), session: text(2) }),
-  key: ({ key }) => key,
+  key: 'key',
   keys: { session: ({ session, key }) => tableKey(session) + key },
 });

@@ -36,7 +36,7 @@ export const unlockedKeyTable: Table<UnlockedKey> = defineTable({
   number: 65,
   isIndexed: false,
   record: messageCodec<UnlockedKey>({ ...keyVersionFields, session: text(4) }),
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });
 

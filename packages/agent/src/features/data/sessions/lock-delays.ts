@@ -30,7 +30,7 @@ export const lockDelayTable: Table<LockDelay> = defineTable({
     delayMs: count(2),
     modifyIndex: count(15),
   }),
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });
 

@@ -9,10 +9,10 @@ import {
 } from '@konsul/replicator/core';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
-import type { RadixEntry } from '../../../store/radix-node.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { Table } from '../../../store/table.js';
+import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import { cachedDigest, type DigestedRecord, digestRecord } from './item-digests.js';
 import { globalKindsOf } from './kinds.js';
 import {
@@ -35,7 +35,7 @@ export interface TableReader {
   entries<Value, Further extends string>(
     table: Table<Value, Further>,
     prefix: ByteString,
-  ): Iterable<RadixEntry<Value>>;
+  ): Iterable<TreeEntry<Value>>;
 }
 
 /** Reads a state. */

@@ -60,7 +60,7 @@ export const versionTable: Table<ItemVersion> = defineTable({
     isDeleted: flag(5),
     atIndex: count(6),
   }),
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });
 
@@ -83,7 +83,7 @@ export const unreadTable: Table<UnreadItem> = defineTable({
     value: nested(3, ownBytesCodec),
     modifyIndex: count(4),
   }),
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });
 
@@ -115,7 +115,7 @@ export const stagedTable: Table<StagedItem> = defineTable({
     value: nested(5, ownBytesCodec),
     modifyIndex: count(6),
   }),
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });
 

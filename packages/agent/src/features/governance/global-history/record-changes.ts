@@ -2,8 +2,8 @@ import { type Item, isSameValue, itemKinds } from '@konsul/replicator/core';
 import type { AcceptedWrite, Companion } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
-import type { RadixEntry } from '../../../store/radix-node.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import { policyDefinitionCodec, roleDefinitionCodec } from '../../access/acl/table.js';
 import {
   changesOfEntry,
@@ -103,7 +103,7 @@ function nameOf({ kind, value }: Item, before: Uint8Array | undefined): string {
 class Room {
   readonly #transaction: StateTransaction;
   readonly #bytesMax: number;
-  readonly #oldest: Iterator<RadixEntry<Change>>;
+  readonly #oldest: Iterator<TreeEntry<Change>>;
   /** The new bytes of each touched item; undefined: it is deleted. */
   readonly #items: Map<ByteString, Uint8Array | undefined> = new Map();
   #usedBytes: number;

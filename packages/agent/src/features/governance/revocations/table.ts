@@ -35,6 +35,6 @@ export const sourceVersionTable: Table<SourceVersions> = defineTable({
     version: nested(2, messageCodec(versionFields)),
     sources: many(3, messageCodec<SourceVersion>({ ...versionFields, name: text(3) })),
   }),
-  key: ({ key }) => key,
+  key: 'key',
   keys: {},
 });

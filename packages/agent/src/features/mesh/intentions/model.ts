@@ -2,7 +2,7 @@ import type { PlainPart } from '../../../config/plain-fields.js';
 import { filledView, storedPart } from '../../../kit/plain-views.js';
 import { foldCase } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
-import { emptyTree } from '../../../store/radix-tree.js';
+import { emptyTree } from '../../../store/tree/tree.js';
 import { isForeignSource } from '../config-entries/foreign-source.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import { demandsJwt } from '../config-entries/jwt-requirement.js';
@@ -103,7 +103,7 @@ export function inOrder(intentions: readonly Intention[]): readonly Intention[] 
 }
 
 /**
- * The wanted intentions of many entries, as {@link inOrder} sorts them, but in steps. A radix tree
+ * The wanted intentions of many entries, as {@link inOrder} sorts them, but in steps. A tree
  * does the sorting, and `inOrder` only decides among intentions between the same two services.
  */
 export function* inOrderOfEntries(

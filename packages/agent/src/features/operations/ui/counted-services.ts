@@ -1,7 +1,7 @@
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
-import type { RadixTree } from '../../../store/radix-tree.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { Tree } from '../../../store/tree/tree.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import type { NodeService } from '../../data/catalog/model.js';
@@ -60,10 +60,10 @@ function* countedServices(state: State): Generator<CountedService | typeof filte
 
 /** Gives the health of the instances under each name of an index. */
 class HealthCounter {
-  readonly #instances: RadixTree<NodeService>;
+  readonly #instances: Tree<NodeService>;
   readonly #unwell = new Map<ByteString, Record<Unwell['status'], number>>();
 
-  constructor(instances: RadixTree<NodeService>) {
+  constructor(instances: Tree<NodeService>) {
     this.#instances = instances;
   }
 

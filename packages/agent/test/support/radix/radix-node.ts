@@ -1,4 +1,4 @@
-import type { ByteString } from './byte-string.js';
+import type { ByteString } from '../../../src/store/byte-string.js';
 
 /**
  * A key and its value. All versions of a tree share this object until one of them changes the key.

@@ -1,6 +1,6 @@
-import type { ByteString } from './byte-string.js';
+import type { ByteString } from '../../../src/store/byte-string.js';
+import type { DroppedKeys } from '../../../src/store/watch-set.js';
 import { entriesOf, findEntry, findPrefix, RadixNode } from './radix-node.js';
-import type { DroppedKeys } from './watch-set.js';
 
 /**
  * Describes the keys below a prefix that are about to be deleted. At least one such key must exist.

@@ -1,4 +1,6 @@
-import type { ByteString } from './byte-string.js';
+// The tree of release 0.3. Properties compare the present tree with it.
+import type { ByteString } from '../../../src/store/byte-string.js';
+import type { DroppedKeys, WatchSet } from '../../../src/store/watch-set.js';
 import { droppedKeys } from './dropped-keys.js';
 import {
   changeIndexOf,
@@ -10,7 +12,6 @@ import {
   type RadixEntry,
   RadixNode,
 } from './radix-node.js';
-import type { DroppedKeys, WatchSet } from './watch-set.js';
 
 /**
  * An immutable, sorted map from byte strings to values. An old version can be kept without a copy:

@@ -1,7 +1,7 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect } from 'vitest';
-import { kvKey } from '../../test/command-arbitraries.js';
-import { emptyTree, type RadixTree } from './radix-tree.js';
+import { kvKey } from '../../../test/command-arbitraries.js';
+import { emptyTree, type Tree } from './tree.js';
 
 type Change =
   | { type: 'put'; key: string; value: number }
@@ -29,7 +29,7 @@ function sorted(model: Model): [string, number][] {
   return [...model].sort(([left], [right]) => (left < right ? -1 : 1));
 }
 
-function contents(tree: RadixTree<number>): [string, number][] {
+function contents(tree: Tree<number>): [string, number][] {
   return Array.from(tree.entries(), ({ key, value }) => [key, value]);
 }
 
@@ -48,12 +48,12 @@ function applyToModel(model: Model, step: Change): Set<string> {
   return touched;
 }
 
-describe('radix tree', () => {
+describe('a tree', () => {
   test.prop([fc.array(change, { maxLength: 60 }), kvKey], { numRuns: 500 })(
     'has the same content and order as a sorted map, and old versions stay unchanged',
     (changes, probe) => {
       const model: Model = new Map();
-      const versions: { tree: RadixTree<number>; expected: [string, number][] }[] = [];
+      const versions: { tree: Tree<number>; expected: [string, number][] }[] = [];
       let tree = emptyTree<number>('test');
       let transaction = tree.begin();
       let touched = new Set<string>();

@@ -1,0 +1,26 @@
+import type { ByteString } from '../byte-string.js';
+import type { DroppedKeys } from '../watch-set.js';
+import { Cursor } from './cursor.js';
+import type { LeafFormat } from './leaf-format.js';
+import { countOf, findValue, type Page } from './page.js';
+
+/**
+ * Describes the keys below a prefix that are about to be deleted. At least one such key must exist.
+ * The result only references the former root, which must not change any more. That tree is searched
+ * later, and only if a request is waiting for one of the keys.
+ */
+export function droppedKeys<Value>(
+  format: LeafFormat<Value>,
+  root: Page,
+  prefix: ByteString,
+): DroppedKeys {
+  return {
+    size: countOf(format, root, prefix),
+    *keys(): Generator<ByteString> {
+      for (const { key } of new Cursor(format, root, prefix, prefix)) yield key;
+    },
+    has: (key) => key.startsWith(prefix) && findValue(format, root, key) !== undefined,
+    hasPrefix: (other) =>
+      prefix.startsWith(other) || (other.startsWith(prefix) && countOf(format, root, other) > 0),
+  };
+}
