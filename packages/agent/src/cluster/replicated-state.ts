@@ -188,7 +188,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
       readBytes += chunk.length;
       onProgress?.(readBytes);
     }
-    const restored = reader.finish();
+    const restored = await this.#stepThrough(reader.finishInSteps());
     if ('message' in restored) throw new Error(restored.message);
     return restored;
   }

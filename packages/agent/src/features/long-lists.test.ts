@@ -86,12 +86,12 @@ function counting(tree: Tree<unknown>): Tree<unknown> {
       yield entry;
     }
   };
-  return Object.assign(Object.create(tree, { root: { get: () => countingPage(tree.root) } }), {
+  const parts = { root: { get: () => countingPage(tree.root) }, shape: { value: tree.shape } };
+  return Object.assign(Object.create(tree, parts), {
     get: (key: string) => tree.get(key),
     getWatched: (key: string) => tree.get(key),
     entries: (prefix?: string) => count(tree.entries(prefix)),
     entriesWatched: (prefix: string) => count(tree.entries(prefix)),
-    pageOf: (prefix: string) => tree.pageOf(prefix),
     count: (prefix: string) => tree.count(prefix),
     newestIndex: (prefix?: string) => tree.newestIndex(prefix),
   }) as Tree<unknown>;

@@ -20,7 +20,7 @@ export class SharingReader extends Reader {
     return this;
   }
 
-  override readonly string = (): string => {
+  override string(): string {
     const { buf, pos } = this;
     const length = this.uint32();
     const start = this.pos;
@@ -44,11 +44,11 @@ export class SharingReader extends Reader {
     const text = this.#decode(pos);
     this.#texts[slot] = text;
     return text;
-  };
+  }
 
   #decode(pos: number): string {
     this.pos = pos;
-    return Reader.prototype.string.call(this);
+    return super.string();
   }
 }
 

@@ -12,9 +12,9 @@ import {
   trailerCodec,
 } from './snapshot-frame.js';
 import { SnapshotHash } from './snapshot-hash.js';
-import { emptyState, type State } from './state.js';
+import type { State } from './state.js';
+import { StateLoader } from './state-loader.js';
 import type { StateSchema } from './state-schema.js';
-import { StateTransaction } from './state-transaction.js';
 import type { AnyTable } from './table.js';
 
 /** The reason why a snapshot is refused. The reader cannot be used any more. */
@@ -47,7 +47,7 @@ export class SnapshotReader {
   readonly #schema: StateSchema;
   readonly #recordBytesMax: number;
   readonly #indexMax: number;
-  readonly #transaction: StateTransaction;
+  readonly #loader: StateLoader = new StateLoader();
   readonly #hash: SnapshotHash = new SnapshotHash();
   readonly #reader: SharingReader = new SharingReader(new Uint8Array(0));
   #pending: Uint8Array[] = [];
@@ -62,7 +62,6 @@ export class SnapshotReader {
 
   constructor(schema: StateSchema, options: SnapshotReaderOptions = {}) {
     this.#schema = schema;
-    this.#transaction = new StateTransaction(emptyState(schema), 0);
     this.#recordBytesMax = options.recordBytesMax ?? 16 * 1024 * 1024;
     this.#indexMax = options.indexMax ?? Number.POSITIVE_INFINITY;
   }
@@ -93,11 +92,21 @@ export class SnapshotReader {
 
   /** Ends the reading. @returns the state, or the reason why there is none. */
   finish(): State | SnapshotFailure {
+    const steps = this.finishInSteps();
+    for (;;) {
+      const { done, value } = steps.next();
+      if (done) return value;
+    }
+  }
+
+  /** Like {@link finish}, in short steps: the secondary keys of large tables are built here. */
+  *finishInSteps(): Generator<undefined, State | SnapshotFailure> {
     if (this.#failure !== undefined) return this.#failure;
     if (!this.#isComplete || this.#tableIndexes === undefined || this.#pendingBytes > 0) {
       return this.#fail('INCOMPLETE', `snapshot ends after ${this.#recordCount} records`);
     }
-    return { ...this.#transaction.commit().state, tableIndexes: this.#tableIndexes };
+    const trees = yield* this.#loader.finish();
+    return { trees, tableIndexes: this.#tableIndexes, hooks: this.#schema.hooks };
   }
 
   #fail(code: SnapshotFailure['code'], message: string): SnapshotFailure {
@@ -171,7 +180,7 @@ export class SnapshotReader {
     }
     const record = this.#decode(table.record, body);
     this.#highestIndex = Math.max(this.#highestIndex, highestIndexOf(table, record));
-    this.#transaction.table(table).put(lowerIndexes(table, record, this.#indexMax));
+    this.#loader.put(table, lowerIndexes(table, record, this.#indexMax));
   }
 
   #decode<Value>(codec: Codec<Value> | NestableCodec<Value>, body: Uint8Array): Value {

@@ -6,7 +6,7 @@ import protobuf from 'protobufjs/minimal.js';
 type Read64Bits = 'uint64' | 'int64' | 'sint64' | 'fixed64' | 'sfixed64';
 
 interface ReaderBase {
-  new (bytes: Uint8Array): Omit<protobuf.Reader, Read64Bits>;
+  new (bytes: Uint8Array): Omit<protobuf.Reader, Read64Bits | 'string'> & { string(): string };
   readonly recursionLimit: number;
 }
 
@@ -26,6 +26,10 @@ export class Reader extends readerBase {
   /** Generated code calls this factory. */
   static create(bytes: Uint8Array): Reader {
     return new Reader(bytes);
+  }
+
+  override string(): string {
+    return readShortAscii(this) ?? super.string();
   }
 
   uint64(): number {
@@ -86,11 +90,38 @@ export class Reader extends readerBase {
 
 /** Throws for a text with invalid UTF-8. */
 export class StrictReader extends Reader {
-  override readonly string: () => string = this.stringVerify;
+  override string(): string {
+    return readShortAscii(this) ?? this.stringVerify();
+  }
+}
+
+/** For each length below that from which protobufjs uses a decoder, a list for character codes. */
+const codesByLength = Array.from({ length: 64 }, (_, length) => new Array<number>(length).fill(0));
+
+/**
+ * Reads a short ASCII text in one piece; reads nothing if the next text is of another kind.
+ * protobufjs joins short texts with `+=`, and V8 keeps such a text as a chain of pieces that takes
+ * several times the memory.
+ */
+function readShortAscii(reader: Reader): string | undefined {
+  const { buf, pos, len } = reader;
+  const length = pos < len ? (buf[pos] as number) : codesByLength.length;
+  if (length >= codesByLength.length || pos + length >= len) return undefined;
+  const codes = codesByLength[length] as number[];
+  let bits = 0;
+  for (let at = 0; at < length; at += 1) {
+    const byte = buf[pos + 1 + at] as number;
+    codes[at] = byte;
+    bits |= byte;
+  }
+  if (bits > 0x7f) return undefined;
+  reader.pos = pos + 1 + length;
+  return length === 0 ? '' : String.fromCharCode.apply(null, codes);
 }
 
 function toUnsigned(low: number, high: number): number {
-  return checkSafe(high * WORD + low);
+  // A product is a boxed number to V8. One such value makes it box that field in all like objects.
+  return high === 0 && low <= 0x7fffffff ? low | 0 : checkSafe(high * WORD + low);
 }
 
 function toSigned(low: number, high: number): number {

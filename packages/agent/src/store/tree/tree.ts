@@ -3,15 +3,7 @@ import type { DroppedKeys, WatchSet } from '../watch-set.js';
 import { Cursor } from './cursor.js';
 import { droppedKeys } from './dropped-keys.js';
 import { type LeafFormat, StoredKeys, type TreeEntry } from './leaf-format.js';
-import {
-  childFor,
-  countOf,
-  EMPTY_PAGE,
-  findValue,
-  lastChildFor,
-  newestIndexOf,
-  type Page,
-} from './page.js';
+import { countOf, EMPTY_PAGE, findValue, newestIndexOf, type Page } from './page.js';
 import { PageEditor, type TreeShape } from './page-editor.js';
 
 /** The most items in a page. Larger pages take less memory for each row, and longer to copy. */
@@ -29,21 +21,29 @@ export class Tree<Value> {
   readonly name: string;
   /** The number of keys. */
   readonly size: number;
-  readonly shape: TreeShape<Value>;
-  /** For caches that recognise unchanged parts of the tree by the identity of their pages. */
-  readonly root: Page;
+  readonly #shape: TreeShape<Value>;
+  readonly #root: Page;
 
   /** Use {@link emptyTree}. All other trees are made by transactions and loaders. */
   constructor(shape: TreeShape<Value>, root: Page) {
     this.name = shape.name;
     this.size = root.entryCount;
-    this.shape = shape;
-    this.root = root;
+    this.#shape = shape;
+    this.#root = root;
+  }
+
+  get shape(): TreeShape<Value> {
+    return this.#shape;
+  }
+
+  /** For caches that recognise unchanged parts of the tree by the identity of their pages. */
+  get root(): Page {
+    return this.#root;
   }
 
   /** Returns the value of a key. */
   get(key: ByteString): Value | undefined {
-    return findValue(this.shape.format, this.root, key);
+    return findValue(this.#shape.format, this.#root, key);
   }
 
   /**
@@ -59,7 +59,7 @@ export class Tree<Value> {
    * The entries whose keys begin with `prefix`, in byte order. An empty prefix gives all entries.
    */
   entries(prefix: ByteString = ''): Iterable<TreeEntry<Value>> {
-    return new Cursor(this.shape.format, this.root, prefix, prefix);
+    return new Cursor(this.#shape.format, this.#root, prefix, prefix);
   }
 
   /**
@@ -84,28 +84,17 @@ export class Tree<Value> {
    * visits only the pages at both ends of the range.
    */
   newestIndex(prefix: ByteString = ''): number {
-    return newestIndexOf(this.shape.format, this.root, prefix);
+    return newestIndexOf(this.#shape.format, this.#root, prefix);
   }
 
   /** The number of keys that begin with `prefix`. They are not visited for this. */
   count(prefix: ByteString): number {
-    return countOf(this.shape.format, this.root, prefix);
+    return countOf(this.#shape.format, this.#root, prefix);
   }
 
   /** The entries whose keys are `from` or above, in byte order. */
   entriesFrom(from: ByteString): Iterable<TreeEntry<Value>> {
-    return new Cursor(this.shape.format, this.root, from, '');
-  }
-
-  /** The lowest page that holds all keys with this prefix. A change to one of them replaces it. */
-  pageOf(prefix: ByteString): Page {
-    let page = this.root;
-    while (!page.isLeaf) {
-      const first = childFor(page, prefix);
-      if (lastChildFor(page, prefix, first) > first) break;
-      page = page.items[first] as Page;
-    }
-    return page;
+    return new Cursor(this.#shape.format, this.#root, from, '');
   }
 
   /** Begins a transaction. This version of the tree does not change. */

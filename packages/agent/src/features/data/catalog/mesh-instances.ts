@@ -1,15 +1,23 @@
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
-import type { Page } from '../../../store/tree/page.js';
 import type { Tree } from '../../../store/tree/tree.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { NodeService } from './model.js';
 import { instancesAmong, type ServiceInstance, type ServiceQuery } from './services.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
 
-/** A write replaces the pages above its key, so the names below a page never change. */
-const knownNames = new WeakMap<Page, Map<ByteString, ReadonlySet<string>>>();
+interface KnownNames {
+  readonly count: number;
+  readonly newestIndex: number;
+  readonly names: ReadonlySet<string>;
+}
+
+/**
+ * The names of a service's mesh instances, by the first of them. A write raises their newest index,
+ * and a delete lowers their count.
+ */
+const knownNames = new WeakMap<NodeService, KnownNames>();
 
 /**
  * The instances through which the service mesh reaches a service, by node and id: its proxies, and
@@ -37,11 +45,13 @@ export function meshInstancesOf(
 
 /** The service names of some instances. Thousands of watchers ask for them after one change. */
 function namesIn(instances: Tree<NodeService>, key: ByteString): ReadonlySet<string> {
-  const page = instances.pageOf(key);
-  const byKey = knownNames.get(page) ?? new Map<ByteString, ReadonlySet<string>>();
-  const names =
-    byKey.get(key) ?? new Set(Array.from(instances.entries(key), ({ value }) => value.service));
-  // A request may name any service, so only those with instances are remembered.
-  if (names.size > 0) knownNames.set(page, byKey.set(key, names));
+  const [first] = instances.entries(key);
+  if (first === undefined) return new Set();
+  const count = instances.count(key);
+  const newestIndex = instances.newestIndex(key);
+  const known = knownNames.get(first.value);
+  if (known?.count === count && known.newestIndex === newestIndex) return known.names;
+  const names = new Set(Array.from(instances.entries(key), ({ value }) => value.service));
+  knownNames.set(first.value, { count, newestIndex, names });
   return names;
 }

@@ -4,6 +4,7 @@ import { defineTable, type Table } from '../../../store/table.js';
 import { sessionNameOf } from './check-probe.js';
 import { CONNECT_NATIVE, connectNameOf } from './mesh.js';
 import type { CatalogNode, HealthCheck, NodeService } from './model.js';
+import { packCheck, packService } from './packed-rows.js';
 import { checkCodec, nodeCodec, serviceCodec } from './records.js';
 
 /** Nodes by name, by id if they have one, and by address and name. */
@@ -26,6 +27,7 @@ export const serviceTable: Table<NodeService, 'service' | 'connect' | 'kind'> = 
   name: 'services',
   number: 3,
   record: serviceCodec,
+  pack: packService,
   key: ['node', 'id'],
   keys: {
     service: ['service', 'node', 'id'],
@@ -76,6 +78,8 @@ export const checkTable: Table<HealthCheck, 'service' | 'instance' | 'status' | 
     name: 'checks',
     number: 4,
     record: checkCodec,
+    pack: (check, rows) =>
+      packCheck(check, rows.find(serviceTable, tableKey(check.node, check.serviceId))),
     key: ['node', 'checkId'],
     keys: {
       service: ['serviceName', 'node', 'checkId'],

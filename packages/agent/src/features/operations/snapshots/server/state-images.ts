@@ -180,7 +180,12 @@ export class StateImages {
         await turns.next();
       }
     }
-    const state = reader.finish();
+    const pace = paceOf(this.#options.clock);
+    const steps = reader.finishInSteps();
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next()) await pace.spend();
+    await checkRoom?.();
+    const state = step.value;
     if ('message' in state) throw new RequestError('INVALID', state.message);
     return { state, highestIndex: reader.highestIndex };
   }
