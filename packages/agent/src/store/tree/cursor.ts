@@ -1,6 +1,6 @@
 import type { ByteString } from '../byte-string.js';
 import type { LeafFormat, TreeEntry } from './leaf-format.js';
-import { childFor, endFor, itemFor, type Page } from './page.js';
+import { childFor, endFor, type Page } from './page.js';
 
 /** A page above the cursor's leaf, and the child that leads to the leaf. */
 interface Ancestor {
@@ -33,7 +33,7 @@ export class Cursor<Value> implements IterableIterator<TreeEntry<Value>> {
     this.#prefix = prefix;
     this.#parent = parent;
     this.#items = page.items;
-    this.#at = itemFor(format, page, from);
+    this.#at = format.search(page.items, from);
     this.#end = endFor(format, page, prefix, this.#at);
   }
 

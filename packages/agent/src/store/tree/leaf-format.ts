@@ -21,8 +21,8 @@ export interface LeafFormat<Value, Item = unknown> {
   entryOf(item: Item): TreeEntry<Value>;
   /** Places an item relative to a key. */
   compare(item: Item, key: ByteString): number;
-  /** Whether an item's key is lower than `key`. This may be cheaper than {@link compare}. */
-  isBelow(item: Item, key: ByteString): boolean;
+  /** The position of the first of these sorted items whose key is `key` or above. */
+  search(items: readonly Item[], key: ByteString): number;
 }
 
 /** The names of the fields that hold a text. */
@@ -37,6 +37,17 @@ function compareKeys(own: ByteString, key: ByteString): number {
   if (own === key) return EQUAL;
   if (own < key) return BELOW;
   return own.startsWith(key) ? EXTENDS : ABOVE;
+}
+
+function searchKeys(items: readonly { readonly key: ByteString }[], key: ByteString): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((items[middle] as { readonly key: ByteString }).key < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Leaves hold each row together with its key. This suits any key, and several keys for a row. */
@@ -61,8 +72,8 @@ export class StoredKeys<Value> implements LeafFormat<Value, TreeEntry<Value>> {
     return compareKeys(entry.key, key);
   }
 
-  isBelow(entry: TreeEntry<Value>, key: ByteString): boolean {
-    return entry.key < key;
+  search(entries: readonly TreeEntry<Value>[], key: ByteString): number {
+    return searchKeys(entries, key);
   }
 }
 
@@ -90,8 +101,8 @@ export class OwnKeys<Value extends { readonly key: ByteString }>
     return compareKeys(row.key, key);
   }
 
-  isBelow(row: Value, key: ByteString): boolean {
-    return row.key < key;
+  search(rows: readonly Value[], key: ByteString): number {
+    return searchKeys(rows, key);
   }
 }
 
@@ -120,27 +131,43 @@ export class FieldKeys<Value> implements LeafFormat<Value, Value> {
   }
 
   compare(row: Value, key: ByteString): number {
-    const { fields } = this;
-    let at = 0;
-    for (let place = 0; place < fields.length; place += 1) {
-      const name = (row as Texts)[fields[place] as string] as string;
-      const length = Math.min(name.length, key.length - at);
-      for (let own = 0; own < length; own += 1) {
-        const code = name.charCodeAt(own);
-        if (code > 0x7f) return compareKeys(this.keyOf(row), key);
-        const difference = folded(code) - key.charCodeAt(at + own);
-        if (difference !== 0) return difference < 0 ? BELOW : ABOVE;
-      }
-      at += length;
-      if (at === key.length) return EXTENDS;
-      if (key.charCodeAt(at) !== 0) return BELOW;
-      at += 1;
-    }
-    return at === key.length ? EQUAL : BELOW;
+    return this.#compareFrom(row, key, 0, 0);
   }
 
-  isBelow(row: Value, key: ByteString): boolean {
-    return this.compare(row, key) === BELOW;
+  search(rows: readonly Value[], key: ByteString): number {
+    const field = this.fields[0] as string;
+    // Neighbours mostly share their first name, which then needs to be compared only once.
+    let name: string | undefined;
+    let nameOrder = EQUAL;
+    let low = 0;
+    let high = rows.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const row = rows[middle] as Value;
+      const own = (row as Texts)[field] as string;
+      if (own !== name) nameOrder = compareName(own, key, 0);
+      name = own;
+      let order = nameOrder;
+      if (order === EQUAL) order = this.#compareFrom(row, key, 1, own.length + 1);
+      else if (order === NOT_ASCII) order = compareKeys(this.keyOf(row), key);
+      if (order === BELOW) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Compares the fields from `first` on with the key's bytes from `start` on. */
+  #compareFrom(row: Value, key: ByteString, first: number, start: number): number {
+    const { fields } = this;
+    let at = start;
+    for (let place = first; place < fields.length; place += 1) {
+      const name = (row as Texts)[fields[place] as string] as string;
+      const order = compareName(name, key, at);
+      if (order === NOT_ASCII) return compareKeys(this.keyOf(row), key);
+      if (order !== EQUAL) return order;
+      at += name.length + 1;
+    }
+    return at === key.length ? EQUAL : BELOW;
   }
 
   /** Whether the key of `row` is lower than that of `other`. */
@@ -152,12 +179,28 @@ export class FieldKeys<Value> implements LeafFormat<Value, Value> {
       for (let at = 0; at < left.length || at < right.length; at += 1) {
         const one = at < left.length ? folded(left.charCodeAt(at)) : 0;
         const two = at < right.length ? folded(right.charCodeAt(at)) : 0;
-        if ((one | two) > 0x7f || (one | two) === 0) return this.isBelow(row, this.keyOf(other));
+        if ((one | two) > 0x7f || (one | two) === 0) return this.keyOf(row) < this.keyOf(other);
         if (one !== two) return one < two;
       }
     }
     return false;
   }
+}
+
+/** The order depends on a character that must first be converted to bytes. */
+const NOT_ASCII = 3;
+
+/** Compares a name and the NUL after it with as many bytes of a key, from `start` on. */
+function compareName(name: string, key: ByteString, start: number): number {
+  const length = Math.min(name.length, key.length - start);
+  for (let at = 0; at < length; at += 1) {
+    const code = name.charCodeAt(at);
+    if (code > 0x7f) return NOT_ASCII;
+    const difference = folded(code) - key.charCodeAt(start + at);
+    if (difference !== 0) return difference < 0 ? BELOW : ABOVE;
+  }
+  if (start + length === key.length) return EXTENDS;
+  return key.charCodeAt(start + length) === 0 ? EQUAL : BELOW;
 }
 
 function folded(code: number): number {

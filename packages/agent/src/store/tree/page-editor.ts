@@ -5,7 +5,6 @@ import {
   childFor,
   EMPTY_PAGE,
   endFor,
-  itemFor,
   lastChildFor,
   type Page,
 } from './page.js';
@@ -97,7 +96,7 @@ export class PageEditor<Value> {
   }
 
   #putInLeaf(leaf: Page, key: ByteString, item: unknown): Page | undefined {
-    const at = itemFor(this.#format, leaf, key);
+    const at = this.#format.search(leaf.items, key);
     const former = leaf.items[at];
     const isKnown = former !== undefined && this.#format.compare(former, key) === EQUAL;
     if (isKnown) leaf.items[at] = item;
@@ -137,7 +136,7 @@ export class PageEditor<Value> {
   #remove(page: Page, key: ByteString): void {
     page.entryCount -= 1;
     if (page.isLeaf) {
-      const at = itemFor(this.#format, page, key);
+      const at = this.#format.search(page.items, key);
       const index = this.#indexOf(page.items[at]);
       page.items = spliced(page.items, at, at + 1, []);
       if (at === 0) page.firstKey = this.#firstKeyOf(page);
@@ -158,7 +157,7 @@ export class PageEditor<Value> {
     if (isEndInside && page.firstKey.startsWith(prefix)) return EMPTY_PAGE;
     const { items } = page;
     if (page.isLeaf) {
-      const from = itemFor(this.#format, page, prefix);
+      const from = this.#format.search(page.items, prefix);
       const to = endFor(this.#format, page, prefix, from);
       return from === to ? page : this.#pageOf(true, spliced(items, from, to, []));
     }

@@ -59,19 +59,6 @@ export function lastChildFor({ items }: Page, prefix: ByteString, first: number)
   return low;
 }
 
-/** The position in a leaf of the first item whose key is `key` or above. */
-export function itemFor<Value>(format: LeafFormat<Value>, leaf: Page, key: ByteString): number {
-  const { items } = leaf;
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (format.isBelow(items[middle], key)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** The position in a leaf after the last item with this prefix. The search begins at `from`. */
 export function endFor<Value>(
   format: LeafFormat<Value>,
@@ -99,7 +86,7 @@ export function findValue<Value>(
 ): Value | undefined {
   let page = root;
   while (!page.isLeaf) page = page.items[childFor(page, key)] as Page;
-  const item = page.items[itemFor(format, page, key)];
+  const item = page.items[format.search(page.items, key)];
   return item !== undefined && format.compare(item, key) === EQUAL ? format.rowOf(item) : undefined;
 }
 
@@ -120,7 +107,7 @@ function visitRange<Value>(
   if (isEndInside && page.firstKey.startsWith(prefix)) {
     visitor.page(page);
   } else if (page.isLeaf) {
-    const from = itemFor(format, page, prefix);
+    const from = format.search(page.items, prefix);
     visitor.part(page, from, endFor(format, page, prefix, from));
   } else {
     const first = childFor(page, prefix);

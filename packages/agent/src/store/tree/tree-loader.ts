@@ -64,7 +64,7 @@ export class TreeLoader<Value> {
     if (highest === undefined) return true;
     return format instanceof FieldKeys
       ? format.precedes(highest, item)
-      : format.isBelow(highest, format.keyOf(item));
+      : format.keyOf(highest) < format.keyOf(item);
   }
 
   #flush(): void {
