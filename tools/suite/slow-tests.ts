@@ -24,6 +24,8 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/request/long-answers.test.ts',
   'packages/agent/src/request/waiting-room.test.ts',
   'packages/agent/src/store/snapshot.property.test.ts',
+  'packages/agent/src/store/state-loader.property.test.ts',
+  'packages/agent/src/store/tree/pages.property.test.ts',
   'packages/agent/src/surfaces/dns/message.property.test.ts',
   'packages/agent/test/authorities.test.ts',
   'packages/agent/test/cache/cached-answers.property.test.ts',

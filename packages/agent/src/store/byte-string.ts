@@ -111,7 +111,35 @@ export function foldCase(text: string): string {
  * exactly the keys with those same first names.
  */
 export function tableKey(...names: readonly string[]): ByteString {
+  const short = shortAsciiKey(names);
+  if (short !== undefined) return short;
   // Use `join` instead of `+`: concatenation would leave the string in memory as a chain of pieces.
   const key = [...names, ''].join('\0');
   return needsChange.test(key) ? toByteString(foldCase(key)) : key;
+}
+
+/** For each length of a short key, a list for its bytes. */
+const codesByLength = Array.from({ length: 96 }, (_, length) => new Array<number>(length).fill(0));
+
+/** Builds the usual key in one pass, since every lookup needs one; undefined for other keys. */
+function shortAsciiKey(names: readonly string[]): ByteString | undefined {
+  let length = names.length;
+  for (const name of names) length += name.length;
+  if (length >= codesByLength.length) return undefined;
+  const codes = codesByLength[length] as number[];
+  let end = 0;
+  for (const name of names) {
+    for (let at = 0; at < name.length; at += 1) {
+      const code = name.charCodeAt(at);
+      if (code > 0x7f) return undefined;
+      codes[end++] = foldCode(code);
+    }
+    codes[end++] = 0;
+  }
+  return String.fromCharCode.apply(null, codes);
+}
+
+/** Like {@link foldCase}, for one code unit. */
+export function foldCode(code: number): number {
+  return code >= 65 && code <= 90 ? code + 32 : code;
 }

@@ -1,4 +1,4 @@
-import { type ByteString, tableKey } from '../byte-string.js';
+import { type ByteString, foldCode, tableKey } from '../byte-string.js';
 
 /** A key and its value. `key` may be computed on demand, so do not copy an entry with a spread. */
 export interface TreeEntry<Value> {
@@ -177,8 +177,8 @@ export class FieldKeys<Value> implements LeafFormat<Value, Value> {
       const right = (other as Texts)[field] as string;
       if (left === right) continue;
       for (let at = 0; at < left.length || at < right.length; at += 1) {
-        const one = at < left.length ? folded(left.charCodeAt(at)) : 0;
-        const two = at < right.length ? folded(right.charCodeAt(at)) : 0;
+        const one = at < left.length ? foldCode(left.charCodeAt(at)) : 0;
+        const two = at < right.length ? foldCode(right.charCodeAt(at)) : 0;
         if ((one | two) > 0x7f || (one | two) === 0) return this.keyOf(row) < this.keyOf(other);
         if (one !== two) return one < two;
       }
@@ -196,15 +196,11 @@ function compareName(name: string, key: ByteString, start: number): number {
   for (let at = 0; at < length; at += 1) {
     const code = name.charCodeAt(at);
     if (code > 0x7f) return NOT_ASCII;
-    const difference = folded(code) - key.charCodeAt(start + at);
+    const difference = foldCode(code) - key.charCodeAt(start + at);
     if (difference !== 0) return difference < 0 ? BELOW : ABOVE;
   }
   if (start + length === key.length) return EXTENDS;
   return key.charCodeAt(start + length) === 0 ? EQUAL : BELOW;
-}
-
-function folded(code: number): number {
-  return code >= 65 && code <= 90 ? code + 32 : code;
 }
 
 /** Most readers need only the row, so the key is built when it is asked for. */

@@ -13,13 +13,21 @@ import {
 export interface TreeShape<Value> {
   readonly name: string;
   readonly format: LeafFormat<Value>;
-  /** The most items in a page; at least 4. */
+  /** The most items in a leaf; at least 4. */
   readonly pageSize: number;
 }
 
+/** The most children of a page above the leaves. Every write copies several such pages. */
+const CHILD_COUNT_MAX = 24;
+
+/** The most items in a page. */
+export function mostItemsOf(pageSize: number, { isLeaf }: Page): number {
+  return isLeaf ? pageSize : Math.min(pageSize, CHILD_COUNT_MAX);
+}
+
 /** The fewest items in any page but the root. */
-export function leastItemsOf(pageSize: number): number {
-  return Math.max(2, pageSize >> 2);
+export function leastItemsOf(pageSize: number, page: Page): number {
+  return Math.max(2, mostItemsOf(pageSize, page) >> 2);
 }
 
 let lastOwner = 0;
@@ -31,15 +39,13 @@ let lastOwner = 0;
 export class PageEditor<Value> {
   root: Page;
   readonly #format: LeafFormat<Value>;
-  readonly #most: number;
-  readonly #least: number;
+  readonly #pageSize: number;
   #owner = ++lastOwner;
 
   constructor({ format, pageSize }: TreeShape<Value>, root: Page) {
     this.root = root;
     this.#format = format;
-    this.#most = pageSize;
-    this.#least = leastItemsOf(pageSize);
+    this.#pageSize = pageSize;
   }
 
   /** Returns the present root, which later changes leave alone. */
@@ -126,8 +132,9 @@ export class PageEditor<Value> {
   /** Ascending keys would leave pages half empty, so a page that grew at its end keeps more. */
   #splitIfFull(page: Page, addedAt: number): Page | undefined {
     const { items } = page;
-    if (items.length <= this.#most) return undefined;
-    const cut = addedAt === this.#most ? items.length - this.#least : items.length >> 1;
+    const most = mostItemsOf(this.#pageSize, page);
+    if (items.length <= most) return undefined;
+    const cut = addedAt === most ? items.length - leastItemsOf(this.#pageSize, page) : items.length >> 1;
     page.items = items.slice(0, cut);
     this.#sumUp(page);
     return this.#pageOf(page.isLeaf, items.slice(cut));
@@ -149,7 +156,7 @@ export class PageEditor<Value> {
     this.#remove(child, key);
     if (at === 0) page.firstKey = child.firstKey;
     this.#replaceIndex(page, newestIndex, child.newestIndex);
-    if (child.items.length < this.#least) this.#mend(page);
+    if (this.#isSmall(child)) this.#mend(page);
   }
 
   /** @param isEndInside whether the key that follows this page is known to have the prefix. */
@@ -178,7 +185,7 @@ export class PageEditor<Value> {
   #mend(page: Page): void {
     while (page.items.length > 1) {
       const children = page.items as Page[];
-      const small = children.findIndex(({ items }) => items.length < this.#least);
+      const small = children.findIndex((child) => this.#isSmall(child));
       if (small < 0) return;
       const at = Math.max(0, small - 1);
       const left = children[at] as Page;
@@ -187,6 +194,10 @@ export class PageEditor<Value> {
       const right = this.#splitIfFull(joined, 0);
       page.items = spliced(children, at, at + 2, right === undefined ? [joined] : [joined, right]);
     }
+  }
+
+  #isSmall(page: Page): boolean {
+    return page.items.length < leastItemsOf(this.#pageSize, page);
   }
 
   #grow(right: Page | undefined): void {

@@ -6,7 +6,7 @@ import { WatchRegistry } from '../watch-registry.js';
 import type { TouchedKeys } from '../watch-set.js';
 import { FieldKeys, type LeafFormat, OwnKeys, StoredKeys } from './leaf-format.js';
 import type { Page } from './page.js';
-import { leastItemsOf } from './page-editor.js';
+import { leastItemsOf, mostItemsOf } from './page-editor.js';
 import { reorder } from './reorder.js';
 import { emptyTree, type Tree } from './tree.js';
 import { TreeLoader } from './tree-loader.js';
@@ -58,9 +58,9 @@ function faultsOf({ root, shape }: Tree<Row>): string[] {
     const rows = items.flatMap((item) =>
       isLeaf ? [shape.format.rowOf(item)] : visit(item as Page, depth + 1),
     );
-    const least = page !== root ? leastItemsOf(shape.pageSize) : isLeaf ? 0 : 2;
+    const least = page !== root ? leastItemsOf(shape.pageSize, page) : isLeaf ? 0 : 2;
     if (isLeaf) depths.add(depth);
-    if (items.length < least || items.length > shape.pageSize) faults.push('size');
+    if (items.length < least || items.length > mostItemsOf(shape.pageSize, page)) faults.push('size');
     if (page.firstKey !== (rows[0]?.key ?? '')) faults.push('first key');
     if (page.entryCount !== rows.length) faults.push('count');
     if (page.newestIndex !== newestOf(rows)) faults.push('index');

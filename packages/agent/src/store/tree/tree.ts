@@ -6,7 +6,7 @@ import { type LeafFormat, StoredKeys, type TreeEntry } from './leaf-format.js';
 import { countOf, EMPTY_PAGE, findValue, newestIndexOf, type Page } from './page.js';
 import { PageEditor, type TreeShape } from './page-editor.js';
 
-/** The most items in a page. Larger pages take less memory for each row, and longer to copy. */
+/** The most items in a leaf. Larger leaves take less memory for each row, and longer to copy. */
 export const PAGE_SIZE = 64;
 
 /**

@@ -11,7 +11,7 @@ import { serviceIndexTable, serviceTable } from './table.js';
 
 const COUNT = 500;
 /**
- * The most puts and deletes in the state's radix trees that one step of applying a log entry may
+ * The most puts and deletes in the state's trees that one step of applying a log entry may
  * make.
  */
 const CHANGES_PER_STEP = 64;

@@ -12,24 +12,11 @@ const USUAL_WEIGHTS: NodeService['weights'] = { passing: 1, warning: 1 };
 const NO_TEXTS: readonly string[] = [];
 const NO_FIELDS: Readonly<Record<string, never>> = {};
 
-type OptionalName = {
-  [Name in keyof NodeService]-?: undefined extends NodeService[Name] ? Name : never;
-}[keyof NodeService];
-
-/** The type makes sure that no optional field is forgotten. */
-const OPTIONAL_NAMES = Object.keys({
-  locality: true,
-  ports: true,
-  proxy: true,
-  isConnectNative: true,
-  failover: true,
-} satisfies Record<OptionalName, true>) as readonly OptionalName[];
-
 /** An equal instance that shares its parts with other rows. */
 export function packService(row: NodeService): NodeService {
   const { weights } = row;
   const service = shared.text(row.service);
-  const packed: NodeService = {
+  return withOptionalFields(row, {
     node: shared.text(row.node),
     id: row.id === service ? service : row.id,
     service,
@@ -44,19 +31,13 @@ export function packService(row: NodeService): NodeService {
     enableTagOverride: row.enableTagOverride,
     createIndex: row.createIndex,
     modifyIndex: row.modifyIndex,
-  };
-  for (const name of OPTIONAL_NAMES) {
-    const value = row[name];
-    if (value === undefined) continue;
-    (packed as Record<OptionalName, unknown>)[name] = value === true ? value : shared.part(value);
-  }
-  return packed;
+  });
 }
 
 /** An equal check that shares its parts with its instance, if it has one, and with other rows. */
 export function packCheck(row: HealthCheck, instance: NodeService | undefined): HealthCheck {
   const { output, serviceId, serviceTags } = row;
-  return {
+  return withOptionalFields(row, {
     node: shared.text(row.node),
     checkId: serviceId === '' ? shared.text(row.checkId) : row.checkId,
     name: shared.text(row.name),
@@ -73,7 +54,17 @@ export function packCheck(row: HealthCheck, instance: NodeService | undefined): 
     modifyIndex: row.modifyIndex,
     serviceName: shared.text(row.serviceName),
     serviceTags: hasTags(instance, serviceTags) ? instance.tags : sharedTexts(serviceTags),
-  };
+  });
+}
+
+/** Adds the fields that `packed` lacks. Rows with the same fields still have one hidden class. */
+function withOptionalFields<Row extends object>(row: Row, packed: NoInfer<Row>): Row {
+  for (const name in row) {
+    if (name in packed) continue;
+    const value = row[name];
+    packed[name] = typeof value === 'object' && value !== null ? shared.part(value) : value;
+  }
+  return packed;
 }
 
 function hasTags(
