@@ -1,4 +1,4 @@
-import { tableKey } from '../../../store/byte-string.js';
+import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type Filtered, filterMap } from '../../../store/filtered.js';
 import { withFields } from '../../../store/indexed.js';
@@ -130,7 +130,28 @@ export function checksInStatus(
 
 /** The checks that decide the health of a service instance: first those of its node, then its own. */
 export function checksBearingOn(state: State, service: NodeService): readonly HealthCheck[] {
-  return ownChecks(state, service.node).concat(ownChecks(state, service.node, service.id));
+  // Lists go through a service node by node. In this tree the checks that they need are neighbours,
+  // so a search mostly finds its page in the processor's cache.
+  const byService = treeOf(state, checkTable, 'service');
+  const { node, id } = service;
+  const checks: HealthCheck[] = [];
+  for (const { value } of byService.entries(tableKey('', node))) checks.push(value);
+  const nodeCheckCount = checks.length;
+  let otherCount = 0;
+  for (const { value } of byService.entries(tableKey(service.service, node))) {
+    if (isOfInstance(value, id)) checks.push(value);
+    else if (++otherCount > OTHER_CHECK_COUNT_MAX) {
+      return checks.slice(0, nodeCheckCount).concat(ownChecks(state, node, id));
+    }
+  }
+  return checks;
+}
+
+/** A node may run very many instances of one service, and each must not pass the checks of all. */
+const OTHER_CHECK_COUNT_MAX = 2;
+
+function isOfInstance({ serviceId }: HealthCheck, id: string): boolean {
+  return serviceId === id || foldCase(serviceId) === foldCase(id);
 }
 
 /** The checks of one service instance, or without an id those of the node itself. */
