@@ -7,6 +7,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/cluster/replicated-state.test.ts',
   'packages/agent/src/config/hcl.property.test.ts',
   'packages/agent/src/features/data/catalog/large-node.test.ts',
+  'packages/agent/src/features/data/catalog/packed-rows.property.test.ts',
   'packages/agent/src/features/data/catalog/service-tags.property.test.ts',
   'packages/agent/src/features/data/transactions/run.property.test.ts',
   'packages/agent/src/features/global/federation/many-items.test.ts',

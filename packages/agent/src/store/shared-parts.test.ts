@@ -4,7 +4,9 @@ import { SharedParts } from './shared-parts.js';
 
 const word = fc.constantFrom('', 'a', 'b', 'ab', 'bb', '__proto__');
 const plain = fc.oneof(word, fc.constantFrom(0, -0, 0.5, Number.NaN, 1 / 0, true, false));
-const record = fc.array(fc.tuple(word, fc.oneof(plain, fc.array(word, { maxLength: 1 }))), { maxLength: 2 });
+const record = fc.array(fc.tuple(word, fc.oneof(plain, fc.array(word, { maxLength: 1 }))), {
+  maxLength: 2,
+});
 const part = fc.oneof(fc.array(word, { maxLength: 2 }), record.map(Object.fromEntries));
 
 test.prop([fc.array(part, { maxLength: 60, size: 'max' })], { numRuns: 50 })(

@@ -18,7 +18,12 @@ interface Book {
 const books: Table<Book, 'shelf' | 'title'> = defineTable({
   name: 'books',
   number: 40,
-  record: messageCodec<Book>({ id: text(1), shelf: text(2), titles: texts(3), modifyIndex: count(4) }),
+  record: messageCodec<Book>({
+    id: text(1),
+    shelf: text(2),
+    titles: texts(3),
+    modifyIndex: count(4),
+  }),
   key: ['id'],
   // Books compete for a title, so the order of the rows decides which one gets it.
   keys: { shelf: ['shelf', 'id'], title: ({ titles }) => titles.map((title) => tableKey(title)) },
@@ -63,6 +68,11 @@ test.prop([fc.array(book, { maxLength: 300, size: 'max' }), fc.boolean()], { num
 );
 
 test('the secondary keys of a large table are built in many steps', () => {
-  const rows = Array.from({ length: 5000 }, (_, at) => ({ id: `${at}`, shelf: 'top', titles: [], modifyIndex: 1 }));
+  const rows = Array.from({ length: 5000 }, (_, at) => ({
+    id: `${at}`,
+    shelf: 'top',
+    titles: [],
+    modifyIndex: 1,
+  }));
   expect(load(rows).stepCount).toBeGreaterThan(20);
 });

@@ -1,13 +1,6 @@
 import type { ByteString } from '../byte-string.js';
 import { EQUAL, type LeafFormat } from './leaf-format.js';
-import {
-  changeIndexOf,
-  childFor,
-  EMPTY_PAGE,
-  endFor,
-  lastChildFor,
-  type Page,
-} from './page.js';
+import { changeIndexOf, childFor, EMPTY_PAGE, endFor, lastChildFor, type Page } from './page.js';
 
 /** The properties that all versions of a tree have in common. */
 export interface TreeShape<Value> {
@@ -134,7 +127,8 @@ export class PageEditor<Value> {
     const { items } = page;
     const most = mostItemsOf(this.#pageSize, page);
     if (items.length <= most) return undefined;
-    const cut = addedAt === most ? items.length - leastItemsOf(this.#pageSize, page) : items.length >> 1;
+    const cut =
+      addedAt === most ? items.length - leastItemsOf(this.#pageSize, page) : items.length >> 1;
     page.items = items.slice(0, cut);
     this.#sumUp(page);
     return this.#pageOf(page.isLeaf, items.slice(cut));

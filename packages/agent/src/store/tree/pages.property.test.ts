@@ -23,9 +23,16 @@ const names = fc.tuple(
   fc.string({ unit: letter, maxLength: 2 }),
   fc.string({ unit: letter, maxLength: 3 }),
 );
-const row = fc.tuple(names, fc.nat(50)).map(
-  ([[group, name], modifyIndex]): Row => ({ group, name, key: tableKey(group, name), modifyIndex }),
-);
+const row = fc
+  .tuple(names, fc.nat(50))
+  .map(
+    ([[group, name], modifyIndex]): Row => ({
+      group,
+      name,
+      key: tableKey(group, name),
+      modifyIndex,
+    }),
+  );
 /** A key, or its beginning, which may end inside a name or a character. */
 const position = fc.tuple(row, fc.nat(8)).map(([{ key }, length]) => key.slice(0, length));
 
@@ -60,7 +67,8 @@ function faultsOf({ root, shape }: Tree<Row>): string[] {
     );
     const least = page !== root ? leastItemsOf(shape.pageSize, page) : isLeaf ? 0 : 2;
     if (isLeaf) depths.add(depth);
-    if (items.length < least || items.length > mostItemsOf(shape.pageSize, page)) faults.push('size');
+    if (items.length < least || items.length > mostItemsOf(shape.pageSize, page))
+      faults.push('size');
     if (page.firstKey !== (rows[0]?.key ?? '')) faults.push('first key');
     if (page.entryCount !== rows.length) faults.push('count');
     if (page.newestIndex !== newestOf(rows)) faults.push('index');
@@ -117,7 +125,9 @@ describe.each<[string, LeafFormat<Row>]>([
         } else if ('deleteEach' in step) {
           const keys = before.filter((_, at) => at % step.deleteEach === 0).map(({ key }) => key);
           const doomed = [step.position, ...keys.filter((key) => key >= step.position).reverse()];
-          expect(doomed.map((key) => open.delete(key))).toEqual(doomed.map((key) => model.delete(key)));
+          expect(doomed.map((key) => open.delete(key))).toEqual(
+            doomed.map((key) => model.delete(key)),
+          );
           for (const key of doomed) former.delete(key);
         } else if ('deletePrefix' in step) {
           expect(open.deletePrefix(step.deletePrefix)).toBe(former.deletePrefix(step.deletePrefix));
@@ -132,7 +142,10 @@ describe.each<[string, LeafFormat<Row>]>([
               probes.map((at) => [some.has(at), some.hasPrefix(at)]),
             ]);
           expect(listed(own)).toEqual(listed(other));
-          const watched = [...probes, ...(versions.at(-1)?.[1].slice(0, 3) ?? []).map(({ key }) => key)];
+          const watched = [
+            ...probes,
+            ...(versions.at(-1)?.[1].slice(0, 3) ?? []).map(({ key }) => key),
+          ];
           expect(woken(own, watched)).toEqual(woken(other, watched));
           const tree = step.commit === 'plain' ? own.tree : loaded(empty, before);
           versions.push([own.tree, before], [tree, before]);
@@ -147,19 +160,32 @@ describe.each<[string, LeafFormat<Row>]>([
         for (const probe of probes) {
           const below = rows.filter(({ key }) => key.startsWith(probe));
           expectRows(tree.entries(probe), below);
-          expectRows(tree.entriesFrom(probe), rows.filter(({ key }) => key >= probe));
-          expect([tree.count(probe), tree.newestIndex(probe)]).toEqual([below.length, newestOf(below)]);
+          expectRows(
+            tree.entriesFrom(probe),
+            rows.filter(({ key }) => key >= probe),
+          );
+          expect([tree.count(probe), tree.newestIndex(probe)]).toEqual([
+            below.length,
+            newestOf(below),
+          ]);
           expect(tree.get(probe)).toBe(rows.find(({ key }) => key === probe));
         }
       }
     },
   );
 
-  test.prop([fc.array(row, { maxLength: 200, size: 'max' }), fc.nat(200), pageSize], { numRuns: 50 })(
+  test.prop([fc.array(row, { maxLength: 200, size: 'max' }), fc.nat(200), pageSize], {
+    numRuns: 50,
+  })(
     'loads rows of which only some are sorted, and the last row of a key wins',
     (rows, sortedCount, size) => {
-      const byKey = (some: readonly Row[]): Row[] => sorted(new Map(some.map((one) => [one.key, one])));
-      const given = [...rows.slice(0, 3), ...byKey(rows.slice(0, sortedCount)), ...rows.slice(sortedCount)];
+      const byKey = (some: readonly Row[]): Row[] =>
+        sorted(new Map(some.map((one) => [one.key, one])));
+      const given = [
+        ...rows.slice(0, 3),
+        ...byKey(rows.slice(0, sortedCount)),
+        ...rows.slice(sortedCount),
+      ];
       const tree = loaded(emptyTree('rows', format, size), given);
       expect(faultsOf(tree)).toEqual([]);
       expectRows(tree.entries(), byKey(given));

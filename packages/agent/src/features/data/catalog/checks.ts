@@ -137,18 +137,15 @@ export function checksBearingOn(state: State, service: NodeService): readonly He
   const checks: HealthCheck[] = [];
   for (const { value } of byService.entries(tableKey('', node))) checks.push(value);
   const nodeCheckCount = checks.length;
-  let otherCount = 0;
   for (const { value } of byService.entries(tableKey(service.service, node))) {
-    if (isOfInstance(value, id)) checks.push(value);
-    else if (++otherCount > OTHER_CHECK_COUNT_MAX) {
+    // A node may run very many instances of the service, and each must not pass the checks of all.
+    if (!isOfInstance(value, id)) {
       return checks.slice(0, nodeCheckCount).concat(ownChecks(state, node, id));
     }
+    checks.push(value);
   }
   return checks;
 }
-
-/** A node may run very many instances of one service, and each must not pass the checks of all. */
-const OTHER_CHECK_COUNT_MAX = 2;
 
 function isOfInstance({ serviceId }: HealthCheck, id: string): boolean {
   return serviceId === id || foldCase(serviceId) === foldCase(id);

@@ -13,7 +13,8 @@ import { checkTable, serviceTable } from './table.js';
 const TABLES = [serviceTable, checkTable] as readonly AnyTable[];
 
 function frozen<Value>(value: Value): Value {
-  if (typeof value === 'object' && value !== null) Object.values(Object.freeze(value)).forEach(frozen);
+  if (typeof value === 'object' && value !== null)
+    Object.values(Object.freeze(value)).forEach(frozen);
   return value;
 }
 
@@ -53,7 +54,13 @@ test('instances and checks share their equal parts, after writes and after a sna
       type: 'register',
       node: { node, id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
       skipNodeUpdate: false,
-      service: serviceWith({ service: 'web', tags: ['v1'], meta: { env: 'prod' }, weights, locality }),
+      service: serviceWith({
+        service: 'web',
+        tags: ['v1'],
+        meta: { env: 'prod' },
+        weights,
+        locality,
+      }),
       checks: [checkWith({ node, checkId: 'alive', serviceId: 'web' })],
     });
   }
