@@ -1,14 +1,23 @@
-import { tableKey } from '../../../store/byte-string.js';
+import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import type { Filtered } from '../../../store/filtered.js';
-import { entriesOf, findPrefix, type RadixNode } from '../../../store/radix-node.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { Tree } from '../../../store/tree/tree.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { NodeService } from './model.js';
 import { instancesAmong, type ServiceInstance, type ServiceQuery } from './services.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
 
-/** A write replaces the nodes above its key, so the names below a node never change. */
-const knownNames = new WeakMap<RadixNode<NodeService>, ReadonlySet<string>>();
+interface KnownNames {
+  readonly count: number;
+  readonly newestIndex: number;
+  readonly names: ReadonlySet<string>;
+}
+
+/**
+ * The names of a service's mesh instances, by the first of them. A write raises their newest index,
+ * and a delete lowers their count.
+ */
+const knownNames = new WeakMap<NodeService, KnownNames>();
 
 /**
  * The instances through which the service mesh reaches a service, by node and id: its proxies, and
@@ -22,7 +31,7 @@ export function meshInstancesOf(
   const known = treeOf(state, serviceTable, 'connect');
   const key = tableKey(query.service);
   watch.addPrefix(known.name, key);
-  const names = namesIn(findPrefix(known.root, key));
+  const names = namesIn(known, key);
   // Include the index of the whole service table, because that is the only index that rises when an
   // instance is removed.
   const tables = names.size > 0 ? [serviceTable] : [serviceTable, nodeTable, checkTable];
@@ -35,11 +44,14 @@ export function meshInstancesOf(
 }
 
 /** The service names of some instances. Thousands of watchers ask for them after one change. */
-function namesIn(instances: RadixNode<NodeService> | undefined): ReadonlySet<string> {
-  if (instances === undefined) return new Set();
-  const names =
-    knownNames.get(instances) ??
-    new Set(Array.from(entriesOf(instances), ({ value }) => value.service));
-  knownNames.set(instances, names);
+function namesIn(instances: Tree<NodeService>, key: ByteString): ReadonlySet<string> {
+  const [first] = instances.entries(key);
+  if (first === undefined) return new Set();
+  const count = instances.count(key);
+  const newestIndex = instances.newestIndex(key);
+  const known = knownNames.get(first.value);
+  if (known?.count === count && known.newestIndex === newestIndex) return known.names;
+  const names = new Set(Array.from(instances.entries(key), ({ value }) => value.service));
+  knownNames.set(first.value, { count, newestIndex, names });
   return names;
 }

@@ -4,6 +4,7 @@ import { defineTable, type Table } from '../../../store/table.js';
 import { sessionNameOf } from './check-probe.js';
 import { CONNECT_NATIVE, connectNameOf } from './mesh.js';
 import type { CatalogNode, HealthCheck, NodeService } from './model.js';
+import { packCheck, packService } from './packed-rows.js';
 import { checkCodec, nodeCodec, serviceCodec } from './records.js';
 
 /** Nodes by name, by id if they have one, and by address and name. */
@@ -26,9 +27,10 @@ export const serviceTable: Table<NodeService, 'service' | 'connect' | 'kind'> = 
   name: 'services',
   number: 3,
   record: serviceCodec,
-  key: ({ node, id }) => tableKey(node, id),
+  pack: packService,
+  key: ['node', 'id'],
   keys: {
-    service: ({ service, node, id }) => tableKey(service, node, id),
+    service: ['service', 'node', 'id'],
     connect(instance) {
       const name = connectNameOf(instance);
       return name === undefined ? undefined : tableKey(name, instance.node, instance.id);
@@ -76,11 +78,13 @@ export const checkTable: Table<HealthCheck, 'service' | 'instance' | 'status' | 
     name: 'checks',
     number: 4,
     record: checkCodec,
-    key: ({ node, checkId }) => tableKey(node, checkId),
+    pack: (check, rows) =>
+      packCheck(check, rows.find(serviceTable, tableKey(check.node, check.serviceId))),
+    key: ['node', 'checkId'],
     keys: {
-      service: ({ serviceName, node, checkId }) => tableKey(serviceName, node, checkId),
-      instance: ({ node, serviceId, checkId }) => tableKey(node, serviceId, checkId),
-      status: ({ status, node, checkId }) => tableKey(status, node, checkId),
+      service: ['serviceName', 'node', 'checkId'],
+      instance: ['node', 'serviceId', 'checkId'],
+      status: ['status', 'node', 'checkId'],
       session(check) {
         const name = sessionNameOf(check);
         return name === undefined ? undefined : tableKey(check.node, name, check.checkId);
