@@ -26,6 +26,7 @@ const benches = {
   turns: 'agent/turns.mjs',
   fleet: 'fleet/run.mjs',
   scale: 'scale/run.mjs',
+  catalogue: 'catalogue/run.mjs',
 };
 
 const [name = ''] = process.argv.splice(2, 1);

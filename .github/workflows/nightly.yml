@@ -59,6 +59,7 @@ jobs:
       - run: npm run e2e -- mixed-federation
       - run: npm run e2e -- mixed-federation --from 3eae0e35
       - run: npm run e2e -- mixed-federation --from 5c0f5d65
+      - run: npm run e2e -- mixed-lists
       - run: npm run e2e -- explain
       - run: sudo apt-get install -y nftables && npm run e2e -- gateway
       - run: npm run e2e -- topology
@@ -67,6 +68,7 @@ jobs:
       - run: npm run e2e -- authorities
       - run: npm run e2e -- history
       - run: npm run e2e -- large-values
+      - run: npm run e2e -- catalogue
       - run: npm run e2e -- churn
       - run: npm run e2e -- demo
       - run: npm run e2e -- full-heap
