@@ -37,9 +37,8 @@ export async function eventually(what, check, limitMs = WAIT_MS_MAX) {
       return await check();
     } catch (error) {
       if (performance.now() > endMs) {
-        throw new Error(`not within ${limitMs / 1000} s: ${what}: ${error.message}`, {
-          cause: error,
-        });
+        const { message } = /** @type {Error} */ (error);
+        throw new Error(`not within ${limitMs / 1000} s: ${what}: ${message}`, { cause: error });
       }
       await delay(POLL_MS);
     }
@@ -48,9 +47,11 @@ export async function eventually(what, check, limitMs = WAIT_MS_MAX) {
 
 /**
  * Starts any command. It ends with this process at the latest.
+ * @param {any[]} line - the program and its arguments.
  * @param options - further options of `spawn`.
  */
-export function startCommand([command, ...words], logPath, options = {}) {
+export function startCommand(line, logPath, options = {}) {
+  const [command, ...words] = line;
   const output = openSync(logPath, 'a');
   try {
     const child = spawn(command, words, { ...options, stdio: ['ignore', output, output] });
@@ -172,7 +173,11 @@ export class AgentProcess {
     this.#child?.kill(name);
   }
 
-  /** Sends any request. Rejects when there is no answer. */
+  /**
+   * Sends any request. Rejects when there is no answer.
+   *
+   * @param {{ method?: string, body?: any, timeoutMs?: number }} [options]
+   */
   async http(path, { method = 'GET', body, timeoutMs = REQUEST_MS_MAX } = {}) {
     const isRaw = body === undefined || typeof body === 'string' || body instanceof Uint8Array;
     const { token } = this.#spec;

@@ -90,7 +90,7 @@ export class CatalogueAgent {
     });
   }
 
-  /** Waits for the end without a limit, since the last snapshot of a large state takes long. */
+  /** @param {NodeJS.Signals} signal */
   async stop(signal = 'SIGKILL') {
     if (!this.isRunning) return;
     const ended = once(this.#child, 'exit');

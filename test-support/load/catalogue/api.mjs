@@ -1,9 +1,11 @@
 // Calls to an agent's HTTP API with a token. Bodies stay bytes, since some have over 100 MB.
 import { Agent, request } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 export const ROOT_TOKEN = '00000000-0000-4000-8000-000000000001';
 /** The largest transaction that Consul accepts. */
 const OPERATIONS_MAX = 64;
+const TRY_COUNT_MAX = 30;
 const connections = new Agent({ keepAlive: true });
 
 /**
@@ -28,11 +30,19 @@ export function call(host, path, options = {}) {
   });
 }
 
-/** Like `call`, but rejects for every status but 200, and resolves with the body. */
+/**
+ * Like `call`, but resolves with the body. It tries again when an overloaded agent asks for that,
+ * and rejects for every other status but 200.
+ */
 export async function callOk(host, path, options = {}) {
-  const { status, body } = await call(host, path, options);
-  if (status === 200) return body;
-  throw new Error(`${host} ${path}: ${status} ${body.subarray(0, 300)}`);
+  for (let tryCount = 1; ; tryCount += 1) {
+    const { status, body } = await call(host, path, options);
+    if (status === 200) return body;
+    if (status !== 429 || tryCount === TRY_COUNT_MAX) {
+      throw new Error(`${host} ${path}: ${status} ${body.subarray(0, 300)}`);
+    }
+    await sleep(1_000);
+  }
 }
 
 export const getJson = async (host, path) => JSON.parse(String(await callOk(host, path)));

@@ -2,11 +2,12 @@
 // and kept for later runs.
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CatalogueAgent, FIRST_SERVER, konsulProgram } from './agent.mjs';
-import { callOk, inParallel, transact } from './api.mjs';
+import { callOk, getJson, inParallel, put, transact } from './api.mjs';
 import { nodeCountOf, nodeOperations, range } from './rows.mjs';
 
 const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'konsul/catalogues');
@@ -21,6 +22,21 @@ function shapeOfRows() {
   return createHash('sha256').update(sample).digest('hex').slice(0, 8);
 }
 
+/**
+ * Lengthens the log with small entries until a snapshot has all that was written before. A stop
+ * gives up its own snapshot if that takes long, and the next start would replay the log.
+ */
+async function causeSnapshot({ host }, directory) {
+  const writtenIndex = Number((await getJson(host, '/v1/agent/self')).Stats.raft.last_log_index);
+  for (;;) {
+    const names = await readdir(join(directory, FIRST_SERVER.name, 'raft/snapshots'));
+    const indexes = names.map((name) => Number(/^\d+-(\d+)-\w+\.snapshot$/.exec(name)?.[1]));
+    if (indexes.some((index) => index >= writtenIndex)) return;
+    const isWriting = indexes.some(Number.isNaN);
+    await (isWriting ? sleep(100) : inParallel(64, 64, () => put(host, '/v1/kv/filled', 'yes')));
+  }
+}
+
 async function fill(program, directory, nodeCount) {
   // The log is cut behind the snapshot, so that a new follower needs the snapshot.
   const settings = { raft_trailing_logs: 10 };
@@ -30,8 +46,9 @@ async function fill(program, directory, nodeCount) {
     await inParallel(nodeCount, WRITER_COUNT, (node) =>
       transact(server.host, nodeOperations(node)),
     );
-    // Consul takes a snapshot for a backup, and Konsul takes one when it is stopped.
+    // Consul takes a snapshot for a backup.
     if (program.kind === 'consul') await callOk(server.host, '/v1/snapshot');
+    else await causeSnapshot(server, directory);
     await server.stop('SIGTERM');
   } finally {
     await server.stop();
