@@ -48,6 +48,7 @@ async function useDuring({ server, client }, work) {
 
 /** The lowest use of three periods without changes. A collection of garbage may fall into one. */
 async function idleUse(agents) {
+  await untilQuiet([agents.server, agents.client], SETTLE_MS);
   const periods = [];
   for (let count = 0; count < 3; count += 1) {
     periods.push(await useDuring(agents, () => sleep(IDLE_MS / 3)));
@@ -60,7 +61,7 @@ async function idleUse(agents) {
  * `changes` changes or, if they are slow, after some seconds.
  */
 async function costOfChange(site, name, watchers, change) {
-  const { server, client, options } = site;
+  const { server, client, options, idle } = site;
   let madeCount = 0;
   const serverMsOfEach = [];
   const repeat = async (countMin, secs) => {
@@ -78,7 +79,6 @@ async function costOfChange(site, name, watchers, change) {
   };
   const answerCount = () => watchers.reduce((sum, watcher) => sum + watcher.answerCount, 0);
   await repeat(1, options.secs / 2);
-  const idle = await idleUse(site);
   const [madeBefore, answersBefore] = [madeCount, answerCount()];
   const profiled = { numbers: [0, 1], pid: (number) => [server, client][number].pid };
   const used = await withProfiles(profiled, site.profile, name, () =>
@@ -104,6 +104,8 @@ async function costOfChange(site, name, watchers, change) {
  * @returns the cost of a change that leaves the answer as it is, and of one that alters it.
  */
 export async function measureWatch(site, name, watch) {
+  // Before the watchers start, since an answer on its way would count as idle use.
+  const measured = { ...site, idle: await idleUse(site) };
   const watchers = [];
   const alter = async (n) => {
     const { at, has, lacks } = await watch.alter(n);
@@ -119,11 +121,11 @@ export async function measureWatch(site, name, watch) {
     const costs = {};
     // The changes that alter the answer come second, and so show that the watch has stayed alive.
     if (watch.beside) {
-      costs.unaltered = await costOfChange(site, `${name}-unaltered`, watchers, watch.beside);
+      costs.unaltered = await costOfChange(measured, `${name}-unaltered`, watchers, watch.beside);
       checkAnswers(watch, watchers);
     }
     if (watch.alter) {
-      costs.altered = await costOfChange(site, `${name}-altered`, watchers, alter);
+      costs.altered = await costOfChange(measured, `${name}-altered`, watchers, alter);
       checkAnswers(watch, watchers);
     }
     return costs;

@@ -178,7 +178,8 @@ export class AgentProcess {
    *
    * @param {{ method?: string, body?: any, timeoutMs?: number }} [options]
    */
-  async http(path, { method = 'GET', body, timeoutMs = REQUEST_MS_MAX } = {}) {
+  async http(path, options = {}) {
+    const { method = 'GET', body, timeoutMs = REQUEST_MS_MAX } = options;
     const isRaw = body === undefined || typeof body === 'string' || body instanceof Uint8Array;
     const { token } = this.#spec;
     const response = await fetch(`http://${this.address}${path}`, {
