@@ -104,8 +104,8 @@ function loaded(empty: Tree<Row>, rows: readonly Row[]): Tree<Row> {
 
 describe.each<[string, LeafFormat<Row>]>([
   ['stores its keys', new StoredKeys()],
-  ['has rows with a key', new OwnKeys()],
-  ['reads keys from fields', new FieldKeys(['group', 'name'])],
+  ['has rows with a key', new OwnKeys<Row>()],
+  ['reads keys from fields', new FieldKeys<Row>(['group', 'name'])],
 ])('a tree with small pages that %s', (_name, format) => {
   test.prop([changes, positions, pageSize], { numRuns: 60 })(
     'equals a sorted map, wakes the watches that a radix tree wakes, and keeps nothing deleted',
