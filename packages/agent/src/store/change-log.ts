@@ -1,5 +1,4 @@
 import type { ByteString } from './byte-string.js';
-import type { TouchedKeys } from './watch-set.js';
 
 /** The log begins anew after this many keys, so that no reader keeps more of them in memory. */
 export const LOGGED_KEY_COUNT_MAX = 65_536;
@@ -10,6 +9,12 @@ const DROPPED_COUNT_MAX = 256;
 export interface TreeChange {
   readonly table: string;
   readonly keys: readonly ByteString[] | undefined;
+}
+
+/** The part of `TouchedKeys` that the log reads. */
+interface CommittedKeys extends TreeChange {
+  readonly keys: readonly ByteString[];
+  readonly dropped?: readonly { readonly size: number; keys(): Iterable<ByteString> }[];
 }
 
 /** A place in the log. It refers only to later commits, so the log is freed behind its readers. */
@@ -35,7 +40,7 @@ export class ChangeLog {
   #keyCount = 0;
 
   /** @returns the place before this commit. */
-  append(touched: readonly TouchedKeys[]): ChangeCursor {
+  append(touched: readonly CommittedKeys[]): ChangeCursor {
     const changes = touched.map(changeOf);
     const count = changes.reduce((sum, { keys }) => sum + (keys?.length ?? 1), 0);
     if (this.#keyCount + count > LOGGED_KEY_COUNT_MAX) {
@@ -61,7 +66,7 @@ export class ChangeLog {
 }
 
 /** The result must not refer to `dropped`, which keeps the deleted rows in memory. */
-function changeOf(touched: TouchedKeys): TreeChange {
+function changeOf(touched: CommittedKeys): TreeChange {
   const { table, keys, dropped = [] } = touched;
   if (dropped.length === 0) return touched;
   const count = dropped.reduce((sum, { size }) => sum + size, 0);

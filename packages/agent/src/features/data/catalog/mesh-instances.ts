@@ -7,17 +7,8 @@ import type { NodeService } from './model.js';
 import { instancesAmong, type ServiceInstance, type ServiceQuery } from './services.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
 
-interface KnownNames {
-  readonly count: number;
-  readonly newestIndex: number;
-  readonly names: ReadonlySet<string>;
-}
-
-/**
- * The names of a service's mesh instances, by the first of them. A write raises their newest index,
- * and a delete lowers their count.
- */
-const knownNames = new WeakMap<NodeService, KnownNames>();
+/** The names of each service's mesh instances, for each version of their tree. */
+const knownNames = new WeakMap<Tree<NodeService>, Map<ByteString, ReadonlySet<string>>>();
 
 /**
  * The instances through which the service mesh reaches a service, by node and id: its proxies, and
@@ -45,13 +36,10 @@ export function meshInstancesOf(
 
 /** The service names of some instances. Thousands of watchers ask for them after one change. */
 function namesIn(instances: Tree<NodeService>, key: ByteString): ReadonlySet<string> {
-  const [first] = instances.entries(key);
-  if (first === undefined) return new Set();
-  const count = instances.count(key);
-  const newestIndex = instances.newestIndex(key);
-  const known = knownNames.get(first.value);
-  if (known?.count === count && known.newestIndex === newestIndex) return known.names;
+  const known = knownNames.get(instances)?.get(key);
+  if (known !== undefined) return known;
   const names = new Set(Array.from(instances.entries(key), ({ value }) => value.service));
-  knownNames.set(first.value, { count, newestIndex, names });
+  // Callers choose the key, so only those of existing services may take memory.
+  if (names.size > 0) knownNames.set(instances, (knownNames.get(instances) ?? new Map()).set(key, names));
   return names;
 }
