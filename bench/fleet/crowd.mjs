@@ -13,10 +13,13 @@ const NO_BYTES = new Uint8Array(0);
 export class Crowd {
   #codec;
   #tags;
+  #prefix;
+  #ids = [];
   #socket = createSocket('udp4');
 
-  /** Each member gets `tags` with an id of its own. */
-  constructor({ gossipKey, tags }) {
+  /** Each member gets `tags` with an id of its own, and `prefix` with its number as its name. */
+  constructor({ gossipKey, tags, prefix = 'machine' }) {
+    this.#prefix = prefix;
     const keyring = new Keyring([Buffer.from(gossipKey, 'base64')]);
     this.#codec = createMemberlistCodec({ keyring });
     this.#tags = tags;
@@ -62,12 +65,13 @@ export class Crowd {
 
   #member(number) {
     const writer = new MsgpackWriter();
-    const tags = Object.entries({ ...this.#tags, id: randomUUID() });
+    this.#ids[number] ??= randomUUID();
+    const tags = Object.entries({ ...this.#tags, id: this.#ids[number] });
     writer.writeByte(TAGS_MAGIC);
     writer.writeMapHeader(tags.length);
     for (const text of tags.flat()) writer.writeString(text);
     return {
-      name: `machine-${number}`,
+      name: `${this.#prefix}-${number}`,
       address: Uint8Array.from(HOST.split('.'), Number),
       port: this.#socket.address().port,
       meta: Uint8Array.from(writer.finish()),

@@ -16,6 +16,7 @@ const options = readOptions({
   changes: 10,
   dials: 6_000,
   members: 10_000,
+  segments: 10,
   port: 28_900,
 });
 const { rows, runs, agents, instances, changes, peer } = options;

@@ -4,6 +4,7 @@ import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '
 import type { AgentContext } from '../cluster/agent-context.js';
 import type { Client } from '../cluster/client.js';
 import { watchClocks } from '../cluster/clock-watch.js';
+import { watchPoolSizes } from '../cluster/gossip/pool-size-watch.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { reportLeadership } from '../cluster/raft-metrics.js';
 import { Server, type ServerOptions } from '../cluster/server.js';
@@ -265,6 +266,17 @@ export function createServer(
   });
 }
 
+/** Lets a client agent learn the size of its datacenter from the pings that it sends anyway. */
+export function sizeLearner(
+  { datacenter }: AgentContext['config'],
+  member: () => Server | Client | undefined,
+): (server: { readonly datacenter: string }, memberCount: number) => void {
+  return (server, memberCount) => {
+    const own = member();
+    if (!(own instanceof Server) && server.datacenter === datacenter) own?.learnSize(memberCount);
+  };
+}
+
 /**
  * Warns if this machine's clock differs from those of the servers. @returns a function that stops
  * the comparison.
@@ -274,11 +286,12 @@ export function compareClocks(
   { connections, router, member, usesTls }: RequestPathParts,
 ): () => void {
   const { config, clock } = context;
+  const onSize = sizeLearner(config, () => member);
   return watchClocks({
     ...context,
     lan: member.lan,
     servers: () => router.servers(LAN_AREA_ID, config.datacenter),
-    askAheadMs: (server) => askAheadMs(connections, server, { usesTls, clock }),
+    askAheadMs: (server) => askAheadMs(connections, server, { usesTls, clock, onSize }),
   });
 }
 
@@ -296,7 +309,7 @@ export function sendCoordinates(
     nodeName: config.nodeName,
     segment: config.segment,
     position: () => member.lan.coordinate(),
-    clusterSize: () => member.lan.memberCount,
+    clusterSize: () => member.datacenterSize,
     requester,
     token: () => agentTokenOf(config),
     // An idle agent sends nothing else as often, so this is the first sign of a lost link or token.
@@ -358,13 +371,20 @@ export function reportOwnHealth(
     if (!dialsWithTls(config)) return failure.cause;
     return withOwnCertificate(failure, config.tls.internalRpc, clock.wallMs()).cause;
   };
-  const reporter = new ConditionReporter({ ...context, requester, lan: member.lan, linkCauseOf });
+  const reporter = new ConditionReporter({
+    ...context,
+    requester,
+    lan: member.lan,
+    linkCauseOf,
+    datacenterSize: () => member.datacenterSize,
+  });
   const gauges = measureConditions(context.conditions, context.metrics);
   const shared = [certificates, gauges, () => reporter.stop()];
   if (!(member instanceof Server)) return shared;
   return [
     ...shared,
     reportLeadership(context, member.role),
+    watchPoolSizes(context, member),
     startBackups(context, { member, local, dataDirectory }),
     reportFederationHealth({
       ...context,

@@ -41,6 +41,7 @@ import {
   createServer,
   reportOwnHealth,
   sendCoordinates,
+  sizeLearner,
 } from './agent-wiring.js';
 import { createXdsListeners } from './agent-xds.js';
 import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
@@ -132,9 +133,8 @@ class RunningAgent implements AgentRun {
     const { dataDirectory } = this.#options;
     const connections = createAgentConnections(this.#context, tls, () => this.#parts.member);
     const usesTls = dialsWithTls(config);
-    const router = createRouter(this.#context, (server) =>
-      pingServer(connections, server, { usesTls, config }),
-    );
+    const pings = { usesTls, config, onSize: sizeLearner(config, () => this.#parts.member) };
+    const router = createRouter(this.#context, (server) => pingServer(connections, server, pings));
     this.#parts = { connections, router };
     const member = config.isServer
       ? createServer({ context: this.#context, connections, router, tls, dataDirectory })
@@ -152,7 +152,7 @@ class RunningAgent implements AgentRun {
       nodeId: this.nodeId,
       requester,
       probeNetwork: this.#options.host.probeNetwork,
-      clusterSize: () => member.lan.memberCount,
+      clusterSize: () => member.datacenterSize,
       turns: this.#context.turns,
       clock,
       rng,

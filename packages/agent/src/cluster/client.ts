@@ -3,6 +3,8 @@ import type { Serf } from '@konsul/serf';
 import { openListener } from '../kit/open-listener.js';
 import type { Requester } from '../request/requester.js';
 import type { AgentContext } from './agent-context.js';
+import { datacenterSize } from './datacenter-size.js';
+import type { LanPool } from './gossip/known-servers.js';
 import { createLanPool, LAN_AREA_ID, routeThrough } from './gossip/pools.js';
 
 const UNSCALED_MEMBER_COUNT = 1000;
@@ -27,10 +29,11 @@ export interface Detours {
  * of the servers.
  */
 export class Client {
-  readonly lan: Serf;
+  readonly lan: LanPool;
   readonly detours: Detours;
   readonly #context: AgentContext;
   readonly #router: FederationRouter;
+  #toldCount = 0;
 
   constructor(context: AgentContext, router: FederationRouter, detours: Detours) {
     this.#context = context;
@@ -39,9 +42,21 @@ export class Client {
     this.lan = createLanPool(context, { wanPort: undefined });
   }
 
-  /** The factor for the waits after failed dials, so that a large pool dials no more often in all. */
+  /** The number of members in all segments, as far as this agent knows it. */
+  get datacenterSize(): number {
+    return datacenterSize(this.lan.memberCount, this.#toldCount);
+  }
+
+  /** Takes the number of members from a server's answer to a ping. The latest answer counts. */
+  learnSize(memberCount: number): void {
+    if (memberCount === this.#toldCount) return;
+    this.#toldCount = memberCount;
+    this.#router.resizeArea(LAN_AREA_ID, this.datacenterSize);
+  }
+
+  /** The factor for the waits after failed dials, so that many agents dial no more often in all. */
   get redialScale(): number {
-    return Math.min(Math.max(this.lan.memberCount / UNSCALED_MEMBER_COUNT, 1), REDIAL_SCALE_MAX);
+    return Math.min(Math.max(this.datacenterSize / UNSCALED_MEMBER_COUNT, 1), REDIAL_SCALE_MAX);
   }
 
   /** The gossip pools that are essential: if one fails, the agent stops. */
@@ -53,7 +68,11 @@ export class Client {
     const { config, rng, clock } = this.#context;
     const endpoint = { host: config.serfLanBindAddress, port: config.ports.serfLan };
     await openListener('LAN gossip', endpoint, () => this.lan.start());
-    routeThrough(this.#router, LAN_AREA_ID, this.lan, { rng, clock });
+    routeThrough(this.#router, LAN_AREA_ID, this.lan, {
+      rng,
+      clock,
+      memberCount: () => this.datacenterSize,
+    });
     this.detours.start(requester);
   }
 

@@ -16,12 +16,12 @@ export type FloodPort = 'wan' | 'rpc';
  * server is enough to connect all of them. In these pools a server is called `name.datacenter`.
  */
 export function serversToFlood(
-  lanMembers: readonly PoolMember[],
+  lanServers: readonly PoolMember[],
   poolMembers: readonly PoolMember[],
   into: { readonly datacenter: string; readonly port: FloodPort },
 ): string[] {
   const known = livingNames(poolMembers);
-  return lanMembers.flatMap((member) => {
+  return lanServers.flatMap((member) => {
     if (member.status !== 'alive') return [];
     const tags = decodeServerTags(member.tags);
     if (tags === undefined || tags.datacenter !== into.datacenter) return [];
@@ -37,12 +37,12 @@ export function serversToFlood(
  * Without these joins, the leader would not see a client that has joined only another server.
  */
 export function serversForSegment(
-  lanMembers: readonly PoolMember[],
+  lanServers: readonly PoolMember[],
   segmentMembers: readonly PoolMember[],
   segment: string,
 ): string[] {
   const known = livingNames(segmentMembers);
-  return lanMembers.flatMap(({ name, status, tags }) => {
+  return lanServers.flatMap(({ name, status, tags }) => {
     if (status !== 'alive' || known.has(name)) return [];
     const endpoint = segmentEndpoint(tags, segment);
     return endpoint !== undefined && endpoint.port > 0

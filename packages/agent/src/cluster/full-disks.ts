@@ -17,6 +17,7 @@ const CHECK_INTERVAL_MS = 5000;
 export interface FullDisksOptions {
   readonly context: AgentContext;
   readonly lan: Serf;
+  readonly lanServers: () => readonly PoolMember[];
   readonly raft: Raft<unknown>;
   readonly isBelieved: (member: PoolMember) => boolean;
 }
@@ -68,8 +69,8 @@ export class FullDisks {
   }
 
   membersChanged(): void {
-    const { lan, isBelieved } = this.#options;
-    const members = lan.members();
+    const { lanServers, isBelieved } = this.#options;
+    const members = lanServers();
     const isAnyFull = this.#isOwnFull || members.some(({ tags }) => FULL_TAG in tags);
     const servers = (isAnyFull ? withoutFormerNames(members) : []).flatMap((member) => {
       const { name, status, tags } = member;

@@ -3,11 +3,12 @@ import type { Serf, SerfMember } from '@konsul/serf';
 import { conditionOf } from '../telemetry/conditions.js';
 import type { AgentContext } from './agent-context.js';
 import { findingPool } from './finding-pool.js';
+import type { LanPool } from './gossip/known-servers.js';
 import { keepServers, reportingJoins } from './keep-servers.js';
 import { retryJoin } from './retry-join.js';
 
 export interface PoolJoins {
-  readonly lan: Serf;
+  readonly lan: LanPool;
   /** The WAN pool; undefined on a client, and if the pool is switched off. */
   readonly wan: Serf | undefined;
   /** Called once, when the LAN pool is joined, or at once if no join is configured. */
@@ -29,7 +30,8 @@ export function joinPools(
   const joinsOf = (pool: Serf, subject: string, isOther: (server: SerfMember) => boolean) => {
     const condition = conditionOf(conditions, 'join-failing', subject);
     const finding = findingPool(pool, shared, searches.signal);
-    return { pool: reportingJoins(finding, { pool, isOther, condition }), isOther };
+    const servers = (): readonly SerfMember[] => (pool === lan ? lan.servers() : pool.members());
+    return { pool: reportingJoins(finding, { pool, servers, isOther, condition }), isOther };
   };
   const stopSearches = (): void => searches.abort();
   const lanJoins = joinsOf(lan, 'the LAN pool', ({ name }) => name !== config.nodeName);

@@ -5,6 +5,7 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import { createRepeater } from './repeater.js';
 
 export interface KeepServersOptions {
+  /** Its `members` need only list the servers. */
   readonly pool: Pick<Serf, 'members' | 'join'>;
   /** The key of the configuration that lists the addresses. */
   readonly setting: 'retry_join' | 'retry_join_wan';
@@ -57,10 +58,12 @@ export function reportingJoins(
   joins: Pick<Serf, 'join'>,
   {
     pool,
+    servers,
     isOther,
     condition,
   }: {
     readonly pool: Serf;
+    readonly servers: () => readonly SerfMember[];
     readonly isOther: KeepServersOptions['isOther'];
     readonly condition: PartCondition;
   },
@@ -70,14 +73,14 @@ export function reportingJoins(
     if (members.some(isWanted)) condition.clear();
   });
   return {
-    members: () => pool.members(),
+    members: servers,
     async join(addresses, options) {
       try {
         const joinedCount = await joins.join(addresses, options);
         condition.clear();
         return joinedCount;
       } catch (error) {
-        if (!pool.members().some(isWanted)) condition.raise(error);
+        if (!servers().some(isWanted)) condition.raise(error);
         throw error;
       }
     },

@@ -17,13 +17,13 @@ export interface OtherServer {
 /** The other servers of the datacenter that gossip knows, except those that have left. */
 export function otherServers({
   context,
-  lanMembers,
+  lanServers,
   isBelieved,
 }: ServerParts): readonly OtherServer[] {
   const { config } = context;
   const { datacenter } = config;
   const useTls = dialsWithTls(config);
-  return lanMembers().flatMap((member) => {
+  return lanServers().flatMap((member) => {
     const { name, status, endpoint } = member;
     const tags = decodeServerTags(member.tags);
     if (tags?.datacenter !== datacenter || name === config.nodeName) return [];

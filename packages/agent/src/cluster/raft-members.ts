@@ -15,7 +15,7 @@ import type { ServerParts } from './server-module.js';
 const RECONCILE_INTERVAL_MS = 60_000;
 
 export interface RaftMembersOptions
-  extends Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved' | 'clusterId'> {
+  extends Pick<ServerParts, 'lanServers' | 'pruned' | 'isBelieved' | 'clusterId'> {
   readonly context: Pick<AgentContext, 'clock' | 'rng' | 'logger'> & {
     readonly conditions?: Conditions;
     readonly config: Pick<AgentContext['config'], 'datacenter'>;
@@ -69,8 +69,10 @@ export class RaftMembers {
 
   async #level(): Promise<void> {
     const failures: unknown[] = [];
-    const present = this.#options.lanMembers();
-    const pruned = this.#options.pruned.missingFrom(present);
+    const present = this.#options.lanServers();
+    const pruned = this.#options.pruned
+      .missingFrom(present)
+      .filter(({ tags }) => decodeServerTags(tags));
     const members = withoutFormerNames([...present, ...pruned]);
     for (const member of withoutClones(members, this.#options.raft.configuration())) {
       if (!this.#work.isLeading) return;

@@ -5,6 +5,9 @@ import {
 } from '@konsul/federation-router';
 import type { AgentContext } from './agent-context.js';
 
+/** A move costs a server a TLS handshake of 10 ms, so these take a sixth of its core at most. */
+const MOVES_PER_SECOND = 16;
+
 /**
  * Makes the router of an agent, which chooses the server for each request. A ping tells it whether a
  * server is alive, and whether it can serve.
@@ -14,6 +17,7 @@ export function createRouter(context: AgentContext, ping: ServingPing): Federati
   return createFederationRouter({
     localDatacenter: config.datacenter,
     ping,
+    config: { rebalanceConnectionsPerSecond: MOVES_PER_SECOND },
     clock,
     rng,
     logger,

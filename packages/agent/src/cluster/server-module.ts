@@ -1,6 +1,6 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, PortListener, RpcHandler, RpcServer } from '@konsul/rpc';
-import type { Serf } from '@konsul/serf';
+import type { Serf, SerfMember } from '@konsul/serf';
 import type { DataDirectory } from '../config/data-directory.js';
 import type { ServerEndpoint } from '../request/endpoint.js';
 import type { RequestPath } from '../request/request-path.js';
@@ -9,6 +9,7 @@ import type { RequestCaller, ServerRole } from '../request/server-role.js';
 import type { StateHolder } from '../store/state-holder.js';
 import type { AgentContext } from './agent-context.js';
 import type { Consensus } from './consensus.js';
+import type { DatacenterMembers } from './gossip/datacenter-members.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { HeapGuard } from './heap/heap-guard.js';
@@ -35,12 +36,13 @@ export interface ServerParts {
   readonly segments: ReadonlyMap<string, Serf>;
   /** Every gossip pool with members of other datacenters. */
   readonly widePools: () => readonly Serf[];
-  /** Members of the LAN pool and of all segments, without duplicates. */
-  readonly lanMembers: () => readonly PoolMember[];
-  /**
-   * The members that an operator has pruned in the last two minutes. `lanMembers` does not list
-   * them.
-   */
+  /** The servers in the LAN pool, with any status. The cost does not grow with the pool. */
+  readonly lanServers: () => readonly SerfMember[];
+  /** The members of the LAN pool and of all segments. */
+  readonly members: DatacenterMembers;
+  /** Their number, with any status. */
+  readonly datacenterSize: () => number;
+  /** The members that an operator has pruned in the last two minutes. No pool lists them. */
   readonly pruned: Pick<PrunedMembers, 'missingFrom'>;
   /**
    * Whether to trust a member's claim to be a server. If agents use TLS, it is false for a living

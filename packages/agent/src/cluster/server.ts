@@ -24,8 +24,9 @@ import { type CountPeers, Founder } from './founder.js';
 import { FullDisks } from './full-disks.js';
 import { wideTags } from './gossip/agent-tags.js';
 import type { ClusterIdentity } from './gossip/cluster-identity.js';
+import type { LanPool } from './gossip/known-servers.js';
+import { isLiving } from './gossip/merge-rule.js';
 import { ownCluster } from './gossip/own-cluster.js';
-import type { PoolMember } from './gossip/pool-member.js';
 import { ServerPools } from './gossip/server-pools.js';
 import { HeapGuard } from './heap/heap-guard.js';
 import { allDone } from './promises.js';
@@ -97,7 +98,7 @@ export class Server {
       rules,
       listener: this.#listener,
       connections,
-      lanServers: () => this.#pools.lan.servers(),
+      lanServers: () => this.lan.servers(),
       dataDirectory,
       onDiskFull: (isFull) => this.#fullDisks.ownChanged(isFull),
     });
@@ -162,9 +163,11 @@ export class Server {
       wan: this.wan,
       segments: this.segments,
       widePools: () => this.#widePools(),
-      lanMembers: () => this.#pools.lanMembers(),
+      lanServers: () => this.lan.servers(),
+      members: this.#pools.members,
+      datacenterSize: () => this.datacenterSize,
       pruned: this.#pools.pruned,
-      isBelieved: (member) => isGone(member) || isCredible(member),
+      isBelieved: (member) => !isLiving(member) || isCredible(member),
       clusterId: () => this.#cluster.id,
       formatBlocker: (format) => logFormatBlocker(format, this.#logReaders),
       hasServerBelow: (format) => hasServerBelow(format, this.#logReaders),
@@ -196,8 +199,13 @@ export class Server {
     return module;
   }
 
-  get lan(): Serf {
+  get lan(): LanPool {
     return this.#pools.lan;
+  }
+
+  /** The number of members in the LAN pool and in all segments. */
+  get datacenterSize(): number {
+    return this.#pools.memberCount;
   }
 
   get wan(): Serf | undefined {
@@ -218,10 +226,7 @@ export class Server {
   /** The Raft group is known from the disk, before gossip has found its members again. */
   #serverHosts(): readonly string[] {
     const { voters, learners } = this.group.raft.configuration();
-    const members = [
-      ...this.#pools.lan.servers(),
-      ...this.#widePools().flatMap((pool) => pool.members()),
-    ];
+    const members = [...this.lan.servers(), ...this.#widePools().flatMap((pool) => pool.members())];
     return [
       ...[...voters, ...learners].flatMap(({ address }) => parseEndpoint(address, 0)?.host ?? []),
       ...members.map(({ endpoint }) => endpoint.host),
@@ -277,7 +282,7 @@ export class Server {
     this.#members.begin();
     const voters = this.group.raft.configuration().voters.map(({ id }) => id);
     this.#cluster
-      .adopt(this.#pools.lan.servers())
+      .adopt(this.lan.servers())
       .then(() => this.#cluster.found(voters))
       .catch((error: unknown) => this.#clusterUnknown(error));
   }
@@ -351,7 +356,7 @@ export class Server {
       rng,
       task: async () => {
         if (this.#founder.isDone) founding.stop();
-        else await this.#founder.consider(() => this.lan.members());
+        else await this.#founder.consider(() => this.lan.servers());
       },
       onError: (error) => logger.warn('failed to found the cluster', { error }),
     });
@@ -367,7 +372,7 @@ export class Server {
     });
     this.#repeaters.push(founding, flood);
     const onServersChanged = (): void => {
-      this.#cluster.adopt(this.#pools.lan.servers()).catch((error) => this.#clusterUnknown(error));
+      this.#cluster.adopt(this.lan.servers()).catch((error) => this.#clusterUnknown(error));
       founding.trigger();
       flood.trigger();
       this.#judgeServers();
@@ -384,14 +389,9 @@ export class Server {
    * members again.
    */
   #judgeServers(): void {
-    this.#formats = learnFormats(this.#formats, this.#pools.lan.servers(), this.#parts.isBelieved);
+    this.#formats = learnFormats(this.#formats, this.lan.servers(), this.#parts.isBelieved);
     this.#fullDisks.membersChanged();
     this.#members.membersChanged();
     for (const module of this.#modules.values()) module.membersChanged?.();
   }
-}
-
-/** Whether a member has failed or left. It cannot prove its identity then. */
-function isGone({ status }: PoolMember): boolean {
-  return status !== 'alive' && status !== 'leaving';
 }

@@ -8,7 +8,7 @@ import type { AgentSettings } from './settings.js';
 import { checkXds } from './xds-settings.js';
 
 /** Largest number of segments that one server can connect. */
-const SEGMENT_COUNT_MAX = 64;
+export const SEGMENT_COUNT_MAX = 64;
 
 const BACKUP_INTERVAL_MIN_MS = 1000;
 

@@ -72,6 +72,7 @@ export class AntiEntropy {
   #running: Promise<void> | undefined;
   #isKickPending = false;
   #isReachable = true;
+  #isInSync = false;
   #uncomparedRestoreCount = 0;
   /**
    * Callers that wait for the next pass. Callers that wait for the running pass are in `#served`.
@@ -155,7 +156,8 @@ export class AntiEntropy {
   serverAppeared(): void {
     const { clock, timing } = this.#options;
     this.#isReachable = true;
-    this.#scheduleFullSync(clock.nowMs() + timing.serverAppearedDelayMs());
+    const delayMs = this.#isInSync ? timing.recheckDelayMs() : timing.serverAppearedDelayMs();
+    this.#scheduleFullSync(clock.nowMs() + delayMs);
   }
 
   /** Compares everything soon, because a backup has replaced the catalogue. */
@@ -183,8 +185,11 @@ export class AntiEntropy {
 
   async #run(): Promise<void> {
     const { signal } = this.#stopping;
+    const { state } = this.#options;
     while (this.#wanted !== 'nothing' && !signal.aborted) {
       this.#refusals.retry(this.#wanted === 'everything' ? 'all' : 'changed');
+      const single = state.heldOutputs.takeSingle();
+      if (single !== undefined) state.markStale('check', single);
       const isFull = this.#wanted === 'everything' || this.#needsComparison();
       this.#wanted = 'nothing';
       const served = this.#waiters;
@@ -205,9 +210,14 @@ export class AntiEntropy {
       if (isFull) await this.#compare();
       for (const removal of overwrittenRemovals(state.outOfSync)) state.settle(removal);
       const operations = planSync(state, state.outOfSync);
-      isInSync = await this.#push(operations);
+      const isPushed = await this.#push(operations);
+      const isBatching = state.heldOutputs.due.size > 1;
+      if (isBatching) await this.#sender.sendOutputs();
+      isInSync = isPushed;
+      // Each pass makes one write for outputs, so that a change of status waits for no more.
+      if (state.heldOutputs.hasReleased) this.#want('changes');
       this.#isReachable = true;
-      if (isFull || operations.length > 0) this.#noteContact();
+      if (isFull || isBatching || operations.length > 0) this.#noteContact();
     } catch (error) {
       if (this.#stopping.signal.aborted) return;
       this.#isReachable = false;
@@ -217,6 +227,7 @@ export class AntiEntropy {
     }
     conditions.replace('registration-refused', this.#refusals.failures());
     metrics.sample('local.sync', clock.nowMs() - startedAtMs);
+    this.#isInSync = isInSync;
     if (!isInSync) {
       metrics.increment('local.sync.failed');
       this.#scheduleFullSync(clock.nowMs() + timing.retryDelayMs());
@@ -366,10 +377,10 @@ export class AntiEntropy {
     const { state, clock } = this.#options;
     this.#cancelOutputTimer?.();
     this.#cancelOutputTimer = undefined;
-    const dueAtMs = state.nextDeadlineMs();
+    const dueAtMs = state.heldOutputs.deadlineMs;
     if (dueAtMs === undefined || this.#stopping.signal.aborted) return;
     this.#cancelOutputTimer = clock.schedule(dueAtMs, () => {
-      state.releaseOutputs(clock.nowMs());
+      state.heldOutputs.release();
       this.changed();
     });
   }

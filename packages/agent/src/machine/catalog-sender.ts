@@ -2,6 +2,11 @@ import { AGENT_SERVICES } from '../config/agent-services.js';
 import type { DeregisterCommand, RegisterCommand } from '../features/data/catalog/commands.js';
 import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
 import type { NodeDefinition } from '../features/data/catalog/model.js';
+import {
+  type CheckOutput,
+  healthCheckOutputs,
+  OUTPUT_COUNT_MAX,
+} from '../features/data/health/check-outputs.js';
 import { healthNodeReport } from '../features/data/health/node-report.js';
 import { hasReason, RequestError, type RequestErrorCode } from '../request/request-error.js';
 import type { Requester } from '../request/requester.js';
@@ -18,6 +23,9 @@ const refusals: ReadonlySet<string> = new Set<RequestErrorCode>([
   'TOO_LARGE',
   'TOKEN_LIMITED',
 ]);
+
+/** A batch ends with the output that brings it to this many characters. */
+const BATCH_LENGTH_MAX = 64 * 1024;
 
 export interface CatalogSenderOptions {
   readonly requester: Requester;
@@ -73,6 +81,50 @@ export class CatalogSender {
     // Another machine may be using the node's name, so do not go on to its services and checks.
     if (error.code !== 'DENIED') throw error;
     return { error, health: 'unaffected' };
+  }
+
+  /**
+   * Sends one batch of the outputs that are due. Those that the servers do not take are left to
+   * ordinary registrations, which handle refused tokens and reach servers of older releases.
+   *
+   * @throws as {@link send} does.
+   */
+  async sendOutputs(): Promise<void> {
+    const { state, requester, signal, agentToken } = this.#options;
+    const { node, checks, heldOutputs } = state;
+    const outputs = this.#takeBatch();
+    const ids = outputs.map(({ check }) => check.checkId);
+    const isKept = (id: string): boolean => checks.has(id);
+    try {
+      const leftOut = await tryTokens([agentToken()], (token) =>
+        requester.serve(healthCheckOutputs, { node, outputs }, { token, signal }),
+      );
+      for (const id of (leftOut instanceof RequestError ? ids : leftOut).filter(isKept))
+        heldOutputs.unbatch(id);
+    } catch (error) {
+      for (const id of ids.filter(isKept)) heldOutputs.putBack(id);
+      throw error;
+    }
+  }
+
+  /** An output that changes while its batch is under way is held anew. */
+  #takeBatch(): readonly CheckOutput[] {
+    const { checks, services, heldOutputs } = this.#options.state;
+    const outputs: CheckOutput[] = [];
+    let length = 0;
+    for (const id of heldOutputs.due) {
+      heldOutputs.delete(id);
+      const record = checks.get(id);
+      if (record === undefined) continue;
+      const { check } = record;
+      const service = services.get(check.serviceId);
+      const own = { checks: [record], token: record.token, ...(service && { service }) };
+      const [token = ''] = this.#tokensFor({ type: 'register', ...own });
+      outputs.push({ check, token });
+      length += check.output.length + check.notes.length;
+      if (length >= BATCH_LENGTH_MAX || outputs.length === OUTPUT_COUNT_MAX) break;
+    }
+    return outputs;
   }
 
   /**

@@ -13,9 +13,7 @@ export interface CoordinateSenderOptions {
   readonly segment: string;
   /** Returns the present coordinate of this machine; undefined until there is one. */
   readonly position: () => NetworkPosition | undefined;
-  /**
-   * The number of members in the LAN pool. The larger the pool, the less often each member sends.
-   */
+  /** The number of members in the datacenter. The more there are, the less often each sends. */
   readonly clusterSize: () => number;
   readonly requester: Requester;
   /** The secret of the agent's own token; empty: it has none. */

@@ -6,6 +6,7 @@ import type {
   ServiceDefinition,
 } from '../features/data/catalog/model.js';
 import { isSame } from '../store/structural-equality.js';
+import { HeldOutputs } from './held-outputs.js';
 import { type CheckRecord, isProbed, type ServiceRecord } from './records.js';
 import type {
   Comparison,
@@ -39,8 +40,7 @@ export class LocalState implements IndexedCatalog {
   readonly #services = new Map<string, ServiceRecord>();
   readonly #checks = new Map<string, CheckRecord>();
   readonly #checkIdsByService = new Map<string, Set<string>>();
-  /** When the held-back output of a check must be sent, by check id. */
-  readonly #heldOutputs = new Map<string, number>();
+  readonly heldOutputs: HeldOutputs = new HeldOutputs();
   readonly #criticalSinceMs = new Map<string, number>();
   /** Ids of the checks that have had no result since they were defined, or since the start. */
   readonly #untested = new Set<string>();
@@ -75,10 +75,6 @@ export class LocalState implements IndexedCatalog {
 
   get checks(): ReadonlyMap<string, CheckRecord> {
     return this.#checks;
-  }
-
-  get heldOutputs(): ReadonlyMap<string, number> {
-    return this.#heldOutputs;
   }
 
   /** The known differences between this machine and the catalogue. */
@@ -187,7 +183,7 @@ export class LocalState implements IndexedCatalog {
     this.#unlink(record);
     this.#checks.delete(id);
     this.#checkViews.delete(id);
-    this.#heldOutputs.delete(id);
+    this.heldOutputs.delete(id);
     this.#criticalSinceMs.delete(id);
     this.#untested.delete(id);
     this.#staleChecks.delete(id);
@@ -210,9 +206,7 @@ export class LocalState implements IndexedCatalog {
     const isUrgent = isFirst || isNews === true || check.status !== status;
     const delayMs = isUrgent ? 0 : this.#outputDelayMs();
     if (delayMs === 0) this.#staleChecks.add(id);
-    else if (!this.#staleChecks.has(id) && !this.#heldOutputs.has(id)) {
-      this.#heldOutputs.set(id, nowMs + delayMs);
-    }
+    else if (!this.#staleChecks.has(id)) this.heldOutputs.hold(id, nowMs + delayMs);
     return true;
   }
 
@@ -248,29 +242,13 @@ export class LocalState implements IndexedCatalog {
     }
   }
 
-  /** When the next held-back output must be sent; undefined: there is none. */
-  nextDeadlineMs(): number | undefined {
-    let nextMs: number | undefined;
-    for (const dueAtMs of this.#heldOutputs.values()) nextMs = Math.min(nextMs ?? dueAtMs, dueAtMs);
-    return nextMs;
-  }
-
-  /** Marks the checks whose output has been held back long enough, so that it is sent. */
-  releaseOutputs(nowMs: number): void {
-    for (const [id, dueAtMs] of this.#heldOutputs) {
-      if (dueAtMs > nowMs) continue;
-      this.#heldOutputs.delete(id);
-      this.#staleChecks.add(id);
-    }
-  }
-
   /** A copy of the state, for a comparison that takes several turns of the event loop. */
   snapshot(): LocalCatalog {
     return {
       node: this.#node,
       services: new Map(this.#services),
       checks: new Map(this.#checks),
-      heldOutputs: new Map(this.#heldOutputs),
+      heldOutputs: this.heldOutputs.ids(),
       unread: this.unread,
     };
   }
@@ -335,7 +313,7 @@ export class LocalState implements IndexedCatalog {
       const { checkId } = record.check;
       if (this.#checks.get(checkId) !== record) continue;
       this.#staleChecks.delete(checkId);
-      this.#heldOutputs.delete(checkId);
+      this.heldOutputs.delete(checkId);
     }
   }
 

@@ -18,7 +18,7 @@ export interface LocalCatalog {
   readonly services: ReadonlyMap<string, ServiceRecord>;
   readonly checks: ReadonlyMap<string, CheckRecord>;
   /** Ids of checks whose new output is not sent yet. */
-  readonly heldOutputs: ReadonlyMap<string, unknown>;
+  readonly heldOutputs: Pick<ReadonlySet<string>, 'has'>;
   /** This machine's stored registrations that it cannot read. The catalogue must keep them. */
   readonly unread: Pick<UnreadDefinitions, 'has'>;
 }

@@ -73,6 +73,10 @@ export const conditionKinds = {
     text: 'has a heap that is filling, so its datacenter may soon refuse new data',
     cure: MORE_HEAP as string,
   },
+  'pool-filling': {
+    text: 'nears the size at which no further agent can join it',
+    cure: 'Divide the client agents into segments of about 10,000: list the segments on the servers (segments), and give each client agent one (segment).',
+  },
   'join-failing': {
     text: 'cannot be joined',
     cure: 'Correct the addresses to join, start the agents there, or fix the problem that the evidence names.',

@@ -371,6 +371,7 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
       timings.rebalanceIntervalMs + randomBetween(rng, 0, timings.rebalanceJitterMs);
     const perServerMs = 1000 / timings.rebalanceConnectionsPerSecond;
     const loadMs = (area.memberCount * perServerMs) / Math.max(1, list.servers.length);
-    list.nextCheckAtMs = nowMs + Math.max(jitteredMs, loadMs);
+    // The jitter grows too. Otherwise members that started together would keep moving together.
+    list.nextCheckAtMs = nowMs + jitteredMs * Math.max(1, loadMs / timings.rebalanceIntervalMs);
   }
 }

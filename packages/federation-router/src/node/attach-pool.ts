@@ -28,6 +28,11 @@ export interface AttachPoolOptions {
   readonly rng?: Rng | undefined;
   /** Default: the machine's clock. */
   readonly clock?: Clock | undefined;
+  /**
+   * The number of members that call the pool's servers, if several pools share them. It paces
+   * rebalancing and pings, and is read when the pool changes. Default: the size of the pool.
+   */
+  readonly memberCount?: (() => number) | undefined;
 }
 
 /**
@@ -38,7 +43,7 @@ export interface AttachPoolOptions {
  * @returns a function that removes the area again.
  */
 export function attachPool(options: AttachPoolOptions): () => void {
-  const { router, areaId, pool, toServer, rng } = options;
+  const { router, areaId, pool, toServer, rng, memberCount = () => pool.memberCount } = options;
   router.addArea(areaId, ({ name }) => {
     const own = pool.coordinate();
     const other = pool.coordinateOf(name);
@@ -67,13 +72,13 @@ export function attachPool(options: AttachPoolOptions): () => void {
     const isJoin = changes.every(({ type }) => type === 'member-join');
     const ordered = rng !== undefined && isJoin ? shuffle(rng, changes) : changes;
     for (const { type, members } of ordered) for (const member of members) report(member, type);
-    router.resizeArea(areaId, pool.memberCount);
+    router.resizeArea(areaId, memberCount());
   };
   pool.on('members-changed', onChanged);
   for (const member of pool.members()) {
     if (member.status === 'alive' || member.status === 'leaving') report(member, 'member-join');
   }
-  router.resizeArea(areaId, pool.memberCount);
+  router.resizeArea(areaId, memberCount());
   const stopFollowing = followMovedServers(options);
   return () => {
     stopFollowing();

@@ -175,6 +175,7 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
 
   stats(): SerfStats {
     const { members, memberClock, eventClock, queryClock, broadcasts } = this.#context;
+    const { sizeWarning } = this.#swim;
     return {
       memberCount: members.size,
       failedCount: members.failed.size,
@@ -189,6 +190,7 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
       queryQueueCount: broadcasts.countOf('query'),
       isEncrypted: (this.#context.options.keyring?.size ?? 0) > 0,
       coordinateResetCount: this.#coordinates.resetCount,
+      ...(sizeWarning && { sizeWarning }),
     };
   }
 

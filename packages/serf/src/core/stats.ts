@@ -1,3 +1,5 @@
+import type { SizeWarning } from '@konsul/swim/core';
+
 /** Figures about the state of a member. */
 export interface SerfStats {
   /** Members with any status. */
@@ -23,4 +25,6 @@ export interface SerfStats {
   readonly isEncrypted: boolean;
   /** Number of times that our coordinate was reset. */
   readonly coordinateResetCount: number;
+  /** Present while the pool is near a size at which nobody can join it. */
+  readonly sizeWarning?: SizeWarning;
 }

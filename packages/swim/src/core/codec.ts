@@ -61,6 +61,8 @@ export interface SwimCodec {
   decodePacket(bytes: Uint8Array): PacketDecoding;
   /** A complete stream message in its envelopes. Only the dialling side sends the label. */
   encodeStream(message: StreamMessage, options: EncodeStreamOptions): Uint8Array;
+  /** The longest result of `encodeStream` that a peer with our settings accepts. Absent: any. */
+  streamBytesMax?(): number;
   /**
    * Creates a decoder for one stream. The side `accepted` decodes the dialler's message, which
    * begins with the label. The side `dialled` decodes the answer, which has no label.

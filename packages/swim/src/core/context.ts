@@ -12,6 +12,7 @@ import { LostMembers } from './lost-members.js';
 import { type MemberRecord, MembershipTable } from './membership-table.js';
 import type { AckMessage, PacketMessage, ProbeSource } from './messages.js';
 import { PeerFaults } from './peer-faults.js';
+import { SizeWatch } from './size-watch.js';
 import { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 import type { SwimTimer } from './timer.js';
 
@@ -59,6 +60,7 @@ export class SwimContext {
   readonly table: MembershipTable = new MembershipTable();
   readonly lost: LostMembers = new LostMembers();
   readonly faults: PeerFaults = new PeerFaults((effect) => this.emit(effect));
+  readonly sizeWatch: SizeWatch = new SizeWatch(this);
   readonly deadlines: DeadlineQueue<SwimTimer> = new DeadlineQueue();
   readonly health: LocalHealth;
   /** The waiters for acks, by sequence number. */

@@ -2,6 +2,7 @@ import type { Endpoint } from '@konsul/runtime/core';
 import type { RejectReason } from './codec.js';
 import type { SwimEvent } from './event.js';
 import type { CommandId, StreamId } from './input.js';
+import type { SizeWarning } from './size-watch.js';
 
 /** The reason to reject input from a peer. Rejects are counted by reason and never stop the member. */
 export type SwimRejectReason =
@@ -116,6 +117,8 @@ export type SwimEffect =
       readonly peer: Endpoint;
       readonly isOver: boolean;
     }
+  /** The cluster nears a limit of its size, or has shrunk again. For the log. */
+  | { readonly type: 'size-warning'; readonly warning: SizeWarning; readonly isOver: boolean }
   /** Two members use the same name. For the log. */
   | { readonly type: 'name-conflict'; readonly existing: Endpoint; readonly other: Endpoint }
   | { readonly type: 'complete'; readonly commandId: CommandId; readonly outcome: SwimOutcome }

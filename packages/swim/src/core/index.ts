@@ -44,6 +44,7 @@ export type {
 export type { Member, MemberState } from './member.js';
 export { isLive } from './member.js';
 export type * from './messages.js';
+export type { SizeWarning } from './size-watch.js';
 export { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 export { remainingSuspicionMs, suspicionTimeoutMinMs } from './suspicion.js';
 export { SwimCore } from './swim-core.js';

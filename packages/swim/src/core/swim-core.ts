@@ -19,6 +19,7 @@ import { Prober } from './probe.js';
 import { PushPull } from './push-pull.js';
 import { Reachability } from './reachability.js';
 import { Relays } from './relay.js';
+import type { SizeWarning } from './size-watch.js';
 import { Streams } from './streams.js';
 import { isFailureTimer, isProbeStep, type SwimTimer } from './timer.js';
 
@@ -106,6 +107,11 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     return this.#context.table.liveCount;
   }
 
+  /** Set while the cluster is near a size at which nobody can join it. */
+  get sizeWarning(): SizeWarning | undefined {
+    return this.#context.sizeWatch.warning;
+  }
+
   /** Largest payload of the `broadcast` command in bytes. A longer one fits into no packet. */
   get broadcastBytesMax(): number {
     return broadcastBytesMax(this.#context);
@@ -147,6 +153,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     this.#context.nowMs = nowMs;
     this.#inbox.takeNews();
     this.#streams.endTurn();
+    this.#context.sizeWatch.check();
     return this.#finishCall();
   }
 

@@ -34,6 +34,9 @@ const WORDINGS: Readonly<Record<PeerFaultKind, Wording>> = {
 const CONFLICT_HINT =
   'give each member its own name; after a restart at a new address, this ends by itself within seconds';
 
+const SIZE_HINT =
+  'divide the members among several pools; for agents of Konsul, these are segments';
+
 /** Logs the lasting faults that a core reports, and their ends. */
 export class PeerLog {
   readonly #faults: FaultLog;
@@ -50,6 +53,15 @@ export class PeerLog {
     const fields = { member: peer.name, address: formatEndpoint(peer) };
     if (isOver) this.#faults.clear(key, end, fields);
     else this.#faults.raise(key, kind, message, { ...fields, hint });
+  }
+
+  onSizeWarning({ warning, isOver }: Extract<SwimEffect, { readonly type: 'size-warning' }>): void {
+    if (isOver) {
+      this.#faults.clear('size', 'the pool has room for new members again', { ...warning });
+      return;
+    }
+    const message = 'the pool nears the size at which no further member can join it';
+    this.#faults.raise('size', 'size', message, { ...warning, hint: SIZE_HINT });
   }
 
   onConflict({ existing, other }: Extract<SwimEffect, { readonly type: 'name-conflict' }>): void {

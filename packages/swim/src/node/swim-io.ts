@@ -126,6 +126,9 @@ export class SwimIo {
       case 'peer-fault':
         this.#peerLog.onFault(effect);
         break;
+      case 'size-warning':
+        this.#peerLog.onSizeWarning(effect);
+        break;
       case 'name-conflict':
         this.#peerLog.onConflict(effect);
         break;

@@ -266,6 +266,12 @@ class MemberlistCodec implements SwimCodec {
     return sealed;
   }
 
+  streamBytesMax(): number {
+    const { sealedStreamBytesMax, streamBytesMax } = this.#streams.limits;
+    const isSealed = this.#sealingKey() !== undefined;
+    return isSealed ? Math.min(sealedStreamBytesMax, streamBytesMax) : streamBytesMax;
+  }
+
   createStreamDecoder(side: StreamSide): StreamDecoder {
     return new MemberlistStreamDecoder(this.#streams, side);
   }

@@ -44,14 +44,20 @@ export function withoutFormerSegments<Member extends PoolMember>(
   pools: readonly (readonly Member[])[],
   isPreferred: (member: Member) => boolean = () => false,
 ): Member[] {
-  const weightOf = (member: Member): number =>
-    WEIGHTS[member.status] + (isPreferred(member) ? 0.5 : 0);
   const byName = new Map<string, Member>();
-  for (const member of pools.flat()) {
-    const kept = byName.get(member.name);
-    const isBetter =
-      kept === undefined || (weightOf(member) > weightOf(kept) && !decodeServerTags(member.tags));
-    if (isBetter) byName.set(member.name, member);
-  }
+  for (const members of pools) for (const member of members) mergeInto(byName, member, isPreferred);
   return [...byName.values()];
+}
+
+/** One step of {@link withoutFormerSegments}, for a caller that pauses between members. */
+export function mergeInto<Member extends PoolMember>(
+  byName: Map<string, Member>,
+  member: Member,
+  isPreferred: (member: Member) => boolean,
+): void {
+  const weightOf = (one: Member): number => WEIGHTS[one.status] + (isPreferred(one) ? 0.5 : 0);
+  const kept = byName.get(member.name);
+  const isBetter =
+    kept === undefined || (weightOf(member) > weightOf(kept) && !decodeServerTags(member.tags));
+  if (isBetter) byName.set(member.name, member);
 }

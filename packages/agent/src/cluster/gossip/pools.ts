@@ -182,6 +182,8 @@ export interface RoutedServers extends Pick<RouterServer, 'useTls'> {
   /** Spreads the first calls of many agents over the servers. */
   readonly rng?: AgentContext['rng'];
   readonly clock?: AgentContext['clock'];
+  /** The number of agents that call these servers. Default: the members of the pool. */
+  readonly memberCount?: () => number;
 }
 
 /**
@@ -193,14 +195,14 @@ export function routeThrough(
   router: FederationRouter,
   areaId: string,
   pool: Serf,
-  { except, rng, clock, ...calls }: RoutedServers = {},
+  { except, rng, clock, memberCount, ...calls }: RoutedServers = {},
 ): () => void {
   const toServer = (member: SerfMember): RouterServer | undefined => {
     const server = routerServerOf(member);
     if (server === undefined || server.datacenter === except) return undefined;
     return { ...server, ...calls };
   };
-  return attachPool({ router, areaId, pool, toServer, rng, clock });
+  return attachPool({ router, areaId, pool, toServer, rng, clock, memberCount });
 }
 
 function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | undefined {

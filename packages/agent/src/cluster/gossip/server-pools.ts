@@ -5,7 +5,7 @@ import type { AgentContext } from '../agent-context.js';
 import { serversForSegment, serversToFlood } from '../flood-rule.js';
 import { allDone } from '../promises.js';
 import { lanTags } from './agent-tags.js';
-import { withoutFormerSegments } from './former-names.js';
+import { DatacenterMembers } from './datacenter-members.js';
 import { type LanPool, ServerChanges } from './known-servers.js';
 import { decodeServerTags } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
@@ -28,6 +28,7 @@ export class ServerPools {
   readonly wan: Serf | undefined;
   /** The pools of the segments that this server connects, by segment name. */
   readonly segments: ReadonlyMap<string, Serf>;
+  readonly members: DatacenterMembers;
   /**
    * The members that an operator has pruned from the LAN pool or from a segment in the last two
    * minutes.
@@ -47,6 +48,7 @@ export class ServerPools {
         createSegmentPool(context, segment, clusterId),
       ]),
     );
+    this.members = new DatacenterMembers([this.lan, ...this.segments.values()]);
     this.pruned = new PrunedMembers(context.clock);
     for (const pool of [this.lan, ...this.segments.values()]) {
       pool.on('member-reap', (members) => this.pruned.forgotten(members));
@@ -58,12 +60,12 @@ export class ServerPools {
     return [...(this.wan === undefined ? [] : [this.wan]), this.lan, ...this.segments.values()];
   }
 
-  /** Members of the LAN pool and of all segments, without duplicates. */
-  lanMembers(): ReturnType<Serf['members']> {
-    if (this.segments.size === 0) return this.lan.members();
-    return withoutFormerSegments(
-      [this.lan, ...this.segments.values()].map((pool) => pool.members()),
-    );
+  /** The number of members with any status in the LAN pool and the segments. Servers count once. */
+  get memberCount(): number {
+    const serverCount = this.segments.size === 0 ? 0 : this.lan.servers().length;
+    let count = this.lan.memberCount;
+    for (const pool of this.segments.values()) count += Math.max(0, pool.memberCount - serverCount);
+    return count;
   }
 
   /**
@@ -112,7 +114,8 @@ export class ServerPools {
       missing.set(wan, serversToFlood(lan, wan.members(), { datacenter, port: 'wan' }));
     }
     for (const [name, pool] of segments) {
-      missing.set(pool, serversForSegment(lan, pool.members(), name));
+      const present = lan.flatMap((server) => pool.member(server.name) ?? []);
+      missing.set(pool, serversForSegment(lan, present, name));
     }
     const joins = [...missing].filter(([, all]) => all.length > 0);
     await allDone(joins.map(([pool, all]) => pool.join(all, { isNameChecked: true })));

@@ -1,5 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import { healthConnectNodes } from '../catalog/mesh-endpoints.js';
+import { healthCheckOutputs } from './check-outputs.js';
 import {
   healthChecksInState,
   healthNodeChecks,
@@ -13,6 +14,7 @@ import { healthServer } from './server/health-server.js';
 /** The health of services and nodes. */
 export const health: Feature = defineFeature({
   endpoints: [
+    healthCheckOutputs,
     healthChecksInState,
     healthConnectNodes,
     healthNodeChecks,

@@ -1,4 +1,3 @@
-import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
 import { demandAll } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { count, many, messageCodec, text, texts } from '../../../store/message.js';
@@ -15,6 +14,14 @@ export interface NodeCondition extends Condition {
   readonly node: string;
 }
 
+export interface ReportAnswer {
+  /**
+   * The size of the datacenter, by which the leader keeps the report. It is 0 from older leaders,
+   * which keep it by the size of the agent's pool.
+   */
+  readonly memberCount: number;
+}
+
 export interface ConditionList {
   readonly conditions: readonly NodeCondition[];
   /** The reasons why the list may be incomplete. Each continues the words "Not checked:". */
@@ -29,7 +36,7 @@ const conditionFields = {
   sinceWallMs: count(5),
 };
 
-export const conditionsReport: ServerEndpoint<ConditionReport, NoRequest> = {
+export const conditionsReport: ServerEndpoint<ConditionReport, ReportAnswer> = {
   name: 'Conditions.Report',
   isUrgent: true,
   kind: 'server',
@@ -38,7 +45,7 @@ export const conditionsReport: ServerEndpoint<ConditionReport, NoRequest> = {
     node: text(1),
     conditions: many(2, messageCodec<Condition>(conditionFields)),
   }),
-  response: noRequestCodec,
+  response: messageCodec<ReportAnswer>({ memberCount: count(1) }),
   isLeaderOnly: true,
   isRepeatable: true,
 };

@@ -7,12 +7,15 @@ export interface PingAnswer {
   readonly wallMs: number;
   /** The server's `ServingState`; empty from releases that do not send it. */
   readonly serving: string;
+  /** The members of all segments; 0 without segments, and from releases that do not send it. */
+  readonly memberCount: number;
 }
 
 /** Codec of {@link PingAnswer}. */
 export const pingAnswerCodec: Codec<PingAnswer> = messageCodec<PingAnswer>({
   wallMs: count(1),
   serving: text(2),
+  memberCount: count(3),
 });
 
 /** A member of the Raft group. */

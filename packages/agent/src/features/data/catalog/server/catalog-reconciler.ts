@@ -7,7 +7,7 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
-import { awaitedNode, awaitedNodeTable, endWaitsCommand } from '../awaited-nodes.js';
+import { awaitedNode, endWaitsCommand } from '../awaited-nodes.js';
 import { type CatalogCommand, catalogCommandCodec } from '../commands.js';
 import type { CatalogNode } from '../model.js';
 import { SERF_CHECK_ID, SERVER_SERVICE } from '../reserved-names.js';
@@ -39,7 +39,7 @@ const RECENT_RESTORE_MS = 10 * 60_000;
 const BATCH_COMMAND_COUNT = 128;
 
 /** The parts of a server that the reconciler uses. */
-export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved'> & {
+export type CatalogReconcilerParts = Pick<ServerParts, 'pruned' | 'isBelieved'> & {
   readonly context: Pick<
     ServerParts['context'],
     'clock' | 'rng' | 'logger' | 'metrics' | 'turns'
@@ -47,6 +47,8 @@ export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' |
     readonly conditions: Conditions;
     readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'>;
   };
+  /** Lists the members of the LAN pool and of all segments, with one entry for each name. */
+  readonly lanMembers: (pace: Pace) => readonly PoolMember[] | Promise<readonly PoolMember[]>;
   /** The entry of `lanMembers` with this name, without a walk through all. */
   readonly lanMember: (name: string) => PoolMember | undefined;
   readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
@@ -154,10 +156,10 @@ export class CatalogReconciler {
   async #compareAll(pace: Pace): Promise<void> {
     const { context, holder, lanMembers, pruned } = this.#parts;
     const backupCount = this.#parts.backupCount();
-    const present = lanMembers();
     const related = new RelatedMembers();
     this.#related = related;
     this.#allDueAtMs = context.clock.nowMs() + RECONCILE_INTERVAL_MS;
+    const present = await lanMembers(pace);
     for (const member of present) {
       related.add(member);
       await pace.spend();
@@ -169,7 +171,7 @@ export class CatalogReconciler {
         ? gossipNodes(holder.state)
         : nodesOf(
             holder.state,
-            pruned.missingFrom(present).map(({ name }) => name),
+            pruned.missingFrom([]).flatMap(({ name }) => (related.has(name) ? [] : name)),
           );
     await this.#compare(present, nodes, pace);
     // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
@@ -210,7 +212,7 @@ export class CatalogReconciler {
     nodes: () => Iterable<GossipNode>,
     pace: Pace,
   ): Promise<void> {
-    const { context, holder, isBelieved } = this.#parts;
+    const { context, holder, consensus, isBelieved } = this.#parts;
     const { clock, logger, config } = context;
     const { nodeName, datacenter } = config;
     const commands: CatalogCommand[] = [];
@@ -223,10 +225,13 @@ export class CatalogReconciler {
       });
     const clones = new CloneFilter(holder.state, clock.nowMs(), this.#reservations);
     const members: PoolMember[] = [];
+    const arrived: string[] = [];
     for (const member of clones.followed(present)) {
-      members.push(member);
       await pace.spend();
+      if (member === undefined) continue;
+      members.push(member);
       if (!isBelieved(member)) continue;
+      if (awaitedNode(holder.state, member.name)) arrived.push(member.name);
       const current = catalogViewOf(holder.state, member.name);
       const action = catalogActionFor(member, current, nodeName);
       if (action === undefined) continue;
@@ -247,7 +252,8 @@ export class CatalogReconciler {
     }
     await propose();
     if (failures.length > 0) throw failures[0];
-    await this.#endWaits(members);
+    // End the wait for the imported nodes whose agents have joined.
+    if (arrived.length > 0) await consensus.propose(entryOf(endWaitsCommand, { nodes: arrived }));
   }
 
   #noteClones(filter: CloneFilter): void {
@@ -260,16 +266,6 @@ export class CatalogReconciler {
     // The interval of `#work` begins anew after each change, so it may never end in a large pool.
     const atMs = Math.min(this.#allDueAtMs, ...filter.reservations.values());
     this.#cancelWake = clock.schedule(atMs, () => this.membersChanged());
-  }
-
-  /** Ends the wait for the imported nodes whose agents have joined. */
-  async #endWaits(members: readonly PoolMember[]): Promise<void> {
-    const { holder, consensus, isBelieved } = this.#parts;
-    if (treeOf(holder.state, awaitedNodeTable).size === 0) return;
-    const nodes = members
-      .filter((member) => isBelieved(member) && awaitedNode(holder.state, member.name))
-      .map(({ name }) => name);
-    if (nodes.length > 0) await consensus.propose(entryOf(endWaitsCommand, { nodes }));
   }
 
   async #proposeAll(commands: readonly CatalogCommand[]): Promise<void> {

@@ -77,17 +77,19 @@ export function isSuccessor(member: PoolMember, current: CatalogView | undefined
 /**
  * Finds the nodes that gossip registered and that the pool does not list any more, because the pool
  * dropped them while there was no leader. Nodes without the `serfHealth` check were registered by
- * other programs and are kept. The generator yields undefined for each node that is kept, so that
- * the caller can pause.
+ * other programs and are kept. The generator yields undefined for each member and each node that
+ * is kept, so that the caller can pause.
  */
 export function* reapedNodes(
   catalogNodes: Iterable<{ readonly node: string; readonly hasSerfCheck: boolean }>,
   members: readonly PoolMember[],
   leaderName: string,
 ): Generator<string | undefined> {
-  const known = new Set(
-    [leaderName, ...members.map(({ name }) => name)].map((name) => tableKey(name)),
-  );
+  const known = new Set([tableKey(leaderName)]);
+  for (const { name } of members) {
+    known.add(tableKey(name));
+    yield undefined;
+  }
   for (const found of catalogNodes) {
     yield !known.has(tableKey(found.node)) && found.hasSerfCheck ? found.node : undefined;
   }

@@ -1,4 +1,5 @@
-import { withoutFormerSegments } from '../../../../cluster/gossip/former-names.js';
+import type { Pace } from '@konsul/runtime';
+import { mergeInto, withoutFormerSegments } from '../../../../cluster/gossip/former-names.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { allDone } from '../../../../cluster/promises.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
@@ -17,14 +18,24 @@ export function catalogServer(server: ServerParts): ServerModule {
   const { datacenters, mayLearn } = server.use(reachServer);
   const pools = [server.lan, ...server.segments.values()];
   // Gossip does not notice a name that lives in two segments. The registered machine keeps it.
-  const merged = (members: readonly (readonly PoolMember[])[]): readonly PoolMember[] =>
-    withoutFormerSegments(members, (member) =>
-      isAt(member, catalogViewOf(server.holder.state, member.name)?.node),
-    );
+  const isRegistered = (member: PoolMember): boolean =>
+    isAt(member, catalogViewOf(server.holder.state, member.name)?.node);
+  const lanMembers = async (pace: Pace): Promise<readonly PoolMember[]> => {
+    const byName = new Map<string, PoolMember>();
+    // List all pools at one moment, or a client that changes its segment could seem to have left.
+    for (const members of pools.map((pool) => pool.members())) {
+      for (const member of members) {
+        mergeInto(byName, member, isRegistered);
+        await pace.spend();
+      }
+    }
+    return [...byName.values()];
+  };
   const reconciler = new CatalogReconciler({
     ...server,
-    lanMembers: () => merged(pools.map((pool) => pool.members())),
-    lanMember: (name) => merged([pools.flatMap((pool) => pool.member(name) ?? [])])[0],
+    lanMembers,
+    lanMember: (name) =>
+      withoutFormerSegments([pools.flatMap((pool) => pool.member(name) ?? [])], isRegistered)[0],
     backupCount: () => server.group.replicated.backupCount,
     async announceRestore() {
       await allDone(pools.map((pool) => pool.userEvent(RESTORED_EVENT, new Uint8Array(0))));

@@ -39,9 +39,20 @@ export class CloneFilter {
     this.#former = former;
   }
 
-  /** Yields the members that the catalogue follows: no clones, and no former names. */
-  *followed(members: readonly PoolMember[]): Generator<PoolMember> {
-    for (const [id, group] of membersById(members)) yield* this.#choose(id, group);
+  /**
+   * Yields the members that the catalogue follows: no clones, and no former names. It first yields
+   * undefined for each member, so that the caller can pause.
+   */
+  *followed(members: readonly PoolMember[]): Generator<PoolMember | undefined> {
+    const groups = new Map<string, PoolMember[]>();
+    for (const member of members) {
+      const id = nodeIdOf(member);
+      const group = groups.get(id);
+      if (group === undefined) groups.set(id, [member]);
+      else group.push(member);
+      yield undefined;
+    }
+    for (const [id, group] of groups) yield* this.#choose(id, group);
   }
 
   #choose(id: string, members: readonly PoolMember[]): readonly PoolMember[] {
@@ -64,16 +75,6 @@ export class CloneFilter {
     }
     return [winner];
   }
-}
-
-function membersById(members: readonly PoolMember[]): ReadonlyMap<string, PoolMember[]> {
-  const groups = new Map<string, PoolMember[]>();
-  for (const member of members) {
-    const group = groups.get(nodeIdOf(member)) ?? [];
-    group.push(member);
-    groups.set(nodeIdOf(member), group);
-  }
-  return groups;
 }
 
 /** Whether a member has the address of a node. */

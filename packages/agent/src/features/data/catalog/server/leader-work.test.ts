@@ -94,6 +94,7 @@ beforeEach(() => {
     holder: consensus.holder,
     clusterId: () => 'ours',
     lanMembers: () => members,
+    lanServers: () => members,
     pruned,
     isBelieved: ({ name }: PoolMember) => name !== 'impostor',
   };

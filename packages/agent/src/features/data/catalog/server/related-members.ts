@@ -10,6 +10,10 @@ export class RelatedMembers {
   readonly #namesByKey = new Map<string, readonly string[]>();
   readonly #keysByName = new Map<string, readonly string[]>();
 
+  has(name: string): boolean {
+    return this.#keysByName.has(name);
+  }
+
   add(member: PoolMember): void {
     const { name } = member;
     const id = nodeIdOf(member);

@@ -8,8 +8,10 @@ import { validateRegistration } from '../../catalog/register.js';
 import { txnCommand } from '../../transactions/commands.js';
 import { txnApply } from '../../transactions/endpoints.js';
 import { noRecord } from '../../transactions/messages.js';
+import { healthCheckOutputs } from '../check-outputs.js';
 import { healthNodeReport, type NodeReport, planReport } from '../node-report.js';
 import { SecretSweeper } from './secret-sweeper.js';
+import { writeOutputs } from './write-outputs.js';
 
 const ATTEMPT_COUNT_MAX = 3;
 
@@ -22,7 +24,10 @@ interface ReportParts {
 export function healthServer(server: ServerParts): ServerModule {
   const sweeper = new SecretSweeper(server);
   return {
-    answers: [bind(healthNodeReport, (report) => applyReport(server, report))],
+    answers: [
+      bind(healthNodeReport, (report) => applyReport(server, report)),
+      bind(healthCheckOutputs, (outputs, caller) => writeOutputs(server, outputs, caller)),
+    ],
     begin: () => sweeper.begin(),
     end: () => sweeper.end(),
     stop: () => sweeper.stop(),

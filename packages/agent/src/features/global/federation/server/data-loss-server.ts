@@ -32,7 +32,11 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   const { context, holder, lan, consensus } = server;
   const { federation, onCalled } = server.use(federationServer);
   const inquiry = new MembershipInquiry(server);
-  const tags = new DataLossTags(lan);
+  const tags = new DataLossTags({
+    members: server.lanServers,
+    localMember: () => lan.localMember(),
+    setTags: (own) => lan.setTags(own),
+  });
   const log = createOccasionalLog(context);
   let leadingSinceMs = 0;
 

@@ -12,16 +12,19 @@ export interface Finding {
   readonly isAlone?: boolean | undefined;
 }
 
+/** Its `members` need only list the servers. */
+type TagPool = Pick<Serf, 'members' | 'localMember' | 'setTags'>;
+
 /**
  * Passes the leader's finding to the other servers, by tags in the LAN pool. Only the leader hears
  * from other datacenters, but every server answers their stale reads.
  */
 export class DataLossTags {
-  readonly #lan: Serf;
+  readonly #lan: TagPool;
   #announced: Readonly<Record<string, string>> = {};
   #heard: Finding = {};
 
-  constructor(lan: Serf) {
+  constructor(lan: TagPool) {
     this.#lan = lan;
   }
 

@@ -40,7 +40,7 @@ function rig(lan: readonly SerfMember[], wasJoined = false, remembered: string[]
         throw new SerfError('JOIN_FAILED', reasons.join('; '));
       },
     },
-    lanMembers: () => lan,
+    lanServers: () => lan,
     datacenter: 'dc1',
     logger: { ...silentLogger, debug: at('debug'), warn: at('warn') },
   });

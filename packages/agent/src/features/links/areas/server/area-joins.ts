@@ -21,7 +21,7 @@ export interface AreaJoinsOptions {
   /** The gossip pool of the area. */
   readonly pool: Pick<Serf, 'members' | 'join'>;
   /** The members of this datacenter's LAN pool. */
-  readonly lanMembers: () => readonly SerfMember[];
+  readonly lanServers: () => readonly SerfMember[];
   readonly datacenter: string;
   readonly logger: Logger;
 }
@@ -35,7 +35,7 @@ export interface AreaJoinsOptions {
  * level, since these servers learn of a new area at slightly different times.
  */
 export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> {
-  const { area, wasJoined, pool, lanMembers, datacenter, logger } = options;
+  const { area, wasJoined, pool, lanServers, datacenter, logger } = options;
   const { id, peerDatacenter } = area;
   let failedRoundCount = 0;
 
@@ -46,7 +46,7 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
   };
 
   return async () => {
-    const own = serversToFlood(lanMembers(), pool.members(), { datacenter, port: 'rpc' });
+    const own = serversToFlood(lanServers(), pool.members(), { datacenter, port: 'rpc' });
     const isJoined = pool
       .members()
       .some(({ tags, status }) => tags['dc'] === peerDatacenter && status === 'alive');

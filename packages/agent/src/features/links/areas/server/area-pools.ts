@@ -58,7 +58,7 @@ export interface AreaPoolsOptions {
   readonly createPool: (area: Area) => Serf;
   /** The areas in the state. */
   readonly wantedAreas: () => readonly Area[];
-  readonly lan: Serf;
+  readonly lanServers: () => readonly SerfMember[];
   readonly memory: AreaMemory;
   readonly firstJoins: Pick<FirstJoins, 'begin' | 'fail' | 'forget'>;
   /**
@@ -168,7 +168,7 @@ export class AreaPools {
   }
 
   async #startPool(area: Area): Promise<void> {
-    const { context, router, createPool, openPaths, lan, memory, firstJoins, wantedAreas } =
+    const { context, router, createPool, openPaths, lanServers, memory, firstJoins, wantedAreas } =
       this.#options;
     const { config, clock, rng, logger } = context;
     const { id, peerDatacenter } = area;
@@ -204,7 +204,7 @@ export class AreaPools {
           ...findingPool(pool, context, this.#searches.signal),
           members: () => pool.members(),
         },
-        lanMembers: () => lan.members(),
+        lanServers,
         datacenter: config.datacenter,
         logger,
       }),
@@ -315,7 +315,7 @@ export class AreaPools {
   #ownServerAt({ host, port }: Endpoint): string | undefined {
     const isThere = ({ endpoint, tags }: SerfMember): boolean =>
       endpoint.host === host && decodeServerTags(tags)?.rpcPort === port;
-    return this.#options.lan.members().find(isThere)?.name;
+    return this.#options.lanServers().find(isThere)?.name;
   }
 }
 

@@ -22,7 +22,7 @@ export interface AreaModule extends ServerModule {
 
 /** Runs a gossip pool for each network area in the state. */
 export function areaServer(server: ServerParts): AreaModule {
-  const { context, holder, lan, router, dataDirectory: directory } = server;
+  const { context, holder, lanServers, router, dataDirectory: directory } = server;
   const memory = createAreaMemory({ directory, logger: context.logger });
   const wantedAreas = (): readonly Area[] =>
     readValues(holder.state, areaTable, ignoredWatches).value;
@@ -37,7 +37,7 @@ export function areaServer(server: ServerParts): AreaModule {
     router,
     createPool: (area) => poolFor(server, area),
     wantedAreas,
-    lan,
+    lanServers,
     memory,
     firstJoins,
     openPaths: (area, pool) => {

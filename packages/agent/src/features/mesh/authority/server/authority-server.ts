@@ -1,5 +1,6 @@
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { clientCertificateProblem } from '../../../../certificates/shown-certificates.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { FeatureServices } from '../../../../cluster/server-module.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
@@ -36,6 +37,7 @@ export function authorityServer(
     isLeading: () => consensus.isReadyLeader,
     propose: (entry) => consensus.propose(entry),
   });
+  if (config.security !== undefined) server.members.index(hostOf);
   consensus.onLeaderChanged(() => authority.look());
   const stopWatching = watchRoots(holder, () => authority.look());
   return {
@@ -71,19 +73,28 @@ export function authorityServer(
  * request asks for them.
  */
 async function certifyClient(
-  { context, lan, wan, segments }: ServerParts,
+  { context, lan, wan, segments, members, lanServers }: ServerParts,
   request: SigningRequest,
 ): Promise<string> {
   const { addressesOfOthers, certifyClient: certify } = await withLibrary(
     () => import('./agent-signer.js'),
   );
-  const members = [lan, wan, ...segments.values()].flatMap((pool) => pool?.members() ?? []);
-  const others = addressesOfOthers(members, request.name);
+  // A server may have another address in each pool.
+  const servers = [lan, ...segments.values()]
+    .flatMap((pool) => lanServers().flatMap(({ name }) => pool.member(name) ?? []))
+    .concat(wan?.members() ?? []);
+  const at = (address: string): readonly PoolMember[] =>
+    [...members.namesWith(hostOf, address)].flatMap((name) => members.get(name) ?? []);
   return await certify(request, {
     config: context.config,
-    isOfAnother: (address) => others.includes(address),
+    isOfAnother: (address) =>
+      addressesOfOthers([...servers, ...at(address)], request.name).includes(address),
     nowMs: context.clock.wallMs(),
   });
+}
+
+function hostOf({ endpoint }: PoolMember): string {
+  return endpoint.host;
 }
 
 /** Calls back when the primary datacenter, the members or the trusted roots have changed. */

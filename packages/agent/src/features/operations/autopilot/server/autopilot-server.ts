@@ -11,12 +11,12 @@ export interface AutopilotModule extends ServerModule {
 
 /** The server module of autopilot: gives new servers a vote once they are stable, and removes dead ones. */
 export function autopilotServer(server: ServerParts): AutopilotModule {
-  const { context, group, holder, lan, lanMembers } = server;
+  const { context, group, holder, lan, lanServers } = server;
   const autopilot = new Autopilot({
     ...context,
     raft: group.raft,
     state: () => holder.state,
-    lanMembers,
+    lanServers,
     servingReports: new ServingPoll(server.router, context.config.datacenter),
     forceLeave: (name) => lan.forceLeave(name),
   });

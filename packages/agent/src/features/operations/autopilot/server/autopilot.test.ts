@@ -106,7 +106,7 @@ beforeEach(() => {
     },
     raft: raft as unknown as Raft<unknown>,
     state: () => holder.state,
-    lanMembers: () => members,
+    lanServers: () => members,
     servingReports: {
       stateOf: (address) => (loading.includes(address) ? 'not-serving' : 'serving'),
       refresh: () => undefined,

@@ -146,10 +146,10 @@ export class Autopilot {
    * the Raft group. The leader's own is not enough, since a replacement may run without one.
    */
   #expectedCount(): number {
-    const { raft, lanMembers } = this.#options;
+    const { raft, lanServers } = this.#options;
     const { voters, learners } = raft.status().configuration;
     const ids = new Set([...voters, ...learners].map(({ id }) => id));
-    const servers = lanMembers().flatMap(({ tags }) => decodeServerTags(tags) ?? []);
+    const servers = lanServers().flatMap(({ tags }) => decodeServerTags(tags) ?? []);
     return Math.max(0, ...servers.filter(({ id }) => ids.has(id)).map((one) => one.expectCount));
   }
 
@@ -327,11 +327,11 @@ export class Autopilot {
    * that was only suspended still needs them when it resumes.
    */
   #forgottenServers(): readonly string[] {
-    const { raft, lanMembers, state, config } = this.#options;
+    const { raft, lanServers, state, config } = this.#options;
     const { voters, votersOutgoing, learners } = raft.status().configuration;
     const inRaft = new Set([...voters, ...votersOutgoing, ...learners].map(({ id }) => id));
     const sessions = treeOf(state(), sessionTable, 'node');
-    return withoutFormerNames(lanMembers())
+    return withoutFormerNames(lanServers())
       .filter(({ status, name, tags }) => {
         const server = status === 'failed' ? decodeServerTags(tags) : undefined;
         const isOurs = server !== undefined && server.datacenter === config.datacenter;

@@ -14,7 +14,7 @@ export interface ServerSources {
   readonly config: { readonly datacenter: string };
   readonly raft: Raft<unknown>;
   readonly state: () => State;
-  readonly lanMembers: () => readonly PoolMember[];
+  readonly lanServers: () => readonly PoolMember[];
   readonly servingReports: ServingReports;
 }
 
@@ -23,12 +23,12 @@ export interface ServerSources {
  * catalogue, so every leader sees the same ones, also of servers that are down.
  */
 export function observeServers(
-  { raft, lanMembers, config, state, servingReports }: ServerSources,
+  { raft, lanServers, config, state, servingReports }: ServerSources,
   { redundancyZoneTag, upgradeVersionTag }: AutopilotSettings,
 ): ObservedServer[] {
   const { configuration, peers, lastIndex, role, leaderContactMs } = raft.status();
   const members = new Map(
-    withoutFormerNames(lanMembers()).flatMap((member) => {
+    withoutFormerNames(lanServers()).flatMap((member) => {
       const tags = decodeServerTags(member.tags);
       const isOurs = tags !== undefined && tags.datacenter === config.datacenter;
       return isOurs ? [[tags.id, { member, tags }] as const] : [];

@@ -1,6 +1,7 @@
 import { type Cancel, randomBetween } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
+import { datacenterSize } from '../../../../cluster/datacenter-size.js';
 import { agentTokenOf } from '../../../../config/own-tokens.js';
 import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
@@ -31,6 +32,7 @@ export interface ReporterParts
   extends Pick<AgentContext, 'config' | 'conditions' | 'clock' | 'rng' | 'logger'> {
   readonly requester: Pick<Requester, 'serve'>;
   readonly lan: Pick<Serf, 'members' | 'memberCount' | 'localMember' | 'setTags'>;
+  readonly datacenterSize: () => number;
   /** Names the cause of a failed connection in one word. */
   readonly linkCauseOf: (error: unknown) => string;
 }
@@ -48,6 +50,8 @@ export class ConditionReporter {
   #isStopped = false;
   /** The leader may hold conditions from this time; at first, those from before a restart. */
   #reportedAtMs: number;
+  /** The size in the answer to the latest report; undefined if that has failed. */
+  #leaderCount: number | undefined;
 
   constructor(parts: ReporterParts) {
     this.#parts = parts;
@@ -64,9 +68,10 @@ export class ConditionReporter {
   }
 
   #changed(): void {
-    const { rng, lan } = this.#parts;
     this.#isChanged = true;
-    this.#plan(PAUSE_MS + randomBetween(rng, 0, reportSpreadMs(lan.memberCount)));
+    this.#plan(
+      PAUSE_MS + randomBetween(this.#parts.rng, 0, reportSpreadMs(this.#parts.datacenterSize())),
+    );
   }
 
   #plan(delayMs: number): void {
@@ -89,10 +94,11 @@ export class ConditionReporter {
     this.#announce(failure).catch((error: unknown) => {
       logger.debug('the conditions are not announced by gossip', { error });
     });
-    const isForgotten = clock.nowMs() - this.#reportedAtMs > reportLifetimeMs(lan.memberCount);
+    const size = datacenterSize(lan.memberCount, this.#leaderCount ?? this.#parts.datacenterSize());
+    const isForgotten = clock.nowMs() - this.#reportedAtMs > reportLifetimeMs(size);
     const isDone = isEmpty && (failure === undefined || isForgotten);
     if (this.#isChanged) this.#changed();
-    else if (!isDone) this.#plan(reportIntervalMs(lan.memberCount));
+    else if (!isDone) this.#plan(reportIntervalMs(size));
   }
 
   /** @returns a word for the reason if the leader did not get the report. */
@@ -103,9 +109,10 @@ export class ConditionReporter {
     const cancel = clock.schedule(clock.nowMs() + REPORT_TIMEOUT_MS, () => sending.abort());
     try {
       const options = { token: agentTokenOf(config), signal: sending.signal };
-      await requester.serve(conditionsReport, report, options);
+      this.#leaderCount = (await requester.serve(conditionsReport, report, options)).memberCount;
       return undefined;
     } catch (error) {
+      this.#leaderCount = undefined;
       return (error instanceof RequestError && REASONS[error.code]) || linkCauseOf(error);
     } finally {
       cancel();

@@ -1,3 +1,4 @@
+import { Pace } from '@konsul/runtime';
 import { REPORTS_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
@@ -21,6 +22,7 @@ import {
   conditionsList,
   conditionsReport,
   type NodeCondition,
+  type ReportAnswer,
 } from '../endpoints.js';
 import {
   ANNOUNCING_COUNT_MAX,
@@ -51,10 +53,11 @@ class ConditionServer implements ServerModule {
 
   constructor(server: ServerParts) {
     this.#server = server;
+    server.members.index(reportingOf);
     this.#work = new LeaderWork({
       ...server.context,
       intervalMs: MEASURE_INTERVAL_MS,
-      task: async () => this.#measure(),
+      task: () => this.#measure(),
       onError: (error) => server.context.logger.warn('the conditions are not counted', { error }),
     });
   }
@@ -74,13 +77,13 @@ class ConditionServer implements ServerModule {
     this.#work.stop();
   }
 
-  #take(report: ConditionReport, { neighbour }: RequestCaller): Record<string, never> {
-    const pool = this.#pools.find((one) => one.member(report.node) !== undefined);
-    if (pool === undefined || neighbour !== undefined)
+  #take(report: ConditionReport, { neighbour }: RequestCaller): ReportAnswer {
+    if (this.#server.members.get(report.node) === undefined || neighbour !== undefined)
       throw new RequestError('NOT_FOUND', 'the reporting agent is no member of this datacenter');
     const nowMs = this.#server.context.clock.nowMs();
-    this.#reports.put(report, nowMs + reportLifetimeMs(pool.memberCount));
-    return {};
+    const memberCount = this.#server.datacenterSize();
+    this.#reports.put(report, nowMs + reportLifetimeMs(memberCount));
+    return { memberCount };
   }
 
   #list(service: string, { may, neighbour }: RequestCaller): ConditionList {
@@ -90,8 +93,11 @@ class ConditionServer implements ServerModule {
     const visible = instances.filter((one) => isVisibleInstance(one, may));
     const hosts = new Set(visible.map(({ node }) => node.node.toLowerCase()));
     const scope = { name, isDatacenter: name === context.config.datacenter, hosts, may };
-    const members = this.#livingMembers();
-    const { conditions, unchecked } = selectConditions(this.#conditionsOf(members), scope);
+    const members = [...this.#concernedMembers()];
+    const { conditions, unchecked } = selectConditions(
+      members.flatMap((member) => this.#conditionsOf(member)),
+      scope,
+    );
     return {
       conditions: neighbour === undefined ? conditions : conditions.map(forOutsiders),
       unchecked: [...unchecked, ...this.#gaps(members, scope)],
@@ -100,7 +106,7 @@ class ConditionServer implements ServerModule {
 
   #gaps(members: readonly PoolMember[], scope: ConditionScope): readonly string[] {
     const nowMs = this.#server.context.clock.nowMs();
-    const intervalMs = reportIntervalMs(Math.max(...this.#pools.map((one) => one.memberCount)));
+    const intervalMs = reportIntervalMs(this.#server.datacenterSize());
     const gaps: string[] = [];
     if (!this.#work.isLeading) gaps.push('the reports of other agents, which only a leader has');
     else if (nowMs - this.#leadsSinceMs < intervalMs)
@@ -108,29 +114,35 @@ class ConditionServer implements ServerModule {
     if (this.#reports.isCut(nowMs)) gaps.push('reports for which the leader has no room');
     if (members.filter(isAnnouncing).length >= ANNOUNCING_COUNT_MAX)
       gaps.push(`further agents that cannot report; gossip names about ${ANNOUNCING_COUNT_MAX}`);
-    const older = members.find((member) => isOlderClient(member) && isInScope(member.name, scope));
-    if (older !== undefined)
-      gaps.push(`agents of older releases, such as ${older.name}, which report no failures`);
+    for (const older of this.#server.members.namesWith(reportingOf, 'older')) {
+      if (!isInScope(older, scope)) continue;
+      gaps.push(`agents of older releases, such as ${older}, which report no failures`);
+      break;
+    }
     return gaps;
   }
 
-  #conditionsOf(members: readonly PoolMember[]): readonly NodeCondition[] {
+  #conditionsOf(member: PoolMember): readonly NodeCondition[] {
     const { config, conditions } = this.#server.context;
-    return members.flatMap((member) => {
-      const { name: node } = member;
-      // An agent announces only while its reports fail, so its tag is newer than its report.
-      const told = isAnnouncing(member) ? announcedConditions(member) : this.#reports.of(node);
-      return (node === config.nodeName ? conditions.list() : told).map((one) => ({ node, ...one }));
-    });
+    const { name: node } = member;
+    // An agent announces only while its reports fail, so its tag is newer than its report.
+    const told = isAnnouncing(member) ? announcedConditions(member) : this.#reports.of(node);
+    return (node === config.nodeName ? conditions.list() : told).map((one) => ({ node, ...one }));
   }
 
-  #measure(): void {
-    this.#reports.expire(this.#server.context.clock.nowMs());
-    const nodesByName = new Map<string, Set<string>>();
-    for (const { name, node } of this.#conditionsOf(this.#livingMembers()).filter(isFault)) {
-      nodesByName.set(name, (nodesByName.get(name) ?? new Set<string>()).add(node));
+  /** Takes turns, since a whole fleet may have a condition. */
+  async #measure(): Promise<void> {
+    const { clock, turns } = this.#server.context;
+    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
+    this.#reports.expire(clock.nowMs());
+    const counts = new Map<string, number>();
+    for (const member of this.#concernedMembers()) {
+      const faults = this.#conditionsOf(member).filter(isFault);
+      for (const name of new Set(faults.map((fault) => fault.name)))
+        counts.set(name, (counts.get(name) ?? 0) + 1);
+      await pace.spend();
     }
-    this.#setGauges((name) => nodesByName.get(name)?.size ?? 0);
+    if (this.#work.isLeading) this.#setGauges((name) => counts.get(name) ?? 0);
   }
 
   #setGauges(countOf: (name: string) => number): void {
@@ -139,17 +151,23 @@ class ConditionServer implements ServerModule {
     }
   }
 
-  #livingMembers(): readonly PoolMember[] {
-    return this.#server.lanMembers().filter(({ status }) => status === 'alive');
-  }
-
-  get #pools(): readonly ServerParts['lan'][] {
-    return [this.#server.lan, ...this.#server.segments.values()];
+  /** The living members that may have conditions: this server, and those that have told of some. */
+  *#concernedMembers(): Generator<PoolMember> {
+    const { members, context } = this.#server;
+    const announcing = members.namesWith(reportingOf, 'announcing');
+    for (const name of new Set([context.config.nodeName, ...announcing, ...this.#reports.nodes])) {
+      const member = members.get(name);
+      if (member?.status === 'alive') yield member;
+    }
   }
 }
 
-function isOlderClient({ tags }: PoolMember): boolean {
-  return tags[REPORTS_TAG] === undefined && decodeServerTags(tags) === undefined;
+/** Sorts the living members that send no reports: by gossip instead, or not at all. */
+function reportingOf(member: PoolMember): 'announcing' | 'older' | undefined {
+  const { status, tags } = member;
+  if (isAnnouncing(member)) return 'announcing';
+  const isOlderClient = tags[REPORTS_TAG] === undefined && decodeServerTags(tags) === undefined;
+  return status === 'alive' && isOlderClient ? 'older' : undefined;
 }
 
 function isInScope(node: string, { name, isDatacenter, hosts, may }: ConditionScope): boolean {

@@ -38,6 +38,11 @@ export class ReportStore {
     this.#bytes += bytes;
   }
 
+  /** The agents that have conditions. */
+  get nodes(): Iterable<string> {
+    return this.#byNode.keys();
+  }
+
   of(node: string): readonly Condition[] {
     return this.#byNode.get(node)?.conditions ?? [];
   }

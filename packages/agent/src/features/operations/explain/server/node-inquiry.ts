@@ -29,10 +29,10 @@ export class NodeInquiry {
 
   /** Returns undefined if no node that the caller may learn of has this name. */
   async explain(name: string, asker: RequestCaller): Promise<Diagnosis | undefined> {
-    const { holder, lanMembers, router } = this.#server;
+    const { holder, members, router } = this.#server;
     const { state } = holder;
     const key = tableKey(name);
-    const member = lanMembers().find((one) => tableKey(one.name) === key);
+    const member = members.find(name);
     const far = router
       .datacenters()
       .filter(({ datacenter }) => this.#mayLearn(asker, datacenter))

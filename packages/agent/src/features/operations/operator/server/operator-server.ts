@@ -28,6 +28,7 @@ export function operatorServer(server: ServerParts): ServerModule {
       bind(statusPing, () => ({
         wallMs: Math.max(0, Math.round(context.clock.wallMs())),
         serving: server.serving.state,
+        memberCount: server.segments.size === 0 ? 0 : server.datacenterSize(),
       })),
       bind(statusReady, () => {
         const place = { id: raft.id, configuration: raft.configuration() };
@@ -53,14 +54,14 @@ export function operatorServer(server: ServerParts): ServerModule {
   };
 }
 
-function raftServers({ group, lan }: ServerParts): RaftServers {
+function raftServers({ group, lanServers }: ServerParts): RaftServers {
   const { raft } = group;
   const { configuration, configurationIndex, leader, peers, lastIndex } = raft.status();
   // Only a leader knows the last log index of the other servers.
   const indexById = new Map(peers.map((peer) => [peer.id, peer.matchIndex]));
   indexById.set(raft.id, lastIndex);
   const nameById = new Map(
-    withoutFormerNames(lan.members()).map(({ name, tags }) => [tags['id'], name]),
+    withoutFormerNames(lanServers()).map(({ name, tags }) => [tags['id'], name]),
   );
   const voters = new Map(
     [...configuration.votersOutgoing, ...configuration.voters].map((voter) => [voter.id, voter]),

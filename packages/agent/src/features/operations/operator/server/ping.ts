@@ -23,18 +23,21 @@ const SERVING_STATES: readonly ServingState[] = ['serving', 'uncertain', 'not-se
 
 interface PingOptions {
   readonly usesTls: boolean;
+  /** Gets the size of its datacenter from each server that answers; see {@link PingAnswer}. */
+  readonly onSize?: (server: RouterServer, memberCount: number) => void;
 }
 
-function ping(
+async function ping(
   connections: ConnectionPool,
-  { endpoint, datacenter, useTls }: RouterServer,
-  { usesTls }: PingOptions,
+  server: RouterServer,
+  { usesTls, onSize }: PingOptions,
 ): Promise<{ readonly answer: PingAnswer; readonly metadata: AnswerMetadata }> {
+  const { endpoint, datacenter, useTls } = server;
   const peer = { ...endpoint, datacenter, useTls: useTls ?? usesTls };
-  return askServerInFull(connections, peer, statusPing, {
-    request: {},
-    deadlineMs: PING_TIMEOUT_MS,
-  });
+  const question = { request: {}, deadlineMs: PING_TIMEOUT_MS };
+  const answered = await askServerInFull(connections, peer, statusPing, question);
+  onSize?.(server, answered.answer.memberCount);
+  return answered;
 }
 
 /**
@@ -44,10 +47,10 @@ function ping(
 export async function askAheadMs(
   connections: ConnectionPool,
   server: RouterServer,
-  { usesTls, clock }: PingOptions & { readonly clock: Clock },
+  { clock, ...options }: PingOptions & { readonly clock: Clock },
 ): Promise<number | undefined> {
   const startedMs = clock.nowMs();
-  const { answer: reported } = await ping(connections, server, { usesTls });
+  const { answer: reported } = await ping(connections, server, options);
   const tookMs = clock.nowMs() - startedMs;
   // Give no estimate if the server sent no time, as older releases do, or if it answered too
   // slowly.

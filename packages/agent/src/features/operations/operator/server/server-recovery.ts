@@ -15,7 +15,7 @@ export function createRecovery(
 ): Recovery {
   const isOnDisk = options.dataDirectory !== undefined;
   return {
-    plan: () => planRecovery({ ...group.raft.status(), members: lan.members(), isOnDisk }),
+    plan: () => planRecovery({ ...group.raft.status(), members: lan.servers(), isOnDisk }),
     // Restart a little later, so that the caller gets the answer before the port closes.
     begin: () => clock.defer(options.recover),
   };

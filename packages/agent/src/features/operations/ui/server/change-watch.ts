@@ -14,7 +14,7 @@ const MEMBER_EVENTS = [
 
 /** Calls `note` with every change that matters to operators. @returns a function that stops this. */
 export function watchChanges(server: ServerParts, note: Note): () => void {
-  const { group, holder, lan, lanMembers, segments } = server;
+  const { group, holder, lan, lanServers, segments } = server;
   // Changes up to this log index are not recorded: they were already in the log when this server
   // first found a leader, so they are not recent.
   let oldIndex = Number.POSITIVE_INFINITY;
@@ -37,7 +37,7 @@ export function watchChanges(server: ServerParts, note: Note): () => void {
   }
   group.raft.on('leader-changed', ({ leader }) => {
     if (leader !== undefined) oldIndex = Math.min(oldIndex, group.raft.status().lastIndex);
-    const member = lanMembers().find(({ tags }) => decodeServerTags(tags)?.id === leader);
+    const member = lanServers().find(({ tags }) => decodeServerTags(tags)?.id === leader);
     const name = leader === undefined ? '' : (member?.name ?? leader);
     note([changeOf('leader', name, leader === undefined ? 'lost' : 'elected')]);
   });

@@ -1,5 +1,6 @@
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { type State, treeOf } from '../../../../store/state.js';
@@ -11,23 +12,27 @@ import { configTable, entryKey } from '../../../mesh/config-entries/table.js';
 const INTERVAL_MS = 10_000;
 
 /** Publishes the numbers of members and of stored objects as gauges, on every server. */
-export function usageMetricsServer({ context, holder, lanMembers }: ServerParts): ServerModule {
+export function usageMetricsServer({ context, holder, members }: ServerParts): ServerModule {
   const { config, clock, rng, logger, metrics } = context;
   const labels = { datacenter: config.datacenter };
+  members.index(livingRoleOf);
   const repeater = createRepeater({
     intervalMs: INTERVAL_MS,
     clock,
     rng,
     task: async () => {
-      const alive = lanMembers().filter(({ status }) => status === 'alive');
-      const serverCount = alive.filter(({ tags }) => decodeServerTags(tags) !== undefined).length;
-      metrics.gauge('members.servers', serverCount, labels);
-      metrics.gauge('members.clients', alive.length - serverCount, labels);
+      metrics.gauge('members.servers', members.namesWith(livingRoleOf, 'server').size, labels);
+      metrics.gauge('members.clients', members.namesWith(livingRoleOf, 'client').size, labels);
       measureState(context, holder.state);
     },
     onError: (error) => logger.warn('the usage could not be measured', { error }),
   });
   return { start: () => repeater.trigger(), stop: () => repeater.stop() };
+}
+
+function livingRoleOf({ status, tags }: PoolMember): 'server' | 'client' | undefined {
+  if (status !== 'alive') return undefined;
+  return decodeServerTags(tags) === undefined ? 'client' : 'server';
 }
 
 /** Takes the same time for any amount of data, because the trees know their sizes. */
