@@ -1,5 +1,10 @@
 import { expect, test, vi } from 'vitest';
-import { createMemberlistCodec, type StreamMessage, type SwimDelegate } from '../src/index.js';
+import {
+  createMemberlistCodec,
+  Keyring,
+  type StreamMessage,
+  type SwimDelegate,
+} from '../src/index.js';
 import { CoreBench, endpointOf, record } from './support/core-bench.js';
 
 const COUNT = 3000;
@@ -10,6 +15,7 @@ const state: StreamMessage = {
   nodes,
   userState: Uint8Array.of(1),
 };
+const other: StreamMessage = { ...state, nodes: nodes.slice(-200) };
 const codec = createMemberlistCodec({ compression: false });
 
 /** A core that joins a peer, which sends its large state and closes the stream at once. */
@@ -153,4 +159,38 @@ test('a large user message arrives even if its stream closes while it waits', ()
   m0.give({ type: 'stream-closed', streamId: -1 });
   m0.run(100);
   expect(onUserMessage).toHaveBeenCalledOnce();
+});
+
+test.each([
+  ['encrypted', { compression: false, keyring: new Keyring([new Uint8Array(16)]) }],
+  ['compressed', {}],
+])('a large state that is %s is encoded and decoded in steps', (_, options) => {
+  const own = createMemberlistCodec(options);
+  const steps = own.encodeStreamInSteps!(state, { side: 'accepted', stepNodeCount: 1000 });
+  let [step, encodingCount] = [steps.next(), 0];
+  for (; step.done !== true; step = steps.next(), encodingCount += 1) {
+    // Other messages use the same writer meanwhile.
+    own.encodeMessage({ type: 'nack', seqNo: 1 });
+  }
+  let [decoding, decodingCount] = [own.createStreamDecoder('dialled').push(step.value, 1000), 1];
+  for (; decoding.type === 'incomplete'; decodingCount += 1) {
+    own.createStreamDecoder('dialled').push(own.encodeStream(other, { side: 'accepted' }));
+    decoding = decoding.resume!();
+  }
+  expect([encodingCount, decodingCount]).toEqual([4, 3]);
+  const whole = own.encodeStream(state, { side: 'accepted' });
+  expect(decoding).toEqual(own.createStreamDecoder('dialled').push(whole));
+});
+
+test('a join goes on if its stream closes while the decoder pauses', () => {
+  const m0 = new CoreBench();
+  m0.give({ type: 'join', commandId: 1, peers: [endpointOf('m1')] });
+  m0.give({ type: 'stream-opened', streamId: 1 });
+  const bytes = m0.codec.encodeStream(state, { side: 'accepted' });
+  const effects = m0.give({ type: 'stream-data', streamId: 1, bytes });
+  expect(effects.map(({ type }) => type)).not.toContain('close-stream');
+  m0.give({ type: 'stream-ended', streamId: 1 });
+  m0.give({ type: 'stream-closed', streamId: 1 });
+  m0.run(100);
+  expect([outcomes(m0), m0.core.memberCount]).toEqual([['joined'], COUNT + 1]);
 });

@@ -35,3 +35,17 @@ test.each([
   expect(delaysMs.filter((ms) => ms < spanMs / 5).length).toBeLessThan(250);
   expect(Math.max(...delaysMs)).toBeLessThan(spanMs);
 });
+
+test.each([
+  ['fullSyncDelayMs', 10_000, 540],
+  ['fullSyncDelayMs', 100_000, 1860],
+  ['fullSyncDelayMs', 2 ** 40, 2100],
+  ['recheckDelayMs', 100, 3],
+  ['recheckDelayMs', 100_000, 1000],
+  ['serverAppearedDelayMs', 100_000, 33],
+  ['restoredDelayMs', 100_000, 200],
+] as const)('%s of %i agents is spread over up to %i s', (name, size, seconds) => {
+  const options = { rng: seededRng(1), clusterSize: () => size, outputIntervalMs: 0 };
+  const longestMs = Math.max(...Array.from({ length: 1000 }, createSyncTiming(options)[name]));
+  expect(longestMs / 1000 / seconds).toBeCloseTo(0.995, 2);
+});

@@ -1,8 +1,13 @@
 import type { HealthCheck, NodeService } from '../../src/features/data/catalog/model.js';
 import { dumpNodes, type NodeDump } from '../../src/features/data/catalog/nodes.js';
 import { servicesOfNode } from '../../src/features/data/catalog/services.js';
+import {
+  type CheckOutputs,
+  healthCheckOutputs,
+} from '../../src/features/data/health/check-outputs.js';
 import { healthNodeReport, type NodeReport } from '../../src/features/data/health/node-report.js';
 import { applyReport } from '../../src/features/data/health/server/health-server.js';
+import { writeOutputs } from '../../src/features/data/health/server/write-outputs.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../src/request/endpoint.js';
 import { isList } from '../../src/request/long-answer.js';
@@ -63,11 +68,19 @@ export class CatalogRequester implements Requester {
   ): Promise<Response> {
     this.#failIfPlanned(name, request, options.token);
     if (name === 'Status.Leader') return '10.0.0.9:8300' as Response;
+    if (name === healthCheckOutputs.name)
+      return (await this.writeOutputs(request as CheckOutputs)) as Response;
     if (name !== healthNodeReport.name) throw new Error(`${name} is not served here`);
     return (await applyReport(
       { holder: this.holder, consensus: this },
       request as NodeReport,
     )) as Response;
+  }
+
+  /** Every token has all rights. */
+  writeOutputs(request: CheckOutputs): Promise<readonly string[]> {
+    const caller = { neighbour: undefined, permissionsOf: () => () => true };
+    return writeOutputs({ holder: this.holder, consensus: this }, request, caller);
   }
 
   async propose(command: Uint8Array): Promise<CommandResult> {

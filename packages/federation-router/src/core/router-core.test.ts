@@ -193,12 +193,16 @@ describe('checking a server list', () => {
     expect(core.servers('wan', 'dc2')).toHaveLength(2);
   });
 
-  test('the time between checks grows with the size of the pool', () => {
+  test('the time between checks grows with the size of the pool, and so does its jitter', () => {
     const core = createFilledCore();
     core.step({ type: 'area-resized', areaId: 'wan', memberCount: 100_000 }, 0);
-    const nowMs = core.nextDeadlineMs() ?? 0;
-    answerPings(core, core.step({ type: 'tick' }, nowMs), { nowMs, isAlive: () => true });
-    expect((core.nextDeadlineMs() ?? 0) - nowMs).toBeCloseTo((100_000 * 15.625) / 3, 6);
+    const ratios = Array.from({ length: 500 }, () => {
+      const nowMs = core.nextDeadlineMs() ?? 0;
+      answerPings(core, core.step({ type: 'tick' }, nowMs), { nowMs, isAlive: () => true });
+      return ((core.nextDeadlineMs() ?? 0) - nowMs) / ((100_000 * 15.625) / 3);
+    });
+    expect(Math.min(...ratios)).toBeCloseTo(1.005, 2);
+    expect(Math.max(...ratios)).toBeCloseTo(1.495, 2);
   });
 
   test('near servers are pinged first', () => {

@@ -26,7 +26,8 @@ export interface PacketDecoding {
 
 /** The state of a stream decoder after the latest bytes. */
 export type StreamDecoding =
-  | { readonly type: 'incomplete' }
+  /** With `resume`, the message has arrived in full, and that function reads its next records. */
+  | { readonly type: 'incomplete'; readonly resume?: () => StreamDecoding }
   | { readonly type: 'message'; readonly message: StreamMessage }
   /**
    * The bytes were rejected. `answer` is an encoded error message for the dialler, to be sent
@@ -36,7 +37,8 @@ export type StreamDecoding =
 
 /** Reads one message from one stream. Lengths are checked before memory is allocated for them. */
 export interface StreamDecoder {
-  push(bytes: Uint8Array): StreamDecoding;
+  /** @param stepNodeCount - lets the decoder pause after so many member records. Default: never. */
+  push(bytes: Uint8Array, stepNodeCount?: number): StreamDecoding;
 }
 
 /**
@@ -61,6 +63,11 @@ export interface SwimCodec {
   decodePacket(bytes: Uint8Array): PacketDecoding;
   /** A complete stream message in its envelopes. Only the dialling side sends the label. */
   encodeStream(message: StreamMessage, options: EncodeStreamOptions): Uint8Array;
+  /** Like `encodeStream`, but yields after each `stepNodeCount` member records of a longer list. */
+  encodeStreamInSteps?(
+    message: StreamMessage,
+    options: EncodeStreamOptions & { readonly stepNodeCount: number },
+  ): Generator<undefined, Uint8Array, undefined>;
   /** The longest result of `encodeStream` that a peer with our settings accepts. Absent: any. */
   streamBytesMax?(): number;
   /**

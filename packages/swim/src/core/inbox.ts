@@ -17,7 +17,7 @@ import { isForOther, onPing } from './ping.js';
 import type { PushPull } from './push-pull.js';
 import type { Reachability } from './reachability.js';
 import type { Relays } from './relay.js';
-import type { InboundRequest } from './streams.js';
+import type { InboundRequest } from './stream-requests.js';
 import { applySuspect } from './suspect-rule.js';
 
 const NO_PAYLOAD: Uint8Array = new Uint8Array(0);

@@ -2,7 +2,8 @@ import type { Endpoint } from '@konsul/runtime/core';
 import type { SwimContext } from './context.js';
 import { isLive } from './member.js';
 import type { MemberRecord } from './membership-table.js';
-import type { StreamFailure, Streams } from './streams.js';
+import type { StreamFailure } from './stream-requests.js';
+import type { Streams } from './streams.js';
 
 /** Peers that answer pings on streams announce this protocol or a newer one. */
 export const STREAM_PING_PROTOCOL = 3;

@@ -7,7 +7,8 @@ import type { AckMessage } from './messages.js';
 import { STREAM_PING_PROTOCOL } from './name-check.js';
 import { ProbeSchedule } from './probe-schedule.js';
 import type { Reachability } from './reachability.js';
-import type { StreamFailure, Streams } from './streams.js';
+import type { StreamFailure } from './stream-requests.js';
+import type { Streams } from './streams.js';
 import { applySuspect } from './suspect-rule.js';
 import type { SwimTimer } from './timer.js';
 

@@ -10,7 +10,8 @@ import type { MemberRecord } from './membership-table.js';
 import type { NodeStateRecord, PushPullMessage, StreamMessage } from './messages.js';
 import { checkName } from './name-check.js';
 import { findIncompatibility } from './protocol-versions.js';
-import type { InboundRequest, StreamFailure, Streams } from './streams.js';
+import type { InboundRequest, StreamFailure } from './stream-requests.js';
+import type { Streams } from './streams.js';
 import { applySuspect } from './suspect-rule.js';
 import type { SwimTimer } from './timer.js';
 

@@ -1,56 +1,17 @@
 import type { Deadline, Endpoint } from '@konsul/runtime/core';
-import type { StreamDecoder, StreamSide } from './codec.js';
+import type { StreamDecoder, StreamDecoding, StreamSide } from './codec.js';
 import type { SwimContext } from './context.js';
-import type { SwimFailureReason } from './effect.js';
 import type { StreamId, StreamOpenFailure } from './input.js';
 import type { LongWork, Steps } from './long-work.js';
 import type { StreamMessage } from './messages.js';
+import type { InboundRequest, StreamFailure, StreamRequest } from './stream-requests.js';
 import type { SwimTimer } from './timer.js';
 
 /** Of the streams that have received more than this, one is decoded in each turn. */
 const LARGE_BYTES = 128 * 1024;
 
-/** The reason why a stream failed. */
-export interface StreamFailure {
-  readonly reason: SwimFailureReason;
-  readonly detail: string;
-}
-
-/** A stream that we open: one message, and one answer if one is expected. */
-export interface StreamRequest {
-  readonly to: Endpoint;
-  /** Time limit for opening the stream. Its messages are limited by `streamTimeoutMs` instead. */
-  readonly timeoutMs: number;
-  /**
-   * Builds the message to send. It is called only once the stream is open, so that the message is
-   * up to date.
-   */
-  message(): StreamMessage;
-  /** Whether building and encoding the message is long work. Default false. */
-  readonly isLarge?: boolean;
-  /** Called with the answer, at most once. Undefined when no answer is expected. */
-  onAnswer?(message: StreamMessage): void;
-  /** Called when the peer has closed the stream cleanly, if no answer is expected. */
-  onDone?(): void;
-  /** Called before `onFailure` if the peer has ended the stream in order, but without an answer. */
-  onUnanswered?(): void;
-  /** Called at most once, and never together with `onAnswer` or `onDone`. */
-  onFailure(failure: StreamFailure): void;
-}
-
-/** The first message on a stream that a peer opened. */
-export interface InboundRequest {
-  readonly from: Endpoint;
-  readonly message: StreamMessage;
-  /** Sends the answer. Without a call of `reply`, the stream ends without an answer. */
-  reply(message: StreamMessage): void;
-  /**
-   * Keeps the stream open, and returns the steps that build and send the answer. They tell whether
-   * it was sent: nothing is built for a stream that has closed meanwhile.
-   */
-  replyInSteps(build: () => StreamMessage): Steps<boolean>;
-  readonly isOpen: () => boolean;
-}
+/** The member records that one step encodes or decodes. */
+const STEP_NODE_COUNT = 2000;
 
 type StreamPhase = 'opening' | 'sending' | 'listening' | 'ending';
 
@@ -67,7 +28,7 @@ interface StreamState {
   heldBytes: number;
   receivedBytes: number;
   /** The events of a large stream that wait for their turn, in order. */
-  readonly backlog: (() => void)[];
+  readonly backlog: (() => unknown)[];
   deadline: Deadline<SwimTimer>;
 }
 
@@ -157,7 +118,11 @@ export class Streams {
     const message = build();
     yield;
     if (!this.#isOpen(stream)) return false;
-    this.#write(stream, message);
+    const { codec } = this.#context;
+    const options = { side: stream.side, stepNodeCount: STEP_NODE_COUNT };
+    const bytes = codec.encodeStreamInSteps && (yield* codec.encodeStreamInSteps(message, options));
+    if (!this.#isOpen(stream)) return false;
+    this.#write(stream, message, bytes);
     return true;
   }
 
@@ -187,9 +152,11 @@ export class Streams {
     if (isLarge && this.#longWork.isIdle) this.#largeOfTurn ??= stream;
     // Only the decoder limits the size of an answer, so it must see an endless one in time.
     const isOverlong = receivedBytes > this.#context.config.acceptedStreamBytesMax;
-    backlog.push(() => this.#decode(stream, bytes));
+    const isQueued = backlog.length > 0;
+    backlog.push(() => this.#decode(stream, () => stream.decoder.push(bytes, STEP_NODE_COUNT)));
     if (!isLarge || isOverlong || this.#largeOfTurn === stream) this.#drain(stream);
-    else if (backlog.length === 1) this.#run(stream, this.#drainLater(stream), { isLarge });
+    if (backlog.length > 0 && !isQueued)
+      this.#run(stream, this.#drainLater(stream), { isLarge: true });
   }
 
   /** A peer may end or close the stream after its message, which may still wait for its turn. */
@@ -199,22 +166,35 @@ export class Streams {
   }
 
   *#drainLater(stream: StreamState): Steps {
-    this.#drain(stream);
-    yield;
+    while (stream.backlog.length > 0) {
+      this.#drain(stream);
+      yield;
+    }
   }
 
-  #drain(stream: StreamState): void {
-    for (const handle of stream.backlog.splice(0)) if (this.#isOpen(stream)) handle();
+  /** Handles the backlog up to a pause of the decoder. Closing the stream empties the backlog. */
+  #drain({ backlog }: StreamState): void {
+    while (backlog.length > 0) if (backlog.shift()?.() === 'paused') return;
   }
 
   #isOpen(stream: StreamState): boolean {
     return this.#streams.get(stream.id) === stream;
   }
 
-  #decode(stream: StreamState, bytes: Uint8Array): void {
-    if (stream.phase !== 'listening') return;
-    const decoding = stream.decoder.push(bytes);
-    if (decoding.type === 'incomplete') return;
+  #decode(stream: StreamState, read: () => StreamDecoding): 'paused' | undefined {
+    if (stream.phase !== 'listening') return undefined;
+    const decoding = read();
+    if (decoding.type !== 'incomplete') {
+      this.#onDecoded(stream, decoding);
+      return undefined;
+    }
+    const { resume } = decoding;
+    if (resume === undefined) return undefined;
+    stream.backlog.unshift(() => this.#decode(stream, resume));
+    return 'paused';
+  }
+
+  #onDecoded(stream: StreamState, decoding: Exclude<StreamDecoding, { type: 'incomplete' }>): void {
     this.#letGo(stream);
     if (decoding.type === 'message') {
       stream.isHeard = true;
@@ -339,8 +319,8 @@ export class Streams {
     if (stream.phase === 'listening') this.#end(stream);
   }
 
-  #write(stream: StreamState, message: StreamMessage): void {
-    const bytes = this.#context.codec.encodeStream(message, { side: stream.side });
+  #write(stream: StreamState, message: StreamMessage, encoded?: Uint8Array): void {
+    const bytes = encoded ?? this.#context.codec.encodeStream(message, { side: stream.side });
     if (message.type === 'push-pull') {
       this.#context.measure('sample', 'size.local', bytes.length);
       this.#context.sizeWatch.noteState(bytes.length);

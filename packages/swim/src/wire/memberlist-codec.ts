@@ -38,6 +38,7 @@ import { MESSAGE_TYPE } from './message-types.js';
 import { MsgpackReader } from './msgpack-reader.js';
 import { MsgpackWriter } from './msgpack-writer.js';
 import { CHECKSUM_HEADER_BYTES, PacketDecoder } from './packet-decoder.js';
+import { pushPullParts } from './push-pull.js';
 import {
   MemberlistStreamDecoder,
   STREAM_SEAL_HEADER_BYTES,
@@ -246,8 +247,26 @@ class MemberlistCodec implements SwimCodec {
   }
 
   encodeStream(message: StreamMessage, options: EncodeStreamOptions): Uint8Array {
-    const prefix = options.side === 'dialled' ? this.#labelPrefix : NO_BYTES;
-    const plain = encodeStreamMessage(this.#workspace.writer, message);
+    return this.#inEnvelopes(encodeStreamMessage(this.#workspace.writer, message), options);
+  }
+
+  *encodeStreamInSteps(
+    message: StreamMessage,
+    options: EncodeStreamOptions & { readonly stepNodeCount: number },
+  ): Generator<undefined, Uint8Array, undefined> {
+    const { stepNodeCount } = options;
+    if (message.type !== 'push-pull' || message.nodes.length <= stepNodeCount)
+      return this.encodeStream(message, options);
+    const parts: Uint8Array[] = [];
+    for (const part of pushPullParts(this.#workspace.writer, message, stepNodeCount)) {
+      parts.push(part);
+      yield;
+    }
+    return this.#inEnvelopes(Buffer.concat(parts), options);
+  }
+
+  #inEnvelopes(plain: Uint8Array, { side }: EncodeStreamOptions): Uint8Array {
+    const prefix = side === 'dialled' ? this.#labelPrefix : NO_BYTES;
     const content = this.#isCompressing ? this.#compressed(plain) : plain;
     const key = this.#sealingKey();
     if (key === undefined) return prefix.length === 0 ? content : Buffer.concat([prefix, content]);

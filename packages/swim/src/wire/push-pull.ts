@@ -30,6 +30,28 @@ export interface PushPullHeader {
 
 /** Writes the type byte, the header, the member records and the data of the protocol above. */
 export function writePushPull(writer: MsgpackWriter, message: PushPullMessage): void {
+  writeHeader(writer, message);
+  for (const node of message.nodes) writeNodeState(writer, node);
+  writer.writeRaw(message.userState);
+}
+
+/** Gives the bytes of {@link writePushPull} in parts. Others may use the writer between two. */
+export function* pushPullParts(
+  writer: MsgpackWriter,
+  message: PushPullMessage,
+  stepNodeCount: number,
+): Generator<Uint8Array> {
+  const { nodes, userState } = message;
+  for (let at = 0; at === 0 || at < nodes.length; at += stepNodeCount) {
+    writer.reset();
+    if (at === 0) writeHeader(writer, message);
+    for (const node of nodes.slice(at, at + stepNodeCount)) writeNodeState(writer, node);
+    yield writer.finish();
+  }
+  yield userState;
+}
+
+function writeHeader(writer: MsgpackWriter, message: PushPullMessage): void {
   writer.writeByte(MESSAGE_TYPE.pushPull);
   writer.writeMapHeader(3);
   writer.writeString('Join');
@@ -38,8 +60,6 @@ export function writePushPull(writer: MsgpackWriter, message: PushPullMessage): 
   writer.writeUint(message.nodes.length);
   writer.writeString('UserStateLen');
   writer.writeUint(message.userState.length);
-  for (const node of message.nodes) writeNodeState(writer, node);
-  writer.writeRaw(message.userState);
 }
 
 function writeNodeState(writer: MsgpackWriter, node: NodeStateRecord): void {

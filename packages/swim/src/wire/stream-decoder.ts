@@ -80,6 +80,7 @@ export class MemberlistStreamDecoder implements StreamDecoder {
   #stage: Stage;
   /** Length of the label prefix. */
   #start = 0;
+  #stepNodeCount: number | undefined;
 
   constructor(context: StreamDecoderContext, side: StreamSide) {
     const { reader, limits } = context;
@@ -90,11 +91,12 @@ export class MemberlistStreamDecoder implements StreamDecoder {
     this.#stage = side === 'accepted' ? 'label' : 'framing';
   }
 
-  push(bytes: Uint8Array): StreamDecoding {
+  push(bytes: Uint8Array, stepNodeCount?: number): StreamDecoding {
     if (this.#stage === 'done' || bytes.length === 0) return INCOMPLETE;
+    this.#stepNodeCount = stepNodeCount;
     this.#input.append(bytes);
     const decoding = this.#isOverfull() ? this.#reject('too-large') : this.#decode();
-    if (decoding.type !== 'incomplete') {
+    if (decoding !== INCOMPLETE) {
       this.#stage = 'done';
       this.#input.clear();
     }
@@ -150,10 +152,11 @@ export class MemberlistStreamDecoder implements StreamDecoder {
     if (plain === undefined) {
       return this.#reject('decrypt-failed', 'no installed keys could decrypt the message');
     }
-    const decoding = plain.length === 0 ? this.#reject('empty') : this.#content(plain);
+    if (plain.length === 0) return this.#reject('empty');
+    const decoding = plain[0] === MESSAGE_TYPE.compress ? this.#content(plain) : this.#whole(plain);
     // The encrypted envelope has arrived in full, so if its content is incomplete, the rest will
     // never come.
-    return decoding.type === 'incomplete' ? this.#reject('truncated') : decoding;
+    return decoding === INCOMPLETE ? this.#reject('truncated') : decoding;
   }
 
   #content(bytes: Buffer): StreamDecoding {
@@ -171,13 +174,19 @@ export class MemberlistStreamDecoder implements StreamDecoder {
       return this.#reject(expanded, 'remote state cannot be decompressed');
     }
     if (expanded.length === 0) return this.#reject('empty');
-    const decoding = this.#message(expanded);
-    return decoding.type === 'incomplete' ? this.#reject('truncated') : decoding;
+    return this.#whole(expanded);
   }
 
-  #message(bytes: Buffer): StreamDecoding {
-    const reading = this.#messages.read(bytes);
+  /** Reads the content of an envelope. Only this needs pauses: a bare message is read as it arrives. */
+  #whole(bytes: Buffer): StreamDecoding {
+    const decoding = this.#message(bytes, this.#stepNodeCount);
+    return decoding === INCOMPLETE ? this.#reject('truncated') : decoding;
+  }
+
+  #message(bytes: Buffer, stepNodeCount?: number): StreamDecoding {
+    const reading = this.#messages.read(bytes, stepNodeCount);
     if (reading === undefined) return INCOMPLETE;
+    if (reading === 'paused') return { type: 'incomplete', resume: () => this.#whole(bytes) };
     if (typeof reading === 'string') return this.#reject(reading);
     return { type: 'message', message: reading };
   }

@@ -60,8 +60,8 @@ export interface StreamMessageReaderOptions {
   readonly side: StreamSide;
 }
 
-/** A message, or the reason to reject it, or undefined while bytes are missing. */
-export type StreamMessageReading = StreamMessage | RejectReason | undefined;
+/** A message, the reason to reject it, a pause that was asked for, or undefined while bytes are missing. */
+export type StreamMessageReading = StreamMessage | RejectReason | 'paused' | undefined;
 
 /**
  * Reads one message from bytes that may still be arriving. It remembers its position, so that a large
@@ -83,11 +83,12 @@ export class StreamMessageReader {
    * Continues to read the message. Returns it once it is complete, a reason to reject it, or
    * undefined while bytes are missing.
    * @param bytes - all bytes so far, from the type byte on.
+   * @param stepNodeCount - the most member records that this call reads.
    */
-  read(bytes: Buffer): StreamMessageReading {
+  read(bytes: Buffer, stepNodeCount: number = Number.POSITIVE_INFINITY): StreamMessageReading {
     const type = bytes[0];
     if (type === undefined) return undefined;
-    if (type === MESSAGE_TYPE.pushPull) return this.#readPushPull(bytes);
+    if (type === MESSAGE_TYPE.pushPull) return this.#readPushPull(bytes, stepNodeCount);
     const isAccepted = this.#options.side === 'accepted';
     if (type === MESSAGE_TYPE.ping && isAccepted) return this.#readWhole(bytes, readPing);
     if (type === MESSAGE_TYPE.user && isAccepted) return this.#readUser(bytes);
@@ -112,7 +113,7 @@ export class StreamMessageReader {
     return payload.length < payloadBytes ? undefined : { type: 'user', payload };
   }
 
-  #readPushPull(bytes: Buffer): StreamMessageReading {
+  #readPushPull(bytes: Buffer, stepNodeCount: number): StreamMessageReading {
     const { reader, limits } = this.#options;
     if (this.#pushPull === undefined) {
       const header = readPushPullHeader(reader.reset(bytes, this.#readBytes));
@@ -123,7 +124,8 @@ export class StreamMessageReader {
       this.#readBytes = reader.offset;
     }
     const { nodeCount, userStateBytes, isJoin } = this.#pushPull;
-    while (this.#nodesRead < nodeCount) {
+    for (let count = 0; this.#nodesRead < nodeCount; count += 1) {
+      if (count === stepNodeCount) return 'paused';
       const node = readNodeState(reader.reset(bytes, this.#readBytes));
       if (reader.failure !== undefined) return this.#failed(bytes);
       if (node !== undefined) this.#nodes.push(node);

@@ -70,8 +70,9 @@ export class CatalogReconciler {
   readonly #startedAtMs: number;
   readonly #stopListening: () => void;
   #reservations: ReadonlyMap<string, number> = new Map();
-  /** Undefined while the next comparison must cover everything. */
-  #related: RelatedMembers | undefined;
+  #related = new RelatedMembers();
+  /** Whether the next comparison must cover everything. */
+  #isAllDue = true;
   readonly #changedNames = new Set<string>();
   #cancelWake: Cancel | undefined;
   #allDueAtMs = 0;
@@ -107,19 +108,19 @@ export class CatalogReconciler {
     const { context, backupCount } = this.#parts;
     const isRecent = context.clock.nowMs() - this.#replacedAtMs <= RECENT_RESTORE_MS;
     if (!isRecent) this.#announcedBackupCount = backupCount();
-    this.#related = undefined;
+    this.#isAllDue = true;
     this.#work.begin();
   }
 
   end(): void {
     this.#reservations = new Map();
-    this.#related = undefined;
+    this.#related = new RelatedMembers();
     this.#changedNames.clear();
     this.#work.end();
   }
 
   membersChanged(): void {
-    this.#related = undefined;
+    this.#isAllDue = true;
     this.#work.trigger();
   }
 
@@ -139,15 +140,14 @@ export class CatalogReconciler {
     const { clock, turns, metrics } = this.#parts.context;
     const startedAtMs = clock.nowMs();
     const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
-    const related = this.#related;
     const names = [...this.#changedNames];
     this.#changedNames.clear();
     try {
       // Only a comparison of everything can tell which reservations have ended.
-      const isPartial = related !== undefined && names.length > 0 && this.#reservations.size === 0;
-      await (isPartial ? this.#compareChanged(names, related, pace) : this.#compareAll(pace));
+      const isPartial = !this.#isAllDue && names.length > 0 && this.#reservations.size === 0;
+      await (isPartial ? this.#compareChanged(names, pace) : this.#compareAll(pace));
     } catch (error) {
-      this.#related = undefined;
+      this.#isAllDue = true;
       throw error;
     }
     metrics.sample('leader.reconcile', clock.nowMs() - startedAtMs);
@@ -156,13 +156,14 @@ export class CatalogReconciler {
   async #compareAll(pace: Pace): Promise<void> {
     const { context, holder, lanMembers, pruned } = this.#parts;
     const backupCount = this.#parts.backupCount();
-    const related = new RelatedMembers();
-    this.#related = related;
+    this.#isAllDue = false;
     this.#allDueAtMs = context.clock.nowMs() + RECONCILE_INTERVAL_MS;
     const present = await lanMembers(pace);
-    for (const member of present) {
-      related.add(member);
-      await pace.spend();
+    await this.#relate(present, pace);
+    // The records outnumber the members if some were forgotten since the last comparison.
+    if (this.#related.size > present.length) {
+      this.#related = new RelatedMembers();
+      await this.#relate(present, pace);
     }
     // Until this server has had time to learn of all members, remove only the nodes of pruned
     // members: any other unlisted member may still be alive.
@@ -171,7 +172,7 @@ export class CatalogReconciler {
         ? gossipNodes(holder.state)
         : nodesOf(
             holder.state,
-            pruned.missingFrom([]).flatMap(({ name }) => (related.has(name) ? [] : name)),
+            pruned.missingFrom(present).map(({ name }) => name),
           );
     await this.#compare(present, nodes, pace);
     // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
@@ -181,11 +182,16 @@ export class CatalogReconciler {
     this.#announcedBackupCount = backupCount;
   }
 
-  async #compareChanged(
-    changed: readonly string[],
-    related: RelatedMembers,
-    pace: Pace,
-  ): Promise<void> {
+  async #relate(members: readonly PoolMember[], pace: Pace): Promise<void> {
+    const related = this.#related;
+    for (const member of members) {
+      related.set(member);
+      await pace.spend();
+    }
+  }
+
+  async #compareChanged(changed: readonly string[], pace: Pace): Promise<void> {
+    const related = this.#related;
     const { holder, lanMember, pruned } = this.#parts;
     const names = new Set<string>();
     for (const name of changed) {

@@ -284,7 +284,8 @@ describe('a leader', () => {
     members.push(...Array.from({ length: 1100 }, (_, at) => clientMember(`client-${at}`)));
     duties.begin();
     while (nodesInCatalog().length === 0) await settled();
-    expect(turns.count).toBe(1);
+    // One turn ends while the members are recorded, and one while they are grouped by id.
+    expect(turns.count).toBe(2);
   });
 
   test('removes members that gossip forgot, once it had the time to meet them', async () => {

@@ -10,16 +10,22 @@ export class RelatedMembers {
   readonly #namesByKey = new Map<string, readonly string[]>();
   readonly #keysByName = new Map<string, readonly string[]>();
 
-  has(name: string): boolean {
-    return this.#keysByName.has(name);
+  get size(): number {
+    return this.#keysByName.size;
   }
 
-  add(member: PoolMember): void {
+  /** Records a member. It keeps an equal record, so that a comparison at rest leaves little garbage. */
+  set(member: PoolMember): void {
     const { name } = member;
     const id = nodeIdOf(member);
-    const keys = id === '' ? [nameKey(name)] : [nameKey(name), `id ${id}`];
+    const idKey = id === '' ? undefined : `id ${id}`;
+    const known = this.#keysByName.get(name);
+    if (known !== undefined && known[1] === idKey) return;
+    this.#delete(name);
+    const keys = idKey === undefined ? [nameKey(name)] : [nameKey(name), idKey];
     this.#keysByName.set(name, keys);
-    for (const key of keys) this.#namesByKey.set(key, [...(this.#namesByKey.get(key) ?? []), name]);
+    for (const key of keys)
+      this.#namesByKey.set(key, this.#namesByKey.get(key)?.concat(name) ?? [name]);
   }
 
   /**
@@ -29,14 +35,18 @@ export class RelatedMembers {
    */
   change(name: string, member: PoolMember | undefined): ReadonlySet<string> {
     const before = this.#around(name);
+    if (member === undefined) this.#delete(name);
+    else this.set(member);
+    return new Set([...before, ...this.#around(name)]);
+  }
+
+  #delete(name: string): void {
     for (const key of this.#keysByName.get(name) ?? []) {
       const others = (this.#namesByKey.get(key) ?? []).filter((other) => other !== name);
       if (others.length > 0) this.#namesByKey.set(key, others);
       else this.#namesByKey.delete(key);
     }
     this.#keysByName.delete(name);
-    if (member !== undefined) this.add(member);
-    return new Set([...before, ...this.#around(name)]);
   }
 
   #around(name: string): ReadonlySet<string> {

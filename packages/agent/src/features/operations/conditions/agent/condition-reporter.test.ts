@@ -1,0 +1,26 @@
+import { seededRng, silentLogger } from '@konsul/runtime';
+import { expect, test, vi } from 'vitest';
+import { LocalRig } from '../../../../../test/local/local-rig.js';
+import { defaultSettings } from '../../../../config/defaults.js';
+import { ConditionReporter, type ReporterParts } from './condition-reporter.js';
+
+test.each([
+  ['the size of the datacenter', 100_000, 2000],
+  ['the size of the segment for an older leader, which forgets it sooner', 0, 200],
+])('a report is repeated by %s', async (_, memberCount, seconds) => {
+  const rig = new LocalRig();
+  const serve = vi.fn(async () => ({ memberCount }));
+  rig.conditions.raise('restart-needed', { evidence: '' });
+  const reporter = new ConditionReporter({
+    ...{ clock: rig.clock, conditions: rig.conditions, rng: seededRng(1), logger: silentLogger },
+    config: { ...defaultSettings, nodeName: 'n1' },
+    requester: { serve },
+    lan: { memberCount: 10_000, localMember: () => ({ tags: {} }) },
+    datacenterSize: () => 100_000,
+  } as unknown as ReporterParts);
+  await rig.pass(2_001_000);
+  serve.mockClear();
+  await rig.pass(4_000_000);
+  expect(serve).toHaveBeenCalledTimes(4000 / seconds);
+  reporter.stop();
+});
