@@ -44,11 +44,6 @@ export class DatacenterMembers {
     return this.get(name) ?? this.get(other);
   }
 
-  /** Every member. The cost grows with the datacenter, so periodic work must not call this. */
-  all(): readonly SerfMember[] {
-    return withoutFormerSegments(this.#pools.map((pool) => pool.members()));
-  }
-
   /**
    * Builds the index of a function, which events keep up to date from then on. That walks all
    * members once, so call it before they arrive. The start of a leave raises no event, and reaches
@@ -58,7 +53,8 @@ export class DatacenterMembers {
     if (this.#indexes.has(keyOf)) return;
     const index: Index = { namesByKey: new Map(), keyByName: new Map() };
     this.#indexes.set(keyOf, index);
-    for (const member of this.all()) setKey(index, member.name, keyOf(member));
+    const all = withoutFormerSegments(this.#pools.map((pool) => pool.members()));
+    for (const member of all) setKey(index, member.name, keyOf(member));
   }
 
   /** The names of the members with a key. `keyOf` must be a constant, since it names the index. */
