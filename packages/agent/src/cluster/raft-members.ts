@@ -15,11 +15,12 @@ import type { ServerParts } from './server-module.js';
 const RECONCILE_INTERVAL_MS = 60_000;
 
 export interface RaftMembersOptions
-  extends Pick<ServerParts, 'lanServers' | 'pruned' | 'isBelieved' | 'clusterId'> {
+  extends Pick<ServerParts, 'pruned' | 'isBelieved' | 'clusterId'> {
   readonly context: Pick<AgentContext, 'clock' | 'rng' | 'logger'> & {
     readonly conditions?: Conditions;
     readonly config: Pick<AgentContext['config'], 'datacenter'>;
   };
+  readonly lanServers: () => readonly PoolMember[];
   readonly raft: Raft<unknown>;
   readonly holder: Pick<ServerParts['holder'], 'state'>;
   /** Whether new servers join without a vote. Autopilot gives them a vote once they are stable. */
