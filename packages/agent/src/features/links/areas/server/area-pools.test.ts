@@ -114,7 +114,7 @@ function rig(wanGateways: readonly Endpoint[] = []): Rig {
       return pool as unknown as Serf;
     },
     wantedAreas: () => wanted,
-    lan: { members: () => lan } as unknown as Serf,
+    lanServers: () => lan,
     memory: createAreaMemory({ directory: undefined, logger: silentLogger }),
     firstJoins,
     openPaths: () => () => undefined,
