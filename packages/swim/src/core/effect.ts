@@ -2,7 +2,6 @@ import type { Endpoint } from '@konsul/runtime/core';
 import type { RejectReason } from './codec.js';
 import type { SwimEvent } from './event.js';
 import type { CommandId, StreamId } from './input.js';
-import type { SizeWarning } from './size-watch.js';
 
 /** The reason to reject input from a peer. Rejects are counted by reason and never stop the member. */
 export type SwimRejectReason =
@@ -84,6 +83,14 @@ export type SwimOutcome =
       readonly isOwn: boolean;
     }
   | { readonly type: 'failed'; readonly reason: SwimFailureReason; readonly detail: string };
+
+/** Says that a cluster nears a size at which nobody can join it. */
+export interface SizeWarning {
+  /** `members`: `memberCountMax`. `bytes`: the largest push-pull message that a member accepts. */
+  readonly limit: 'members' | 'bytes';
+  readonly size: number;
+  readonly sizeMax: number;
+}
 
 /** One measurement. Names are those of memberlist without its prefix. */
 export interface SwimMeasurement {

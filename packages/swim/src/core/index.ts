@@ -26,6 +26,7 @@ export type { MergeCheck, SwimDelegate } from './delegate.js';
 export type {
   JoinFailure,
   PeerFaultKind,
+  SizeWarning,
   SwimEffect,
   SwimFailureReason,
   SwimMeasurement,
@@ -44,7 +45,6 @@ export type {
 export type { Member, MemberState } from './member.js';
 export { isLive } from './member.js';
 export type * from './messages.js';
-export type { SizeWarning } from './size-watch.js';
 export { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 export { remainingSuspicionMs, suspicionTimeoutMinMs } from './suspicion.js';
 export { SwimCore } from './swim-core.js';

@@ -1,25 +1,24 @@
-import type { SwimContext } from './context.js';
+import type { SizeWarning, SwimEffect } from './effect.js';
 
 /** The warning begins at this share of a limit, and ends below the lower one, so it does not flap. */
 const WARNING_RATIO = 0.7;
 const CLEARING_RATIO = 0.6;
 
-/** Says that a cluster nears a size at which nobody can join it. */
-export interface SizeWarning {
-  /** `members`: `memberCountMax`. `bytes`: the largest push-pull message that a member accepts. */
-  readonly limit: 'members' | 'bytes';
-  readonly size: number;
-  readonly sizeMax: number;
+interface SizeWatchParts {
+  readonly table: { readonly liveCount: number };
+  readonly config: { readonly memberCountMax: number };
+  emit(effect: SwimEffect): void;
 }
 
 /** Compares the cluster with the limits of its size, in constant time. Not in SWIM or memberlist. */
 export class SizeWatch {
-  readonly #context: SwimContext;
+  readonly #context: SizeWatchParts;
   /** The length of the latest state that we have sent. */
   #stateBytes = 0;
+  #stateBytesMax = Number.POSITIVE_INFINITY;
   #isWarning = false;
 
-  constructor(context: SwimContext) {
+  constructor(context: SizeWatchParts) {
     this.#context = context;
   }
 
@@ -28,7 +27,8 @@ export class SizeWatch {
     return this.#isWarning ? this.#nearest() : undefined;
   }
 
-  noteState(lengthBytes: number): void {
+  noteState(lengthBytes: number, bytesMax: number = Number.POSITIVE_INFINITY): void {
+    this.#stateBytesMax = bytesMax;
     this.#stateBytes = lengthBytes;
   }
 
@@ -44,8 +44,8 @@ export class SizeWatch {
 
   /** Members that are gone make room in the table, but count in the state. */
   #nearest(): SizeWarning {
-    const { table, config, codec } = this.#context;
-    const bytesMax = codec.streamBytesMax?.() ?? Number.POSITIVE_INFINITY;
+    const { table, config } = this.#context;
+    const bytesMax = this.#stateBytesMax;
     return this.#stateBytes / bytesMax > table.liveCount / config.memberCountMax
       ? { limit: 'bytes', size: this.#stateBytes, sizeMax: bytesMax }
       : { limit: 'members', size: table.liveCount, sizeMax: config.memberCountMax };

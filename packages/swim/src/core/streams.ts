@@ -323,7 +323,7 @@ export class Streams {
     const bytes = encoded ?? this.#context.codec.encodeStream(message, { side: stream.side });
     if (message.type === 'push-pull') {
       this.#context.measure('sample', 'size.local', bytes.length);
-      this.#context.sizeWatch.noteState(bytes.length);
+      this.#context.sizeWatch.noteState(bytes.length, this.#context.codec.streamBytesMax?.());
     }
     this.#context.emit({ type: 'write-stream', streamId: stream.id, bytes });
   }

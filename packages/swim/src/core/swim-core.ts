@@ -5,7 +5,7 @@ import { Commands } from './commands.js';
 import type { SwimConfig } from './config.js';
 import { SwimContext, type SwimCoreOptions } from './context.js';
 import { onSuspicionTimeout } from './dead-rule.js';
-import type { SwimEffect } from './effect.js';
+import type { SizeWarning, SwimEffect } from './effect.js';
 import { Gossiper } from './gossip.js';
 import { HeldTimers } from './held-timers.js';
 import { Inbox } from './inbox.js';
@@ -19,7 +19,6 @@ import { Prober } from './probe.js';
 import { PushPull } from './push-pull.js';
 import { Reachability } from './reachability.js';
 import { Relays } from './relay.js';
-import type { SizeWarning } from './size-watch.js';
 import { Streams } from './streams.js';
 import { isFailureTimer, isProbeStep, type SwimTimer } from './timer.js';
 
