@@ -84,6 +84,14 @@ export type SwimOutcome =
     }
   | { readonly type: 'failed'; readonly reason: SwimFailureReason; readonly detail: string };
 
+/** Says that a cluster nears a size at which nobody can join it. */
+export interface SizeWarning {
+  /** `members`: `memberCountMax`. `bytes`: the largest push-pull message that a member accepts. */
+  readonly limit: 'members' | 'bytes';
+  readonly size: number;
+  readonly sizeMax: number;
+}
+
 /** One measurement. Names are those of memberlist without its prefix. */
 export interface SwimMeasurement {
   readonly kind: 'counter' | 'gauge' | 'sample';
@@ -116,6 +124,8 @@ export type SwimEffect =
       readonly peer: Endpoint;
       readonly isOver: boolean;
     }
+  /** The cluster nears a limit of its size, or has shrunk again. For the log. */
+  | { readonly type: 'size-warning'; readonly warning: SizeWarning; readonly isOver: boolean }
   /** Two members use the same name. For the log. */
   | { readonly type: 'name-conflict'; readonly existing: Endpoint; readonly other: Endpoint }
   | { readonly type: 'complete'; readonly commandId: CommandId; readonly outcome: SwimOutcome }

@@ -26,6 +26,7 @@ export type { MergeCheck, SwimDelegate } from './delegate.js';
 export type {
   JoinFailure,
   PeerFaultKind,
+  SizeWarning,
   SwimEffect,
   SwimFailureReason,
   SwimMeasurement,

@@ -5,7 +5,7 @@ import { Commands } from './commands.js';
 import type { SwimConfig } from './config.js';
 import { SwimContext, type SwimCoreOptions } from './context.js';
 import { onSuspicionTimeout } from './dead-rule.js';
-import type { SwimEffect } from './effect.js';
+import type { SizeWarning, SwimEffect } from './effect.js';
 import { Gossiper } from './gossip.js';
 import { HeldTimers } from './held-timers.js';
 import { Inbox } from './inbox.js';
@@ -106,6 +106,11 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     return this.#context.table.liveCount;
   }
 
+  /** Set while the cluster is near a size at which nobody can join it. */
+  get sizeWarning(): SizeWarning | undefined {
+    return this.#context.sizeWatch.warning;
+  }
+
   /** Largest payload of the `broadcast` command in bytes. A longer one fits into no packet. */
   get broadcastBytesMax(): number {
     return broadcastBytesMax(this.#context);
@@ -147,6 +152,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     this.#context.nowMs = nowMs;
     this.#inbox.takeNews();
     this.#streams.endTurn();
+    this.#context.sizeWatch.check();
     return this.#finishCall();
   }
 

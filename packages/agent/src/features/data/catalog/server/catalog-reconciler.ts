@@ -7,7 +7,7 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
-import { awaitedNode, awaitedNodeTable, endWaitsCommand } from '../awaited-nodes.js';
+import { awaitedNode, endWaitsCommand } from '../awaited-nodes.js';
 import { type CatalogCommand, catalogCommandCodec } from '../commands.js';
 import type { CatalogNode } from '../model.js';
 import { SERF_CHECK_ID, SERVER_SERVICE } from '../reserved-names.js';
@@ -39,7 +39,7 @@ const RECENT_RESTORE_MS = 10 * 60_000;
 const BATCH_COMMAND_COUNT = 128;
 
 /** The parts of a server that the reconciler uses. */
-export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved'> & {
+export type CatalogReconcilerParts = Pick<ServerParts, 'pruned' | 'isBelieved'> & {
   readonly context: Pick<
     ServerParts['context'],
     'clock' | 'rng' | 'logger' | 'metrics' | 'turns'
@@ -47,6 +47,8 @@ export type CatalogReconcilerParts = Pick<ServerParts, 'lanMembers' | 'pruned' |
     readonly conditions: Conditions;
     readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'>;
   };
+  /** Lists the members of the LAN pool and of all segments, with one entry for each name. */
+  readonly lanMembers: (pace: Pace) => readonly PoolMember[] | Promise<readonly PoolMember[]>;
   /** The entry of `lanMembers` with this name, without a walk through all. */
   readonly lanMember: (name: string) => PoolMember | undefined;
   readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
@@ -68,8 +70,9 @@ export class CatalogReconciler {
   readonly #startedAtMs: number;
   readonly #stopListening: () => void;
   #reservations: ReadonlyMap<string, number> = new Map();
-  /** Undefined while the next comparison must cover everything. */
-  #related: RelatedMembers | undefined;
+  #related = new RelatedMembers();
+  /** Whether the next comparison must cover everything. */
+  #isAllDue = true;
   readonly #changedNames = new Set<string>();
   #cancelWake: Cancel | undefined;
   #allDueAtMs = 0;
@@ -105,19 +108,19 @@ export class CatalogReconciler {
     const { context, backupCount } = this.#parts;
     const isRecent = context.clock.nowMs() - this.#replacedAtMs <= RECENT_RESTORE_MS;
     if (!isRecent) this.#announcedBackupCount = backupCount();
-    this.#related = undefined;
+    this.#isAllDue = true;
     this.#work.begin();
   }
 
   end(): void {
     this.#reservations = new Map();
-    this.#related = undefined;
+    this.#related = new RelatedMembers();
     this.#changedNames.clear();
     this.#work.end();
   }
 
   membersChanged(): void {
-    this.#related = undefined;
+    this.#isAllDue = true;
     this.#work.trigger();
   }
 
@@ -137,15 +140,14 @@ export class CatalogReconciler {
     const { clock, turns, metrics } = this.#parts.context;
     const startedAtMs = clock.nowMs();
     const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
-    const related = this.#related;
     const names = [...this.#changedNames];
     this.#changedNames.clear();
     try {
       // Only a comparison of everything can tell which reservations have ended.
-      const isPartial = related !== undefined && names.length > 0 && this.#reservations.size === 0;
-      await (isPartial ? this.#compareChanged(names, related, pace) : this.#compareAll(pace));
+      const isPartial = !this.#isAllDue && names.length > 0 && this.#reservations.size === 0;
+      await (isPartial ? this.#compareChanged(names, pace) : this.#compareAll(pace));
     } catch (error) {
-      this.#related = undefined;
+      this.#isAllDue = true;
       throw error;
     }
     metrics.sample('leader.reconcile', clock.nowMs() - startedAtMs);
@@ -154,13 +156,14 @@ export class CatalogReconciler {
   async #compareAll(pace: Pace): Promise<void> {
     const { context, holder, lanMembers, pruned } = this.#parts;
     const backupCount = this.#parts.backupCount();
-    const present = lanMembers();
-    const related = new RelatedMembers();
-    this.#related = related;
+    this.#isAllDue = false;
     this.#allDueAtMs = context.clock.nowMs() + RECONCILE_INTERVAL_MS;
-    for (const member of present) {
-      related.add(member);
-      await pace.spend();
+    const present = await lanMembers(pace);
+    await this.#relate(present, pace);
+    // The records outnumber the members if some were forgotten since the last comparison.
+    if (this.#related.size > present.length) {
+      this.#related = new RelatedMembers();
+      await this.#relate(present, pace);
     }
     // Until this server has had time to learn of all members, remove only the nodes of pruned
     // members: any other unlisted member may still be alive.
@@ -179,11 +182,16 @@ export class CatalogReconciler {
     this.#announcedBackupCount = backupCount;
   }
 
-  async #compareChanged(
-    changed: readonly string[],
-    related: RelatedMembers,
-    pace: Pace,
-  ): Promise<void> {
+  async #relate(members: readonly PoolMember[], pace: Pace): Promise<void> {
+    const related = this.#related;
+    for (const member of members) {
+      related.set(member);
+      await pace.spend();
+    }
+  }
+
+  async #compareChanged(changed: readonly string[], pace: Pace): Promise<void> {
+    const related = this.#related;
     const { holder, lanMember, pruned } = this.#parts;
     const names = new Set<string>();
     for (const name of changed) {
@@ -210,7 +218,7 @@ export class CatalogReconciler {
     nodes: () => Iterable<GossipNode>,
     pace: Pace,
   ): Promise<void> {
-    const { context, holder, isBelieved } = this.#parts;
+    const { context, holder, consensus, isBelieved } = this.#parts;
     const { clock, logger, config } = context;
     const { nodeName, datacenter } = config;
     const commands: CatalogCommand[] = [];
@@ -223,10 +231,13 @@ export class CatalogReconciler {
       });
     const clones = new CloneFilter(holder.state, clock.nowMs(), this.#reservations);
     const members: PoolMember[] = [];
+    const arrived: string[] = [];
     for (const member of clones.followed(present)) {
-      members.push(member);
       await pace.spend();
+      if (member === undefined) continue;
+      members.push(member);
       if (!isBelieved(member)) continue;
+      if (awaitedNode(holder.state, member.name)) arrived.push(member.name);
       const current = catalogViewOf(holder.state, member.name);
       const action = catalogActionFor(member, current, nodeName);
       if (action === undefined) continue;
@@ -247,7 +258,8 @@ export class CatalogReconciler {
     }
     await propose();
     if (failures.length > 0) throw failures[0];
-    await this.#endWaits(members);
+    // End the wait for the imported nodes whose agents have joined.
+    if (arrived.length > 0) await consensus.propose(entryOf(endWaitsCommand, { nodes: arrived }));
   }
 
   #noteClones(filter: CloneFilter): void {
@@ -260,16 +272,6 @@ export class CatalogReconciler {
     // The interval of `#work` begins anew after each change, so it may never end in a large pool.
     const atMs = Math.min(this.#allDueAtMs, ...filter.reservations.values());
     this.#cancelWake = clock.schedule(atMs, () => this.membersChanged());
-  }
-
-  /** Ends the wait for the imported nodes whose agents have joined. */
-  async #endWaits(members: readonly PoolMember[]): Promise<void> {
-    const { holder, consensus, isBelieved } = this.#parts;
-    if (treeOf(holder.state, awaitedNodeTable).size === 0) return;
-    const nodes = members
-      .filter((member) => isBelieved(member) && awaitedNode(holder.state, member.name))
-      .map(({ name }) => name);
-    if (nodes.length > 0) await consensus.propose(entryOf(endWaitsCommand, { nodes }));
   }
 
   async #proposeAll(commands: readonly CatalogCommand[]): Promise<void> {

@@ -183,7 +183,10 @@ export class StateImages {
     const pace = paceOf(this.#options.clock);
     const steps = reader.finishInSteps();
     let step = steps.next();
-    for (; step.done !== true; step = steps.next()) await pace.spend();
+    for (; step.done !== true; step = steps.next()) {
+      await checkRoom?.();
+      await pace.spend();
+    }
     await checkRoom?.();
     const state = step.value;
     if ('message' in state) throw new RequestError('INVALID', state.message);
