@@ -11,7 +11,7 @@ import {
   nodeName,
   range,
   SLOT_COUNT,
-  serviceSize,
+  serviceName,
 } from '../../test-support/load/catalogue/rows.mjs';
 import { memoryOf } from '../../test-support/load/machine.mjs';
 import { cpuMsOf, mainThreadMsOf, peakResidentMbOf } from './use.mjs';
@@ -51,10 +51,13 @@ async function liveBytesWhenEmpty(side, directory) {
 
 /** Checks the number of services, and the sizes of some services and nodes. */
 async function checkCatalogue({ host }, nodeCount) {
-  const counts = range(SLOT_COUNT).map((slot) => Math.ceil(nodeCount / serviceSize(slot)));
-  const { consul, ...services } = await getJson(host, '/v1/catalog/services');
-  const serviceCount = counts.reduce((sum, count) => sum + count);
-  assert.equal(Object.keys(services).length, serviceCount, 'services are missing');
+  const names = range(nodeCount).flatMap((node) =>
+    range(SLOT_COUNT).map((slot) => serviceName(node, slot)),
+  );
+  const services = Object.keys(await getJson(host, '/v1/catalog/services'));
+  // A server registers some services itself.
+  const listed = services.filter((name) => !/^[ck]onsul/.test(name));
+  assert.deepEqual(listed.sort(), [...new Set(names)].sort());
   const everywhere = await getJson(host, '/v1/health/checks/node-exporter');
   assert.equal(everywhere.length, nodeCount, 'checks of a service are missing');
   for (const name of [0, nodeCount >> 1, nodeCount - 1].map(nodeName)) {
