@@ -23,16 +23,14 @@ const names = fc.tuple(
   fc.string({ unit: letter, maxLength: 2 }),
   fc.string({ unit: letter, maxLength: 3 }),
 );
-const row = fc
-  .tuple(names, fc.nat(50))
-  .map(
-    ([[group, name], modifyIndex]): Row => ({
-      group,
-      name,
-      key: tableKey(group, name),
-      modifyIndex,
-    }),
-  );
+const row = fc.tuple(names, fc.nat(50)).map(
+  ([[group, name], modifyIndex]): Row => ({
+    group,
+    name,
+    key: tableKey(group, name),
+    modifyIndex,
+  }),
+);
 /** A key, or its beginning, which may end inside a name or a character. */
 const position = fc.tuple(row, fc.nat(8)).map(([{ key }, length]) => key.slice(0, length));
 
