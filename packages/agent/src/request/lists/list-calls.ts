@@ -41,9 +41,9 @@ export class ListCalls {
   /** @param bytesMax - the bound of the lists that this agent holds. */
   constructor(options: ListCallsOptions, bytesMax: number = 2 * LIST_WEIGHT_MAX) {
     this.#held = new HeldLists(bytesMax);
-    // One list must leave room for others.
+    // One list must leave room for its references, and for short lists.
     this.#weightMax = Math.floor(
-      Math.max(LIST_WEIGHT_MAX, Math.min(PARTS_WEIGHT_MAX, bytesMax / 2)),
+      Math.max(LIST_WEIGHT_MAX, Math.min(PARTS_WEIGHT_MAX, bytesMax * (7 / 8))),
     );
     this.#options = options;
   }

@@ -66,6 +66,11 @@ export class Part implements Run {
     return this.#digest;
   }
 
+  /** The bytes, for a list so long that keeping them would only push out those of other lists. */
+  passingBytes(): Uint8Array {
+    return this.#slot?.bytes ?? this.#kind.endpoint.response.encode(this.items);
+  }
+
   bytes(): Uint8Array {
     this.#slot ??= { bytes: undefined };
     if (this.#slot.bytes !== undefined) return this.#slot.bytes;

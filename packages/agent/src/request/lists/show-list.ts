@@ -48,7 +48,9 @@ export async function showList(
     const items = parts.flatMap((part) => part.items);
     return Answer.ofValue(endpoint, items, metadata);
   }
-  const whole = (): AsyncIterable<Uint8Array> => messagesOf(parts, (part) => part.bytes(), pace);
+  const encode = (part: Part): Uint8Array =>
+    sharedWeight > LIST_WEIGHT_MAX ? part.passingBytes() : part.bytes();
+  const whole = (): AsyncIterable<Uint8Array> => messagesOf(parts, encode, pace);
   // A caller in this process needs no bytes.
   if (call.longAnswerUse === 'parts') {
     return Answer.ofParts(endpoint, { values, messages: whole, sharedWeight }, metadata);

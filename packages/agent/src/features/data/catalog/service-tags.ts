@@ -2,6 +2,7 @@ import type { AclPermissions } from '../../../request/access-rule.js';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import { isSame } from '../../../store/structural-equality.js';
 import { SubtreeDigests } from '../../../store/subtree-digests.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { NodeService } from './model.js';
@@ -58,7 +59,7 @@ export interface Part {
   readonly service: string;
   /** The same for all spellings. */
   readonly key: ByteString;
-  /** In any order. */
+  /** Sorted. */
   readonly tags: readonly string[];
   readonly instances: readonly NodeService[];
 }
@@ -84,7 +85,7 @@ export function partOf(service: string, instances: readonly NodeService[]): Part
 function tagsOf(tagged: readonly Pick<Part, 'tags'>[]): string[] {
   const tags = new Set<string>();
   for (const one of tagged) for (const tag of one.tags) tags.add(tag);
-  return [...tags];
+  return [...tags].sort();
 }
 
 function append<Item>(lists: Map<string, Item[]>, name: string, item: Item): void {
@@ -139,7 +140,9 @@ class JoinedParts implements ServiceTags {
 
   constructor(service: string, parts: readonly Part[]) {
     this.service = service;
-    this.tags = tagsOf(parts).sort();
+    const { tags } = parts[0] as Part;
+    // Most instances of a service have the same tags.
+    this.tags = parts.every((part) => isSame(part.tags, tags)) ? tags : tagsOf(parts);
     this.#parts = parts;
   }
 
