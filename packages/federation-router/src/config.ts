@@ -20,6 +20,11 @@ export interface RouterConfig {
    */
   readonly rebalanceConnectionsPerSecond: number;
   /**
+   * Largest random share that is added to an interval which has grown with the pool. Without it,
+   * members that started together keep moving together. 0 to 1, default 0.
+   */
+  readonly rebalanceLoadJitterRatio?: number;
+  /**
    * Longest time between two pings to a server that does not answer. Default 10 s.
    * Consul has no such setting.
    */
@@ -37,6 +42,7 @@ const bounds: Readonly<Record<keyof RouterConfig, readonly [min: number, max: nu
   rebalanceIntervalMs: [1000, 3_600_000],
   rebalanceJitterMs: [0, 3_600_000],
   rebalanceConnectionsPerSecond: [1, 10_000],
+  rebalanceLoadJitterRatio: [0, 1],
   offlineCheckIntervalMs: [1000, 3_600_000],
 };
 
@@ -51,7 +57,7 @@ export function resolveRouterConfig(partial: Partial<RouterConfig> = {}): Router
     if (!Object.hasOwn(bounds, key))
       refuseOption(unknownOption(`config.${key}`, Object.keys(bounds)));
   }
-  for (const key of Object.keys(bounds) as (keyof RouterConfig)[]) {
+  for (const key of Object.keys(config) as (keyof RouterConfig)[]) {
     const problem = option.number(...bounds[key])(config[key], key);
     if (problem !== undefined) refuseOption(problem);
   }

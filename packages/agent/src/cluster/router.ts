@@ -17,7 +17,7 @@ export function createRouter(context: AgentContext, ping: ServingPing): Federati
   return createFederationRouter({
     localDatacenter: config.datacenter,
     ping,
-    config: { rebalanceConnectionsPerSecond: MOVES_PER_SECOND },
+    config: { rebalanceConnectionsPerSecond: MOVES_PER_SECOND, rebalanceLoadJitterRatio: 0.5 },
     clock,
     rng,
     logger,

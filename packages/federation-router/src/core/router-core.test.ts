@@ -193,16 +193,35 @@ describe('checking a server list', () => {
     expect(core.servers('wan', 'dc2')).toHaveLength(2);
   });
 
-  test('the time between checks grows with the size of the pool, and so does its jitter', () => {
+  test('the time between checks grows with the size of the pool', () => {
     const core = createFilledCore();
     core.step({ type: 'area-resized', areaId: 'wan', memberCount: 100_000 }, 0);
-    const ratios = Array.from({ length: 500 }, () => {
+    const nowMs = core.nextDeadlineMs() ?? 0;
+    answerPings(core, core.step({ type: 'tick' }, nowMs), { nowMs, isAlive: () => true });
+    expect((core.nextDeadlineMs() ?? 0) - nowMs).toBeCloseTo((100_000 * 15.625) / 3, 6);
+  });
+
+  test.each([
+    [{ rebalanceIntervalMs: 1000 }, 3400, 53.125, 61],
+    [{ rebalanceLoadJitterRatio: 0.5 }, 64_000, 1000, 1500],
+    [{ rebalanceLoadJitterRatio: 0.5 }, 10, 120, 180],
+  ])('with %o, checks in a pool of %i are %d to %d s apart', (given, memberCount, min, max) => {
+    const core = new RouterCore({
+      localDatacenter: 'dc1',
+      timings: { ...timings, ...given },
+      rng: seededRng(1),
+      distanceOf: () => 0,
+    });
+    core.step({ type: 'area-added', areaId: 'wan' }, 0);
+    core.step({ type: 'server-joined', areaId: 'wan', server: server('s1') }, 0);
+    core.step({ type: 'area-resized', areaId: 'wan', memberCount }, 0);
+    const seconds = Array.from({ length: 500 }, () => {
       const nowMs = core.nextDeadlineMs() ?? 0;
       answerPings(core, core.step({ type: 'tick' }, nowMs), { nowMs, isAlive: () => true });
-      return ((core.nextDeadlineMs() ?? 0) - nowMs) / ((100_000 * 15.625) / 3);
+      return ((core.nextDeadlineMs() ?? 0) - nowMs) / 1000;
     });
-    expect(Math.min(...ratios)).toBeCloseTo(1.005, 2);
-    expect(Math.max(...ratios)).toBeCloseTo(1.495, 2);
+    expect(Math.min(...seconds) / min).toBeCloseTo(1, 1);
+    expect(Math.max(...seconds) / max).toBeCloseTo(1, 1);
   });
 
   test('near servers are pinged first', () => {

@@ -1,4 +1,4 @@
-import { type ProtocolCore, type Rng, randomBetween, unreachable } from '@konsul/runtime/core';
+import { type ProtocolCore, type Rng, randomRatio, unreachable } from '@konsul/runtime/core';
 import { AreaTable, type ListedDatacenter } from './area-table.js';
 import type { Breaker } from './breaker.js';
 import {
@@ -68,6 +68,7 @@ export interface RouterTimings {
   readonly rebalanceIntervalMs: number;
   readonly rebalanceJitterMs: number;
   readonly rebalanceConnectionsPerSecond: number;
+  readonly rebalanceLoadJitterRatio?: number;
   readonly offlineCheckIntervalMs: number;
 }
 
@@ -367,11 +368,11 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   #scheduleCheck({ area, list }: ListedDatacenter, nowMs: number): void {
     const { timings, rng } = this.#options;
     list.check = undefined;
-    const jitteredMs =
-      timings.rebalanceIntervalMs + randomBetween(rng, 0, timings.rebalanceJitterMs);
+    const ratio = randomRatio(rng);
+    const jitteredMs = timings.rebalanceIntervalMs + ratio * timings.rebalanceJitterMs;
     const perServerMs = 1000 / timings.rebalanceConnectionsPerSecond;
     const loadMs = (area.memberCount * perServerMs) / Math.max(1, list.servers.length);
-    // The jitter grows too. Otherwise members that started together would keep moving together.
-    list.nextCheckAtMs = nowMs + jitteredMs * Math.max(1, loadMs / timings.rebalanceIntervalMs);
+    const loadJitterMs = ratio * loadMs * (timings.rebalanceLoadJitterRatio ?? 0);
+    list.nextCheckAtMs = nowMs + Math.max(jitteredMs, loadMs + loadJitterMs);
   }
 }

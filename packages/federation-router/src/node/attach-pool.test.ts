@@ -89,7 +89,6 @@ function attached(
   const router = createFederationRouter({
     localDatacenter: 'dc1',
     ping: () => Promise.resolve(true),
-    config: { rebalanceJitterMs: 0 },
     clock,
   });
   const detach = attachPool({ router, areaId: 'wan', pool, toServer, rng });

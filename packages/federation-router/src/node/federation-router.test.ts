@@ -191,7 +191,7 @@ describe('a check of a server list', () => {
   });
 
   test('happens less often in a larger pool', async () => {
-    const bench = new RouterBench({ config: { rebalanceJitterMs: 0 } }).fill('s1');
+    const bench = new RouterBench().fill('s1');
     bench.alive.add('s1');
     bench.router.resizeArea('wan', 64 * 1_000);
     await bench.pass(REBALANCE_MS);
