@@ -238,7 +238,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'GlobalLock.Apply': refused('key:write')({ action: 'renew', key: 'global/x' }),
   'GlobalLock.Decide': refused('key:write')({ request: { action: 'renew', key: 'global/x' } }),
   // Each output has a token of its own; sim/large-datacenter.test.ts tests their rights.
-  'Health.CheckOutputs': open,
+  'Health.CheckOutputs': anybody,
   'Health.ChecksInState': instances({ name: 'any' }),
   'Health.ConnectNodes': refused('service:read')({ service: 'x' }),
   'Health.NodeChecks': instances({ name: 'n1' }),

@@ -314,7 +314,7 @@ export function sendCoordinates(
     requester,
     token: () => agentTokenOf(config),
     // An idle agent sends nothing else as often, so this is the first sign of a lost link or token.
-    onOutcomeChanged: () => local.serverAppeared(),
+    onOutcomeChanged: () => local.doubtSync(),
     clock,
     rng,
     logger,

@@ -4,7 +4,6 @@ import { randomUuid } from '@konsul/runtime';
 import type { AgentContext } from '../cluster/agent-context.js';
 import { Client } from '../cluster/client.js';
 import { openKeyrings } from '../cluster/gossip/keyrings.js';
-import { decodeServerTags } from '../cluster/gossip/member-tags.js';
 import { cacheShareOf } from '../cluster/heap/heap-rule.js';
 import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
@@ -15,7 +14,6 @@ import { PersistedTokens } from '../control/agent-tokens.js';
 import { createLiveConfig } from '../control/live-config.js';
 import { leaveInTime, stopInSteps } from '../control/stop-steps.js';
 import { AgentError, isAgentError } from '../errors.js';
-import { RESTORED_EVENT } from '../features/data/catalog/reserved-names.js';
 import { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
 import { Prober } from '../features/operations/explain/server/prober.js';
 import { FarServers } from '../features/operations/operator/server/far-servers.js';
@@ -47,6 +45,7 @@ import { createXdsListeners } from './agent-xds.js';
 import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
 import { openOwnDirectory } from './own-directory.js';
 import { reloadAgent } from './reload-agent.js';
+import { syncAtEvents } from './sync-at-events.js';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -186,7 +185,7 @@ class RunningAgent implements AgentRun {
       sendCoordinates(this.#context, { member, requester, local }),
       compareClocks(this.#context, transport),
     );
-    syncAtEvents(member, local);
+    syncAtEvents(member.lan, local);
     if (member instanceof Server) await member.group.replayed();
     await http.start();
     const dns = createDnsListeners({ config, requester, context: this.#context });
@@ -355,14 +354,4 @@ export interface Parts {
   readonly watches: Watches;
   readonly proxies: OwnProxies;
   readonly xds: XdsListeners | undefined;
-}
-
-/** Tells the agent's services of the events after which the catalogue may lack them. */
-function syncAtEvents(member: Server | Client, local: LocalServicesRuntime): void {
-  member.lan.on('member-join', (members) => {
-    if (members.some(({ tags }) => decodeServerTags(tags) !== undefined)) local.serverAppeared();
-  });
-  member.lan.on('user-event', ({ name }) => {
-    if (name === RESTORED_EVENT) local.catalogRestored();
-  });
 }

@@ -160,6 +160,12 @@ export class AntiEntropy {
     this.#scheduleFullSync(clock.nowMs() + delayMs);
   }
 
+  /** Compares everything as soon as after a failure, because the last comparison may be void. */
+  doubtSync(): void {
+    this.#isInSync = false;
+    this.serverAppeared();
+  }
+
   /** Compares everything soon, because a backup has replaced the catalogue. */
   catalogRestored(): void {
     const { clock, timing, logger } = this.#options;
@@ -211,13 +217,12 @@ export class AntiEntropy {
       for (const removal of overwrittenRemovals(state.outOfSync)) state.settle(removal);
       const operations = planSync(state, state.outOfSync);
       const isPushed = await this.#push(operations);
-      const isBatching = state.heldOutputs.due.size > 1;
-      if (isBatching) await this.#sender.sendOutputs();
+      const isBatchSent = state.heldOutputs.due.size > 1 && (await this.#sendOutputs());
       isInSync = isPushed;
       // Each pass makes one write for outputs, so that a change of status waits for no more.
       if (state.heldOutputs.hasReleased) this.#want('changes');
       this.#isReachable = true;
-      if (isFull || isBatching || operations.length > 0) this.#noteContact();
+      if (isFull || isBatchSent || operations.length > 0) this.#noteContact();
     } catch (error) {
       if (this.#stopping.signal.aborted) return;
       this.#isReachable = false;
@@ -238,6 +243,14 @@ export class AntiEntropy {
       const delayMs = isOutdated ? timing.restoredDelayMs() : timing.fullSyncDelayMs();
       this.#scheduleFullSync(clock.nowMs() + delayMs);
     }
+  }
+
+  async #sendOutputs(): Promise<boolean> {
+    const { state, clock, timing } = this.#options;
+    if (await this.#sender.sendOutputs()) return true;
+    state.heldOutputs.postpone(clock.nowMs() + timing.retryDelayMs());
+    this.#armOutputTimer();
+    return false;
   }
 
   #noteContact(): void {

@@ -87,9 +87,10 @@ export class CatalogSender {
    * Sends one batch of the outputs that are due. Those that the servers do not take are left to
    * ordinary registrations, which handle refused tokens and reach servers of older releases.
    *
+   * @returns false if the batch was refused because of load; its outputs are then still due.
    * @throws as {@link send} does.
    */
-  async sendOutputs(): Promise<void> {
+  async sendOutputs(): Promise<boolean> {
     const { state, requester, signal, agentToken } = this.#options;
     const { node, checks, heldOutputs } = state;
     const outputs = this.#takeBatch();
@@ -101,8 +102,10 @@ export class CatalogSender {
       );
       for (const id of (leftOut instanceof RequestError ? ids : leftOut).filter(isKept))
         heldOutputs.unbatch(id);
+      return true;
     } catch (error) {
       for (const id of ids.filter(isKept)) heldOutputs.putBack(id);
+      if (error instanceof RequestError && error.code === 'RATE_LIMITED') return false;
       throw error;
     }
   }

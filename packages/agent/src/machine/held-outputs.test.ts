@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { LocalRig, localConfig } from '../../test/local/local-rig.js';
-import { RequestError, unknownEndpoint } from '../request/request-error.js';
+import { writeOutputs } from '../features/data/health/server/write-outputs.js';
+import { leaderOverloaded, RequestError, unknownEndpoint } from '../request/request-error.js';
 
 const BATCH = 'Health.CheckOutputs';
 const LONGEST_MS = 450_000;
@@ -25,7 +26,8 @@ async function holding(count: number, output = 'two') {
   const stored = () => rig.requester.checks('n1');
   const outputs = () => [...new Set(stored().map((check) => check.output))];
   const writeCount = () => new Set(stored().map(({ modifyIndex }) => modifyIndex)).size;
-  return { requester: rig.requester, local, pass, report, stored, outputs, writeCount };
+  const { requester, conditions } = rig;
+  return { requester, conditions, local, pass, report, stored, outputs, writeCount };
 }
 
 test('all waiting outputs go in one write, within the interval, time after time', async () => {
@@ -78,4 +80,43 @@ test('a batch changes no status, and adds no check', async () => {
   const outputs = changes.map((change) => ({ check: { ...before[0]!, ...change }, token: '' }));
   expect(await requester.writeOutputs({ node, outputs })).toEqual(['c0', 'new']);
   expect(stored()).toEqual(before);
+});
+
+test('a batch that is refused for load waits, and raises no condition', async () => {
+  const { requester, conditions, pass, outputs, writeCount } = await holding(3);
+  const failure = vi.fn().mockReturnValueOnce(leaderOverloaded());
+  requester.failure = (name) => (name === BATCH ? failure() : undefined);
+  const onChanged = vi.fn();
+  conditions.onChanged(onChanged);
+  await pass(LONGEST_MS + 30_000);
+  expect([outputs(), writeCount(), failure.mock.calls.length]).toEqual([['two'], 1, 2]);
+  expect(onChanged).not.toHaveBeenCalled();
+});
+
+test('an oversized batch is refused, and its outputs go with registrations', async () => {
+  const { requester, stored, pass, report, outputs } = await holding(2);
+  const { node } = requester.node('n1')!;
+  const check = { ...stored()[0]!, output: 'é'.repeat(300_000) };
+  const batch = requester.writeOutputs({ node, outputs: [{ check, token: '' }] });
+  await expect(batch).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  const tooLarge = new RequestError('TOO_LARGE', 'too large');
+  requester.failure = (name) => (name === BATCH ? tooLarge : undefined);
+  await report('three');
+  await pass(LONGEST_MS);
+  expect(outputs()).toEqual(['three']);
+});
+
+test('a batch that has waited for room does not undo a newer status', async () => {
+  const { requester, local, stored, pass } = await holding(1);
+  const { node } = requester.node('n1')!;
+  const outputs = [{ check: { ...stored()[0]!, output: 'late' }, token: '' }];
+  const write = async <Result>(_bytes: number, propose: () => Promise<Result>) => {
+    void local.updateTtl('c0', { status: 'critical', output: 'down' });
+    await pass(1);
+    return await propose();
+  };
+  const caller = { neighbour: undefined, permissionsOf: () => () => true, write };
+  const parts = { holder: requester.holder, consensus: requester };
+  expect(await writeOutputs(parts, { node, outputs }, caller)).toEqual(['c0']);
+  expect(stored()).toMatchObject([{ status: 'critical', output: 'down' }]);
 });

@@ -46,6 +46,13 @@ export class HeldOutputs {
     this.#waiting.clear();
   }
 
+  /** Holds back all outputs that are due, since the servers have no time for them. */
+  postpone(untilMs: number): void {
+    const ids = [...this.#due];
+    this.#due.clear();
+    for (const id of ids) this.hold(id, untilMs);
+  }
+
   /** Notes an output that must be sent with a registration of its own. */
   unbatch(id: string): void {
     this.delete(id);

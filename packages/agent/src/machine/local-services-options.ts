@@ -88,6 +88,8 @@ export interface LocalServicesRuntime extends LocalServices {
   isNodeTaken(): boolean;
   /** Updates the catalogue soon, because a new server can be reached. */
   serverAppeared(): void;
+  /** Compares soon at any size, because the link, the token or the servers' data may be lost. */
+  doubtSync(): void;
   /** Compares everything with the catalogue again, because a backup has replaced it. */
   catalogRestored(): void;
   /** Compares everything with the catalogue again, because the agent's own tokens have changed. */

@@ -149,6 +149,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#antiEntropy.serverAppeared();
   }
 
+  doubtSync(): void {
+    this.#antiEntropy.doubtSync();
+  }
+
   catalogRestored(): void {
     this.#antiEntropy.catalogRestored();
   }

@@ -1,5 +1,6 @@
 import { silentLogger } from '@konsul/runtime';
 import { expect, test } from 'vitest';
+import { healthCheckOutputs } from '../features/data/health/check-outputs.js';
 import { answerChanges } from './cache/changes-endpoint.js';
 import type { Endpoint } from './endpoint.js';
 import { createRequestLimits, type RequestRates } from './request-limits.js';
@@ -66,4 +67,9 @@ test('urgent endpoints have buckets of their own, at the same rates', () => {
     admittedOf(endpoint, 50),
   );
   expect(counts).toEqual([20, 10, 20, 20, 10]);
+});
+
+test('batches of outputs share the limit of ordinary writes', () => {
+  const { admittedOf } = rig({ mode: 'enforcing', readRate: -1, writeRate: 1 });
+  expect([admittedOf(put, 4), admittedOf(healthCheckOutputs, 50)]).toEqual([4, 6]);
 });

@@ -1,5 +1,5 @@
 import { type Clock, type Logger, type Metrics, TokenBucket } from '@konsul/runtime';
-import type { Endpoint } from './endpoint.js';
+import { type Endpoint, isWrite } from './endpoint.js';
 import { leaderOverloaded, RequestError } from './request-error.js';
 
 /** The request rates that a server accepts, per second; -1 means no limit. */
@@ -49,10 +49,10 @@ export function createRequestLimits(options: RequestLimitOptions): (endpoint: En
     write: bucketsOf(() => limits().writeRate),
   };
   return (endpoint) => {
-    const { name, kind } = endpoint;
+    const { name } = endpoint;
     const { mode } = limits();
     if (mode === 'disabled' || EXEMPT.test(name)) return;
-    const access = kind === 'write' ? 'write' : 'read';
+    const access = isWrite(endpoint) ? 'write' : 'read';
     if (take[access](endpoint)) return;
     metrics.increment('rpc.rate_limit.exceeded', 1, {
       limit_type: `global/${access}`,

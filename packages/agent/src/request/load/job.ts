@@ -1,6 +1,6 @@
 import type { CancelSignal } from '@konsul/runtime';
 import type { AclPermissions } from '../access-rule.js';
-import type { Endpoint } from '../endpoint.js';
+import { type Endpoint, isWrite } from '../endpoint.js';
 import type { RequestEnvelope } from '../envelope.js';
 import { RequestError } from '../request-error.js';
 import type { TurnSource } from '../turns.js';
@@ -143,8 +143,8 @@ export function timed<Result>(
 
 /** A refusal says that the call had no effect, so the answer to a write must never be refused. */
 function isAnswerQueued(endpoint: Endpoint): boolean {
-  if (endpoint.isUrgent === true || endpoint.kind === 'write') return false;
-  return endpoint.kind === 'read' || (endpoint.isRepeatable && endpoint.refusalIn === undefined);
+  if (endpoint.isUrgent === true || isWrite(endpoint)) return false;
+  return endpoint.kind !== 'server' || (endpoint.isRepeatable && endpoint.refusalIn === undefined);
 }
 
 /** Copies the beginning of a long text, because a slice would keep all of it in memory. */

@@ -3,6 +3,7 @@ import type { ConnectionPool } from '@konsul/rpc';
 import { Cancellation, type Clock, seededRng } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
+import { healthCheckOutputs } from '../../features/data/health/check-outputs.js';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import { stateSchema } from '../../features/state-machine.js';
 import { toHttpError } from '../../kit/http/http-error.js';
@@ -12,7 +13,7 @@ import { type AclPermissions, demandAll, openRule } from '../access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../endpoint.js';
 import { RequestError } from '../request-error.js';
 import { RequestPath } from '../request-path.js';
-import type { ServerRole } from '../server-role.js';
+import type { RequestCaller, ServerRole } from '../server-role.js';
 import { Turns } from '../turns.js';
 import { callerOf } from './cost-ledger.js';
 
@@ -32,6 +33,7 @@ class Scene {
   readonly evidence: unknown[] = [];
   readonly proposals: { readonly bytes: number; readonly apply: () => void }[] = [];
   readonly path: RequestPath;
+  serve = async (_caller: RequestCaller): Promise<unknown> => ({ size: 7 });
   readonly list: ReadEndpoint<Size, readonly Item[], Iterable<Item>> = {
     name: 'Test.List',
     kind: 'read',
@@ -65,7 +67,7 @@ class Scene {
       get state() {
         return holder.state;
       },
-      serve: async () => ({ size: 7 }),
+      serve: (_name: string, _request: unknown, caller: RequestCaller) => this.serve(caller),
       onLeaderChanged: () => () => undefined,
       createWatchSet: () => holder.createWatchSet(),
       propose: ({ length: bytes }: Uint8Array) =>
@@ -179,6 +181,25 @@ test('a small write passes large ones that wait for room in the log', async () =
     expect(proposals.length).toBeLessThanOrEqual(5);
   }
   expect(await Promise.all(large)).toHaveLength(20);
+});
+
+test('a batch of outputs waits behind a flood, and then for room in the log', async () => {
+  const scene = new Scene();
+  const steps: string[] = [];
+  scene.serve = async (caller) => {
+    steps.push('begun');
+    await caller.write?.(20_000, async () => steps.push('proposed'));
+    return [];
+  };
+  void scene.path.write(scene.put, { size: 4_194_304 }, { token: 'careless' });
+  const flood = Promise.all(times(10, () => scene.read('careless', 2)));
+  const batch = scene.path.serve(healthCheckOutputs, { outputs: [] } as never, { token: 'agent' });
+  expect(steps).toEqual([]);
+  await flood;
+  expect(steps).toEqual(['begun']);
+  scene.proposals.shift()?.apply();
+  await batch;
+  expect(steps).toEqual(['begun', 'proposed']);
 });
 
 test('a write that has waited beyond the leadership is not proposed', async () => {

@@ -1,5 +1,5 @@
 import { textsCodec } from '../../../kit/plain-codecs.js';
-import { type AclPermissions, openRule, refusalFor } from '../../../request/access-rule.js';
+import { type AclPermissions, demandAll, refusalFor } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
@@ -12,6 +12,8 @@ import { checkWriteDemands } from '../catalog/write-rights.js';
 
 /** The most checks in one request. It also bounds the tokens that a request makes a server look up. */
 export const OUTPUT_COUNT_MAX = 256;
+/** The size of the largest request. An agent sends the outputs of a larger one with registrations. */
+export const OUTPUT_BYTES_MAX = 524_288;
 
 /** Checks of one node that have a new output and the same status, each with its own token. */
 export interface CheckOutputs {
@@ -26,15 +28,14 @@ export interface CheckOutput {
 
 /**
  * Writes the outputs of many services in one registration, which servers of every release apply.
- * Answers with the ids of the checks that it has left out. The rule is open, since each check is
- * judged by its own token.
+ * Answers with the ids of the checks that it has left out. Each check is judged by its own token,
+ * so the token of the request needs no right: it names the caller, for whom the cost counts.
  */
 export const healthCheckOutputs: ServerEndpoint<CheckOutputs, readonly string[]> = {
   name: 'Health.CheckOutputs',
-  // An agent sends one request at a time, so a change of status may wait behind this one.
-  isUrgent: true,
   kind: 'server',
-  rule: openRule,
+  isWrite: true,
+  rule: demandAll(() => []),
   request: messageCodec<CheckOutputs>({
     node: nested(1, nodeCodec as Codec<NodeDefinition>),
     outputs: many(

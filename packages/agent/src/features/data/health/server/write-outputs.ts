@@ -6,7 +6,13 @@ import type { RequestCaller } from '../../../../request/server-role.js';
 import { isFailure } from '../../../../store/apply-entry.js';
 import { catalogRegister } from '../../catalog/endpoints.js';
 import type { CheckDefinition } from '../../catalog/model.js';
-import { type CheckOutputs, isOutputWritable, OUTPUT_COUNT_MAX } from '../check-outputs.js';
+import {
+  type CheckOutputs,
+  healthCheckOutputs,
+  isOutputWritable,
+  OUTPUT_BYTES_MAX,
+  OUTPUT_COUNT_MAX,
+} from '../check-outputs.js';
 
 interface OutputParts {
   readonly holder: Pick<ServerParts['holder'], 'state'>;
@@ -15,14 +21,27 @@ interface OutputParts {
 
 /** Writes the permitted outputs with one entry. @returns the ids of the other checks. */
 export async function writeOutputs(
-  { holder: { state }, consensus }: OutputParts,
-  { node, outputs }: CheckOutputs,
-  caller: Pick<RequestCaller, 'neighbour' | 'permissionsOf'>,
+  parts: OutputParts,
+  request: CheckOutputs,
+  caller: Pick<RequestCaller, 'neighbour' | 'permissionsOf' | 'write'>,
 ): Promise<readonly string[]> {
   if (caller.neighbour !== undefined)
     throw new RequestError('INVALID', 'only agents of this datacenter send outputs of checks');
-  if (outputs.length > OUTPUT_COUNT_MAX)
-    throw new RequestError('INVALID', `a request has at most ${OUTPUT_COUNT_MAX} outputs`);
+  if (request.outputs.length > OUTPUT_COUNT_MAX)
+    throw new RequestError('TOO_LARGE', `a request has at most ${OUTPUT_COUNT_MAX} outputs`);
+  const bytes = healthCheckOutputs.request.encode(request).length;
+  if (bytes > OUTPUT_BYTES_MAX)
+    throw new RequestError('TOO_LARGE', `a request has at most ${OUTPUT_BYTES_MAX} bytes`);
+  const propose = (): Promise<readonly string[]> => proposeOutputs(parts, request, caller);
+  return await (caller.write?.(bytes, propose) ?? propose());
+}
+
+/** Judges the checks after the wait for room, during which a status or a token may change. */
+async function proposeOutputs(
+  { holder: { state }, consensus }: OutputParts,
+  { node, outputs }: CheckOutputs,
+  caller: Pick<RequestCaller, 'permissionsOf'>,
+): Promise<readonly string[]> {
   const tokens = new Set(outputs.map(({ token }) => token));
   const rights = new Map(Array.from(tokens, (token) => [token, rightsOf(token, caller)]));
   const checks: CheckDefinition[] = [];
