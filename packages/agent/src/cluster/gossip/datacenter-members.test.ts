@@ -1,6 +1,8 @@
 import type { Serf } from '@konsul/serf';
 import { expect, test, vi } from 'vitest';
 import { clientMember } from '../../../test/support/pool-members.js';
+import { reportingOf } from '../../features/operations/conditions/server/condition-server.js';
+import { livingRoleOf } from '../../features/operations/usage-metrics/server/usage-metrics-server.js';
 import { DatacenterMembers } from './datacenter-members.js';
 import type { PoolMember } from './pool-member.js';
 
@@ -45,4 +47,14 @@ test('a name is found in any letter case', () => {
   for (const name of ['web', 'Db']) set(name, 'alive');
   const found = ['WEB', 'dB', 'db', 'none'].map((name) => members.find(name)?.name);
   expect(found).toEqual(['web', 'Db', 'Db', undefined]);
+});
+
+test.each([
+  ['client', livingRoleOf, {}],
+  ['older', reportingOf, {}],
+  ['announcing', reportingOf, { failing: 'denied' }],
+])('a leaving member keeps the key %s, since no event tells that it stays', (key, keyOf, tags) => {
+  const statuses = ['alive', 'leaving', 'left', 'failed'] as const;
+  const keys = statuses.map((status) => keyOf({ ...clientMember('c', { status }), tags }));
+  expect(keys).toEqual([key, key, undefined, undefined]);
 });

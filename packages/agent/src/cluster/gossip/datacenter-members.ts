@@ -46,8 +46,8 @@ export class DatacenterMembers {
 
   /**
    * Builds the index of a function, which events keep up to date from then on. That walks all
-   * members once, so call it before they arrive. The start of a leave raises no event, and reaches
-   * the index with the leave.
+   * members once, so call it before they arrive. No event tells of a change between `alive` and
+   * `leaving`, so the function must give both the same key.
    */
   index(keyOf: MemberKey): void {
     if (this.#indexes.has(keyOf)) return;

@@ -5,7 +5,7 @@ interface TaggedMember {
   readonly tags: Readonly<Record<string, string>>;
 }
 
-/** The time over which agents spread their reports, so that a datacenter sends 50 a second. */
+/** The time over which agents spread their reports, so that this many send 50 a second. */
 export function reportSpreadMs(memberCount: number): number {
   return memberCount * 20;
 }

@@ -67,11 +67,11 @@ export class ConditionReporter {
     this.#sending?.abort();
   }
 
+  /** A change is spread by the own pool, since it may set or remove the tag. */
   #changed(): void {
+    const { rng, lan } = this.#parts;
     this.#isChanged = true;
-    this.#plan(
-      PAUSE_MS + randomBetween(this.#parts.rng, 0, reportSpreadMs(this.#parts.datacenterSize())),
-    );
+    this.#plan(PAUSE_MS + randomBetween(rng, 0, reportSpreadMs(lan.memberCount)));
   }
 
   #plan(delayMs: number): void {
@@ -97,8 +97,10 @@ export class ConditionReporter {
     const size = datacenterSize(lan.memberCount, this.#leaderCount ?? this.#parts.datacenterSize());
     const isForgotten = clock.nowMs() - this.#reportedAtMs > reportLifetimeMs(size);
     const isDone = isEmpty && (failure === undefined || isForgotten);
+    // Only a report that arrives removes the tag, so a failed one is repeated at the pool's pace.
+    const paceCount = failure === undefined ? size : lan.memberCount;
     if (this.#isChanged) this.#changed();
-    else if (!isDone) this.#plan(reportIntervalMs(size));
+    else if (!isDone) this.#plan(reportIntervalMs(paceCount));
   }
 
   /** @returns a word for the reason if the leader did not get the report. */

@@ -1,6 +1,7 @@
 import { Pace } from '@konsul/runtime';
 import { REPORTS_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
 import {
@@ -27,6 +28,7 @@ import {
 import {
   ANNOUNCING_COUNT_MAX,
   announcedConditions,
+  FAILING_TAG,
   isAnnouncing,
   reportIntervalMs,
   reportLifetimeMs,
@@ -163,11 +165,12 @@ class ConditionServer implements ServerModule {
 }
 
 /** Sorts the living members that send no reports: by gossip instead, or not at all. */
-function reportingOf(member: PoolMember): 'announcing' | 'older' | undefined {
-  const { status, tags } = member;
-  if (isAnnouncing(member)) return 'announcing';
+export function reportingOf(member: PoolMember): 'announcing' | 'older' | undefined {
+  const { tags } = member;
+  if (!isLiving(member)) return undefined;
+  if (tags[FAILING_TAG] !== undefined) return 'announcing';
   const isOlderClient = tags[REPORTS_TAG] === undefined && decodeServerTags(tags) === undefined;
-  return status === 'alive' && isOlderClient ? 'older' : undefined;
+  return isOlderClient ? 'older' : undefined;
 }
 
 function isInScope(node: string, { name, isDatacenter, hosts, may }: ConditionScope): boolean {

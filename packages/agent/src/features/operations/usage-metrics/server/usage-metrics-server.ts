@@ -1,5 +1,6 @@
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
@@ -30,9 +31,9 @@ export function usageMetricsServer({ context, holder, members }: ServerParts): S
   return { start: () => repeater.trigger(), stop: () => repeater.stop() };
 }
 
-function livingRoleOf({ status, tags }: PoolMember): 'server' | 'client' | undefined {
-  if (status !== 'alive') return undefined;
-  return decodeServerTags(tags) === undefined ? 'client' : 'server';
+export function livingRoleOf(member: PoolMember): 'server' | 'client' | undefined {
+  if (!isLiving(member)) return undefined;
+  return decodeServerTags(member.tags) === undefined ? 'client' : 'server';
 }
 
 /** Takes the same time for any amount of data, because the trees know their sizes. */
