@@ -42,33 +42,47 @@ const registrations = fc
     id: some([...IDS, '']),
     service: some(['web', 'web', 'web', 'Web', 'web-1', 'db']),
     tags: fc.subarray(['a', 'b']),
-    isConnectNative: fc.boolean(),
+    isNative: fc.boolean(),
     checkId: some(['c', 'c1', 'own', 'own', 'own', '']),
     status: some(STATUSES),
     hasService: some([true, true, true, false]),
   })
-  .map(({ node, rack, skipNodeUpdate, checkId, status, hasService, ...service }): Command => {
-    const check = {
+  .map(
+    ({
       node,
-      status,
-      serviceId: service.id,
-      checkId: checkId.replace('own', `of-${service.id}`),
-    };
-    return {
-      type: 'register',
-      node: {
-        node,
-        id: '',
-        address: '10.0.0.1',
-        datacenter: '',
-        taggedAddresses: {},
-        meta: { rack },
-      },
+      rack,
       skipNodeUpdate,
-      ...(hasService && service.id !== '' && { service: serviceWith(service) }),
-      checks: checkId === '' ? [] : [checkWith(check)],
-    };
-  });
+      checkId,
+      status,
+      hasService,
+      isNative,
+      ...service
+    }): Command => {
+      const check = {
+        node,
+        status,
+        serviceId: service.id,
+        checkId: checkId.replace('own', `of-${service.id}`),
+      };
+      return {
+        type: 'register',
+        node: {
+          node,
+          id: '',
+          address: '10.0.0.1',
+          datacenter: '',
+          taggedAddresses: {},
+          meta: { rack },
+        },
+        skipNodeUpdate,
+        ...(hasService &&
+          service.id !== '' && {
+            service: serviceWith({ ...service, ...(isNative && { isConnectNative: true }) }),
+          }),
+        checks: checkId === '' ? [] : [checkWith(check)],
+      };
+    },
+  );
 const puts = fc.tuple(some(KEYS), some(['', 'x', 'y'.repeat(300)])).map((one) => make.put(...one));
 const commands = fc.oneof<fc.WeightedArbitrary<Command>[]>(
   { weight: 8, arbitrary: registrations },

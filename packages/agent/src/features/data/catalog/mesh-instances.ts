@@ -7,8 +7,17 @@ import type { NodeService } from './model.js';
 import { instancesAmong, type ServiceInstance, type ServiceQuery } from './services.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
 
-/** The names of each service's mesh instances, for each version of their tree. */
-const knownNames = new WeakMap<Tree<NodeService>, Map<ByteString, ReadonlySet<string>>>();
+interface KnownNames {
+  readonly count: number;
+  /** The index that each name had. */
+  readonly indexes: ReadonlyMap<string, number | undefined>;
+}
+
+/**
+ * The names of a service's mesh instances, by the first of them. A new instance raises their count, and
+ * any other change the index of a known name.
+ */
+const knownNames = new WeakMap<NodeService, KnownNames>();
 
 /**
  * The instances through which the service mesh reaches a service, by node and id: its proxies, and
@@ -22,10 +31,10 @@ export function meshInstancesOf(
   const known = treeOf(state, serviceTable, 'connect');
   const key = tableKey(query.service);
   watch.addPrefix(known.name, key);
-  const names = namesIn(known, key);
+  const names = namesIn(state, known, key);
   // Include the index of the whole service table, because that is the only index that rises when an
   // instance is removed.
-  const tables = names.size > 0 ? [serviceTable] : [serviceTable, nodeTable, checkTable];
+  const tables = names.length > 0 ? [serviceTable] : [serviceTable, nodeTable, checkTable];
   let index = tablesIndex(state, ...tables);
   for (const name of names) {
     const own = treeOf(state, serviceIndexTable).getWatched(tableKey(name), watch);
@@ -35,11 +44,18 @@ export function meshInstancesOf(
 }
 
 /** The service names of some instances. Thousands of watchers ask for them after one change. */
-function namesIn(instances: Tree<NodeService>, key: ByteString): ReadonlySet<string> {
-  const known = knownNames.get(instances)?.get(key);
-  if (known !== undefined) return known;
-  const names = new Set(Array.from(instances.entries(key), ({ value }) => value.service));
-  // Callers choose the key, so only those of existing services may take memory.
-  if (names.size > 0) knownNames.set(instances, (knownNames.get(instances) ?? new Map()).set(key, names));
+function namesIn(state: State, instances: Tree<NodeService>, key: ByteString): readonly string[] {
+  const [first] = instances.entries(key);
+  if (first === undefined) return [];
+  const indexOf = (name: string): number | undefined =>
+    treeOf(state, serviceIndexTable).get(tableKey(name))?.index;
+  const count = instances.count(key);
+  const known = knownNames.get(first.value);
+  if (known?.count === count && [...known.indexes].every(([name, old]) => old === indexOf(name))) {
+    return [...known.indexes.keys()];
+  }
+  const names = [...new Set(Array.from(instances.entries(key), ({ value }) => value.service))];
+  const indexes = new Map(names.map((name) => [name, indexOf(name)]));
+  knownNames.set(first.value, { count, indexes });
   return names;
 }

@@ -20,7 +20,7 @@ import { catalogConnectNodes } from './mesh-endpoints.js';
 import type { NodePart } from './messages.js';
 import { nodeView } from './node-views.js';
 import { nodeServiceView, serviceNodeView } from './service-view.js';
-import { listServices } from './services-route.js';
+import { listServices } from './services-routes.js';
 
 const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
 
