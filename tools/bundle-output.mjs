@@ -16,7 +16,26 @@ export const COMMAND_LINE_OUTPUT = {
   // V8 keeps each source in the heap, at two bytes a character if one character is not Latin-1.
   minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
   codeSplitting: { groups: [{ name: 'common', test: isCommon }] },
+  plugins: [{ name: 'plain-exports', renderChunk: withPlainExports }],
 };
+
+const EXPORT_GETTER =
+  /^Object\.defineProperty\(exports, ['"]([\w$]+)['"], \{\s*enumerable: true,\s*get: function ?\(\) \{\s*return ([\w$]+);\s*\}\s*\}\);/gm;
+/** A declaration at the top level whose name keeps its value. Rolldown declares classes with `var`. */
+const FIXED_NAME = /^(?:const |(?:async )?function\*? |var (?=[\w$]+ = class\b))([\w$]+)/gm;
+
+/**
+ * Exports the constants, functions and classes of a chunk as plain properties. Rolldown writes
+ * getters, which V8 looks up and calls at every use from another chunk, and never inlines.
+ *
+ * @param {string} code
+ */
+export function withPlainExports(code) {
+  const fixed = new Set(Array.from(code.matchAll(FIXED_NAME), ([, name]) => name));
+  return code.replace(EXPORT_GETTER, (getter, exported, name) =>
+    fixed.has(name) ? `exports.${exported} = ${name};` : getter,
+  );
+}
 
 /** Nearly every command needs these modules, so they and their imports share one file. */
 const COMMON = [

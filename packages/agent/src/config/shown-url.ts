@@ -1,6 +1,8 @@
 const HIDDEN = 'hidden';
 /** The request at the start of an HTTP check's output, which alias checks quote. */
 const REQUEST = /(?<=\bHTTP \S{1,32} )https?:\/\/\S+?(?=:?(?:\s|$))/gi;
+/** {@link shownUrl} changes no URL that lacks these characters. */
+const LOGIN_OR_QUERY = /[@?#]/;
 
 /** A URL for outputs and logs, without its login and the values of its query. Both may be keys. */
 export function shownUrl(url: string): string {
@@ -17,5 +19,5 @@ export function shownInvalidUrl(text: string): string {
 
 /** Applies {@link shownUrl} to the requests in a check's output. A second use changes nothing. */
 export function withShownUrls(output: string): string {
-  return output.includes('://') ? output.replace(REQUEST, shownUrl) : output;
+  return output.includes('://') && LOGIN_OR_QUERY.test(output) ? output.replace(REQUEST, shownUrl) : output;
 }

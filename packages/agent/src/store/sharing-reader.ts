@@ -11,6 +11,8 @@ const TEXT_BYTES_MAX = 256;
  */
 export class SharingReader extends Reader {
   readonly #texts: string[] = new Array<string>(SLOT_COUNT).fill('');
+  /** The hash of the text that each slot saw last. */
+  readonly #hashes: Int32Array = new Int32Array(SLOT_COUNT);
 
   /** Begins to read another message. */
   begin(bytes: Uint8Array): this {
@@ -36,6 +38,11 @@ export class SharingReader extends Reader {
     // Share only ASCII, where each byte is one character.
     if (bits > 0x7f) return this.#decode(pos);
     const slot = (hash ^ (hash >>> 16)) & (SLOT_COUNT - 1);
+    // Many texts come only once. Remembering and comparing them would cost more than reading them.
+    if (this.#hashes[slot] !== hash) {
+      this.#hashes[slot] = hash;
+      return this.#decode(pos);
+    }
     const known = this.#texts[slot] as string;
     if (known.length === length && spells(buf, start, known)) {
       this.pos = end;

@@ -12,10 +12,11 @@ export class SnapshotHash {
 
   /** Adds bytes to the hash. */
   update(bytes: Uint8Array): void {
-    let low = this.#low;
-    let high = this.#high;
+    // `| 0` lets V8 keep both in integer registers, instead of converting them for each byte.
+    let low = this.#low | 0;
+    let high = this.#high | 0;
     for (let at = 0; at < bytes.length; at += 1) {
-      const byte = bytes[at] ?? 0;
+      const byte = bytes[at] as number;
       low = Math.imul(low ^ byte, 0x01000193);
       high = Math.imul((high ^ byte) + (low >>> 15), 0x85ebca6b);
     }

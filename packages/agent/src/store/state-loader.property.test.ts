@@ -67,6 +67,24 @@ test.prop([fc.array(book, { maxLength: 300, size: 'max' }), fc.boolean()], { num
   },
 );
 
+test.prop([fc.array(book, { maxLength: 100, size: 'max' })], { numRuns: 20 })(
+  'lookups in key order find the present rows, also between two changes',
+  (rows) => {
+    const loader = new StateLoader();
+    const present = new Map<string, Book>();
+    const keys = rows.map(books.key).sort();
+    for (const [at, row] of rows.entries()) {
+      loader.put(books as AnyTable, row);
+      present.set(books.key(row), row);
+      // The last lookup of a round is just before the key that changes next.
+      const nextKey = books.key(rows[at + 1] ?? row);
+      const asked = [books.key(row), ...keys.filter((key) => key < nextKey)];
+      const found = asked.map((key) => loader.find(books, key));
+      expect(found).toEqual(asked.map((key) => present.get(key)));
+    }
+  },
+);
+
 test('the secondary keys of a large table are built in many steps', () => {
   const rows = Array.from({ length: 5000 }, (_, at) => ({
     id: `${at}`,

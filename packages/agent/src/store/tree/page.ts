@@ -78,15 +78,21 @@ export function endFor<Value>(
   return low;
 }
 
+/** The leaf in which `key` belongs. */
+export function leafFor(root: Page, key: ByteString): Page {
+  let page = root;
+  while (!page.isLeaf) page = page.items[childFor(page, key)] as Page;
+  return page;
+}
+
 /** The value of `key` below `root`. */
 export function findValue<Value>(
   format: LeafFormat<Value>,
   root: Page,
   key: ByteString,
 ): Value | undefined {
-  let page = root;
-  while (!page.isLeaf) page = page.items[childFor(page, key)] as Page;
-  const item = page.items[format.search(page.items, key)];
+  const { items } = leafFor(root, key);
+  const item = items[format.search(items, key)];
   return item !== undefined && format.compare(item, key) === EQUAL ? format.rowOf(item) : undefined;
 }
 

@@ -1,6 +1,6 @@
 import type { ByteString } from '../byte-string.js';
-import { FieldKeys, type LeafFormat } from './leaf-format.js';
-import { findValue } from './page.js';
+import { EQUAL, FieldKeys, type LeafFormat } from './leaf-format.js';
+import { findValue, leafFor } from './page.js';
 import { PageEditor, type TreeShape } from './page-editor.js';
 import { Tree } from './tree.js';
 
@@ -15,6 +15,8 @@ export class TreeLoader<Value> {
   /** The ascending items that wait for their leaf. They are above all keys in the editor. */
   #pending: unknown[] = [];
   #highest: unknown;
+  /** The place after the last lookup. Keys are mostly asked for in their order. */
+  #next: { readonly items: readonly unknown[]; at: number } | undefined;
 
   /** @param empty a tree without rows. */
   constructor(empty: Tree<Value>) {
@@ -29,6 +31,7 @@ export class TreeLoader<Value> {
    * @param key is ignored by a tree that reads keys from its rows.
    */
   put(key: ByteString, value: Value): Value | undefined {
+    this.#next = undefined;
     const item = this.#format.itemOf(key, value);
     if (this.#isHighest(item)) {
       this.#highest = item;
@@ -43,19 +46,31 @@ export class TreeLoader<Value> {
   }
 
   delete(key: ByteString): void {
+    this.#next = undefined;
     this.#flush();
     if (findValue(this.#format, this.#editor.root, key) !== undefined) this.#editor.remove(key);
   }
 
   /** The value of a key. Call it only when the rows are complete, since it ends the present leaf. */
   get(key: ByteString): Value | undefined {
+    const expected = this.#takeNext(key);
+    if (expected !== undefined) return expected;
     this.#flush();
-    return findValue(this.#format, this.#editor.root, key);
+    const { items } = leafFor(this.#editor.root, key);
+    this.#next = { items, at: this.#format.search(items, key) };
+    return this.#takeNext(key);
   }
 
   finish(): Tree<Value> {
     this.#flush();
     return new Tree(this.#shape, this.#editor.freeze());
+  }
+
+  #takeNext(key: ByteString): Value | undefined {
+    const next = this.#next;
+    if (next === undefined || next.at === next.items.length) return undefined;
+    if (this.#format.compare(next.items[next.at], key) !== EQUAL) return undefined;
+    return this.#format.rowOf(next.items[next.at++]);
   }
 
   #isHighest(item: unknown): boolean {

@@ -22,8 +22,9 @@ export function withoutCheckSecrets<Check extends CheckDefinition>(check: Check)
   const isOfAgent = interval !== '' && timeout !== '' && probe.settings === undefined;
   const hasProbe = isOfAgent && !isSame(probe, emptyCheckProbe);
   // The URL may have spaces, so the output alone does not tell where it ends.
-  const known = hasProbe && probe.http !== '' ? check.output.split(probe.http) : [check.output];
-  const output = withShownUrls(known.join(shownUrl(probe.http)));
+  const hasUrl = hasProbe && probe.http !== '';
+  const known = hasUrl ? check.output.split(probe.http).join(shownUrl(probe.http)) : check.output;
+  const output = withShownUrls(known);
   if (!hasProbe && output === check.output) return check;
   return { ...check, output, probe: hasProbe ? emptyCheckProbe : probe };
 }
