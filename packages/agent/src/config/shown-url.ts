@@ -19,5 +19,7 @@ export function shownInvalidUrl(text: string): string {
 
 /** Applies {@link shownUrl} to the requests in a check's output. A second use changes nothing. */
 export function withShownUrls(output: string): string {
-  return output.includes('://') && LOGIN_OR_QUERY.test(output) ? output.replace(REQUEST, shownUrl) : output;
+  return output.includes('://') && LOGIN_OR_QUERY.test(output)
+    ? output.replace(REQUEST, shownUrl)
+    : output;
 }
