@@ -30,7 +30,7 @@ const FIXED_NAME = /^(?:const |(?:async )?function\*? |var (?=[\w$]+ = class\b))
  *
  * @param {string} code
  */
-export function withPlainExports(code) {
+function withPlainExports(code) {
   const fixed = new Set(Array.from(code.matchAll(FIXED_NAME), ([, name]) => name));
   return code.replace(EXPORT_GETTER, (getter, exported, name) =>
     fixed.has(name) ? `exports.${exported} = ${name};` : getter,

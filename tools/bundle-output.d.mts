@@ -1,0 +1,3 @@
+import type { OutputOptions } from 'rolldown';
+
+export const COMMAND_LINE_OUTPUT: OutputOptions;
