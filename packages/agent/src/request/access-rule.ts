@@ -53,11 +53,10 @@ export interface AclPermissions {
   (demand: AclDemand): boolean;
   /** The identity of the caller. Absent while access control is off. */
   readonly bearer?: AclBearer;
-  /**
-   * Equal for callers whose rules and default policy are equal. It does not cover `withheld`. Absent
-   * if the rights do not come from rules.
-   */
-  readonly rulesId?: () => string;
+  /** The rules that decide, apart from `withheld`. They never change. Absent if no rules decide. */
+  readonly rules?: { describe(): string } | undefined;
+  /** The decision if no rule matches. */
+  readonly defaultPolicy?: string;
   /** Whether a caller needs the right `list` on a prefix to list the keys below it. */
   readonly isListingGuarded?: boolean;
   /**

@@ -10,8 +10,8 @@ import type { CutList } from './cut-list.js';
 import type { EncodedParts } from './encoded-parts.js';
 import { Callers, type Cut, ListVersion } from './list-version.js';
 import { Pace } from './pace.js';
+import { rightsKeyOf } from './rights-key.js';
 import { type Selection, selectItems } from './select-items.js';
-import { rightsKeyOf } from './sharing.js';
 import { latin1 } from './wire.js';
 
 /** The memory of a selection for each of its items, and for each part of the whole list. */

@@ -14,8 +14,9 @@ import { editList, editsOf } from './edit-list.js';
 import { EncodedParts } from './encoded-parts.js';
 import { Callers, type Cut, ListVersion } from './list-version.js';
 import { Pace } from './pace.js';
+import { rightsKeyOf } from './rights-key.js';
 import { SelectedLists, type WantedList } from './selected-lists.js';
-import { type Memo, rightsKeyOf } from './sharing.js';
+import type { Memo } from './sharing.js';
 import { SufficientRights } from './sufficient-rights.js';
 import { LIST_WEIGHT_MAX, latin1 } from './wire.js';
 

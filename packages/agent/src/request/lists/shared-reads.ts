@@ -91,7 +91,11 @@ export class SharedReads {
   }
 
   /** Delays a query that was woken for nothing. `wait` may reject, as for any blocking query. */
-  async pause(call: Call, { untilMs }: Unchanged, wait = waitForFire): Promise<void> {
+  async pause(
+    call: Call,
+    { untilMs }: Unchanged,
+    wait: typeof waitForFire = waitForFire,
+  ): Promise<void> {
     const { clock, crowd } = this.#world;
     const nextMs = Math.min(untilMs, (Math.floor(clock.nowMs() / RECHECK_MS) + 1) * RECHECK_MS);
     await wait({ onFire: () => () => {} }, { untilMs: nextMs, signal: call.signal, clock });

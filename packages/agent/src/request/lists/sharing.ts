@@ -111,11 +111,3 @@ export class Hidden {
     return other === Hidden.byToken ? other : this;
   }
 }
-
-/**
- * A key for results that depend on a caller's rights; undefined if they must not be cached. The data
- * of a region depends on the state, so equal rules do not mean equal rights there.
- */
-export function rightsKeyOf({ rulesId, withheld }: AclPermissions): string | undefined {
-  return withheld === undefined ? rulesId?.() : undefined;
-}

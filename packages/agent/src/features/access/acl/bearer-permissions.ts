@@ -22,8 +22,7 @@ export function permissionsFrom(parts: {
     const spelling = rules?.guardedSpellingOf(demand);
     return spelling && `Lookups ignore letter case, and a rule forbids writing "${spelling}"`;
   };
-  const rulesId = (): string => (rules === undefined ? 'none' : `${defaultPolicy}/${rules.id}`);
-  return Object.assign(may, { bearer, reasonAgainst, rulesId });
+  return Object.assign(may, { bearer, reasonAgainst, rules, defaultPolicy });
 }
 
 /** The parts of a caller's token that may be shown to others: never its secret. */

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { AclDemand, AclResource } from '../../../../request/access-rule.js';
 import { foldCase, toByteString } from '../../../../store/byte-string.js';
 import { type AccessLevel, type AclRule, allows, strongerLevel } from './rule.js';
@@ -21,7 +20,6 @@ const CASELESS: readonly AclResource[] = ['intention', 'node', 'query', 'service
 /** The joined rules of any number of policies, indexed for fast decisions. */
 export class RuleSet {
   readonly #ruled = new Map<AclResource, Ruled>();
-  #id: string | undefined;
 
   /** If several rules name the same thing, `deny` wins, or else the rule that allows the most. */
   constructor(rules: Iterable<AclRule>) {
@@ -35,20 +33,11 @@ export class RuleSet {
     }
   }
 
-  /** A hash of the rules, so that tokens with the same policies can share results. */
-  get id(): string {
-    this.#id ??= createHash('sha256')
-      .update(
-        JSON.stringify(
-          Array.from(this.#ruled, ([word, { exact, prefixes }]) => [
-            word,
-            [...exact],
-            [...prefixes],
-          ]),
-        ),
-      )
-      .digest('base64');
-    return this.#id;
+  /** A text that is equal only for sets that decide alike, so that their tokens can share results. */
+  describe(): string {
+    return JSON.stringify(
+      Array.from(this.#ruled, ([word, { exact, prefixes }]) => [word, [...exact], [...prefixes]]),
+    );
   }
 
   /**

@@ -1,0 +1,19 @@
+import type { AclPermissions } from '../access-rule.js';
+import { hashOf } from './wire.js';
+
+const hashes = new WeakMap<object, string>();
+
+/**
+ * A key that is equal for callers with equal rules; undefined if results for a caller must not be cached.
+ * The data of a region depends on the state, so equal rules do not mean equal rights there.
+ */
+export function rightsKeyOf({
+  rules,
+  defaultPolicy,
+  withheld,
+}: AclPermissions): string | undefined {
+  if (rules === undefined || withheld !== undefined) return undefined;
+  const hash = hashes.get(rules) ?? hashOf(rules.describe());
+  hashes.set(rules, hash);
+  return `${defaultPolicy} ${hash}`;
+}
