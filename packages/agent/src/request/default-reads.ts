@@ -113,18 +113,15 @@ export class DefaultReads {
   #enter(move: () => void): () => void {
     this.#waiters.add(move);
     this.#checkLater();
-    return () => {
-      this.#waiters.delete(move);
-      if (this.#waiters.size > 0) return;
-      this.#cancelCheck?.();
-      this.#cancelCheck = undefined;
-    };
+    // The timer stays, or a query that wakes and waits again all the time would never be checked.
+    return () => void this.#waiters.delete(move);
   }
 
   #checkLater(): void {
     const { clock } = this.#options;
     this.#cancelCheck ??= clock.schedule(clock.nowMs() + CHECK_INTERVAL_MS, () => {
       this.#cancelCheck = undefined;
+      if (this.#waiters.size === 0) return;
       this.#checkLater();
       void this.#checkForWaiters();
     });

@@ -12,6 +12,8 @@ export interface WaitingRead {
   /** Replaces `waitForFire`. */
   readonly wait?: typeof waitForFire | undefined;
   readonly minIndex: number;
+  /** Whether this server has read `minIndex` itself, so that a lower index means a change. */
+  readonly isOwnIndex?: boolean;
   /** The end of the wait. */
   readonly untilMs: number;
   readonly signal: CancelSignal | undefined;
@@ -67,7 +69,8 @@ export async function readLocally<Request, Found>(
   };
   // Answer at once if the caller got its index before a restore, and the result in the restored
   // state has a lower index. The index that the caller waits for may never be reached.
-  let result = read((index) => minIndex === 0 || (index < minIndex && minIndex <= restoredIndex));
+  const mayHaveFallen = options.isOwnIndex === true || minIndex <= restoredIndex;
+  let result = read((index) => minIndex === 0 || (index < minIndex && mayHaveFallen));
   if (!('watch' in result)) return result;
   while ('watch' in result) {
     const isFired = await wait(result.watch, { untilMs, signal, clock: world.clock });

@@ -86,6 +86,7 @@ export class StateReads {
       world: this.#world,
       wait: this.#options.waitOf(call),
       minIndex: waiting.index ?? call.options.minIndex,
+      isOwnIndex: waiting.index !== undefined,
       untilMs: waiting.untilMs,
       signal: call.signal,
       // Check the rights again: the token may have expired or been deleted while the caller waited.

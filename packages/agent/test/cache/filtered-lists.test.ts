@@ -251,6 +251,26 @@ describe.each([
   });
 });
 
+test('a caller whose rights have grown at one index gets the new items at the next write', async () => {
+  const scene = new Scene();
+  scene.commit(make.setPolicy(`${make.RULES[0]} service "db" { policy = "deny" }`));
+  const answers = await scene.watch(SERVICES, () => scene.commit(make.setPolicy(make.RULES[0]!)));
+  scene.commit(make.register(NODE_COUNT, 'web'));
+  await scene.idle();
+  expect(answers.map(({ body }) => body)).toEqual(['{"db":[]}']);
+});
+
+test('a query whose filter falls back to the agent waits only once', async () => {
+  const scene = new Scene();
+  const costly = `Node == n7${' and Node matches "(.?){400}"'.repeat(4)}`;
+  const answers = await scene.watch(`${filtered('catalog/services', costly)}&consistent`);
+  for (let atMs = 0; atMs < 15_000 && answers.length === 0; atMs += 100) {
+    scene.cluster.clock.advanceBy(100);
+    await scene.idle();
+  }
+  expect(answers).toHaveLength(1);
+});
+
 test('a caller whose rights have grown since its last answer gets the items of others', async () => {
   const scene = new Scene();
   scene.commit(make.setPolicy(`${make.RULES[0]} service "db" { policy = "deny" }`));

@@ -2,6 +2,7 @@ import type { AgeBounds, CachedAnswer } from '../../request/agent-cache.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import { forgoRest } from '../../request/long-answer.js';
 import type { ReadAnswer } from '../../request/requester.js';
+import { askedWaitMs } from '../../request/wait-time.js';
 import type { ApiRequest } from './api-request.js';
 import { type ApiResponse, json, type ListPart, withHeaders } from './api-response.js';
 import { HttpError, type HttpHeaders, toHttpError } from './http-error.js';
@@ -23,6 +24,8 @@ interface StateRead<Request, Response> {
    * contain the consistency mode.
    */
   readonly isDiscovery?: boolean;
+  /** The part of a blocking query's wait that another read has used up. */
+  readonly waitedMs?: number;
 }
 
 /** A read, and the conversion of its result into an answer. */
@@ -103,6 +106,7 @@ async function answerWith<Request, Response, Body>(
     ...readOptionsOf(request, context.config, maxStaleMs),
     ...request.caching,
   };
+  if (route.waitedMs) options.waitMs = Math.max(1, askedWaitMs(options.waitMs) - route.waitedMs);
   const cache = isDiscovery && request.isOn('cached') ? context.agentCache : undefined;
   const isWaiting = (options.minIndex ?? 0) > 0;
   const reading =

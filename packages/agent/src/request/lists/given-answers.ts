@@ -1,8 +1,11 @@
 import type { AclPermissions } from '../access-rule.js';
 import type { Call } from '../call.js';
+import { hashOf, latin1 } from './wire.js';
 
 /** An answer must be remembered until its caller's next query first wakes. */
 const GENERATION_COUNT_MAX = 32_768;
+/** A caller has got different items with one index, since its rights have changed. */
+const AMBIGUOUS = -1;
 
 /** A list that a caller has got. */
 export interface GivenAnswer {
@@ -15,25 +18,31 @@ export interface GivenAnswer {
  * since one whose rights have changed had other items at that index.
  */
 export class GivenAnswers {
-  #newer = new Set<string>();
-  #older = new Set<string>();
+  #newer = new Map<string, number>();
+  #older = new Map<string, number>();
 
   add(call: Call, may: AclPermissions, answer: GivenAnswer): void {
     // A caller gives the index 1 to get an answer at once.
     if (answer.index <= 1) return;
     if (this.#newer.size >= GENERATION_COUNT_MAX) {
       this.#older = this.#newer;
-      this.#newer = new Set();
+      this.#newer = new Map();
     }
-    this.#newer.add(keyOf(call, may, answer));
+    const key = keyOf(call, may, answer.index);
+    const isSame = (this.#find(key) ?? answer.contentId) === answer.contentId;
+    this.#newer.set(key, isSame ? answer.contentId : AMBIGUOUS);
   }
 
-  has(call: Call, may: AclPermissions, answer: GivenAnswer): boolean {
-    const key = keyOf(call, may, answer);
-    return this.#newer.has(key) || this.#older.has(key);
+  has(call: Call, may: AclPermissions, { contentId, index }: GivenAnswer): boolean {
+    return this.#find(keyOf(call, may, index)) === contentId;
+  }
+
+  #find(key: string): number | undefined {
+    return this.#newer.get(key) ?? this.#older.get(key);
   }
 }
 
-function keyOf({ options }: Call, may: AclPermissions, { contentId, index }: GivenAnswer): string {
-  return [contentId, index, may.bearer?.accessorId, options.route].join(' ');
+function keyOf({ endpoint, options, body }: Call, may: AclPermissions, index: number): string {
+  const caller = [may.bearer?.accessorId, options.route];
+  return hashOf([endpoint.name, index, ...caller, latin1(body)].join(' '));
 }

@@ -1,4 +1,4 @@
-import type { Metrics } from '@konsul/runtime';
+import type { Cancel, Metrics } from '@konsul/runtime';
 import { ignoredWatches } from '../../store/watch-set.js';
 import type { AclPermissions } from '../access-rule.js';
 import type { Answer, Call } from '../call.js';
@@ -97,8 +97,9 @@ export class SharedReads {
     wait: typeof waitForFire = waitForFire,
   ): Promise<void> {
     const { clock, crowd } = this.#world;
-    const nextMs = Math.min(untilMs, (Math.floor(clock.nowMs() / RECHECK_MS) + 1) * RECHECK_MS);
-    await wait({ onFire: () => () => {} }, { untilMs: nextMs, signal: call.signal, clock });
+    const nextMs = (Math.floor(clock.nowMs() / RECHECK_MS) + 1) * RECHECK_MS;
+    const onFire = (wake: () => void): Cancel => clock.schedule(nextMs, wake);
+    await wait({ onFire }, { untilMs, signal: call.signal, clock });
     await crowd.enter();
   }
 

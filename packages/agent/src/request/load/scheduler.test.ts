@@ -13,7 +13,7 @@ import { type AclPermissions, demandAll, openRule } from '../access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../endpoint.js';
 import { RequestError } from '../request-error.js';
 import { RequestPath } from '../request-path.js';
-import type { RequestCaller, ServerRole } from '../server-role.js';
+import type { ServerRole } from '../server-role.js';
 import { Turns } from '../turns.js';
 import { callerOf } from './cost-ledger.js';
 
@@ -33,7 +33,6 @@ class Scene {
   readonly evidence: unknown[] = [];
   readonly proposals: { readonly bytes: number; readonly apply: () => void }[] = [];
   readonly path: RequestPath;
-  serve = async (_caller: RequestCaller): Promise<unknown> => ({ size: 7 });
   readonly list: ReadEndpoint<Size, readonly Item[], Iterable<Item>> = {
     name: 'Test.List',
     kind: 'read',
@@ -67,7 +66,7 @@ class Scene {
       get state() {
         return holder.state;
       },
-      serve: (_name: string, _request: unknown, caller: RequestCaller) => this.serve(caller),
+      serve: async () => ({ size: 7 }),
       onLeaderChanged: () => () => undefined,
       createWatchSet: () => holder.createWatchSet(),
       propose: ({ length: bytes }: Uint8Array) =>
@@ -183,23 +182,15 @@ test('a small write passes large ones that wait for room in the log', async () =
   expect(await Promise.all(large)).toHaveLength(20);
 });
 
-test('a batch of outputs waits behind a flood, and then for room in the log', async () => {
+test('a batch of outputs passes a flood, since a change of status may wait for it', async () => {
   const scene = new Scene();
-  const steps: string[] = [];
-  scene.serve = async (caller) => {
-    steps.push('begun');
-    await caller.write?.(20_000, async () => steps.push('proposed'));
-    return [];
-  };
-  void scene.path.write(scene.put, { size: 4_194_304 }, { token: 'careless' });
-  const flood = Promise.all(times(10, () => scene.read('careless', 2)));
-  const batch = scene.path.serve(healthCheckOutputs, { outputs: [] } as never, { token: 'agent' });
-  expect(steps).toEqual([]);
+  let isFlooded = true;
+  const flood = Promise.all(times(10, () => scene.read('careless', 2))).then(() => {
+    isFlooded = false;
+  });
+  await scene.path.serve(healthCheckOutputs, { outputs: [] } as never, { token: 'agent' });
+  expect(isFlooded).toBe(true);
   await flood;
-  expect(steps).toEqual(['begun']);
-  scene.proposals.shift()?.apply();
-  await batch;
-  expect(steps).toEqual(['begun', 'proposed']);
 });
 
 test('a write that has waited beyond the leadership is not proposed', async () => {

@@ -39,6 +39,7 @@ export async function listServices(context: RouteContext, request: ApiRequest): 
     const names = [...tagsOf.keys()].sort();
     return asMap(jsonList(names, (name) => [name, [...(tagsOf.get(name) ?? [])].sort()] as const));
   };
+  const startedAtMs = context.clock.nowMs();
   try {
     const gather = (services: readonly ServiceTags[]): void => services.forEach(add);
     const endpoint = catalogFilterServices;
@@ -51,6 +52,7 @@ export async function listServices(context: RouteContext, request: ApiRequest): 
   return await answerGathered(context, request, {
     ...read,
     endpoint: internalNodeDump,
+    waitedMs: context.clock.nowMs() - startedAtMs,
     gather(dumps) {
       for (const { node, services } of dumps) {
         for (const service of services) {

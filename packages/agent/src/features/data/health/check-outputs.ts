@@ -33,6 +33,8 @@ export interface CheckOutput {
  */
 export const healthCheckOutputs: ServerEndpoint<CheckOutputs, readonly string[]> = {
   name: 'Health.CheckOutputs',
+  // An agent sends one request at a time, so a change of status would wait in a queue with this one.
+  isUrgent: true,
   kind: 'server',
   isWrite: true,
   rule: demandAll(() => []),

@@ -21,9 +21,9 @@ interface OutputParts {
 
 /** Writes the permitted outputs with one entry. @returns the ids of the other checks. */
 export async function writeOutputs(
-  parts: OutputParts,
+  { holder: { state }, consensus }: OutputParts,
   request: CheckOutputs,
-  caller: Pick<RequestCaller, 'neighbour' | 'permissionsOf' | 'write'>,
+  caller: Pick<RequestCaller, 'neighbour' | 'permissionsOf'>,
 ): Promise<readonly string[]> {
   if (caller.neighbour !== undefined)
     throw new RequestError('INVALID', 'only agents of this datacenter send outputs of checks');
@@ -32,16 +32,7 @@ export async function writeOutputs(
   const bytes = healthCheckOutputs.request.encode(request).length;
   if (bytes > OUTPUT_BYTES_MAX)
     throw new RequestError('TOO_LARGE', `a request has at most ${OUTPUT_BYTES_MAX} bytes`);
-  const propose = (): Promise<readonly string[]> => proposeOutputs(parts, request, caller);
-  return await (caller.write?.(bytes, propose) ?? propose());
-}
-
-/** Judges the checks after the wait for room, during which a status or a token may change. */
-async function proposeOutputs(
-  { holder: { state }, consensus }: OutputParts,
-  { node, outputs }: CheckOutputs,
-  caller: Pick<RequestCaller, 'permissionsOf'>,
-): Promise<readonly string[]> {
+  const { node, outputs } = request;
   const tokens = new Set(outputs.map(({ token }) => token));
   const rights = new Map(Array.from(tokens, (token) => [token, rightsOf(token, caller)]));
   const checks: CheckDefinition[] = [];

@@ -97,8 +97,10 @@ export class ConditionReporter {
     const size = datacenterSize(lan.memberCount, this.#leaderCount ?? this.#parts.datacenterSize());
     const isForgotten = clock.nowMs() - this.#reportedAtMs > reportLifetimeMs(size);
     const isDone = isEmpty && (failure === undefined || isForgotten);
-    // Only a report that arrives removes the tag, so a failed one is repeated at the pool's pace.
-    const paceCount = failure === undefined ? size : lan.memberCount;
+    // Only a report that arrives removes the tag, so a failed one is repeated at the pool's pace,
+    // unless the leader is overloaded.
+    const isHurried = failure !== undefined && failure !== REASONS.RATE_LIMITED;
+    const paceCount = isHurried ? lan.memberCount : size;
     if (this.#isChanged) this.#changed();
     else if (!isDone) this.#plan(reportIntervalMs(paceCount));
   }
