@@ -186,6 +186,14 @@ async function run(directory, instanceCount) {
   const token = await createToken(client.host, 'watcher', READ_ALL);
   const watchers = watchedPaths().map((path) => new Watcher(client.host, path, token));
   await until('all watchers have an answer', () => assert(watchers.every(({ last }) => last)));
+  // A server reads its whole catalogue for the first of these lists, and may tell the other queries
+  // of that token to try again meanwhile. No query may fail from here on.
+  const atStart = watchers.flatMap(({ failures }) => failures.splice(0));
+  assert.deepEqual(
+    atStart.filter((failure) => !failure.includes('429')),
+    [],
+  );
+  log(`all watchers have an answer, after ${atStart.length} refusals`);
   const formerSnapshots = await Promise.all(servers.map(snapshotsOf));
   const versions = range(Math.min(nodeCount, serviceSize(SLOT))).map(() => 1);
   const deployment = new Loop(BATCH_MS, (count) => {

@@ -23,6 +23,7 @@ import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { REQUEST_METHOD } from './forwarder.js';
 import { answerInParts, LONG_REQUEST_METHOD } from './long-call.js';
 import { toMethodError } from './remote-failure.js';
+import { RequestError } from './request-error.js';
 import { RequestPath } from './request-path.js';
 import type { ServerRole } from './server-role.js';
 import { Turns } from './turns.js';
@@ -261,6 +262,12 @@ describe('a long list whose last item is hidden is marked as filtered', () => {
     );
     expect(onTrimmed).toHaveBeenCalledOnce();
   });
+});
+
+test('an answer that fails before its stream is read leaves no unhandled rejection', async () => {
+  const chunks = answerInParts(Promise.reject(new RequestError('RATE_LIMITED', 'overloaded')));
+  await new Promise(setImmediate);
+  await expect(chunks.next()).rejects.toThrow('overloaded');
 });
 
 describe('agents of the first release', () => {

@@ -68,7 +68,13 @@ export async function askForParts(
 }
 
 /** Sends an answer in parts: first an envelope without a body, then the chunks of the body. */
-export async function* answerInParts(answer: Promise<Answer>): AsyncGenerator<Uint8Array> {
+export function answerInParts(answer: Promise<Answer>): AsyncGenerator<Uint8Array> {
+  // The answer may fail before the stream is read, which then reports the error.
+  answer.catch(() => undefined);
+  return chunksOf(answer);
+}
+
+async function* chunksOf(answer: Promise<Answer>): AsyncGenerator<Uint8Array> {
   try {
     const found = await answer;
     yield answerEnvelopeCodec.encode({ ...found.metadata, body: new Uint8Array(0), isLong: true });
