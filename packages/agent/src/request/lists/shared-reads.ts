@@ -80,13 +80,18 @@ export class SharedReads {
       return this.#stream(endpoint, call, first, 'order');
     }
     const { metadata } = first;
-    if (sharing.isSelective?.(call.request) === true) {
-      const asked = { metadata, isShort: this.#isShort(endpoint, call, first), waiting };
+    const isSelective = sharing.isSelective?.(call.request) === true;
+    const share = (isShort = false): Promise<Answer | Unchanged> => {
+      if (!isSelective) return this.#share(endpoint, call, { metadata });
       return noticeIfSlow(call, { clock: this.#world.clock, metadata }, (slow) =>
-        this.#share(endpoint, slow, asked),
+        this.#share(endpoint, slow, { metadata, isShort, waiting }),
       );
+    };
+    // A short list is worth sharing only if later queries will be compared with it.
+    const isFollowed = waiting !== undefined || call.onValidator || call.options.subscriber;
+    if (sharing.summing || (isSelective && isFollowed)) {
+      return share(this.#isShort(endpoint, call, first));
     }
-    const share = (): Promise<Answer | Unchanged> => this.#share(endpoint, call, { metadata });
     return this.#lists.isLong(call) ? share() : this.#show(endpoint, call, first, share);
   }
 
@@ -178,7 +183,9 @@ export class SharedReads {
     const { judge, parts } = this.#options;
     const again = (): unknown => endpoint.read(state, call.request, ignoredWatches).value;
     return timed(call, () => {
-      const filter = endpoint.sharing.filtering?.compile(call.request);
+      // The route of a caller in this process applies the filter in any case.
+      const isOwn = call.longAnswerUse === 'parts';
+      const filter = isOwn ? undefined : endpoint.sharing.filtering?.compile(call.request);
       const found = { value, again, metadata, share, filter };
       return showAnswer(call, found, { may: may ?? judge(call), parts });
     });
