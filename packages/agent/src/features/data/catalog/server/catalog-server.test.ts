@@ -31,7 +31,10 @@ test('the comparison of all segments visits a bounded number of members in each 
   const clock = new VirtualClock();
   const ended = new Promise<void>((resolve) => {
     const context = {
-      ...{ clock, rng: seededRng(1), logger: silentLogger, conditions: silentConditions },
+      clock,
+      rng: seededRng(1),
+      logger: silentLogger,
+      conditions: silentConditions,
       config: { datacenter: 'dc1', nodeName: 'leader' },
       metrics: { ...silentMetrics, sample: () => resolve() },
       turns: { next: endTurn },

@@ -12,7 +12,10 @@ test.each([
   const serve = vi.fn(async () => ({ memberCount }));
   rig.conditions.raise('restart-needed', { evidence: '' });
   const reporter = new ConditionReporter({
-    ...{ clock: rig.clock, conditions: rig.conditions, rng: seededRng(1), logger: silentLogger },
+    clock: rig.clock,
+    conditions: rig.conditions,
+    rng: seededRng(1),
+    logger: silentLogger,
     config: { ...defaultSettings, nodeName: 'n1' },
     requester: { serve },
     lan: { memberCount: 10_000, localMember: () => ({ tags: {} }) },
@@ -30,7 +33,10 @@ test('the gossip tag comes and goes at the pace of the own pool', async () => {
   const serve = vi.fn(async () => ({ memberCount: 100_000 }));
   const member = { tags: {} };
   const reporter = new ConditionReporter({
-    ...{ clock: rig.clock, conditions: rig.conditions, rng: seededRng(1), logger: silentLogger },
+    clock: rig.clock,
+    conditions: rig.conditions,
+    rng: seededRng(1),
+    logger: silentLogger,
     config: { ...defaultSettings, nodeName: 'n1' },
     requester: { serve },
     lan: {
