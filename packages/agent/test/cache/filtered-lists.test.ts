@@ -306,6 +306,23 @@ test.each(['health/state/any', 'catalog/services'])(
   },
 );
 
+test.each(['health/state/any', 'catalog/service/web', 'catalog/services'])(
+  'an agent applies a costly filter of %s in turns, until its caller leaves',
+  async (path) => {
+    const { client } = new Scene();
+    const url = filtered(path, `Node == n7${' and Node matches "(.?){400}"'.repeat(4)}`);
+    expect(Object.keys(JSON.parse((await client.get(url)).body))).toHaveLength(1);
+    const { count } = client.turns;
+    expect(count).toBeGreaterThan(NODE_COUNT / 2);
+    const caller = new AbortController();
+    const answer = client.get(`${url}&stale`, {}, caller.signal).catch(() => undefined);
+    while (client.turns.count < count + 5) await new Promise(setImmediate);
+    caller.abort();
+    await answer;
+    expect(client.turns.count).toBeLessThan(count + 20);
+  },
+);
+
 test('a caller that got its list from another server is not left with it', async () => {
   const scene = new Scene();
   await scene.client.get(SERVICES);

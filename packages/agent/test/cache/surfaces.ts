@@ -51,6 +51,7 @@ export interface SurfaceOptions {
 
 /** The HTTP and DNS surfaces of one agent, without sockets. */
 export class Surfaces {
+  readonly turns: Turns = new Turns();
   readonly #cluster: SmallCluster;
   readonly #responder: Responder;
   readonly #questions: DnsCache;
@@ -69,7 +70,7 @@ export class Surfaces {
         return { ...defaultConfig.acl, tokens: { default: settings.defaultToken } };
       },
     };
-    const parts = { local: createFakeLocal(), turns: new Turns(), logger: silentLogger };
+    const parts = { local: createFakeLocal(), turns: this.turns, logger: silentLogger };
     const context = { ...shared, ...parts, config };
     const routes = [kvRoutes, catalogRoutes, healthRoutes].flatMap((of) => of(context));
     const dispatcher = new Dispatcher(context, { routes, metrics });

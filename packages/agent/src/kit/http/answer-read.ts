@@ -1,7 +1,8 @@
 import type { AgeBounds, CachedAnswer } from '../../request/agent-cache.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
-import { forgoRest } from '../../request/long-answer.js';
+import { forgoRest, type ListParts } from '../../request/long-answer.js';
 import type { ReadAnswer } from '../../request/requester.js';
+import type { TurnSource } from '../../request/turns.js';
 import { askedWaitMs } from '../../request/wait-time.js';
 import type { ApiRequest } from './api-request.js';
 import { type ApiResponse, json, type ListPart, withHeaders } from './api-response.js';
@@ -9,6 +10,7 @@ import { HttpError, type HttpHeaders, toHttpError } from './http-error.js';
 import { freshnessHeaders } from './read-metadata.js';
 import { readOptionsOf } from './read-options.js';
 import type { AnswerContext } from './route.js';
+import { inTurns, slicesOf } from './sliced-list.js';
 
 /** A read from the replicated state. */
 interface StateRead<Request, Response> {
@@ -39,6 +41,8 @@ export interface ReadRoute<Request, Response, Body = unknown> extends StateRead<
    * @param read says how fresh the result is; absent for later parts.
    */
   answer(value: Response, read?: ReadAnswer<Response>): ApiResponse<Body>;
+  /** The cost of a filter that `answer` applies to a list. A costly one gets smaller parts. */
+  readonly filterCost?: number;
 }
 
 /** A read whose result is a list, but whose response has another form, such as a map. */
@@ -46,12 +50,15 @@ export interface GatheringRoute<Request, Response, Body = unknown>
   extends StateRead<Request, Response> {
   /**
    * Receives a part of the list. A long list has many parts, each in its own turn of the event
-   * loop.
+   * loop. A returned promise delays the next part.
    */
-  gather(part: Response): void;
+  gather(part: Response): unknown;
   /** Makes the answer from all parts. */
   answer(): ApiResponse<Body>;
 }
+
+/** A filter up to this cost is applied to a whole part in one turn. */
+const CHEAP_COST_MAX = 8;
 
 /** Headers of a failed read. */
 const FAILED: HttpHeaders = {
@@ -67,6 +74,7 @@ export async function answerRead<Request, Response, Body>(
   route: ReadRoute<Request, Response, Body>,
 ): Promise<ApiResponse<Body>> {
   return await answerWith(context, request, route, (read) => {
+    if ((route.filterCost ?? 1) > CHEAP_COST_MAX) return answerInSlices(read, route, request);
     const { value, rest } = read;
     const response = route.answer(value, read);
     const isShared = read.sharedWeight !== undefined;
@@ -76,6 +84,26 @@ export async function answerRead<Request, Response, Body>(
   });
 }
 
+/** Applies a costly filter in many turns of the event loop, and only while the caller waits. */
+function answerInSlices<Request, Response, Body>(
+  read: ReadAnswer<Response>,
+  route: ReadRoute<Request, Response, Body>,
+  { signal }: ApiRequest,
+): ApiResponse<Body> {
+  const sliced = (part: Response): ListParts =>
+    slicesOf(part as readonly unknown[], route.filterCost ?? 1);
+  const first = sliced(read.value);
+  const response = route.answer(first.take() as Response, read);
+  if (first.isDone && read.rest === undefined) return response;
+  const later = async function* (turns: TurnSource): AsyncGenerator<unknown> {
+    yield* inTurns(first, turns, signal);
+    for await (const part of read.rest ?? []) yield* inTurns(sliced(part), turns, signal);
+  };
+  const rest = (turns: TurnSource): AsyncGenerator<ListPart> =>
+    partsOf(later(turns) as AsyncIterable<Response>, route, false);
+  return { ...listIn(response, route), rest };
+}
+
 /** Like {@link answerRead}, for a list that is answered in another form. */
 export async function answerGathered<Request, Response, Body>(
   context: AnswerContext,
@@ -83,8 +111,8 @@ export async function answerGathered<Request, Response, Body>(
   route: GatheringRoute<Request, Response, Body>,
 ): Promise<ApiResponse<Body>> {
   return await answerWith(context, request, route, async ({ value, rest }) => {
-    route.gather(value);
-    if (rest !== undefined) for await (const part of rest) route.gather(part);
+    await route.gather(value);
+    if (rest !== undefined) for await (const part of rest) await route.gather(part);
     return route.answer();
   });
 }

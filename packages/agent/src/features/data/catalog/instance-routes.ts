@@ -49,6 +49,7 @@ export function listInstances<Instance, View>(
       passingOnly,
       ...nodesRequestOf(request, context.config),
     },
+    filterCost: filter.cost,
     answer: (instances) =>
       json(filter.list(instances.map((instance) => viewOf(instance, addresses)))),
     ofPeer: [],

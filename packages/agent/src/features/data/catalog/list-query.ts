@@ -52,6 +52,8 @@ export function isTranslated(request: ApiRequest, config: HttpConfig): boolean {
 export interface ListFilter {
   /** Whether the request has a filter. Without one, everything matches. */
   readonly isActive: boolean;
+  /** See `Filter`. */
+  readonly cost: number;
   matches(view: unknown): boolean;
   list<View>(views: readonly View[]): readonly View[];
 }
@@ -67,15 +69,17 @@ export function filterOf(request: ApiRequest, schema: FilterField): ListFilter {
   if (expression === '') {
     return {
       isActive: false,
+      cost: 1,
       matches: () => true,
       list: (views) => views,
     };
   }
   const filter: CompiledFilter = compileFilter(expression, schema);
   if (filter.type === 'failure') throw new HttpError(400, filter.message);
-  const { matches } = filter;
+  const { matches, cost } = filter;
   return {
     isActive: true,
+    cost,
     matches,
     list: (views) => views.filter(matches),
   };

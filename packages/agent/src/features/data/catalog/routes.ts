@@ -119,6 +119,7 @@ function listNodes(
   return answerRead(context, request, {
     endpoint: catalogListNodes,
     query: nodesRequestOf(request, context.config),
+    filterCost: filter.cost,
     answer: (nodes) => json(filter.list(nodes.map((node) => nodeView(node, addresses)))),
     ofPeer: [],
     isDiscovery: true,
@@ -176,6 +177,7 @@ function getNode<Services extends object, Missing>(
   return answerRead(context, request, {
     endpoint: catalogNodeServices,
     query: { name },
+    filterCost: filter.cost,
     answer(parts): ApiResponse<NodeWith<Services> | Missing> {
       const [first] = parts;
       if (first?.type === 'node') node = nodeView(first.node, addresses);

@@ -2,6 +2,7 @@ import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { asMap, json, jsonList } from '../../../kit/http/api-response.js';
 import { ERROR_HEADER, HttpError } from '../../../kit/http/http-error.js';
+import { inTurns, slicesOf } from '../../../kit/http/sliced-list.js';
 import type { AnswerTo } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { catalogFilterServices, catalogListServices, internalNodeDump } from './endpoints.js';
@@ -10,6 +11,7 @@ import { answerServicesEverywhere } from './global-view.js';
 import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
 import type { ServiceTags } from './service-tags.js';
 import { serviceNodeView } from './service-view.js';
+import type { ServiceInstance } from './services.js';
 
 type Services = AnswerTo<'GET /v1/catalog/services'>;
 
@@ -53,11 +55,14 @@ export async function listServices(context: RouteContext, request: ApiRequest): 
     ...read,
     endpoint: internalNodeDump,
     waitedMs: context.clock.nowMs() - startedAtMs,
-    gather(dumps) {
-      for (const { node, services } of dumps) {
-        for (const service of services) {
-          if (filter.matches(serviceNodeView({ node, service }, addresses))) add(service);
-        }
+    async gather(dumps) {
+      const all = dumps.flatMap(({ node, services }) =>
+        services.map((service) => ({ node, service })),
+      );
+      const slices = slicesOf(all, filter.cost);
+      for await (const some of inTurns<ServiceInstance>(slices, context.turns, request.signal)) {
+        for (const one of some)
+          if (filter.matches(serviceNodeView(one, addresses))) add(one.service);
       }
     },
     answer,

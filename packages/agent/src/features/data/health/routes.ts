@@ -132,6 +132,7 @@ function listNodeChecks(
   return answerRead(context, request, {
     endpoint: healthNodeChecks,
     query: { name },
+    filterCost: filter.cost,
     answer: (checks) => json(filter.list(checks.map(checkView))),
     ofPeer: [],
     isDiscovery: true,
@@ -147,6 +148,7 @@ function listChecks(
   return answerRead(context, request, {
     endpoint,
     query: { ...nodesRequestOf(request, context.config), name },
+    filterCost: filter.cost,
     answer: (checks) => json(filter.list(checks.map(checkView))),
     ofPeer: [],
     isDiscovery: true,

@@ -19,7 +19,7 @@ test('a long list shows the state of one moment', async () => {
       things,
       demandOf: (name) => ({ resource: 'service', name, access: 'read' }),
       viewOf: (name) => name,
-      filter: { isActive: false, matches: () => true, list: (views) => views },
+      filter: { isActive: false, cost: 1, matches: () => true, list: (views) => views },
     },
   );
   const listed = answer.type === 'json' ? wholeValue(answer) : answer;
