@@ -84,7 +84,7 @@ export async function answerRead<Request, Response, Body>(
   });
 }
 
-/** Applies a costly filter in many turns of the event loop, and only while the caller waits. */
+/** Applies a costly filter in many turns of the event loop, until the request is cancelled. */
 function answerInSlices<Request, Response, Body>(
   read: ReadAnswer<Response>,
   route: ReadRoute<Request, Response, Body>,
@@ -101,7 +101,7 @@ function answerInSlices<Request, Response, Body>(
   };
   const rest = (turns: TurnSource): AsyncGenerator<ListPart> =>
     partsOf(later(turns) as AsyncIterable<Response>, route, false);
-  return { ...listIn(response, route), rest };
+  return { ...listIn(response, route), isShared: read.sharedWeight !== undefined, rest };
 }
 
 /** Like {@link answerRead}, for a list that is answered in another form. */

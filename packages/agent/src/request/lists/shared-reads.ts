@@ -183,8 +183,9 @@ export class SharedReads {
     const { judge, parts } = this.#options;
     const again = (): unknown => endpoint.read(state, call.request, ignoredWatches).value;
     return timed(call, () => {
-      // The route of a caller in this process applies the filter in any case.
-      const isOwn = call.longAnswerUse === 'parts';
+      // The route of a caller in this process applies the filter in any case. With `share`, only a
+      // short list is answered here.
+      const isOwn = share !== undefined && call.longAnswerUse === 'parts';
       const filter = isOwn ? undefined : endpoint.sharing.filtering?.compile(call.request);
       const found = { value, again, metadata, share, filter };
       return showAnswer(call, found, { may: may ?? judge(call), parts });
