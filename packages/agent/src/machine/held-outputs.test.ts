@@ -106,16 +106,13 @@ test('an oversized batch is refused, and its outputs go with registrations', asy
   expect(outputs()).toEqual(['three']);
 });
 
-test('a batch that has waited for room does not undo a newer status', async () => {
+test('a batch that comes late does not undo a newer status', async () => {
   const { requester, local, stored, pass } = await holding(1);
   const { node } = requester.node('n1')!;
   const outputs = [{ check: { ...stored()[0]!, output: 'late' }, token: '' }];
-  const write = async <Result>(_bytes: number, propose: () => Promise<Result>) => {
-    void local.updateTtl('c0', { status: 'critical', output: 'down' });
-    await pass(1);
-    return await propose();
-  };
-  const caller = { neighbour: undefined, permissionsOf: () => () => true, write };
+  void local.updateTtl('c0', { status: 'critical', output: 'down' });
+  await pass(1);
+  const caller = { neighbour: undefined, permissionsOf: () => () => true };
   const parts = { holder: requester.holder, consensus: requester };
   expect(await writeOutputs(parts, { node, outputs }, caller)).toEqual(['c0']);
   expect(stored()).toMatchObject([{ status: 'critical', output: 'down' }]);

@@ -221,7 +221,8 @@ describe('lists that are longer than a frame', () => {
   test('are no longer read when the reader stops', async () => {
     const turns = new Turns();
     const leader = await listen(createPath({ role: {}, turns }));
-    const client = createPath({ servers: { dc1: leader } });
+    // The list is too large for this agent to hold, so it is streamed.
+    const client = createPath({ servers: { dc1: leader }, cacheShare: 0.5 });
     const { rest } = await client.read(kvList, everything, { inParts: true });
     for await (const _ of rest ?? []) break;
     const { value } = await client.read(kvList, few);

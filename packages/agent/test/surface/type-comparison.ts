@@ -22,6 +22,17 @@ const NESTING_MAX = 2;
 const MADE_BY_KONSUL =
   /^(Agent|Client|ConnectionPool|FederationRouter|PortListener|Raft|Replicator|RpcServer|Serf|Swim|TlsCredentials|\w+Config)$/;
 
+/**
+ * The inside of the agent's store. No package exports these types: they only occur in those of the
+ * endpoints that `Agent.requester` takes, as the agent's README says.
+ */
+const STORE_TYPES = /^(RadixNode|Page|StateTransaction|Table)$/;
+
+function isOfStore(symbol: ts.Symbol | undefined): boolean {
+  const file = symbol?.declarations?.[0]?.getSourceFile().fileName ?? '';
+  return file.includes('/agent/src/store/') && STORE_TYPES.test(symbol?.name ?? '');
+}
+
 interface Place {
   /** The name in messages, such as `SerfOptions.tags`. */
   readonly path: string;
@@ -90,6 +101,7 @@ export class TypeComparison {
 
   #objectBreaks(old: ts.Type, next: ts.Type, outer: Place): string[] {
     const { symbol } = old;
+    if (isOfStore(symbol)) return [];
     if (this.#isSameContainer(old, next, outer.direction)) {
       const items = this.#checker.getTypeArguments(next as ts.TypeReference);
       return this.#checker
