@@ -82,21 +82,29 @@ function Health({ service }: { readonly service: api.UiService }): JSX.Element {
   return (
     <Mark tone={verdictTone(Verdict)} href={isWell ? undefined : linkTo('services', Name)}>
       {shareOf(service, (usable, all) => `${usable} of ${all} working`)}
-      {Verdict.Status === 'warning' && Verdict.Detail !== '' && `. ${Verdict.Detail}`}
+      {Verdict.Status === 'warning' && Verdict.Detail !== '' && `. ${warningOf(Verdict)}`}
     </Mark>
   );
 }
 
+/** The start of the titles of verdicts that name a way by which callers find no instance. */
+const NO_ADDRESS = 'Callers get no address';
+
+function warningOf({ Title, Detail }: api.Verdict): string {
+  return Title.startsWith(NO_ADDRESS) ? `${Title}.` : Detail;
+}
+
 /**
- * The working instances of a service, short enough for a table. If its proxies are the reason why
- * it is down, the number would mislead.
+ * The working instances of a service, short enough for a table. If its proxies or its resolver are
+ * the reason why it is down, the number would mislead.
  */
 export function shareOf(
-  { Verdict, InstanceCount, InstancesCritical }: api.UiService,
+  { Verdict, InstanceCount, InstancesCritical, InstancesUsable }: api.UiService,
   write: (usable: string, all: string) => string,
 ): string {
-  const usable = InstanceCount - InstancesCritical;
-  if (usable > 0 && Verdict.Status === 'critical') return 'no proxy works';
+  const usable = InstancesUsable ?? InstanceCount - InstancesCritical;
+  if (usable > 0 && Verdict.Status === 'critical')
+    return Verdict.Title.startsWith(NO_ADDRESS) ? 'no address by DNS' : 'no proxy works';
   return write(usable.toLocaleString('en'), InstanceCount.toLocaleString('en'));
 }
 

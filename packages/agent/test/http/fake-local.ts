@@ -207,6 +207,7 @@ export function createFakeLocal(authorizer: Authorizer = openAuthorizer): FakeLo
     conditions: { list: () => [] },
     dns: {
       isOn: false,
+      token: () => '',
       tokenName: () => '',
       lookUp: async () => ({ service: '', instances: [], filters: [] }),
     },

@@ -6,6 +6,7 @@ import { QueryRunner } from '../../src/features/data/queries/server/query-runner
 import { GradualReturn } from '../../src/features/data/summary/gradual-return.js';
 import { caFound } from '../../src/features/mesh/authority/endpoints.js';
 import type { AgentRouteContext } from '../../src/features/operations/agent/local-agent.js';
+import { explainService } from '../../src/features/operations/explain/explain-service.js';
 import {
   type DetailRequest,
   serviceDetail,
@@ -167,7 +168,7 @@ beforeEach(async () => {
   );
   requester.served.set('Catalog.Datacenters', () => ['dc1']);
   requester.served.set(uiService.name, (request: DetailRequest, _token, may) =>
-    serviceDetail(state(), request, may),
+    serviceDetail(explainService(state(), request.name, may), request, may),
   );
   requester.served.set(caFound.name, () => ({}));
   const made = async (method: string, path: string, body: unknown): Promise<string> => {

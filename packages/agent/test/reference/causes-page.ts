@@ -1,5 +1,5 @@
 import { lookupCauses } from '../../src/features/operations/explain/agent/lookup-causes.js';
-import { causeTable } from '../../src/request/causes.js';
+import { causeTable } from '../../src/features/operations/explain/causes.js';
 import { conditionKinds } from '../../src/telemetry/condition-kinds.js';
 import { code, table } from './markdown.js';
 
@@ -20,11 +20,23 @@ The agent passes the question to a server of its own datacenter. To examine a da
 connections to the datacenter's servers, requests their state, and asks them to connect back, which tests both
 directions. A datacenter behind a relay is only asked for its state, through the relay. If the agent gets no answer from
 its own servers, it probes them itself and reports what is wrong with them, whatever name was given. With access
-control, the token needs \`operator:read\`.
+control, the token needs \`operator:read\`. A failed node is a fault of its datacenter until it returns or is removed.
 
-A service is judged by the latest results of its health checks and of those of its proxies. A sidecar proxy is checked
-every 10 s by default, so a stopped one can go unnoticed for that long. A service whose proxies all fail counts as not
-working. If only other datacenters have the service, the command names them, provided that the token has
+A service works only if a lookup gives an address that the datacenter's machines can use. The first line names a way that fails:
+
+| case | first line | \`Working\` |
+| --- | --- | --- |
+| no instance passes its checks, or all that do are on loopback, which counts only as a registered address on a single machine | \`web does not work.\` | false |
+| its \`service-resolver\` leads to no working instance | \`web does not work by DNS.\` | false |
+| all its proxies fail | \`web does not work through the service mesh.\` | false |
+| the asked agent's DNS lacks a token, or the name is no DNS label | \`web works by HTTP, but not by DNS.\` | true; false if you ask for the DNS name |
+| its instances fail, and its resolver finds others | \`web works by DNS, but not by HTTP.\` | true |
+| its checks probe another port than the registered one | \`web works, as far as its checks tell.\` | true |
+
+The health comes from the latest results of the checks. A sidecar proxy is checked every 10 s by default, so a stopped one
+can go unnoticed for that long. Routers and splitters are not followed. The web interface shows the same verdict; only its
+lists do not look into other datacenters, so they count a service as down while it fails over to one, and as working while
+its resolver redirects to one. If only other datacenters have the service, the command names them, provided that the token has
 \`service:read\` for it; \`-datacenter\` examines the service there.
 
 The asked agent then follows the path of a caller on its machine. It looks the service up with the code and the token of
@@ -37,7 +49,7 @@ and of its own proxies' upstreams to the service. A name that only a prepared qu
 Lines that begin with "Not checked" name the places in which a fault could still hide, such as an instance without a
 check. They do not change the exit code.
 
-\`GET /v1/internal/explain/NAME\` returns the same as JSON. \`Working\` says whether the datacenter, service or node works.
+\`GET /v1/internal/explain/NAME\` returns the same as JSON. \`Working\` says whether the datacenter, service or node works, and \`Headline\` is the first line.
 Each item of \`Causes\` has the name of a cause (\`Cause\`), \`Subject\`, \`Text\`, \`Cure\` and \`Evidence\`. The names of the
 causes are stable, so programs can compare against them. \`Unchecked\` lists what was not checked. When any other
 request cannot reach another datacenter, its error text also names the cause and the cure, if the agent can tell the cause.

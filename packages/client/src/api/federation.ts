@@ -72,7 +72,8 @@ export interface FederationStatus {
   readonly Members: readonly string[];
   /**
    * `open` (a primary that accepts writes), `closed` (a primary that accepts none), `frozen` (the
-   * primary is being switched), `level` (a secondary in sync), `catching-up`, `none` or `leaderless`.
+   * primary is being switched), `level` (a secondary in sync), `catching-up`, `behind` (a secondary
+   * not known to be in sync for 10 s), `none` or `leaderless`.
    */
   readonly State: string;
   /** Why a primary is closed: `emptied`, `restored`, `behind`, `promotion`, `election` or `no-majority`. */

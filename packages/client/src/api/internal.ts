@@ -38,6 +38,8 @@ export interface Explanation {
   /** Which of `datacenter`, `service` and `node` have the name; empty if nothing has it. */
   readonly Kinds: readonly string[];
   readonly Working: boolean;
+  /** The outcome in one sentence, without its full stop. Agents of earlier releases give none. */
+  readonly Headline?: string;
   /** One verdict for each kind. Agents of earlier releases give none. */
   readonly Verdicts?: readonly Verdict[];
   /** If nothing has the name, a similar one that the token may read. */
@@ -54,6 +56,8 @@ export interface UiService {
   readonly InstancesPassing: number;
   readonly InstancesWarning: number;
   readonly InstancesCritical: number;
+  /** The instances that lookups give, and to which other machines can connect. */
+  readonly InstancesUsable?: number;
   readonly Verdict: Verdict;
 }
 

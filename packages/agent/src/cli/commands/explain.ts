@@ -1,8 +1,8 @@
 import type * as api from '@konsul/client/api';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
+import { type CauseName, causeTable, causeText } from '../../features/operations/explain/causes.js';
 import { stateOf } from '../../features/operations/explain/verdict.js';
-import { type CauseName, causeTable, causeText } from '../../request/causes.js';
 import { apiErrorOf, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
@@ -66,7 +66,7 @@ function causeOf(error: AgentError, isLate: boolean): CauseName {
 function linesOf(found: api.Explanation): readonly string[] {
   const { Name, Working, Causes: causes, Verdicts = [], Suggestion, Unchecked = [] } = found;
   const outcome = { isWorking: Working, causes: causes.map(({ Cause }) => ({ cause: Cause })) };
-  const state = `${Name} ${stateOf(outcome)}`;
+  const state = found.Headline ?? `${Name} ${stateOf(outcome)}`;
   return [
     `${state}.`,
     ...Verdicts.filter(({ Title }) => Title !== state).map(({ Title, Detail }) =>

@@ -41,6 +41,8 @@ export interface ReadRoute<Request, Response, Body = unknown> extends StateRead<
    * @param read says how fresh the result is; absent for later parts.
    */
   answer(value: Response, read?: ReadAnswer<Response>): ApiResponse<Body>;
+  /** Runs after the read and its wait, to fetch further things that `answer` needs. */
+  prepare?(): Promise<void>;
   /** The cost of a filter that `answer` applies to a list. A costly one gets smaller parts. */
   readonly filterCost?: number;
 }
@@ -73,7 +75,7 @@ export async function answerRead<Request, Response, Body>(
   request: ApiRequest,
   route: ReadRoute<Request, Response, Body>,
 ): Promise<ApiResponse<Body>> {
-  return await answerWith(context, request, route, (read) => {
+  const show = (read: ReadAnswer<Response>): ApiResponse<Body> => {
     if ((route.filterCost ?? 1) > CHEAP_COST_MAX) return answerInSlices(read, route, request);
     const { value, rest } = read;
     const response = route.answer(value, read);
@@ -81,7 +83,10 @@ export async function answerRead<Request, Response, Body>(
     return rest === undefined
       ? response
       : { ...listIn(response, route), isShared, rest: () => partsOf(rest, route, isShared) };
-  });
+  };
+  return await answerWith(context, request, route, (read) =>
+    route.prepare === undefined ? show(read) : route.prepare().then(() => show(read)),
+  );
 }
 
 /** Applies a costly filter in many turns of the event loop, until the request is cancelled. */

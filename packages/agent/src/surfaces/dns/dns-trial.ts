@@ -42,7 +42,8 @@ export function createDnsTrial(
     const name = (['dns', 'default'] as const).find((one) => config.acl.tokens[one]);
     return name === undefined ? 'the anonymous token' : `acl.tokens.${name}`;
   };
-  return { isOn: config.listeners.dns.length > 0, tokenName, lookUp };
+  const token = (): string => backendSettings(config).token();
+  return { isOn: config.listeners.dns.length > 0, token, tokenName, lookUp };
 }
 
 async function tryService(

@@ -1,10 +1,8 @@
 import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
-import { serviceHealthSchema } from '../../features/data/catalog/filter-schemas.js';
-import { serviceHealthView } from '../../features/data/catalog/node-views.js';
-import { type ServiceHealth, worstOf } from '../../features/data/catalog/service-health.js';
+import type { ServiceHealth } from '../../features/data/catalog/service-health.js';
 import { configGet } from '../../features/mesh/config-entries/endpoints.js';
 import { canonicalContent } from '../../features/mesh/config-entries/read-entry.js';
-import { compileFilter } from '../../kit/filter/filter-expression.js';
+import { subsetRule } from '../../features/mesh/config-entries/subset-rule.js';
 import { RequestError } from '../../request/request-error.js';
 import type { ReadOptions, Requester } from '../../request/requester.js';
 import type { DnsInstance, DnsOutcome, ServiceLookup } from './backend.js';
@@ -65,7 +63,7 @@ export async function followResolvers(
     return await firstUsable(parts, targets, (target) => narrowed(parts, asked, target, entries));
   }
   if (subset === '') return plain;
-  return await parts.find({ ...asked, isInSubset: subsetRule(entry, subset) });
+  return await parts.find({ ...asked, isInSubset: subsetRule(entry, subset).matches });
 }
 
 async function readEntry(
@@ -121,25 +119,8 @@ function narrowed(
   const place = datacenter.toLowerCase();
   return {
     ...{ ...lookup, service, datacenter: place === ownDatacenter ? undefined : place },
-    ...(subset === '' ? {} : { isInSubset: subsetRule(entries.get(service), subset) }),
+    ...(subset === '' ? {} : { isInSubset: subsetRule(entries.get(service), subset).matches }),
   };
-}
-
-/**
- * Returns a test for whether an instance belongs to a subset.
- * @throws Error if the filter of the subset is invalid.
- */
-function subsetRule(
-  entry: ResolverEntry | undefined,
-  subset: string,
-): (health: ServiceHealth) => boolean {
-  const defined: { Filter?: string; OnlyPassing?: boolean } | undefined = entry?.Subsets?.[subset];
-  if (defined === undefined) return () => false;
-  const filter = defined.Filter ? compileFilter(defined.Filter, serviceHealthSchema) : undefined;
-  if (filter?.type === 'failure') throw new Error(`subset "${subset}": ${filter.message}`);
-  return (health) =>
-    (defined.OnlyPassing !== true || worstOf(health.checks) === 'passing') &&
-    (filter?.matches(serviceHealthView(health, { isTranslated: false })) ?? true);
 }
 
 /**

@@ -4,12 +4,13 @@ import type { Violation, WorkloadContext } from '../workload.js';
 import { Fleet } from './fleet.js';
 import { instanceEvents } from './instance-events.js';
 import { judge } from './judge.js';
-import { DETECTION_MS, INSTANCES, type InstanceEvent, NODES, type NodeEvent } from './layout.js';
+import { DETECTION_MS, INSTANCES, type InstanceEvent, NODES, type NodeEvent, SERVICE } from './layout.js';
 import { type Answer, lookUp, PATHS, type Path, prepareQueries, watch } from './lookups.js';
 import { inflictOn, restore } from './machine-faults.js';
 import { nodeEvents } from './node-events.js';
 import { BOUNDS_MS } from './promises.js';
 import { demandNoReport } from './reports.js';
+import { askAbout, collectVerdicts, judgeVerdict, type Said } from './verdicts.js';
 
 /** After this time every path must show a change. */
 const SETTLE_MS = DETECTION_MS + BOUNDS_MS.spread + BOUNDS_MS.summary + 1;
@@ -31,12 +32,20 @@ export async function playDiscovery(
   const answers: Answer[] = [];
   const ask = async (path: Path, place?: string): Promise<void> =>
     void answers.push(await lookUp(callers, client('caller', place), path));
+  const verdicts: Said[] = [];
+  const askForVerdicts = async (): Promise<void> =>
+    void verdicts.push(...(await Promise.all(NODES.map((node) => askAbout(fleet, node, SERVICE)))));
   const askAll = () =>
-    Promise.all(datacenters.flatMap((name) => PATHS.map((path) => ask(path, name))));
+    Promise.all([
+      askForVerdicts(),
+      ...datacenters.flatMap((name) => PATHS.map((path) => ask(path, name))),
+    ]);
   const askAtRandom = async (): Promise<void> => {
     for (; !fleet.isOver; await sleep(0, PAUSE_MS_MAX)) void ask(pick(callers.rng, PATHS) as Path);
   };
+  await askForVerdicts();
   void askAtRandom();
+  void collectVerdicts(fleet, verdicts);
   for (const name of datacenters) void watch(fleet, client('watcher', name), answers);
 
   await Promise.all(
@@ -55,6 +64,7 @@ export async function playDiscovery(
   await sleep(SETTLE_MS);
   await askAll();
   fleet.isOver = true;
+  for (const said of verdicts) judgeVerdict(fleet, said);
   return [
     ...answers.flatMap((answer) => judge(fleet.facts, answer, callers.count)),
     ...fleet.violations,

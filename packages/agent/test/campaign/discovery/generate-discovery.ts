@@ -129,8 +129,18 @@ const LIMITS: readonly Incident[] = [
   ],
 ];
 
+function hasLimits(seed: number): boolean {
+  return seed % 6 === 0;
+}
+
+/** A fault that only callers notice. It has a service of its own, so it runs beside the incidents. */
+function callerFault(draft: Draft): Step {
+  const event = draft.oneOf(['redirect', 'loopback', 'no-dns-token'] as const);
+  return eventStep(draft.between(0, WORK_MS), draft.between(5000, 12_000), event, draft.oneOf(NODES));
+}
+
 function incidentsOf(draft: Draft, seed: number): readonly Step[] {
-  if (seed % 6 === 0) {
+  if (hasLimits(seed)) {
     return ['dc1', 'dc2'].flatMap((datacenter) => {
       const node = targetAt(draft, 'reload', datacenter);
       return draft.oneOf(LIMITS)(draft, node, draft.between(0, WORK_MS));
@@ -148,9 +158,10 @@ export function generateDiscovery(seed: number): Script {
   const outages = draft
     .someOf(INSTANCES, 3)
     .map(({ id }) => outage(draft, id, draft.between(0, WORK_MS)));
+  const ofCallers = hasLimits(seed) ? [] : [callerFault(draft)];
   return {
     seed,
     shape: { ...draft.shape, clientCount: CLIENT_COUNT, isFallback: false, isDiscovery: true },
-    steps: [...incidents, ...outages].sort((one, other) => one.atMs - other.atMs),
+    steps: [...incidents, ...outages, ...ofCallers].sort((one, other) => one.atMs - other.atMs),
   };
 }

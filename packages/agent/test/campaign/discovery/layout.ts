@@ -56,7 +56,10 @@ export type NodeEvent =
   | 'clone'
   | 'clone-with-name'
   | 'long-list'
-  | 'rate-limit';
+  | 'rate-limit'
+  | 'redirect'
+  | 'loopback'
+  | 'no-dns-token';
 export type Event = InstanceEvent | NodeEvent;
 
 /** The instances or nodes that each event can hit. */
@@ -80,6 +83,9 @@ export const TARGETS: Readonly<Record<Event, readonly string[]>> = {
   'clone-with-name': NODES,
   'long-list': NODES,
   'rate-limit': NODES,
+  redirect: NODES,
+  loopback: NODES,
+  'no-dns-token': NODES,
 };
 
 export const EVENTS = Object.keys(TARGETS) as readonly Event[];

@@ -3,6 +3,7 @@ import { startAgent } from '../../../src/agent/start-agent.js';
 import { createAgentLogger } from '../../../src/telemetry/agent-logger.js';
 import { planFederation } from '../../../src/testing/federation-options.js';
 import { loadSimulatedConfig } from '../../../src/testing/simulated-config.js';
+import { loopback, noDnsToken, redirect } from './caller-faults.js';
 import type { Fleet } from './fleet.js';
 import { registerWithNewToken, withoutToken } from './instance-events.js';
 import { instancesAt, type NodeEvent } from './layout.js';
@@ -17,6 +18,10 @@ type Play = (fleet: Fleet, node: string, durationMs: number) => Promise<void>;
 
 /** Each event lasts for its step's duration, and then repairs what it broke. */
 export const nodeEvents: Readonly<Record<NodeEvent, Play>> = {
+  redirect,
+  loopback,
+  'no-dns-token': noDnsToken,
+
   async reload(fleet, node) {
     await reload(fleet, node, { nodeMeta: { reloaded: fleet.context.nowMs().toFixed(0) } });
   },

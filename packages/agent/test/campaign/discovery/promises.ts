@@ -5,6 +5,8 @@ export const NEVER_RAISED = "the agent's token never raises a status above the s
 export const STAYS_REGISTERED = 'an instance with an unreadable registration is critical';
 export const REPORTS_OUT_OF_DATE = 'a node that cannot send updates is reported as out of date';
 export const NO_FALSE_REPORT = 'a node that sends updates is not reported as out of date';
+export const NO_FALSE_WORKS = 'no verdict says "works" while callers get no usable address';
+export const NO_FALSE_ALARM = 'a working service raises no alarm';
 export const RENEWS = 'no flood of reads holds back the renewal of a session';
 export const ANSWERS = 'lookups are answered';
 

@@ -23,8 +23,9 @@ export interface Fact extends Span {
    * - `late`: lookups may show any state that it has had since `asOfMs`.
    * - `capped`: its token is gone, so it is no better than when the token ended.
    * - `unanswered`: lookups may fail.
+   * - `warned`: verdicts may name a fault, although lookups are right.
    */
-  readonly kind: 'dead' | 'missing' | 'late' | 'capped' | 'unanswered';
+  readonly kind: 'dead' | 'missing' | 'late' | 'capped' | 'unanswered' | 'warned';
   readonly reason: string;
   /** An instance, a node or a datacenter. */
   readonly place: string;

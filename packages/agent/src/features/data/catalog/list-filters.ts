@@ -31,7 +31,7 @@ export function filteringOf<Request extends NodesRequest, Item>(
  * Whether the test of one item could stall a server, since it cannot be cut into turns. The caller's
  * agent then has to make that test.
  */
-export function isTooCostly({ cost }: Filter, item: unknown): boolean {
+export function isTooCostly({ cost }: Pick<Filter, 'cost'>, item: unknown): boolean {
   const weightMax = (2 * PART_WEIGHT_MAX) / cost;
   return cost > 1 && weightOf(item, weightMax) > weightMax;
 }

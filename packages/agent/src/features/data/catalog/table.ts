@@ -2,6 +2,7 @@ import { fromByteString, tableKey } from '../../../store/byte-string.js';
 import { count, messageCodec, text } from '../../../store/message.js';
 import { defineTable, type Table } from '../../../store/table.js';
 import { sessionNameOf } from './check-probe.js';
+import { isLoopback } from './loopback.js';
 import { CONNECT_NATIVE, connectNameOf } from './mesh.js';
 import type { CatalogNode, HealthCheck, NodeService } from './model.js';
 import { packCheck, packService } from './packed-rows.js';
@@ -22,25 +23,34 @@ export const nodeTable: Table<CatalogNode, 'id' | 'address'> = defineTable({
 /**
  * The table of service instances, keyed by node and id. Secondary indexes find instances by service
  * name, mesh instances by the service that they serve, and instances that have a kind by that kind.
+ * Instances with a loopback address are indexed once more by the first two.
  */
-export const serviceTable: Table<NodeService, 'service' | 'connect' | 'kind'> = defineTable({
-  name: 'services',
-  number: 3,
-  record: serviceCodec,
-  pack: packService,
-  key: ['node', 'id'],
-  keys: {
-    service: ['service', 'node', 'id'],
-    connect(instance) {
-      const name = connectNameOf(instance);
-      return name === undefined ? undefined : tableKey(name, instance.node, instance.id);
+export const serviceTable: Table<NodeService, 'service' | 'connect' | 'kind' | 'loopback'> =
+  defineTable({
+    name: 'services',
+    number: 3,
+    record: serviceCodec,
+    pack: packService,
+    key: ['node', 'id'],
+    keys: {
+      service: ['service', 'node', 'id'],
+      connect(instance) {
+        const name = connectNameOf(instance);
+        return name === undefined ? undefined : tableKey(name, instance.node, instance.id);
+      },
+      kind({ kind, isConnectNative, node, id }) {
+        const shown = kind === '' && isConnectNative === true ? CONNECT_NATIVE : kind;
+        return shown === '' ? undefined : tableKey(shown, node, id);
+      },
+      loopback(instance) {
+        const { address, service, node, id } = instance;
+        if (!isLoopback(address)) return undefined;
+        const plain = tableKey(service, 'plain', node, id);
+        const name = connectNameOf(instance);
+        return name === undefined ? plain : [plain, tableKey(name, 'mesh', node, id)];
+      },
     },
-    kind({ kind, isConnectNative, node, id }) {
-      const shown = kind === '' && isConnectNative === true ? CONNECT_NATIVE : kind;
-      return shown === '' ? undefined : tableKey(shown, node, id);
-    },
-  },
-});
+  });
 
 /**
  * The modify index of a service that has instances. It rises with every change that is visible in

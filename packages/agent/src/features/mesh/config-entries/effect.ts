@@ -84,9 +84,12 @@ const REGION_SLIPS: readonly (readonly [field: string, slip: RegExp, effect: str
  * Returns a notice that tells the writer of an entry which of its parts have no effect, or one
  * only in Envoy. Returns undefined if all parts have an effect in both proxies.
  *
- * @param further - a notice that depends on other entries.
+ * @param further - notices that depend on the catalogue or on other entries.
  */
-export function noEffectNotice(entry: EntryDefinition, further?: string): string | undefined {
+export function noEffectNotice(
+  entry: EntryDefinition,
+  ...further: readonly (string | undefined)[]
+): string | undefined {
   const { kind, content } = entry;
   const ignored = ignoredFieldsOf(entry);
   if (ignored === undefined) return NO_EFFECT;
@@ -104,7 +107,7 @@ export function noEffectNotice(entry: EntryDefinition, further?: string): string
     ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
     ...(destinationsOf(entry).some(isForeign) ? [FOREIGN_DESTINATIONS] : []),
     ...(kind === 'region' ? regionSlips(content) : []),
-    ...(further === undefined ? [] : [further]),
+    ...further.filter((notice) => notice !== undefined),
   ];
   return notices.length === 0 ? undefined : `in effect, but ${notices.join(', and ')}`;
 }

@@ -1,6 +1,7 @@
-import { demandAll } from '../../../request/access-rule.js';
+import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import { demandAll, listOf } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
-import { count, many, messageCodec, text, texts } from '../../../store/message.js';
+import { count, listCodec, many, messageCodec, text, texts } from '../../../store/message.js';
 import type { Condition } from '../../../telemetry/condition-kinds.js';
 
 /** All conditions of one agent. It replaces the agent's former report. */
@@ -61,6 +62,24 @@ export const conditionsList: ServerEndpoint<{ readonly name: string }, Condition
     conditions: many(1, messageCodec<NodeCondition>({ ...conditionFields, node: text(6) })),
     unchecked: texts(2),
   }),
+  isLeaderOnly: true,
+  standsIn: 'no-leader',
+  isRepeatable: true,
+};
+
+/** The number of a service's instances that lookups give, although they refuse connections. */
+export interface RefusingCount {
+  readonly service: string;
+  readonly count: number;
+}
+
+/** Counts the condition `listens-on-loopback` by service, for verdicts. */
+export const conditionsRefusing: ServerEndpoint<NoRequest, readonly RefusingCount[]> = {
+  name: 'Conditions.Refusing',
+  kind: 'server',
+  rule: listOf(({ service }, may) => may({ resource: 'service', name: service, access: 'read' })),
+  request: noRequestCodec,
+  response: listCodec(messageCodec<RefusingCount>({ service: text(1), count: count(2) })),
   isLeaderOnly: true,
   standsIn: 'no-leader',
   isRepeatable: true,

@@ -1,6 +1,6 @@
-import type { Cause } from '../../../request/causes.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
+import type { Cause } from './causes.js';
 
 /** The longest part of a check's output that is shown. */
 const OUTPUT_LENGTH_MAX = 300;

@@ -1,5 +1,5 @@
-import type { Cause } from '../../../request/causes.js';
 import type { ServerReport } from '../autopilot/endpoints.js';
+import type { Cause } from './causes.js';
 import { countOf, type Verdict, type VerdictStep } from './verdict.js';
 
 type Server = Pick<ServerReport, 'name' | 'address' | 'status' | 'isVoter' | 'isHealthy'> &

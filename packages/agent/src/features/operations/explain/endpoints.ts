@@ -1,5 +1,9 @@
-import { demandAll, openRule } from '../../../request/access-rule.js';
-import type { ServerEndpoint } from '../../../request/endpoint.js';
+import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import { demandAll, listOf, openRule } from '../../../request/access-rule.js';
+import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
+import type { Filtered } from '../../../store/filtered.js';
+import { listCodec, messageCodec, text } from '../../../store/message.js';
+import { type FailedNode, listFailedNodes } from './failed-nodes.js';
 import type { ServerCondition } from './findings.js';
 import {
   type ConditionRequest,
@@ -48,4 +52,14 @@ export const explainRelay: ServerEndpoint<RelayRequest, Explanation> = {
   response: explanationCodec,
   isLeaderOnly: false,
   isRepeatable: true,
+};
+
+/** The failed nodes, which belong to the explanation of their datacenter. */
+export const failedNodes: ReadEndpoint<NoRequest, readonly FailedNode[], Filtered<FailedNode>> = {
+  name: 'Internal.FailedNodes',
+  kind: 'read',
+  rule: listOf(({ node }, may) => may({ resource: 'node', name: node, access: 'read' })),
+  request: noRequestCodec,
+  response: listCodec(messageCodec<FailedNode>({ node: text(1) })),
+  read: (state, _request, watch) => listFailedNodes(state, watch),
 };

@@ -4,7 +4,7 @@ import { StateLog } from '../../../../test/support/state-log.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import { explainNode } from './explain-node.js';
 import { explainService } from './explain-service.js';
-import { nearestName } from './server/nearest-name.js';
+import { nearestName } from './nearest-name.js';
 
 const place = { id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} };
 let log: StateLog;

@@ -1,4 +1,4 @@
-import { type Cause, type CauseName, sortCauses } from '../../../request/causes.js';
+import { type Cause, type CauseName, sortCauses } from './causes.js';
 import { datacenterVerdict, groupCauses, type RaftGroup } from './datacenter-verdict.js';
 import { blameGateways, isOfGateway } from './explain-gateways.js';
 import type { DatacenterFindings, ServerFinding } from './findings.js';
@@ -33,6 +33,7 @@ export interface Diagnosis {
   readonly verdict?: Verdict | undefined;
   /** The things that could not be examined. */
   readonly unchecked?: readonly string[];
+  readonly otherPort?: string | undefined;
 }
 
 /**

@@ -1,4 +1,3 @@
-import type { Cause } from '../../../request/causes.js';
 import {
   electionOf,
   type FailoverStatus,
@@ -7,6 +6,7 @@ import {
   unheldSentence,
   weaknessSentences,
 } from '../../global/federation/failover-text.js';
+import type { Cause } from './causes.js';
 
 /** The state of the elections of the primary: in sentences for a verdict, and as causes. */
 export interface FailoverDiagnosis {

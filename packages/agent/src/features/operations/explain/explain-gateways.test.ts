@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CauseName } from '../../../request/causes.js';
+import type { CauseName } from './causes.js';
 import { explainDatacenter } from './explain-datacenter.js';
 import type { DatacenterFindings, LinkFailure, ServerFinding } from './findings.js';
 

@@ -1,5 +1,5 @@
 import { GATEWAY_PORT } from '../../../config/gateway-addresses.js';
-import type { Cause, CauseName } from '../../../request/causes.js';
+import type { Cause, CauseName } from './causes.js';
 import type { DatacenterFindings, GatewayFinding, LinkFailure, ServerFinding } from './findings.js';
 
 /** Whether a cause blames the gateway itself, rather than the server behind it. */

@@ -1,6 +1,6 @@
-import type { Cause } from '../../../request/causes.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
+import type { Cause } from './causes.js';
 import { checkCauses, isMaintenance } from './check-causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import type { LinkFailure } from './findings.js';

@@ -1,7 +1,7 @@
 import type { AclPermissions } from '../../../request/access-rule.js';
-import type { Cause } from '../../../request/causes.js';
 import type { State } from '../../../store/state.js';
 import { MESH_GATEWAY } from '../../data/gateways/registered-gateways.js';
+import type { Cause } from './causes.js';
 import { explainService } from './explain-service.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Cause } from '../../../request/causes.js';
+import type { Cause } from './causes.js';
 
 /** The result of asking or probing one neighbour that could relay calls to a datacenter. */
 export interface RelayFinding {

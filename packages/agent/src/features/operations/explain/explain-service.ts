@@ -1,23 +1,28 @@
 import type { AclPermissions } from '../../../request/access-rule.js';
-import type { Cause } from '../../../request/causes.js';
+import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { allOf } from '../../../store/filtered.js';
-import type { State } from '../../../store/state.js';
+import { type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { isVisibleInstance } from '../../data/catalog/instance-query.js';
 import { CONNECT_PROXY } from '../../data/catalog/mesh.js';
 import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
-import type { FailoverTarget, HealthCheck } from '../../data/catalog/model.js';
+import type { FailoverTarget, HealthCheck, NodeService } from '../../data/catalog/model.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
+import { serviceTable } from '../../data/catalog/table.js';
+import type { Cause } from './causes.js';
 import { checkCauses } from './check-causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
-import { type HealthCounts, serviceVerdict } from './service-verdict.js';
+import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
+import { nearestName } from './nearest-name.js';
+import { otherPortText } from './other-port.js';
+import { placeText, type Resolution, resolutionOf } from './resolution.js';
+import { type HealthCounts, serviceVerdict, withUnreachable } from './service-verdict.js';
 import type { Verdict } from './verdict.js';
 
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
-const LOOPBACK = /^(?:127(?:\.\d+){3}|::1|localhost\.?)$/i;
 
 /** The diagnosis of the local instances of a service. */
 export interface ServiceDiagnosis extends Diagnosis {
@@ -26,6 +31,7 @@ export interface ServiceDiagnosis extends Diagnosis {
   readonly instances: readonly ServiceHealth[];
   /** Likewise its proxies, and its instances that need no proxy. */
   readonly inMesh: readonly ServiceHealth[];
+  readonly resolution: Resolution | undefined;
   /** The datacenters of the service's `failover` block. */
   readonly failover: readonly FailoverTarget[];
   /** Whether all instances are critical, which sends callers to those datacenters. */
@@ -34,13 +40,17 @@ export interface ServiceDiagnosis extends Diagnosis {
 
 /**
  * Tells whether a service works, and why its unhealthy instances and proxies fail. Returns
- * undefined if the catalogue has neither an instance nor a proxy of the service, or if the caller
- * may not read the service. Instances that the caller may not read do not count.
+ * undefined if the catalogue has neither an instance nor a proxy of the service and no resolver
+ * stands in for them, or if the caller may not read the service. Instances that the caller may not
+ * read do not count.
+ *
+ * @param refusingCount the instances whose agents report that they listen only on loopback.
  */
 export function explainService(
   state: State,
   service: string,
   may: AclPermissions,
+  refusingCount = 0,
 ): ServiceDiagnosis | undefined {
   if (!may({ resource: 'service', name: service, access: 'read' })) return undefined;
   let isAnyHidden = false;
@@ -52,21 +62,39 @@ export function explainService(
   };
   const instances = healthOf(instancesOfService);
   const inMesh = healthOf(meshInstancesOf);
-  if (instances.length + inMesh.length === 0 && !isAnyHidden) return undefined;
-  const verdict = serviceVerdict(countsOf(instances), countsOf(inMesh));
+  const resolution = resultOf(resolutionOf(state, service));
+  const isRedirected =
+    resolution?.datacenter === '' && foldCase(resolution.service) !== foldCase(service);
+  if (instances.length + inMesh.length === 0 && !isAnyHidden && !isRedirected) return undefined;
+  const onLoopback = hasSeveralMachines(state)
+    ? allOf(loopbackInstances(state, service)).filter(
+        ({ node, service: name }) =>
+          may({ resource: 'node', name: node, access: 'read' }) &&
+          may({ resource: 'service', name, access: 'read' }),
+      )
+    : [];
+  const counts = withUnreachable(
+    countsOf(instances),
+    countsOf(inMesh),
+    onLoopback.length + refusingCount,
+  );
+  const verdict = serviceVerdict(counts.instances, counts.mesh, resolution);
   const ill = instances.filter(isIll);
   const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
   return {
     verdict,
     instances,
     inMesh,
+    resolution,
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking: verdict.status !== 'critical',
     unchecked: uncheckedOf(service, instances, inMesh),
+    otherPort:
+      inMesh.length > 0 ? undefined : otherPortText(instances.filter((one) => !isIll(one))),
     causes: [
-      // A service behind a proxy is meant to listen on loopback.
-      ...(inMesh.length > 0 ? [] : instances.flatMap(loopbackCause).slice(0, SHOWN_COUNT_MAX)),
+      ...resolverCauses(state, service, resolution, may),
+      ...onLoopback.slice(0, SHOWN_COUNT_MAX).map(loopbackCause),
       ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
       ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
       ...(isAnyHidden
@@ -82,10 +110,37 @@ export function explainService(
   };
 }
 
-function loopbackCause({ node, service }: ServiceHealth): readonly Cause[] {
-  if (!LOOPBACK.test(service.address) || LOOPBACK.test(node.address)) return [];
-  const evidence = [`its address is ${service.address}, and that of its node ${node.address}`];
-  return [{ cause: 'address-loopback', subject: `${service.id} on ${node.node}`, evidence }];
+function resultOf<Result>(steps: Generator<unknown, Result>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}
+
+function resolverCauses(
+  state: State,
+  service: string,
+  resolution: Resolution | undefined,
+  may: AclPermissions,
+): readonly Cause[] {
+  if (resolution?.outcome !== 'empty') return [];
+  const { service: target } = resolution;
+  const evidence = [`it sends callers to ${placeText(resolution)}`];
+  const isUnknown =
+    target !== '' &&
+    may({ resource: 'service', name: target, access: 'read' }) &&
+    treeOf(state, serviceTable, 'service').count(tableKey(target)) === 0;
+  if (isUnknown) {
+    const similar = nearestName(state, target, [], may);
+    const hint = similar === '' || similar === service ? '' : `; did you mean ${similar}?`;
+    evidence.push(`no service has the name ${target}${hint}`);
+  }
+  return [{ cause: 'resolver-empty', subject: service, evidence }];
+}
+
+function loopbackCause({ id, node, address }: NodeService): Cause {
+  const evidence = [`its address is ${address}, and the datacenter has several machines`];
+  return { cause: 'address-loopback', subject: `${id} on ${node}`, evidence };
 }
 
 /** Names the instances that count as working, although nothing would notice their failure. */

@@ -1,8 +1,8 @@
 import type * as api from '@konsul/client/api';
-import { type Cause, causeTable, causeText, sortCauses } from '../../../request/causes.js';
+import { type Cause, causeTable, causeText, sortCauses } from './causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import type { Explanation, SentCause } from './messages.js';
-import { finalVerdict, plainVerdict, type Verdict } from './verdict.js';
+import { finalVerdict, plainVerdict, stateOf, type Verdict } from './verdict.js';
 
 /**
  * Builds the explanation for a datacenter, service or node from the findings about it.
@@ -26,6 +26,7 @@ export function explanationOf(
     verdicts,
     suggestion: '',
     unchecked: diagnoses.flatMap(({ unchecked = [] }) => unchecked),
+    otherPort: diagnoses.find(({ otherPort }) => otherPort !== undefined)?.otherPort,
   };
 }
 
@@ -37,6 +38,8 @@ export interface Evidence {
   readonly isBroken?: boolean;
   /** Whether DNS answers the name with an address. */
   readonly isResolved?: boolean;
+  /** Changes the verdict on a service by what its callers get. */
+  readonly revise?: (verdict: Verdict) => Verdict;
 }
 
 /** Adds evidence, which can make the verdicts worse, but never better. */
@@ -44,11 +47,17 @@ export function withEvidence(explanation: Explanation, all: readonly Evidence[])
   const added = all.flatMap(({ causes = [] }) => causes);
   // The servers' verdicts are final for their own causes, and each has its own outcome.
   const ofAdded = { isWorking: !all.some(({ isBroken }) => isBroken), causes: added };
+  const revised = (verdict: Verdict): Verdict =>
+    verdict.kind === 'service'
+      ? all.reduce((one, { revise }) => revise?.(one) ?? one, verdict)
+      : verdict;
   return {
     ...explanation,
     isWorking: explanation.isWorking && ofAdded.isWorking,
     causes: [...explanation.causes, ...added],
-    verdicts: explanation.verdicts.map((one) => finalVerdict(explanation.name, one, ofAdded)),
+    verdicts: explanation.verdicts.map((one) =>
+      finalVerdict(explanation.name, revised(one), ofAdded),
+    ),
     unchecked: [...new Set([explanation, ...all].flatMap(({ unchecked = [] }) => unchecked))],
   };
 }
@@ -72,6 +81,7 @@ export function explanationView(explanation: Explanation): api.Explanation {
     Name: name,
     Kinds: kinds,
     Working: isWorking,
+    Headline: headlineOf(explanation),
     Verdicts: shown.map(verdictView),
     ...(suggestion === '' ? {} : { Suggestion: suggestion }),
     ...(unchecked.length === 0 ? {} : { Unchecked: unchecked }),
@@ -83,6 +93,15 @@ export function explanationView(explanation: Explanation): api.Explanation {
       Evidence: evidence,
     })),
   };
+}
+
+/** The words of a verdict count only if they agree with the outcome of all that has the name. */
+function headlineOf(explanation: Explanation): string {
+  const { name, isWorking, verdicts } = explanation;
+  const worded = verdicts.find(
+    ({ state, status }) => state !== undefined && (status !== 'critical') === isWorking,
+  );
+  return `${name} ${worded?.state ?? stateOf(explanation)}`;
 }
 
 /** A verdict as the HTTP API shows it. */

@@ -1,4 +1,4 @@
-import type { CauseName } from '../../../request/causes.js';
+import type { CauseName } from './causes.js';
 
 /** Why a connection to another agent failed. */
 export interface LinkFailure {

@@ -87,6 +87,8 @@ export interface Explanation {
   readonly suggestion: string;
   /** The things that could not be examined. Each continues the words "Not checked:". */
   readonly unchecked: readonly string[];
+  /** A port that no check probes, in the same form. It counts as unchecked unless it is dialled. */
+  readonly otherPort?: string | undefined;
 }
 
 /** Codec of {@link Verdict}. */
@@ -96,6 +98,7 @@ export const verdictCodec: Codec<Verdict> = messageCodec<Verdict>({
   title: text(3),
   detail: text(4),
   steps: many(5, messageCodec<VerdictStep>({ text: text(1), command: text(2) })),
+  state: maybe(text(6)),
 });
 
 /** Codec of {@link Explanation}. */
@@ -116,4 +119,5 @@ export const explanationCodec: Codec<Explanation> = messageCodec<Explanation>({
   verdicts: many(5, verdictCodec),
   suggestion: text(6),
   unchecked: texts(7),
+  otherPort: maybe(text(8)),
 });

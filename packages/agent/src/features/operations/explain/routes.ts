@@ -10,6 +10,7 @@ import {
   withoutAbsences,
 } from './agent/condition-evidence.js';
 import { deniedUpstreams } from './agent/denied-upstreams.js';
+import { failedNodesOf } from './agent/failed-nodes.js';
 import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
 import { dnsNameOfQuery } from './agent/named-query.js';
@@ -18,6 +19,7 @@ import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
 import { type Evidence, explanationOf, explanationView, withEvidence } from './explanation.js';
 import type { Explanation } from './messages.js';
+import { isHiddenFromDns } from './service-verdict.js';
 import { dnsNameOf, subjectOf } from './subject.js';
 
 /**
@@ -62,16 +64,17 @@ async function explain(
   const place = isDatacenter ? explanation.name.toLowerCase() : datacenter;
   const inquiry = { ...asked, name: explanation.name, datacenter: place };
   if (!isAnswer) return withEvidence(explanation, [await ownConditions(inquiry)]);
-  const [lookup, intentions, ...told] = await Promise.all([
+  const [lookup, intentions, nodes, ...told] = await Promise.all([
     lookUp(asked, explanation, { dnsName, isDialling }),
     explanation.kinds.includes('service') ? deniedUpstreams(asked) : {},
+    isDatacenter && explanation.isWorking ? failedNodesOf(inquiry, explanation) : {},
     ownConditions(inquiry),
     isDatacenter && !explanation.isWorking ? {} : reportedConditions(inquiry),
     compareOwnInstances(asked),
   ]);
   const isUnknown = explanation.kinds.length === 0;
   const ofAgents = isUnknown ? told : told.map(withoutAbsences);
-  const evidence = [...ofAgents, lookup, intentions];
+  const evidence = [...ofAgents, lookup, intentions, nodes];
   // An agent has told of a service that the catalogue lacks, so the name is not unknown.
   const isUnregistered =
     (isUnknown || (isElsewhere(explanation) && !isDatacenter)) &&
@@ -87,20 +90,21 @@ async function explain(
   return withEvidence({ ...explanation, causes }, evidence);
 }
 
-/** Follows the lookup of a name that works according to the servers. */
+/** Follows the lookup of a name that has a working instance according to the servers. */
 async function lookUp(
   inquiry: Inquiry,
   explanation: Explanation,
-  lookup: Omit<Lookup, 'isElsewhere'>,
+  lookup: Pick<Lookup, 'dnsName' | 'isDialling'>,
 ): Promise<Evidence> {
-  const { kinds, isWorking } = explanation;
+  const { kinds, isWorking, otherPort, verdicts } = explanation;
+  const hasInstance = isWorking || verdicts.some(isHiddenFromDns);
   const isAway = isElsewhere(explanation);
   const isFollowed =
     lookup.dnsName === undefined
       ? kinds.includes('service') && !isAway
       : kinds.includes('service') || kinds.includes('node');
-  return isWorking && isFollowed
-    ? await followLookup(inquiry, { ...lookup, isElsewhere: isAway })
+  return hasInstance && isFollowed
+    ? await followLookup(inquiry, { ...lookup, isElsewhere: isAway, otherPort })
     : {};
 }
 

@@ -1,3 +1,4 @@
+import { placeText, type Resolution } from './resolution.js';
 import { countOf, type Verdict } from './verdict.js';
 
 /** The number of instances by their worst check. */
@@ -5,43 +6,134 @@ export interface HealthCounts {
   readonly passing: number;
   readonly warning: number;
   readonly critical: number;
+  /** Those that lookups give, but to which other machines cannot connect. Default 0. */
+  readonly unreachable?: number | undefined;
 }
 
 /** The counts of an empty group. */
 export const NO_INSTANCES: HealthCounts = { passing: 0, warning: 0, critical: 0 };
 
 /**
- * Judges a service. It works if one instance is not critical; if it is in the service mesh, the mesh
- * must reach one, too.
+ * Judges a service by the addresses that its callers get. It works if a lookup gives a usable one,
+ * and neither its resolver nor its proxies leave other callers without.
  *
  * @param mesh its proxies, and those of its instances that need no proxy.
  */
-export function serviceVerdict(instances: HealthCounts, mesh: HealthCounts): Verdict {
-  const verdict = (status: string, title: string, ...details: readonly string[]): Verdict => ({
-    kind: 'service',
-    status,
-    title,
-    detail: details.join(' '),
-    steps: [],
+export function serviceVerdict(
+  instances: HealthCounts,
+  mesh: HealthCounts,
+  resolution?: Resolution,
+): Verdict {
+  const own = ownVerdict(instances, mesh);
+  if (resolution === undefined) return own;
+  // Its own proxies get no calls while the resolver sends callers elsewhere.
+  const direct = ownVerdict(instances, NO_INSTANCES);
+  const isFoundByHttp = usableOf(instances) > 0;
+  const ways = totalOf(mesh) > 0 ? 'DNS or the service mesh' : 'DNS';
+  const sent = `Its service-resolver sends callers to ${placeText(resolution)}`;
+  if (resolution.outcome === 'empty') {
+    const reason = `${sent}, where no instance works.`;
+    return isFoundByHttp ? withoutWay(direct, ways, reason) : withDetail(own, reason);
+  }
+  if (resolution.outcome === 'remote') return withDetail(own, `${sent}.`);
+  if (totalOf(instances) === 0) return verdict('passing', sent);
+  return isFoundByHttp ? withDetail(direct, `${sent}.`) : withoutHttp(direct, `${sent}.`);
+}
+
+/** The verdict on a service with usable instances that its own settings hide from some callers. */
+export function withoutWay(given: Verdict, way: string, reason: string): Verdict {
+  if (isHiddenFromDns(given)) return given;
+  const { title } = given;
+  const state = `does not work by ${way}`;
+  return { ...verdict('critical', `Callers get no address by ${way}`, `${title}.`, reason), state };
+}
+
+export function isHiddenFromDns({ state = '' }: Verdict): boolean {
+  return state.startsWith('does not work by DNS');
+}
+
+/**
+ * The verdict on a working service for which one agent's DNS has no answer. DNS is on by default and
+ * may be unused, so that is a warning.
+ */
+export function withoutDns(given: Verdict, reason: string): Verdict {
+  if (given.status === 'critical' || given.status === 'unknown') return given;
+  const title = 'Callers get no address by DNS';
+  const state = 'works by HTTP, but not by DNS';
+  return { ...verdict('warning', title, `${given.title}.`, given.detail, reason), state };
+}
+
+/** The verdict on a service without a usable instance, whose resolver finds one elsewhere. */
+export function withoutHttp({ title }: Verdict, reason: string): Verdict {
+  const state = 'works by DNS, but not by HTTP';
+  return { ...verdict('warning', 'Callers get no address by HTTP', `${title}.`, reason), state };
+}
+
+/** The verdict on a service whose `failover` block has taken effect. */
+export function failedOver({ title }: Verdict, datacenter: string): Verdict {
+  return verdict('warning', `Calls fail over to ${datacenter}`, `${title}.`);
+}
+
+/** Adds unreachable instances to the counts that decide: those of the mesh, if the service is in it. */
+export function withUnreachable(
+  instances: HealthCounts,
+  mesh: HealthCounts,
+  count: number,
+): { readonly instances: HealthCounts; readonly mesh: HealthCounts } {
+  const added = (counts: HealthCounts): HealthCounts => ({
+    ...counts,
+    unreachable: Math.min(count, counts.passing + counts.warning),
   });
+  return totalOf(mesh) > 0
+    ? { instances, mesh: added(mesh) }
+    : { instances: added(instances), mesh };
+}
+
+/** The instances that callers get and can connect to. */
+export function usableOf({ passing, warning, unreachable = 0 }: HealthCounts): number {
+  return passing + warning - unreachable;
+}
+
+function ownVerdict(instances: HealthCounts, mesh: HealthCounts): Verdict {
   const hasInstances = totalOf(instances) > 0;
   if (!hasInstances && totalOf(mesh) === 0)
     return verdict('critical', 'There is no instance in this datacenter');
   const title = hasInstances ? workingText(instances) : 'Only its proxies are registered';
-  if (hasInstances && usableOf(instances) === 0) return verdict('critical', title);
+  const unreachable = [
+    ...unreachableText(instances, 'instance'),
+    ...unreachableText(mesh, 'proxy'),
+  ];
+  if (hasInstances && usableOf(instances) === 0) return verdict('critical', title, ...unreachable);
   if (totalOf(mesh) > 0 && usableOf(mesh) === 0) {
-    const proxies = mesh.critical === 1 ? 'its proxy fails' : 'all its proxies fail';
-    return verdict('critical', 'Calls through the service mesh fail', `${title}, but ${proxies}.`);
+    const proxies = totalOf(mesh) === 1 ? 'its proxy fails' : 'all its proxies fail';
+    const detail = `${title}, but ${proxies}.`;
+    const failed = verdict(
+      'critical',
+      'Calls through the service mesh fail',
+      detail,
+      ...unreachable,
+    );
+    return { ...failed, state: 'does not work through the service mesh' };
   }
   const details = [
-    ...warningText(instances.warning, 'instance'),
-    ...(mesh.critical > instances.critical
+    ...unreachable,
+    ...warningText(instances.warning),
+    ...(totalOf(mesh) - usableOf(mesh) > instances.critical
       ? [`The service mesh reaches ${usableOf(mesh)} of ${countOf(totalOf(mesh), 'instance')}.`]
       : []),
     ...(mesh.warning > instances.warning ? ['A proxy has a warning.'] : []),
   ];
   const isWell = instances.critical === 0 && details.length === 0;
   return verdict(isWell ? 'passing' : 'warning', title, ...details);
+}
+
+function verdict(status: string, title: string, ...details: readonly string[]): Verdict {
+  const detail = details.filter((sentence) => sentence !== '').join(' ');
+  return { kind: 'service', status, title, detail, steps: [] };
+}
+
+function withDetail(given: Verdict, sentence: string): Verdict {
+  return { ...given, detail: `${given.detail} ${sentence}`.trim() };
 }
 
 function workingText(instances: HealthCounts): string {
@@ -53,14 +145,21 @@ function workingText(instances: HealthCounts): string {
   return `${usable.toLocaleString('en')} of ${all} ${usable === 1 ? 'works' : 'work'}`;
 }
 
-function warningText(count: number, noun: string): readonly string[] {
-  return count === 0 ? [] : [`${countOf(count, noun)} ${count === 1 ? 'has' : 'have'} a warning.`];
+function unreachableText(
+  { unreachable: count = 0 }: HealthCounts,
+  noun: 'instance' | 'proxy',
+): readonly string[] {
+  if (count === 0) return [];
+  const plural = noun === 'proxy' ? 'proxies' : 'instances';
+  const some = count === 1 ? `1 ${noun} is` : `${count.toLocaleString('en')} ${plural} are`;
+  return [`${some} only on loopback, which other machines do not reach.`];
 }
 
-function usableOf({ passing, warning }: HealthCounts): number {
-  return passing + warning;
+function warningText(count: number): readonly string[] {
+  if (count === 0) return [];
+  return [`${countOf(count, 'instance')} ${count === 1 ? 'has' : 'have'} a warning.`];
 }
 
-function totalOf(counts: HealthCounts): number {
-  return usableOf(counts) + counts.critical;
+function totalOf({ passing, warning, critical }: HealthCounts): number {
+  return passing + warning + critical;
 }

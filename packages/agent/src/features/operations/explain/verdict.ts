@@ -11,6 +11,8 @@ export interface Verdict {
   readonly title: string;
   readonly detail: string;
   readonly steps: readonly VerdictStep[];
+  /** The words that follow the name in a headline, if they say more than {@link stateOf}. */
+  readonly state?: string | undefined;
 }
 
 /** Something that an operator should do. */

@@ -10,7 +10,7 @@ import { checkTable, serviceTable } from '../../data/catalog/table.js';
 import { kvTable } from '../../data/kv/table.js';
 import { certificateHealth } from '../../mesh/authority/server/certificate-health.js';
 import { explainService } from '../explain/explain-service.js';
-import { countServices, verdictOfCounted } from './counted-services.js';
+import { countServices, judgeCounted } from './counted-services.js';
 import { uiCauses, uiChanges } from './endpoints.js';
 import { CERTIFICATE_CHECK_ID, certificatesOf } from './expiring-certificates.js';
 import type { Change, CriticalCause } from './messages.js';
@@ -23,7 +23,8 @@ import {
   historyOfService,
   RecentChanges,
 } from './recent-changes.js';
-import { serviceDetail } from './service-detail.js';
+import { type DetailRequest, serviceDetail } from './service-detail.js';
+import type { State } from '../../../store/state.js';
 import { causeView } from './views.js';
 
 const mayReadWeb: AclPermissions = ({ resource, name }) =>
@@ -299,8 +300,8 @@ test('the list of services, the page of a service and explain have one verdict',
     const counted = allOf(countServices(log.state, ignoredWatches).value).find(
       ({ service }) => service === 'web',
     );
-    const { verdict } = serviceDetail(log.state, { name: 'web', node: '' }, () => true);
-    expect(counted && verdictOfCounted(counted)).toEqual(verdict);
+    const { verdict } = detailOf(log.state, { name: 'web', node: '' }, () => true);
+    expect(counted && judgeCounted(counted).verdict).toEqual(verdict);
     expect(explainService(log.state, 'web', () => true)?.verdict).toEqual(verdict);
     return `${verdict.status}: ${verdict.title}`;
   };
@@ -331,7 +332,7 @@ test('the details of a service sum up only what the caller may read', () => {
     addProxy(log, node, 'passing');
   }
   const request = { name: 'web', node: 'c' };
-  expect(serviceDetail(log.state, request, ({ name }) => name !== 'a')).toMatchObject({
+  expect(detailOf(log.state, request, ({ name }) => name !== 'a')).toMatchObject({
     labels: [
       { Key: '', Value: 'v1', InstanceCount: 2 },
       { Key: 'rack', Value: 'b' },
@@ -343,8 +344,12 @@ test('the details of a service sum up only what the caller may read', () => {
       { Node: 'b', Enabled: true, Reason: 'new disk' },
     ],
   });
-  expect(serviceDetail(log.state, request, mayReadWeb).upstreams).toEqual([]);
-  expect(serviceDetail(log.state, request, () => false)).toEqual(
-    serviceDetail(new StateLog().state, request, () => false),
+  expect(detailOf(log.state, request, mayReadWeb).upstreams).toEqual([]);
+  expect(detailOf(log.state, request, () => false)).toEqual(
+    detailOf(new StateLog().state, request, () => false),
   );
 });
+
+function detailOf(state: State, request: DetailRequest, may: AclPermissions) {
+  return serviceDetail(explainService(state, request.name, may), request, may);
+}

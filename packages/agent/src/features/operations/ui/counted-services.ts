@@ -6,7 +6,17 @@ import type { WatchSet } from '../../../store/watch-set.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import type { NodeService } from '../../data/catalog/model.js';
 import { checkTable, serviceIndexTable, serviceTable } from '../../data/catalog/table.js';
-import { type HealthCounts, NO_INSTANCES, serviceVerdict } from '../explain/service-verdict.js';
+import { configTable, entryKey } from '../../mesh/config-entries/table.js';
+import { hasSeveralMachines, loopbackInstances } from '../explain/loopback-instances.js';
+import { resolutionOf } from '../explain/resolution.js';
+import {
+  type HealthCounts,
+  NO_INSTANCES,
+  serviceVerdict,
+  usableOf,
+  withoutDns,
+  withUnreachable,
+} from '../explain/service-verdict.js';
 import type { Verdict } from '../explain/verdict.js';
 import type { CountedService } from './messages.js';
 
@@ -16,15 +26,33 @@ interface Unwell {
   readonly status: 'warning' | 'critical';
 }
 
-/** The verdict on a service in the list of all services. */
-export function verdictOfCounted(counted: CountedService): Verdict {
-  return serviceVerdict(counted, counted.mesh ?? NO_INSTANCES);
+/** A service in the list of all services. */
+export interface JudgedService {
+  readonly counted: CountedService;
+  readonly usableCount: number;
+  readonly verdict: Verdict;
+}
+
+/**
+ * @param refusingCount its instances that listen only on loopback.
+ * @param dnsObstacle the reason why the asked agent's DNS has no answer for it.
+ */
+export function judgeCounted(
+  counted: CountedService,
+  refusingCount = 0,
+  dnsObstacle?: string,
+): JudgedService {
+  const { mesh = NO_INSTANCES, loopbackCount = 0, resolution } = counted;
+  const counts = withUnreachable(counted, mesh, loopbackCount + refusingCount);
+  const own = serviceVerdict(counts.instances, counts.mesh, resolution);
+  const verdict = dnsObstacle === undefined ? own : withoutDns(own, dnsObstacle);
+  return { counted, usableCount: usableOf(counts.instances), verdict };
 }
 
 /**
  * Every service with the number of its instances by health. An instance has the worst status among
- * its own checks and those of its node. Healthy instances are not visited, only counted, which
- * takes constant time.
+ * its own checks and those of its node. Healthy instances are only counted, which takes
+ * constant time, unless they have a loopback address or a resolver leads to them.
  */
 export function countServices(
   state: State,
@@ -32,7 +60,9 @@ export function countServices(
 ): QueryAnswer<Filtered<CountedService>> {
   watch.addPrefix(checkTable.name, '');
   watch.addPrefix(serviceTable.name, '');
-  return { index: tablesIndex(state, checkTable, serviceTable), value: countedServices(state) };
+  watch.addPrefix(configTable.name, entryKey('service-resolver'));
+  const index = tablesIndex(state, checkTable, serviceTable, configTable);
+  return { index, value: countedServices(state) };
 }
 
 function* countedServices(state: State): Generator<CountedService | typeof filteredOut> {
@@ -46,6 +76,7 @@ function* countedServices(state: State): Generator<CountedService | typeof filte
     yield filteredOut;
   }
   const byService = treeOf(state, serviceTable, 'service');
+  const isShared = hasSeveralMachines(state);
   for (const { key } of treeOf(state, serviceIndexTable).entries()) {
     const [first] = byService.entries(key);
     if (first === undefined) continue;
@@ -54,7 +85,21 @@ function* countedServices(state: State): Generator<CountedService | typeof filte
     const { passing, warning, critical } = plain.countsOf(key);
     const mesh = inMesh.countsOf(key);
     const isInMesh = mesh.passing + mesh.warning + mesh.critical > 0;
-    yield { service, passing, warning, critical, ...(isInMesh ? { mesh } : {}) };
+    let loopbackCount = 0;
+    for (const instance of isShared ? loopbackInstances(state, service) : []) {
+      if (instance !== filteredOut) loopbackCount += 1;
+      yield filteredOut;
+    }
+    const resolution = yield* resolutionOf(state, service);
+    yield {
+      service,
+      passing,
+      warning,
+      critical,
+      ...(isInMesh ? { mesh } : {}),
+      ...(loopbackCount > 0 ? { loopbackCount } : {}),
+      ...(resolution && { resolution }),
+    };
   }
 }
 

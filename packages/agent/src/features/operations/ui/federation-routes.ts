@@ -9,8 +9,10 @@ import { federationStatus } from '../../global/federation/endpoints.js';
 import { reachList } from '../../links/reach/endpoints.js';
 import type { RouteContext } from '../../route-context.js';
 import { autopilotState } from '../autopilot/endpoints.js';
+import type { ExplainContext } from '../explain/agent/inquiry.js';
 import { spareCountOf } from '../explain/datacenter-verdict.js';
 import { statusLeader } from '../operator/endpoints.js';
+import { serviceJudge } from './agent/judge-services.js';
 import { uiServices } from './endpoints.js';
 import { mapPart, part, partOptions } from './part-views.js';
 import { countedServiceView, globalDataView, groupVerdictView } from './views.js';
@@ -19,7 +21,7 @@ import { countedServiceView, globalDataView, groupVerdictView } from './views.js
  * The routes that ask every datacenter at once, with the caller's token. A datacenter that is slow
  * or refuses the token spoils only its own part of the answer.
  */
-export function federationRoutes(context: RouteContext): readonly TypedRoute[] {
+export function federationRoutes(context: ExplainContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/internal/ui/datacenters',
@@ -72,15 +74,21 @@ async function datacenterView(
  * is too little for a verdict.
  */
 async function allServicesView(
-  { requester, clock }: RouteContext,
+  context: ExplainContext,
   request: ApiRequest,
 ): Promise<readonly api.UiDatacenterServices[]> {
+  const { requester, clock } = context;
   const datacenters = await requester.serve(catalogDatacenters, {}, request.options);
   const options = { ...partOptions(request, clock), consistency: 'stale' } as const;
   const all = await Promise.all(
     datacenters.map(async (datacenter) => {
-      const found = await part(requester.read(uiServices, {}, { ...options, datacenter }));
-      const Services = mapPart(found, ({ value }) => value.map(countedServiceView));
+      const [found, judge] = await Promise.all([
+        part(requester.read(uiServices, {}, { ...options, datacenter })),
+        serviceJudge(context, { ...request.options, datacenter }),
+      ]);
+      const Services = mapPart(found, ({ value }) =>
+        value.map((one) => countedServiceView(judge(one))),
+      );
       return { Datacenter: datacenter, Services };
     }),
   );

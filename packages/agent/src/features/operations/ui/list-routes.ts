@@ -5,6 +5,11 @@ import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
+import { dnsObstacles } from '../explain/agent/dns-obstacle.js';
+import type { ExplainContext } from '../explain/agent/inquiry.js';
+import { withoutDns } from '../explain/service-verdict.js';
+import { type ServiceJudge, serviceJudge } from './agent/judge-services.js';
+import { judgeCounted } from './counted-services.js';
 import { uiInstances, uiServices } from './endpoints.js';
 import { type FoundKey, uiKeys } from './key-search.js';
 import { uiNode, uiNodes } from './nodes.js';
@@ -22,18 +27,23 @@ const FOUND_COUNT_MAX = 1000;
 const SEARCH_LENGTH_MAX = 1000;
 
 /** The routes that list services, nodes and keys with only the fields that a table shows. */
-export function listRoutes(context: RouteContext): readonly TypedRoute[] {
+export function listRoutes(context: ExplainContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/internal/ui/services',
       summary: 'Every service with the number of its instances by health.',
       methods: {
-        GET: (request) =>
-          answerRead(context, request, {
+        GET(request) {
+          let judge: ServiceJudge = judgeCounted;
+          return answerRead(context, request, {
             endpoint: uiServices,
             query: {},
-            answer: (services) => json(services.map(countedServiceView)),
-          }),
+            async prepare() {
+              judge = await serviceJudge(context, request.options);
+            },
+            answer: (services) => json(services.map((one) => countedServiceView(judge(one)))),
+          });
+        },
       },
     },
     {
@@ -44,7 +54,10 @@ export function listRoutes(context: RouteContext): readonly TypedRoute[] {
           const name = request.requiredTail('Missing service name');
           const node = agentNodeOf(context, request);
           const detail = await context.requester.serve(uiService, { name, node }, request.options);
-          return json(serviceDetailView(detail, node));
+          const datacenter = request.datacenter || context.config.datacenter;
+          const obstacle = (await dnsObstacles(context, datacenter))(name);
+          const verdict = obstacle ? withoutDns(detail.verdict, obstacle) : detail.verdict;
+          return json(serviceDetailView({ ...detail, verdict }, node));
         },
       },
     },

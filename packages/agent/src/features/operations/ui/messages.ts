@@ -10,13 +10,19 @@ import {
   text,
   texts,
 } from '../../../store/message.js';
+import type { Resolution } from '../explain/resolution.js';
 import type { HealthCounts } from '../explain/service-verdict.js';
 
+type CheckCounts = Omit<HealthCounts, 'unreachable'>;
+
 /** A service and the number of its instances by health. */
-export interface CountedService extends HealthCounts {
+export interface CountedService extends CheckCounts {
   readonly service: string;
   /** Its proxies, and its instances that need no proxy; absent if it is not in the service mesh. */
-  readonly mesh?: HealthCounts | undefined;
+  readonly mesh?: CheckCounts | undefined;
+  /** The instances, or in the mesh the proxies, that lookups give with a loopback address. */
+  readonly loopbackCount?: number | undefined;
+  readonly resolution?: Resolution | undefined;
 }
 
 /** Codec of a list of {@link CountedService}. */
@@ -28,7 +34,17 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
     critical: count(4),
     mesh: maybeNested(
       5,
-      messageCodec<HealthCounts>({ passing: count(1), warning: count(2), critical: count(3) }),
+      messageCodec<CheckCounts>({ passing: count(1), warning: count(2), critical: count(3) }),
+    ),
+    loopbackCount: maybe(count(6)),
+    resolution: maybeNested(
+      7,
+      messageCodec<Resolution>({
+        outcome: text(1),
+        service: text(2),
+        subset: text(3),
+        datacenter: text(4),
+      }),
     ),
   }),
 );

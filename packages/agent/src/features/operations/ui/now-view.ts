@@ -7,7 +7,7 @@ import { reachList } from '../../links/reach/endpoints.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
 import { autopilotState } from '../autopilot/endpoints.js';
 import { statusLeader } from '../operator/endpoints.js';
-import { verdictOfCounted } from './counted-services.js';
+import { serviceJudge } from './agent/judge-services.js';
 import { uiCauses, uiChanges, uiServices } from './endpoints.js';
 import { certificatesOf } from './expiring-certificates.js';
 import { uiOpinions } from './opinions.js';
@@ -35,6 +35,7 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
   const { requester, config, local, clock } = context;
   const options = partOptions(request, context.clock);
   const datacenter = request.datacenter || config.datacenter;
+  const judging = serviceJudge(context, request.options);
   const [leader, servers, causes, changes, reached, globalData, rollouts, services, members] =
     await Promise.all([
       part(requester.serve(statusLeader, {}, options)),
@@ -57,6 +58,7 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
   const opinions = isPuzzling
     ? await part(requester.serve(uiOpinions, {}, partOptions(request, context.clock)))
     : undefined;
+  const judge = await judging;
   return {
     Datacenter: datacenter,
     Node: config.nodeName,
@@ -66,7 +68,7 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
     Raft: mapPart(servers, serversView),
     Opinions: opinions?.Value?.map(opinionView) ?? [],
     DownServices: (services.Value?.value ?? [])
-      .filter((counted) => verdictOfCounted(counted).status === 'critical')
+      .filter((counted) => judge(counted).verdict.status === 'critical')
       .slice(0, FAILED_COUNT_MAX)
       .map(({ service }) => service),
     Members: members,

@@ -3,10 +3,9 @@ import type { AclPermissions } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { foldCase } from '../../../store/byte-string.js';
 import { count, flag, many, messageCodec, nested, text } from '../../../store/message.js';
-import type { State } from '../../../store/state.js';
 import type { ServiceHealth } from '../../data/catalog/service-health.js';
 import { isMaintenance } from '../explain/check-causes.js';
-import { explainService } from '../explain/explain-service.js';
+import type { ServiceDiagnosis } from '../explain/explain-service.js';
 import { verdictCodec } from '../explain/messages.js';
 import { NO_INSTANCES, serviceVerdict } from '../explain/service-verdict.js';
 import { finalVerdict, plainVerdict, type Verdict } from '../explain/verdict.js';
@@ -74,11 +73,10 @@ export const uiService: ServerEndpoint<DetailRequest, ServiceDetail> = {
 
 /** Sums up a service. One that the caller may not read looks like one that does not exist. */
 export function serviceDetail(
-  state: State,
+  found: ServiceDiagnosis | undefined,
   { name, node }: DetailRequest,
   may: AclPermissions,
 ): ServiceDetail {
-  const found = explainService(state, name, may);
   const { instances = [], inMesh = [], causes = [] } = found ?? {};
   const mayRead = may({ resource: 'service', name, access: 'read' });
   const missing = mayRead

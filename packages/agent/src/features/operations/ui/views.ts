@@ -9,9 +9,9 @@ import { type AutopilotReport, warningsOf } from '../autopilot/endpoints.js';
 import { datacenterVerdict } from '../explain/datacenter-verdict.js';
 import { nodeVerdict } from '../explain/explain-node.js';
 import { verdictView } from '../explain/explanation.js';
-import { verdictOfCounted } from './counted-services.js';
+import type { JudgedService } from './counted-services.js';
 import type { FoundKey } from './key-search.js';
-import type { Change, CountedService, CriticalCause, ShortInstance } from './messages.js';
+import type { Change, CriticalCause, ShortInstance } from './messages.js';
 import type { NodeDetail } from './nodes.js';
 import type { Opinion } from './opinions.js';
 import type { Part } from './part-views.js';
@@ -22,7 +22,11 @@ import type { ServiceDetail } from './service-detail.js';
  * JSON of a service's instance counts, with the field names that Consul's API uses for its own web
  * interface.
  */
-export function countedServiceView(counted: CountedService): api.UiService {
+export function countedServiceView({
+  counted,
+  usableCount,
+  verdict,
+}: JudgedService): api.UiService {
   const { service, passing, warning, critical } = counted;
   return {
     Name: service,
@@ -30,7 +34,8 @@ export function countedServiceView(counted: CountedService): api.UiService {
     InstancesPassing: passing,
     InstancesWarning: warning,
     InstancesCritical: critical,
-    Verdict: verdictView(verdictOfCounted(counted)),
+    InstancesUsable: usableCount,
+    Verdict: verdictView(verdict),
   };
 }
 

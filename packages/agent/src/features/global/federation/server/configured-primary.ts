@@ -7,7 +7,7 @@ import { conditionOf } from '../../../../telemetry/conditions.js';
 import { roleOf } from '../table.js';
 import { foundAction, ownItemCount } from './federation-report.js';
 import { federationStep, joinBlockerOf, LISTEN_MS } from './federation-rule.js';
-import { joinRefusal } from './join-refusal.js';
+import { isUnfounded, joinRefusal } from './join-refusal.js';
 import { refusalText } from './refusal-texts.js';
 
 /** Time between two checks of the configured primary. */
@@ -147,7 +147,9 @@ export class ConfiguredPrimary {
       await leading.join(datacenter);
       this.#refusal = undefined;
     } catch (error) {
-      this.#refusal = joinRefusal(error, datacenter);
+      this.#refusal = isUnfounded(error)
+        ? unfoundedText(datacenter)
+        : joinRefusal(error, datacenter);
       throw new Error(this.#refusal, { cause: error });
     }
   }
@@ -162,6 +164,11 @@ export class ConfiguredPrimary {
     this.#unnamed = primary;
     this.#options.context.logger.warn(OTHER_PRIMARY, { configured, primary });
   }
+}
+
+/** A primary waits for some seconds before it founds its federation, and the join is repeated. */
+function unfoundedText(primary: string): string {
+  return `"${primary}" has founded no federation yet; if its servers have primary_datacenter = "${primary}", it does so within ${LISTEN_MS / 1000} s of electing a leader, and this datacenter then joins by itself; otherwise give them that setting`;
 }
 
 const ITEMS_AT_STAKE =

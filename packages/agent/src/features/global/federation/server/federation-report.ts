@@ -130,6 +130,9 @@ export function ownItemCount(state: State): number {
   }, treeOf(state, unreadTable).size);
 }
 
+/** The primary confirms every second that a secondary is in sync. */
+const LEVEL_LAG_MS_MAX = 10_000;
+
 function lacksLease(role: RoleState, datacenter: string, { election }: ReplicatorStatus): boolean {
   return isOpen(role, datacenter) && election?.hasLease === false;
 }
@@ -144,6 +147,7 @@ function conditionOf(role: RoleState, datacenter: string, status: ReplicatorStat
   // also undefined right after joining, before anything was replicated. So also require a known
   // `lagMs`.
   if (role.catchUp !== undefined || lagMs === undefined) return 'catching-up';
+  if (lagMs > LEVEL_LAG_MS_MAX) return 'behind';
   // Right after a change of the primary, the lag is still that behind the former one.
   const last = role.line.at(-1);
   return last !== undefined && isSameClaim(last, role.record) ? 'level' : 'catching-up';

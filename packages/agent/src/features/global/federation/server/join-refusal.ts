@@ -6,10 +6,15 @@ import { RequestError } from '../../../../request/request-error.js';
  * such a join.
  */
 export function joinRefusal(error: unknown, datacenter: string): string {
-  if (isReplicatorError(error, 'REFUSED') && error.refusal === 'not-federated') {
+  if (isUnfounded(error)) {
     return `"${datacenter}" belongs to no federation yet: "datacenter federate -primary=${datacenter}" there founds one`;
   }
   return denialIn(error) ?? (error instanceof Error ? error.message : String(error));
+}
+
+/** Whether a join has failed because the other datacenter belongs to no federation. */
+export function isUnfounded(error: unknown): boolean {
+  return isReplicatorError(error, 'REFUSED') && error.refusal === 'not-federated';
 }
 
 /**

@@ -1,7 +1,7 @@
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { answerWithin } from '../../../../cluster/promises.js';
-import { causeTable } from '../../../../request/causes.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
+import { linkCauses } from '../../../../request/link-causes.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { roleOf } from '../../../global/federation/table.js';
@@ -102,7 +102,7 @@ export class Surveyor {
  * explain`.
  */
 function withoutCure(detail: string): string {
-  const places = Object.values(causeTable).map(({ cure }) => detail.indexOf(`: ${cure}`));
+  const places = Object.values(linkCauses).map(({ cure }) => detail.indexOf(`: ${cure}`));
   const cause = detail.slice(0, Math.min(detail.length, ...places.filter((at) => at >= 0)));
   return cause.split('(').length > cause.split(')').length ? `${cause})` : cause;
 }

@@ -12,17 +12,24 @@ import {
 } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
+import { tableKey } from '../../../../store/byte-string.js';
 import { allOf } from '../../../../store/filtered.js';
+import { treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { conditionKinds, isFault } from '../../../../telemetry/condition-kinds.js';
+import { checksBearingOn } from '../../../data/catalog/checks.js';
 import { isVisibleInstance } from '../../../data/catalog/instance-query.js';
+import { worstOf } from '../../../data/catalog/service-health.js';
 import { instancesOfService } from '../../../data/catalog/services.js';
+import { serviceTable } from '../../../data/catalog/table.js';
 import {
   type ConditionList,
   type ConditionReport,
   conditionsList,
+  conditionsRefusing,
   conditionsReport,
   type NodeCondition,
+  type RefusingCount,
   type ReportAnswer,
 } from '../endpoints.js';
 import {
@@ -47,6 +54,7 @@ class ConditionServer implements ServerModule {
   readonly answers: readonly BoundEndpoint[] = [
     bind(conditionsReport, (report, caller) => this.#take(report, caller)),
     bind(conditionsList, ({ name }, caller) => this.#list(name, caller)),
+    bind(conditionsRefusing, (_, caller) => this.#refusing(caller)),
   ];
   readonly #server: ServerParts;
   readonly #work: LeaderWork;
@@ -104,6 +112,24 @@ class ConditionServer implements ServerModule {
       conditions: neighbour === undefined ? conditions : conditions.map(forOutsiders),
       unchecked: [...unchecked, ...this.#gaps(members, scope)],
     };
+  }
+
+  async #refusing({ may }: RequestCaller): Promise<readonly RefusingCount[]> {
+    const { holder, context } = this.#server;
+    const pace = new Pace({ nowMs: () => context.clock.nowMs(), next: () => context.turns.next() });
+    const counts = new Map<string, number>();
+    for (const member of this.#concernedMembers()) {
+      const { state } = holder;
+      for (const { name, node, subject } of this.#conditionsOf(member)) {
+        if (name !== 'listens-on-loopback') continue;
+        if (!may({ resource: 'node', name: node, access: 'read' })) continue;
+        const instance = treeOf(state, serviceTable).get(tableKey(node, subject));
+        if (instance !== undefined && worstOf(checksBearingOn(state, instance)) !== 'critical')
+          counts.set(instance.service, (counts.get(instance.service) ?? 0) + 1);
+      }
+      await pace.spend();
+    }
+    return Array.from(counts, ([service, count]) => ({ service, count }));
   }
 
   #gaps(members: readonly PoolMember[], scope: ConditionScope): readonly string[] {

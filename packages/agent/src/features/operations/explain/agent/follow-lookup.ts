@@ -4,7 +4,9 @@ import { AGENT_SERVICES } from '../../../../config/agent-services.js';
 import { dnsNameProblem } from '../../../../config/dns-name.js';
 import type { Evidence } from '../explanation.js';
 import type { SentCause } from '../messages.js';
-import { countOf } from '../verdict.js';
+import { withoutDns, withoutWay } from '../service-verdict.js';
+import { countOf, type Verdict } from '../verdict.js';
+import { deniedDnsText, NO_DNS_NAME } from './dns-obstacle.js';
 import { type DnsTrial, type FoundInstance, gather, type Inquiry } from './inquiry.js';
 import { lookupCause } from './lookup-causes.js';
 
@@ -18,43 +20,65 @@ export interface Lookup {
   readonly isDialling: boolean;
   /** Whether only other datacenters have the service. */
   readonly isElsewhere: boolean;
+  /** The servers' note about a port that no check probes. */
+  readonly otherPort: string | undefined;
 }
 
 /**
  * Looks a working service or node up as a caller on this machine would. It asks with the token of
  * DNS and with the caller's, and shows only what the latter finds.
  */
-export function followLookup(
-  inquiry: Inquiry,
-  { dnsName, isDialling, isElsewhere }: Lookup,
-): Promise<Evidence> {
+export async function followLookup(inquiry: Inquiry, lookup: Lookup): Promise<Evidence> {
   const { context, name, datacenter } = inquiry;
-  const { config, local } = context;
+  const { config } = context;
   const place = datacenter === config.datacenter ? '' : `${datacenter}.`;
-  const host = dnsName ?? `${name}.service.${place}${config.domain.replace(/\.$/, '')}`;
-  const hasDns = local.dns.isOn;
+  const host = lookup.dnsName ?? `${name}.service.${place}${config.domain.replace(/\.$/, '')}`;
   // Nobody calls the services by which servers show their own state.
-  if (dnsName === undefined && AGENT_SERVICES.includes(name)) return Promise.resolve({});
-  return gather(inquiry, `the lookup of ${host}`, async () => {
-    const problem = dnsName === undefined ? dnsNameProblem(name) : undefined;
-    if (problem !== undefined) {
-      const causes = hasDns ? [lookupCause('no-dns-name', name, problem)] : [];
-      return { causes, unchecked: ['whether the instances accept connections'] };
-    }
-    const { seen, served } = await lookUpWithBothTokens(inquiry, host);
-    const dialled = isDialling ? await dial(inquiry, seen.instances) : undialled(seen.instances);
-    if (!hasDns && dnsName === undefined) return dialled;
-    const cause = hasDns
-      ? dnsCause(inquiry, host, { seen, served }, isElsewhere)
-      : lookupCause('dns-off', config.nodeName, 'ports.dns is turned off');
-    if (cause === undefined) return { ...dialled, isResolved: true };
-    const isUnanswered = dnsName !== undefined && (!hasDns || served.instances.length === 0);
-    return {
-      ...dialled,
-      causes: [cause, ...(dialled.causes ?? [])],
-      isBroken: isUnanswered || dialled.isBroken === true,
-    };
+  if (lookup.dnsName === undefined && AGENT_SERVICES.includes(name)) return {};
+  let isDone = false;
+  const evidence = await gather(inquiry, `the lookup of ${host}`, async () => {
+    const found = await evidenceOf(inquiry, host, lookup);
+    isDone = true;
+    return found;
   });
+  return isDone ? evidence : { ...evidence, revise: qualified('as far as the catalogue knows') };
+}
+
+async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promise<Evidence> {
+  const { dnsName, isDialling, isElsewhere, otherPort } = lookup;
+  const { context, name } = inquiry;
+  const { config, local } = context;
+  const hasDns = local.dns.isOn;
+  const problem = dnsName === undefined ? dnsNameProblem(name) : undefined;
+  if (problem !== undefined) {
+    const unchecked = ['whether the instances accept connections'];
+    if (!hasDns) return { unchecked };
+    const causes = [lookupCause('no-dns-name', name, problem)];
+    return { causes, unchecked, revise: (verdict) => withoutDns(verdict, NO_DNS_NAME) };
+  }
+  const trials = await lookUpWithBothTokens(inquiry, host);
+  const { instances } = trials.seen;
+  const dialled = isDialling ? await dial(inquiry, instances) : undialled(instances, otherPort);
+  if (!hasDns && dnsName === undefined) return dialled;
+  const cause = hasDns
+    ? dnsCause(inquiry, host, trials, isElsewhere)
+    : lookupCause('dns-off', config.nodeName, 'ports.dns is turned off');
+  if (cause === undefined) return { ...dialled, isResolved: true };
+  const found = { ...dialled, causes: [cause, ...(dialled.causes ?? [])] };
+  if (dialled.isBroken === true || (hasDns && trials.served.instances.length > 0)) return found;
+  const isDenied = cause.cause === 'dns-denied';
+  const reason = isDenied ? deniedDnsText(config.nodeName) : `${host} has no answer.`;
+  return isDenied && dnsName === undefined
+    ? { ...found, revise: (verdict) => withoutDns(verdict, reason) }
+    : { ...found, isBroken: true, revise: (verdict) => withoutWay(verdict, 'DNS', reason) };
+}
+
+/** Adds to the headline of a working service how little was checked. */
+function qualified(words: string): (verdict: Verdict) => Verdict {
+  return (verdict) =>
+    verdict.status === 'passing' || verdict.status === 'warning'
+      ? { ...verdict, state: verdict.state ?? `works, ${words}` }
+      : verdict;
 }
 
 /** The results of one lookup with the caller's token, and of one with that of DNS. */
@@ -74,14 +98,17 @@ async function lookUpWithBothTokens({ context, token }: Inquiry, host: string): 
   return first.served.instances.length < first.seen.instances.length ? await look() : first;
 }
 
-function undialled(instances: readonly FoundInstance[]): Evidence {
+function undialled(instances: readonly FoundInstance[], otherPort: string | undefined): Evidence {
   const what =
     'whether the instances accept connections from here; konsul explain -dial tries them';
   const withPort = instances.filter(({ port }) => port > 0);
   if (withPort.length === 0) return {};
   const named = withPort.find(({ host }) => isIP(host) === 0 && !OWN_HOSTS.includes(host));
   const ofName = named && `whether callers can resolve ${named.host}, the address on ${named.node}`;
-  return { unchecked: ofName === undefined ? [what] : [ofName, what] };
+  const unchecked = [ofName, otherPort, what].filter((one) => one !== undefined);
+  return otherPort === undefined
+    ? { unchecked }
+    : { unchecked, revise: qualified('as far as its checks tell') };
 }
 
 function dnsCause(

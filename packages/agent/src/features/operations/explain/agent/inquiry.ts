@@ -35,6 +35,8 @@ export interface ExplainingAgent {
   readonly conditions: Pick<AgentConditions, 'list'>;
   readonly dns: {
     readonly isOn: boolean;
+    /** The token that DNS uses. */
+    token(): string;
     /** The setting that gives DNS its token. */
     tokenName(): string;
     /** Looks a name up with a token; without one, with the token that DNS uses. */

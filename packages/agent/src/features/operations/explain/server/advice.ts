@@ -1,5 +1,5 @@
-import { causeTable } from '../../../../request/causes.js';
 import type { RouteFailure } from '../../../../request/route-failure.js';
+import { causeTable } from '../causes.js';
 import { linkFailure } from './link-cause.js';
 
 /**

@@ -2,7 +2,6 @@ import { timeoutSignal } from '@konsul/runtime';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
-import type { Cause } from '../../../../request/causes.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
@@ -12,25 +11,25 @@ import { areaServer } from '../../../links/areas/server/area-server.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { autopilotState } from '../../autopilot/endpoints.js';
+import type { Cause } from '../causes.js';
 import type { RaftGroup } from '../datacenter-verdict.js';
 import { statusCondition } from '../endpoints.js';
 import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
-import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
 import type { DatacenterFindings, ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
+import { nearestName } from '../nearest-name.js';
 import { askAboutFailover } from './failover-inquiry.js';
 import { joinCauses } from './join-inquiry.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
 import { linkFailure } from './link-cause.js';
-import { nearestName } from './nearest-name.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { JoinTarget, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
-import { withFailover } from './service-failover.js';
+import { inquireService } from './service-inquiry.js';
 
 /** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
 const FAR_TIMEOUT_MS = 4000;
@@ -99,17 +98,17 @@ export class Explainer {
    * datacenter learns nothing of the datacenters that are hidden from it.
    */
   async explain(asked: string, asker: RequestCaller): Promise<Explanation> {
-    const { holder, context } = this.#server;
+    const { context } = this.#server;
     const name = asked === '' ? context.config.datacenter : asked;
     const datacenter = name.toLowerCase();
-    const local = explainService(holder.state, name, asker.may);
+    const local = inquireService(this.#server, name, asker);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
     const [service, node, known, ofPrimary, ofLeader, failover, ofJoin] = await Promise.all([
-      local && withFailover(this.#server, name, asker, local),
+      local,
       this.#nodes.explain(name, asker),
       this.#mayLearn(asker, datacenter) ? this.#knownOrMoved(datacenter, asker) : undefined,
       needsPrimary ? this.#primaryCauses(asker) : [],
-      local === undefined ? [] : this.#leaderCauses(asker),
+      local.then((found) => (found === undefined ? [] : this.#leaderCauses(asker))),
       needsPrimary ? askAboutFailover(this.#server, asker) : undefined,
       needsPrimary ? joinCauses(this.#server, asker) : [],
     ]);

@@ -1,12 +1,12 @@
 import { timeoutSignal } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import type { Cause } from '../../../../request/causes.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { isAwaitingTokens } from '../../../access/acl/authorizer.js';
 import { federationStatus } from '../../../global/federation/endpoints.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { joinStateOf } from '../../../global/federation/server/join-state.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import type { Cause } from '../causes.js';
 
 const STATUS_TIMEOUT_MS = 2000;
 

@@ -1,6 +1,6 @@
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import type { Cause } from '../../../../request/causes.js';
+import type { Cause } from '../causes.js';
 import type { JoinFinding } from '../findings.js';
 
 /**

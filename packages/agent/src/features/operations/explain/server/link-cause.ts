@@ -2,7 +2,7 @@ import { isRpcError } from '@konsul/rpc';
 import { isSerfError } from '@konsul/serf';
 import { NothingFound } from '../../../../cluster/finding-pool.js';
 import { isAreaMissing, joinReasons } from '../../../../cluster/gossip/join-reason.js';
-import type { CauseName } from '../../../../request/causes.js';
+import type { CauseName } from '../causes.js';
 import type { LinkFailure } from '../findings.js';
 
 /**

@@ -1,10 +1,10 @@
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { shortDuration } from '../../../../config/schema/values.js';
-import type { Cause } from '../../../../request/causes.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import type { CoveredDatacenter } from '../../../data/catalog/lookup-messages.js';
 import { summaryPlaces } from '../../../data/summary/endpoints.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import type { Cause } from '../causes.js';
 import type { Diagnosis } from '../explain-datacenter.js';
 
 /** The most lost datacenters that are probed for one service. */

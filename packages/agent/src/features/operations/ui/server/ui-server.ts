@@ -1,6 +1,7 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { inquireService } from '../../explain/server/service-inquiry.js';
 import { uiChanges } from '../endpoints.js';
 import type { Change } from '../messages.js';
 import { RecentChanges } from '../recent-changes.js';
@@ -24,7 +25,9 @@ export function uiServer(server: ServerParts): ServerModule {
   return {
     answers: [
       bind(uiChanges, (_, asker) => changesFor(asker)),
-      bind(uiService, (request, { may }) => serviceDetail(server.holder.state, request, may)),
+      bind(uiService, async (request, asker) =>
+        serviceDetail(await inquireService(server, request.name, asker), request, asker.may),
+      ),
       ...opinionAnswers(server),
     ],
     stop,

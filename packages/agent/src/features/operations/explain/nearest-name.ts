@@ -1,8 +1,8 @@
-import { nearestWord } from '@konsul/runtime';
-import type { AclPermissions } from '../../../../request/access-rule.js';
-import { tableKey } from '../../../../store/byte-string.js';
-import { type State, treeOf } from '../../../../store/state.js';
-import { nodeTable, serviceIndexTable, serviceTable } from '../../../data/catalog/table.js';
+import { nearestWord } from '@konsul/runtime/core';
+import type { AclPermissions } from '../../../request/access-rule.js';
+import { tableKey } from '../../../store/byte-string.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { nodeTable, serviceIndexTable, serviceTable } from '../../data/catalog/table.js';
 
 /** These limits keep the search within a few milliseconds, whatever the size of the catalogue. */
 const NAME_LENGTH_MAX = 64;

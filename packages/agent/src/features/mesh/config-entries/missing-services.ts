@@ -1,0 +1,51 @@
+import { forgoRest } from '../../../request/long-answer.js';
+import type { Requester, RequestOptions } from '../../../request/requester.js';
+import { healthServiceNodes } from '../../data/health/endpoints.js';
+import { configGet } from './endpoints.js';
+import { ownDestinationsOf } from './routing-problem.js';
+import type { EntryDefinition } from './table.js';
+
+const TRIED_COUNT_MAX = 10;
+
+/**
+ * Tells the writer of a resolver, splitter or router about the destinations of which this datacenter
+ * knows nothing. The write is valid, since they may be registered later, but more often the name is
+ * misspelt.
+ */
+export async function missingServiceNotice(
+  entry: EntryDefinition,
+  requester: Requester,
+  options: RequestOptions,
+): Promise<string | undefined> {
+  const names = ownDestinationsOf(entry)
+    .filter(({ service, Datacenter }) => service !== entry.name && !Datacenter)
+    .map(({ service }) => service);
+  const tried = [...new Set(names)].slice(0, TRIED_COUNT_MAX);
+  // The entry is written already, so a failed read must not fail the request.
+  const outcomes = await Promise.all(
+    tried.map((service) => isMissing(service, requester, options).catch(() => false)),
+  );
+  // The notice is sent as a header, which takes only ASCII.
+  const missing = tried
+    .filter((_, at) => outcomes[at])
+    .map((name) => `"${name.slice(0, 100).replace(/[^ -~]/g, '?')}"`);
+  if (missing.length === 0) return undefined;
+  return `this datacenter has no instance of ${missing.join(' or ')}, so callers that are sent there get no address`;
+}
+
+async function isMissing(
+  service: string,
+  requester: Requester,
+  options: RequestOptions,
+): Promise<boolean> {
+  const query = { service, tags: [], passingOnly: false, nodeMeta: {}, near: '' };
+  const instances = await requester.read(healthServiceNodes, query, { ...options, inParts: true });
+  await forgoRest(instances);
+  if (instances.value.length > 0 || instances.rest || instances.isTrimmed) return false;
+  const { value } = await requester.read(
+    configGet,
+    { kind: 'service-resolver', name: service },
+    options,
+  );
+  return value[0]?.content['Redirect'] === undefined;
+}

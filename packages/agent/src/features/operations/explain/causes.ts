@@ -1,0 +1,179 @@
+import { linkCauses } from '../../../request/link-causes.js';
+
+/** The causes in datacenters, nodes and services, in the form of {@link linkCauses}. */
+const stateCauses = {
+  'no-way': {
+    text: 'is in the federation, but no route leads there from here',
+    cure: 'Connect the two datacenters by a network area, or let a datacenter between them relay calls.',
+  },
+  'route-lost': {
+    text: 'was reachable earlier, but no route leads there from here',
+    cure: 'If it was reached through a hub, the hub may have lost contact with it, or may have stopped relaying calls to it: run konsul explain and konsul operator area list at the hub. Otherwise join it again.',
+  },
+  'no-leader': {
+    text: 'has no leader, and accepts no writes',
+    cure: 'Start servers until a majority of the voters runs. If they are lost for good: konsul cluster recover.',
+  },
+  'no-tokens': {
+    text: 'has no tokens yet, and serves no request that needs one',
+    cure: 'Link it with the primary datacenter, by konsul operator area create and area join or by konsul join -wan, or restore its backup. The management token of its security file may do that.',
+  },
+  'not-federated': {
+    text: 'has yet to join the federation that primary_datacenter names, so its global locks wait and, if it has a link, its global writes are refused',
+    cure: 'Link it with the primary datacenter, by konsul operator area create or konsul join -wan, and give the primary the same primary_datacenter. If it is meant to stand alone, remove the setting.',
+  },
+  'own-global-data': {
+    text: 'does not join the federation that primary_datacenter names, because it has global data of its own',
+    cure: 'Join with konsul datacenter federate, which first lists the items that it sets aside. If it is meant to stand alone, remove the setting.',
+  },
+  'primary-unreachable': {
+    text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',
+    cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, and automatic failover is off, make another datacenter the primary: konsul datacenter promote.',
+  },
+  'no-elected-primary': {
+    text: 'has no elected primary as seen from here, so global data cannot be written here',
+    cure: 'An election takes some seconds. If this lasts, repair datacenters or links until most voters reach each other: konsul datacenter list. Only if they are lost for good: konsul datacenter promote -without=majority.',
+  },
+  'majority-behind': {
+    text: 'has global writes that most voting datacenters lack, and delays further ones',
+    cure: 'Read the last error of the datacenters that lack them: konsul datacenter list.',
+  },
+  'no-spare-datacenter': {
+    text: 'may stop global writes if one more voting datacenter is lost',
+    cure: 'Repair the voters or links that the evidence names. Remove a voter that is lost for good, and let another datacenter vote: konsul datacenter remove.',
+  },
+  'voters-unlinked': {
+    text: 'has voters that do not reach each other, so they cannot elect each other',
+    cure: 'Run konsul explain in one of the two, with the name of the other. If they have no link, create an area in both: konsul operator area create.',
+  },
+  'server-unhealthy': {
+    text: 'does not keep up with the leader',
+    cure: 'Start the agent there. If it runs, check the network between it and the leader, and the speed of its disk: konsul operator autopilot state.',
+  },
+  'no-spare-server': {
+    text: 'stops accepting writes if one more server fails',
+    cure: 'Repair the unhealthy servers, or add a server: three servers tolerate one failure.',
+  },
+  'frequent-elections': {
+    text: 'changes its leader often',
+    cure: 'Give the servers more processor time or faster disks, or raise performance.raft_multiplier.',
+  },
+  'node-awaited': {
+    text: 'was imported from Consul, and its agent has not joined since',
+    cure: 'Stop Consul there without a leave, and start Konsul with the same data directory.',
+  },
+  'server-placement': {
+    text: 'has redundancy zones or automated upgrades that do not protect it as intended',
+    cure: "Run servers in at least three zones. Give each server the node_meta that autopilot's tags name, and an agent token that may register its node: konsul operator autopilot state.",
+  },
+  'node-left': {
+    text: 'has left the cluster',
+    cure: 'Start the agent there again, and let it join.',
+  },
+  'node-failed': {
+    text: 'no longer answers the other members',
+    cure: 'Check whether its machine and its agent run, and whether UDP and TCP reach its gossip port. If it is gone for good, remove it (konsul force-leave NODE).',
+  },
+  maintenance: {
+    text: 'is in maintenance mode',
+    cure: 'End the maintenance: konsul maint -disable, with -service=ID for a service.',
+  },
+  'checks-failing': {
+    text: 'has failing checks',
+    cure: 'Fix the problem that the output of the check reports. If the connection is refused, nothing listens on that port: start the service, or correct the port in its definition.',
+  },
+  'proxy-failing': {
+    text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',
+    cure: 'Start the proxy: konsul connect proxy -sidecar-for SERVICE_ID. If it runs, fix the problem that the output of the check reports.',
+  },
+  'resolver-empty': {
+    text: 'has a service-resolver that leads DNS and the service mesh to no working instance',
+    cure: 'Start the instances that the entry leads to, or correct the entry (konsul config write FILE), or delete it (konsul config delete -kind=service-resolver -name=SERVICE).',
+  },
+  'address-loopback': {
+    text: 'is registered with a loopback address, which leads other machines to themselves',
+    cure: 'Register an address that callers reach, or none: that of the node is then used.',
+  },
+  'failed-over': {
+    text: 'has no healthy instance here, so its failover block or its resolver sends callers to another datacenter',
+    cure: 'Repair the local instances; callers then return in steps.',
+  },
+  'failover-unusable': {
+    text: 'has a failover block with a datacenter that cannot take over',
+    cure: 'Correct the name of the datacenter, repair the link to it (konsul explain DATACENTER), or start the service there.',
+  },
+  'not-registered': {
+    text: 'runs on this agent, but is missing in the catalogue',
+    cure: "Create a token for this service alone (konsul acl token create -service-identity=SERVICE), and register the service again with it: as token in its file, or with the request. The agent's log tells what was refused.",
+  },
+  'service-cut-off': {
+    text: 'was last seen in a datacenter that has stopped reporting its services',
+    cure: 'Repair that datacenter or the link to it (konsul explain DATACENTER), or start the service in another datacenter. If that datacenter works, its access control may refuse to list its services to this one.',
+  },
+  'service-elsewhere': {
+    text: 'is registered only in other datacenters',
+    cure: 'Examine it there: konsul explain -datacenter=DATACENTER SERVICE. Callers here find it as SERVICE.service.global.consul, or by naming its datacenter.',
+  },
+  'instances-hidden': {
+    text: 'has instances or proxies that this token may not read, and that were not examined',
+    cure: 'Give a token with node:read on their nodes and service:read on the proxies, by -token or CONSUL_HTTP_TOKEN.',
+  },
+  'name-hidden': {
+    text: 'may be a service or a node that this token may not read',
+    cure: 'Give a token with the rights that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
+  },
+  'not-joined': {
+    text: 'was never joined, or its servers have been forgotten',
+    cure: 'Start its servers if they do not run. Name the address of one of its servers: konsul operator area join -peer-datacenter=DATACENTER ADDRESS.',
+  },
+  unknown: {
+    text: 'is known as neither datacenter, service nor node',
+    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
+  },
+} as const;
+
+/** The name of a cause, on which programs can rely. */
+export type CauseName = keyof typeof linkCauses | keyof typeof stateCauses;
+
+/**
+ * All causes of failures that can be reported, root causes first: a full disk can be the reason why
+ * a server is gone, and a server that is gone can be the reason why there is no leader.
+ */
+export const causeTable: Readonly<
+  Record<CauseName, { readonly text: string; readonly cure: string }>
+> = { ...linkCauses, ...stateCauses };
+
+const ranks: ReadonlyMap<string, number> = new Map(
+  Object.keys(causeTable).map((name, rank) => [name, rank]),
+);
+
+/** Whether this release knows a cause of that name. */
+export function isCauseName(name: string): name is CauseName {
+  return ranks.has(name);
+}
+
+/** A reason why something does not work. */
+export interface Cause {
+  readonly cause: CauseName;
+  /** The server, node, service or datacenter that the cause concerns. */
+  readonly subject: string;
+  /** The observations that led to the cause. */
+  readonly evidence: readonly string[];
+}
+
+/** One sentence that names the subject and the cause. */
+export function causeText({ cause, subject }: Pick<Cause, 'cause' | 'subject'>): string {
+  return `${subject} ${causeTable[cause].text}`;
+}
+
+/** Sorts causes, root causes first, and merges the evidence of equal ones. */
+export function sortCauses(found: readonly Cause[]): readonly Cause[] {
+  const merged = new Map<string, Cause>();
+  for (const one of found) {
+    const key = JSON.stringify([one.cause, one.subject]);
+    const evidence = new Set([...(merged.get(key)?.evidence ?? []), ...one.evidence]);
+    merged.set(key, { ...one, evidence: [...evidence] });
+  }
+  const rankOf = ({ cause }: Cause): number => ranks.get(cause) ?? ranks.size;
+  return [...merged.values()].sort((left, right) => rankOf(left) - rankOf(right));
+}

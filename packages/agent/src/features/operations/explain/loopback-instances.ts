@@ -1,0 +1,41 @@
+import { tableKey } from '../../../store/byte-string.js';
+import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { checksBearingOn } from '../../data/catalog/checks.js';
+import { isLoopback } from '../../data/catalog/loopback.js';
+import type { NodeService } from '../../data/catalog/model.js';
+import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
+import { worstOf } from '../../data/catalog/service-health.js';
+import { checkTable, nodeTable, serviceTable } from '../../data/catalog/table.js';
+
+/** A datacenter with more nodes than this counts as having several machines. */
+const VISITED_COUNT_MAX = 1000;
+
+/**
+ * Whether the datacenter's agents run on more than one machine. Agents on loopback share the machine
+ * of the others, and a node without an agent makes no lookups.
+ */
+export function hasSeveralMachines(state: State): boolean {
+  const checks = treeOf(state, checkTable);
+  const addresses = new Set<string>();
+  let visitedCount = 0;
+  for (const { value } of treeOf(state, nodeTable).entries()) {
+    const hasAgent = checks.get(tableKey(value.node, SERF_CHECK_ID)) !== undefined;
+    if (hasAgent && !isLoopback(value.address)) addresses.add(value.address);
+    visitedCount += 1;
+    if (addresses.size > 1 || visitedCount > VISITED_COUNT_MAX) return true;
+  }
+  return false;
+}
+
+/**
+ * The instances that lookups of a service give with a loopback address. For a service in the mesh
+ * these are its proxies, since the instances behind them are meant to listen on loopback.
+ */
+export function loopbackInstances(state: State, service: string): Filtered<NodeService> {
+  const isInMesh = treeOf(state, serviceTable, 'connect').count(tableKey(service)) > 0;
+  const prefix = tableKey(service, isInMesh ? 'mesh' : 'plain');
+  return filterMap(treeOf(state, serviceTable, 'loopback').entries(prefix), ({ value }) =>
+    worstOf(checksBearingOn(state, value)) === 'critical' ? filteredOut : value,
+  );
+}

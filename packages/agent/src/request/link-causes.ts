@@ -1,0 +1,158 @@
+/**
+ * The reasons why an agent or a server is not reached, root causes first. `text` continues a
+ * sentence that begins with the name of the cause's subject; `cure` is the advice.
+ */
+export const linkCauses = {
+  'agent-down': {
+    text: 'does not run: nothing listens at its address',
+    cure: 'Start the agent, or name the address of a running one with -http-addr. If it exited unexpectedly, the end of its log gives the reason.',
+  },
+  'agent-silent': {
+    text: 'accepts connections, but does not answer',
+    cure: 'Check whether its machine has CPU time and memory left, then restart the agent.',
+  },
+  'agent-unreachable': {
+    text: 'cannot be asked',
+    cure: 'Correct the address, scheme or certificate of the call, as the evidence says.',
+  },
+  denied: {
+    text: 'may not be seen with this token',
+    cure: 'Give a token with the right that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
+  },
+  'disk-full': {
+    text: 'has no space left on the disk of its data directory',
+    cure: 'Free space there or enlarge the disk, then start the agent if it has ended.',
+  },
+  clock: {
+    text: 'has a clock that differs from the others',
+    cure: 'Synchronise the clocks by NTP. Until then certificates and tokens may be refused.',
+  },
+  'issuer-expired': {
+    text: 'cannot be reached, because a certificate authority has expired',
+    cure: 'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. Update ca_file and cert_file, or the security files, and reload the agents.',
+  },
+  'own-certificate-purpose': {
+    text: 'refuses the certificate of this side, which lacks an extended key usage',
+    cure: 'Issue the certificate of this agent with both serverAuth and clientAuth, and reload this agent.',
+  },
+  'certificate-purpose': {
+    text: 'shows a certificate that lacks an extended key usage',
+    cure: 'Issue its certificate with both serverAuth and clientAuth, and reload the agent there.',
+  },
+  'own-certificate-expired': {
+    text: 'refuses the certificate of this side, which has expired',
+    cure: 'Issue a new certificate (konsul tls cert create) and reload this agent.',
+  },
+  'certificate-expired': {
+    text: 'shows a certificate that has expired',
+    cure: 'Issue a new certificate for it (konsul tls cert create) and reload the agent there.',
+  },
+  'certificate-early': {
+    text: 'shows a certificate that is not valid yet',
+    cure: 'Synchronise the clocks of both machines by NTP. If they are right, issue a new certificate.',
+  },
+  'certificate-foreign': {
+    text: 'shows a certificate of an authority that is not trusted here',
+    cure: 'Let both sides trust the same authorities: add the missing one to ca_file, or issue the certificate with the common one.',
+  },
+  'certificate-name': {
+    text: 'shows the certificate of another server',
+    cure: 'Issue its certificate for its own datacenter: konsul tls cert create -server -dc=DATACENTER.',
+  },
+  'certificate-refused': {
+    text: 'refuses the certificate of this side',
+    cure: 'Issue the certificate of this agent with an authority that the other side trusts, and for its own datacenter.',
+  },
+  'tls-one-sided': {
+    text: 'uses TLS while this side does not, or the reverse',
+    cure: 'Set verify_outgoing, ca_file, cert_file and key_file in the same way on both sides.',
+  },
+  'gossip-key': {
+    text: 'uses another gossip key',
+    cure: 'Set the same encrypt key on both sides. For the WAN pool all datacenters need a common key; see konsul keyring -list.',
+  },
+  version: {
+    text: 'runs a release that does not understand this one',
+    cure: 'Upgrade the older side. Consecutive releases work together.',
+  },
+  consul: {
+    text: 'runs Consul, whose agents cannot be in one cluster with those of Konsul',
+    cure: 'Replace Consul there by Konsul, or take its address out of retry_join and retry_join_wan.',
+  },
+  'wrong-datacenter': {
+    text: 'belongs to another datacenter than this agent',
+    cure: 'Correct the setting datacenter of this agent, or the addresses that it joins (retry_join).',
+  },
+  'address-elsewhere': {
+    text: 'announces an address at which another server answers',
+    cure: 'Set advertise_addr_wan there to an address that leads to it from outside. The same private address may be in use in both networks.',
+  },
+  'address-private': {
+    text: 'announces an address that does not lead to it from here, though another address does',
+    cure: 'Set advertise_addr_wan there to the address that works, and open the server port for it.',
+  },
+  'gateway-down': {
+    text: 'is down: no gateway answers there',
+    cure: 'Start konsul gateway there. If it runs, open the firewall for its port, and compare its outside address with wan_gateway of the servers.',
+  },
+  'gateway-wrong': {
+    text: 'answers, but passes no connection on to the servers',
+    cure: 'Check that wan_gateway is set on the servers there, that the address is that of a gateway of their datacenter, and that its token has node:read. The log of the gateway gives the reason.',
+  },
+  'gateway-unset': {
+    text: 'announces no gateway, unlike other servers of its datacenter, and is not reached at its own address',
+    cure: 'Set wan_gateway on this server, too, and start it again.',
+  },
+  'behind-gateway': {
+    text: 'is not reached by the gateway of its datacenter, although the gateway works',
+    cure: 'Start the agent there. If it runs, let the gateway connect to its server port (ports.server).',
+  },
+  'servers-left': {
+    text: 'has no servers: they have all left',
+    cure: 'Start its servers again. If they run and do not come back, check their network area with this datacenter, and join them again: konsul operator area join, or konsul join -wan.',
+  },
+  'nothing-found': {
+    text: 'finds no address to join',
+    cure: "Compare the cloud query in retry_join with the tags or labels of the servers, and give this agent's credentials the right to list them.",
+  },
+  'name-unresolved': {
+    text: 'has a name that does not resolve',
+    cure: 'Correct the name, or add it to the DNS servers that this machine uses.',
+  },
+  'no-route': {
+    text: 'is in a network to which no route leads from here',
+    cure: 'Add a route or a VPN between the two networks.',
+  },
+  refused: {
+    text: 'refuses connections: probably nothing listens on its port',
+    cure: 'Start the agent there. If it runs, compare its ports with the announced one, and look for a firewall that rejects the connections.',
+  },
+  'no-answer': {
+    text: 'does not answer: it may be down, or packets may be lost on the way',
+    cure: 'Check whether its machine runs, and whether routes and firewalls let TCP pass to its port.',
+  },
+  'one-way': {
+    text: 'is reached from here, but cannot connect back',
+    cure: 'Open the firewall for connections from there to the server port here (ports.server).',
+  },
+  'dial-only': {
+    text: 'must open the connections itself (dial_only), and has none open to this side',
+    cure: 'Check whether its agent runs, and whether it reaches the server port here (ports.server).',
+  },
+  interrupted: {
+    text: 'ends the connection before it is usable',
+    cure: 'Look for the reason in its log, and check proxies and firewalls between the two sides.',
+  },
+  overloaded: {
+    text: 'accepts connections, but its answers do not arrive in time',
+    cure: 'Its machine may lack processor time, memory or disk speed. If it answers quickly on that machine, the link may drop large packets: compare the MTU along the way.',
+  },
+  'area-missing': {
+    text: 'has no network area with this datacenter',
+    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER.',
+  },
+  'relay-denied': {
+    text: 'is behind a datacenter that does not relay calls from here',
+    cure: 'Connect the two datacenters by a network area, or let the datacenter between them relay calls: run konsul operator area update -peer-datacenter=FROM -relay-to=LIST in that datacenter. The list replaces the old one, so keep the names that it has.',
+  },
+} as const;

@@ -1,0 +1,132 @@
+import { expect, test } from 'vitest';
+import { type DatacenterCalls, inFederation, type Scenario } from '../federation/simulated-calls.js';
+import { VOTER, withElections } from '../promotion/elected-federation.js';
+import { withoutFederation } from '../promotion/emptied-datacenters.js';
+import { cure, type Typed, type } from './operator.js';
+
+const CREATE = 'konsul operator area create';
+const THREE = ['dc1', 'dc2', 'dc3'];
+
+/** Creates one side of an area. */
+function link({ federation }: Scenario, at: string, peer: string): Typed {
+  const more = [`-peer-datacenter=${peer}`, `-retry-join=${federation.agent(peer).address}`];
+  return { command: CREATE, at, more };
+}
+
+async function deleteArea(calls: DatacenterCalls, peer: string): Promise<void> {
+  const areas = await calls.ok<{ ID: string; PeerDatacenter: string }[]>('GET operator/area');
+  await calls.ok(`DELETE operator/area/${areas.find((one) => one.PeerDatacenter === peer)?.ID}`);
+}
+
+test('an area gets its other side', () =>
+  withoutFederation({ topology: 'areas' }, async (scenario) => {
+    await type(scenario, link(scenario, 'dc1', 'dc2'));
+    const command = `${CREATE} -peer-datacenter=DATACENTER`;
+    const steps = [{ command, at: 'dc2', values: { DATACENTER: 'dc1' } }];
+    await cure(scenario, { cause: 'area-missing', at: 'dc1', name: 'dc2', steps });
+  }));
+
+test('an area is joined, and nothing advises a step that the federation takes by itself', () =>
+  withoutFederation({ topology: 'areas' }, async (scenario) => {
+    const { dc1, dc2, federation, until } = scenario;
+    await dc1.ok('POST operator/area', { PeerDatacenter: 'dc2' });
+    await dc2.ok('POST operator/area', { PeerDatacenter: 'dc1' });
+    const values = { DATACENTER: 'dc2', ADDRESS: federation.agent('dc2').address };
+    const command = 'konsul operator area join -peer-datacenter=DATACENTER ADDRESS';
+    const finish = () =>
+      until(async () => {
+        const { text } = await dc2.ask('GET operator/federation');
+        expect(text).not.toContain('datacenter federate');
+        return text.includes('"level"');
+      });
+    const steps = [{ command, at: 'dc1', values }];
+    await cure(scenario, { cause: 'not-joined', at: 'dc1', name: 'dc2', steps, finish });
+  }));
+
+test('a datacenter is linked with the primary that its file names', async () => {
+  await withoutFederation({ topology: 'areas' }, async (scenario) => {
+    const steps = [link(scenario, 'dc1', 'dc2'), link(scenario, 'dc2', 'dc1')];
+    await cure(scenario, { cause: 'not-federated', at: 'dc2', name: 'dc2', steps });
+  });
+  const config = ({ datacenter }: { datacenter: string }) =>
+    datacenter === 'dc2' ? 'acl { tokens { initial_management = "" } }' : '';
+  await withoutFederation({ topology: 'areas', acl: true, config }, async (scenario) => {
+    const steps = [link(scenario, 'dc1', 'dc2'), link(scenario, 'dc2', 'dc1')];
+    await cure(scenario, { cause: 'no-tokens', at: 'dc2', name: 'dc2', steps });
+  });
+});
+
+test('a datacenter with global data of its own joins', () =>
+  withoutFederation({ topology: 'areas' }, async (scenario) => {
+    await scenario.federation.sleep(11_000);
+    await scenario.dc2.ok('PUT kv/global/a', 'x');
+    await type(scenario, link(scenario, 'dc1', 'dc2'));
+    await type(scenario, link(scenario, 'dc2', 'dc1'));
+    const more = ['-primary=dc1', '-yes'];
+    const steps = [{ command: 'konsul datacenter federate', at: 'dc2', more }];
+    await cure(scenario, { cause: 'own-global-data', at: 'dc2', name: 'dc2', steps });
+  }));
+
+test('an unknown datacenter is joined over the WAN', () =>
+  withoutFederation({ topology: 'areas', config: () => 'ports { serf_wan = 8302 }' }, async (scenario) => {
+    const values = { ADDRESS: scenario.federation.agent('dc2').address };
+    const steps = [{ command: 'konsul join -wan ADDRESS', at: 'dc1', values }];
+    await cure(scenario, { cause: 'unknown', at: 'dc1', name: 'dc2', steps });
+  }));
+
+test('servers that have left are joined again', () =>
+  withoutFederation({ topology: 'areas' }, async (scenario) => {
+    const { dc1, dc2, federation } = scenario;
+    const { address, name } = federation.agent('dc2');
+    await dc1.ok('POST operator/area', { PeerDatacenter: 'dc2' });
+    await dc2.ok('POST operator/area', { PeerDatacenter: 'dc1' });
+    const join = { command: 'konsul operator area join', at: 'dc1', more: ['-peer-datacenter=dc2', address] };
+    await federation.sleep(2000);
+    await type(scenario, join);
+    await federation.agent('dc2').running?.leave();
+    const before = (): Promise<void> => {
+      federation.world.restart(name);
+      return federation.sleep(5000);
+    };
+    const later = { ...join, before };
+    await cure(scenario, { cause: 'servers-left', at: 'dc1', name: 'dc2', steps: [later] });
+  }));
+
+test('a hub relays calls', () =>
+  inFederation({ datacenters: THREE, topology: 'hub' }, async (scenario) => {
+    const command = 'konsul operator area update -peer-datacenter=FROM -relay-to=LIST';
+    await type(scenario, { command, at: 'dc1', values: { FROM: 'dc2', LIST: '' } });
+    const steps = [{ command, at: 'dc1', values: { FROM: 'dc2', LIST: 'dc3' } }];
+    await cure(scenario, { cause: 'relay-denied', at: 'dc2', name: 'dc3', steps });
+  }));
+
+test('a lost primary is replaced', () =>
+  inFederation({}, async (scenario) => {
+    scenario.federation.world.crash('dc1-server1');
+    const more = ['-without=silent', '-yes'];
+    const steps = [{ command: 'konsul datacenter promote', at: 'dc2', more }];
+    await cure(scenario, { cause: 'primary-unreachable', at: 'dc2', name: 'dc2', steps });
+  }));
+
+test('a lost majority of the voters is left behind', () =>
+  withElections({}, async (elected) => {
+    elected.crash('dc1', 'dc3');
+    await elected.federation.sleep(30_000);
+    const steps = [{ command: 'konsul datacenter promote -without=majority', at: 'dc2', more: ['-yes'] }];
+    await cure(elected, { cause: 'no-elected-primary', at: 'dc2', name: 'dc2', steps });
+  }));
+
+test('a lost voter is removed', () =>
+  withElections({ datacenters: [...THREE, 'dc4'] }, async (elected) => {
+    elected.crash('dc4');
+    const steps = [{ command: 'konsul datacenter remove', at: 'dc1', more: ['-yes', 'dc4'] }];
+    await cure(elected, { cause: 'no-spare-datacenter', at: 'dc1', name: 'dc1', steps });
+  }));
+
+test('two voters are linked', () =>
+  withElections({ topology: 'areas', config: () => VOTER }, async (elected) => {
+    await deleteArea(elected.dc2, 'dc3');
+    await deleteArea(elected.dc3, 'dc2');
+    const steps = [link(elected, 'dc2', 'dc3'), link(elected, 'dc3', 'dc2')];
+    await cure(elected, { cause: 'voters-unlinked', at: 'dc1', name: 'dc1', steps });
+  }));
