@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { openLoopback } from '../test-support/processes/firewall.mjs';
 import { isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
+import { callers } from './explain/callers.mjs';
 import { Judge } from './explain/judge.mjs';
 import { openBrowser } from './explain/pages.mjs';
 import { worlds } from './explain/worlds.mjs';
@@ -19,7 +20,7 @@ if (isInOwnNetwork()) {
   const directory = await mkdtemp(join(tmpdir(), 'konsul-explain-'));
   const browser = await openBrowser();
   const judge = new Judge(browser);
-  for (const [name, run] of Object.entries(worlds)) {
+  for (const [name, run] of Object.entries({ ...worlds, callers })) {
     if (only !== undefined && only !== name) continue;
     await judge.inWorld(name, () => run(join(directory, name), judge));
   }

@@ -37,6 +37,7 @@ const TESTS = [
   ['catalogue', 4, 'three servers hold 300,000 instances through a deployment, with no election'],
   ['churn', 13, 'a million instances come and go, while the heap of each agent must level off'],
   ['cluster', 2, 'a service on @konsul/cluster under kills, deployments, IPv6 and PM2'],
+  ['cures', 2, 'the cures of `konsul explain` that need files or processes, with a restart'],
   ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
   ['demo', 2, '`konsul demo` with each network model'],
   ['election', 6, 'three copies of a service elect a leader, while all are killed and paused'],

@@ -16,6 +16,8 @@ const WITHOUT_PROBE = [
   'checks-failing',
   'maintenance',
   'proxy-failing',
+  'resolver-empty',
+  'listens-on-loopback',
   'no-leader',
   'no-spare-server',
 ];

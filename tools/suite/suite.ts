@@ -27,7 +27,7 @@ export const PROCESS_TESTS = [
 
 /** The slow tests of whole federations inside one process. Each starts several agents. */
 export const FEDERATION_TESTS = [
-  'packages/agent/test/{federation,follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
+  'packages/agent/test/{cures,federation,follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
   'packages/agent/test/campaign/minority/minority.test.ts',
   'packages/agent/test/campaign/minority/minority.test.ts',

@@ -109,7 +109,7 @@ export const linkCauses = {
   },
   'servers-left': {
     text: 'has no servers: they have all left',
-    cure: 'Start its servers again. If they run and do not come back, check their network area with this datacenter, and join them again: konsul operator area join, or konsul join -wan.',
+    cure: 'Start its servers again. If they run and do not come back, check their network area with this datacenter, and join them again (konsul operator area join). In the WAN pool, add them to retry_join_wan.',
   },
   'nothing-found': {
     text: 'finds no address to join',

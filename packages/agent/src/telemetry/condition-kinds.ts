@@ -103,7 +103,7 @@ export const conditionKinds = {
   },
   'service-root-key-missing': {
     text: 'cannot reach the key of the supplied root for services, so no datacenter gets a new intermediate',
-    cure: 'Bring back the datacenter that holds the key. Or, in the primary datacenter, supply the same root and key again with "konsul connect ca set-config", supply another root, or run "konsul connect ca rotate". Konsul does not replace a supplied root by itself.',
+    cure: 'Bring back the datacenter that holds the key. Or, in the primary datacenter, supply the same root and key again with "konsul connect ca set-config", supply another root, or run "konsul connect ca rotate -force-without-cross-signing", which breaks connections until all services have new certificates. Konsul does not replace a supplied root by itself.',
     namesDatacenters: true,
   },
   'service-authority-failing': {

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { type DatacenterCalls, inFederation, type Scenario } from '../federation/simulated-calls.js';
+import {
+  type DatacenterCalls,
+  inFederation,
+  type Scenario,
+} from '../federation/simulated-calls.js';
 import { VOTER, withElections } from '../promotion/elected-federation.js';
 import { withoutFederation } from '../promotion/emptied-datacenters.js';
 import { cure, type Typed, type } from './operator.js';
@@ -67,10 +71,9 @@ test('a datacenter with global data of its own joins', () =>
     await cure(scenario, { cause: 'own-global-data', at: 'dc2', name: 'dc2', steps });
   }));
 
-test('an unknown datacenter is joined over the WAN', () =>
-  withoutFederation({ topology: 'areas', config: () => 'ports { serf_wan = 8302 }' }, async (scenario) => {
-    const values = { ADDRESS: scenario.federation.agent('dc2').address };
-    const steps = [{ command: 'konsul join -wan ADDRESS', at: 'dc1', values }];
+test('an unknown datacenter is linked', () =>
+  withoutFederation({ topology: 'areas' }, async (scenario) => {
+    const steps = [link(scenario, 'dc1', 'dc2'), link(scenario, 'dc2', 'dc1')];
     await cure(scenario, { cause: 'unknown', at: 'dc1', name: 'dc2', steps });
   }));
 
@@ -80,7 +83,11 @@ test('servers that have left are joined again', () =>
     const { address, name } = federation.agent('dc2');
     await dc1.ok('POST operator/area', { PeerDatacenter: 'dc2' });
     await dc2.ok('POST operator/area', { PeerDatacenter: 'dc1' });
-    const join = { command: 'konsul operator area join', at: 'dc1', more: ['-peer-datacenter=dc2', address] };
+    const join = {
+      command: 'konsul operator area join',
+      at: 'dc1',
+      more: ['-peer-datacenter=dc2', address],
+    };
     await federation.sleep(2000);
     await type(scenario, join);
     await federation.agent('dc2').running?.leave();
@@ -112,7 +119,9 @@ test('a lost majority of the voters is left behind', () =>
   withElections({}, async (elected) => {
     elected.crash('dc1', 'dc3');
     await elected.federation.sleep(30_000);
-    const steps = [{ command: 'konsul datacenter promote -without=majority', at: 'dc2', more: ['-yes'] }];
+    const steps = [
+      { command: 'konsul datacenter promote -without=majority', at: 'dc2', more: ['-yes'] },
+    ];
     await cure(elected, { cause: 'no-elected-primary', at: 'dc2', name: 'dc2', steps });
   }));
 

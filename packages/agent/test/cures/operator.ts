@@ -79,13 +79,18 @@ export async function type({ federation }: Scenario, step: Typed): Promise<strin
     .replace(/^konsul /, '')
     .split(' ')
     .map((word) => word.replace(/[A-Z_]{2,}/, (name) => values[name] ?? name));
-  const place = words.findIndex((word) => word.startsWith('-') || Object.values(values).includes(word));
+  const place = words.findIndex(
+    (word) => word.startsWith('-') || Object.values(values).includes(word),
+  );
   words.splice(place < 0 ? words.length : place, 0, ...more.filter((one) => one.startsWith('-')));
   const host = Object.assign(hostAt(federation.agent(at), federation.world.clock.wallMs()), {
     files: { ...files },
     pause: (durationMs: number) => federation.sleep(durationMs),
   });
-  const { code, stdout, stderr } = await host.run(...words, ...more.filter((one) => !one.startsWith('-')));
+  const { code, stdout, stderr } = await host.run(
+    ...words,
+    ...more.filter((one) => !one.startsWith('-')),
+  );
   expect(code, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
   return stdout;
 }

@@ -20,7 +20,10 @@ async function suppliedRoot(lifeMs: number): Promise<object> {
   return { Config: { PrivateKey: privateKeyPem, RootCert } };
 }
 
-const [short, settings] = await Promise.all([suppliedRoot(400 * DAY_MS), suppliedRoot(4000 * DAY_MS)]);
+const [short, settings] = await Promise.all([
+  suppliedRoot(400 * DAY_MS),
+  suppliedRoot(4000 * DAY_MS),
+]);
 
 test.each([
   { cause: 'service-root-expiring', days: 395 },
@@ -29,22 +32,29 @@ test.each([
   inFederation({ datacenters: ['dc1'], config }, async (scenario) => {
     await scenario.dc1.ok(CONFIGURE, short);
     scenario.federation.world.jumpWall('dc1-server1', days * DAY_MS);
-    await cure(scenario, { cause, at: 'dc1', name: 'dc1', steps: [{ command: ROTATE, at: 'dc1' }] });
+    await cure(scenario, {
+      cause,
+      at: 'dc1',
+      name: 'dc1',
+      steps: [{ command: ROTATE, at: 'dc1' }],
+    });
   }),
 );
 
-test.each([ROTATE, 'konsul connect ca set-config'])('%s replaces a lost key', (command) =>
-  inFederation({ config }, async (scenario) => {
-    await scenario.dc1.ok(CONFIGURE, settings);
-    await scenario.inSync();
-    scenario.federation.world.crash('dc1-server1');
-    await scenario.federation.sleep(20_000);
-    const promote = 'konsul datacenter promote -without=silent -yes';
-    await type(scenario, { command: promote, at: 'dc2' });
-    await type(scenario, { command: 'konsul datacenter remove -yes dc1', at: 'dc2' });
-    const files = { 'ca.json': JSON.stringify(settings) };
-    const more = command === ROTATE ? [] : ['-config-file=ca.json'];
-    const steps = [{ command, at: 'dc2', more, files }];
-    await cure(scenario, { cause: 'service-root-key-missing', at: 'dc2', name: 'dc2', steps });
-  }),
+test.each([`${ROTATE} -force-without-cross-signing`, 'konsul connect ca set-config'])(
+  '%s replaces a lost key',
+  (command) =>
+    inFederation({ config }, async (scenario) => {
+      await scenario.dc1.ok(CONFIGURE, settings);
+      await scenario.inSync();
+      scenario.federation.world.crash('dc1-server1');
+      await scenario.federation.sleep(20_000);
+      const promote = 'konsul datacenter promote -without=silent -yes';
+      await type(scenario, { command: promote, at: 'dc2' });
+      await type(scenario, { command: 'konsul datacenter remove -yes dc1', at: 'dc2' });
+      const files = { 'ca.json': JSON.stringify(settings) };
+      const more = command.startsWith(ROTATE) ? [] : ['-config-file=ca.json'];
+      const steps = [{ command, at: 'dc2', more, files }];
+      await cure(scenario, { cause: 'service-root-key-missing', at: 'dc2', name: 'dc2', steps });
+    }),
 );

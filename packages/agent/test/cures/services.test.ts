@@ -33,7 +33,11 @@ test('a wrong resolver is corrected or deleted', () =>
   inFederation(ONE, async (scenario) => {
     await register(scenario, 'pay');
     await register(scenario, 'payments');
-    const entry = (Service: string) => ({ Kind: 'service-resolver', Name: 'pay', Redirect: { Service } });
+    const entry = (Service: string) => ({
+      Kind: 'service-resolver',
+      Name: 'pay',
+      Redirect: { Service },
+    });
     const files = { 'pay.json': JSON.stringify(entry('payments')) };
     const values = { FILE: 'pay.json', SERVICE: 'pay' };
     for (const command of [
@@ -55,7 +59,12 @@ test('maintenance ends', () =>
       ['maintenance', []],
     ] as const) {
       await scenario.federation.agent(at).request('PUT', `/v1/agent/${path}?enable=true`);
-      await cure(scenario, { cause: 'maintenance', at, name: 'web', steps: [{ command, at, more }] });
+      await cure(scenario, {
+        cause: 'maintenance',
+        at,
+        name: 'web',
+        steps: [{ command, at, more }],
+      });
     }
   }));
 

@@ -158,7 +158,10 @@ test('a check of another port is pointed out, and is no fault', () =>
     const { register, explain } = toolsOf(scenario);
     await scenario.federation.sleep(30_000);
     const { address } = scenario.federation.agent(CLIENT);
-    const checks = [{ TCP: `${address}:8500` }, { HTTP: `http://${address}:8500/v1/status/leader` }];
+    const checks = [
+      { TCP: `${address}:8500` },
+      { HTTP: `http://${address}:8500/v1/status/leader` },
+    ];
     for (const check of checks) {
       await register('web', { Port: 8080, Check: { ...check, Interval: '1s' } });
       await register('api', { Port: 8500, Check: { ...check, Interval: '1s' } });

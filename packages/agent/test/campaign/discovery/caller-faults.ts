@@ -1,4 +1,3 @@
-import { isLoopback } from '../../../src/features/data/catalog/loopback.js';
 import type { Fleet } from './fleet.js';
 import { PORT } from './layout.js';
 import { type Answer, lookUp } from './lookups.js';
@@ -30,7 +29,8 @@ export const loopback: Play = (fleet, node, durationMs) =>
 export const noDnsToken: Play = (fleet, node, durationMs) =>
   withFault(fleet, node, durationMs, async () => {
     const { datacenters, federation } = fleet.context;
-    const give = (Token: string) => fleet.insist(node, 'PUT /v1/agent/token/dns', { body: { Token } });
+    const give = (Token: string) =>
+      fleet.insist(node, 'PUT /v1/agent/token/dns', { body: { Token } });
     const affects = (lookup: Lookup & Partial<Answer>): boolean =>
       lookup.agent === node && lookup.call?.method === 'DNS';
     const reason = 'DNS without a token';
@@ -109,7 +109,7 @@ async function usableWays({ context }: Fleet, node: string): Promise<string | un
     const path = { name, question, finds: 'own' } as const;
     const { addresses } = await lookUp(context, context.client('caller', node), path);
     if (addresses === undefined) return undefined;
-    if (addresses.some((address) => !isLoopback(address))) ways.push(name);
+    if (addresses.includes(ADDRESS)) ways.push(name);
   }
   return ways.join(' ');
 }

@@ -4,7 +4,14 @@ import type { Violation, WorkloadContext } from '../workload.js';
 import { Fleet } from './fleet.js';
 import { instanceEvents } from './instance-events.js';
 import { judge } from './judge.js';
-import { DETECTION_MS, INSTANCES, type InstanceEvent, NODES, type NodeEvent, SERVICE } from './layout.js';
+import {
+  DETECTION_MS,
+  INSTANCES,
+  type InstanceEvent,
+  NODES,
+  type NodeEvent,
+  SERVICE,
+} from './layout.js';
 import { type Answer, lookUp, PATHS, type Path, prepareQueries, watch } from './lookups.js';
 import { inflictOn, restore } from './machine-faults.js';
 import { nodeEvents } from './node-events.js';

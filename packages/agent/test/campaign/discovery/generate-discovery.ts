@@ -136,7 +136,12 @@ function hasLimits(seed: number): boolean {
 /** A fault that only callers notice. It has a service of its own, so it runs beside the incidents. */
 function callerFault(draft: Draft): Step {
   const event = draft.oneOf(['redirect', 'loopback', 'no-dns-token'] as const);
-  return eventStep(draft.between(0, WORK_MS), draft.between(5000, 12_000), event, draft.oneOf(NODES));
+  return eventStep(
+    draft.between(0, WORK_MS),
+    draft.between(5000, 12_000),
+    event,
+    draft.oneOf(NODES),
+  );
 }
 
 function incidentsOf(draft: Draft, seed: number): readonly Step[] {

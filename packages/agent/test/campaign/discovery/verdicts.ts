@@ -55,7 +55,9 @@ export function judgeVerdict(fleet: Fleet, said: Said): void {
   const isDead = expected.every((one) => 'isListed' in one && !one.isListed);
   const mayFail = facts.some((fact) => fact.kind === 'unanswered' && overlaps(fact, said));
   const lately = { fromMs: said.fromMs - BOUNDS_MS.report, untilMs: said.untilMs };
-  const isQuiet = !facts.some((fact) => fact.reason !== 'not registered yet' && overlaps(fact, lately));
+  const isQuiet = !facts.some(
+    (fact) => fact.reason !== 'not registered yet' && overlaps(fact, lately),
+  );
   const demand = (promise: string, isKept: boolean): void => {
     fleet.context.count(`verdicts judged: ${promise}`);
     if (isKept) return;

@@ -16,11 +16,11 @@ const stateCauses = {
   },
   'no-tokens': {
     text: 'has no tokens yet, and serves no request that needs one',
-    cure: 'Link it with the primary datacenter, by konsul operator area create and area join or by konsul join -wan, or restore its backup. The management token of its security file may do that.',
+    cure: 'Link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, or restore its backup. The management token of its security file may do that.',
   },
   'not-federated': {
     text: 'has yet to join the federation that primary_datacenter names, so its global locks wait and, if it has a link, its global writes are refused',
-    cure: 'Link it with the primary datacenter, by konsul operator area create or konsul join -wan, and give the primary the same primary_datacenter. If it is meant to stand alone, remove the setting.',
+    cure: 'Link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, and give the primary the same primary_datacenter. If it is meant to stand alone, remove the setting.',
   },
   'own-global-data': {
     text: 'does not join the federation that primary_datacenter names, because it has global data of its own',
@@ -128,7 +128,7 @@ const stateCauses = {
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',
-    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
+    cure: 'Correct the name, or link the datacenter: create a network area on both sides (konsul operator area create), or add its servers to retry_join_wan. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
   },
 } as const;
 

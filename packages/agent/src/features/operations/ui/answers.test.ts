@@ -4,6 +4,7 @@ import { StateLog } from '../../../../test/support/state-log.js';
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { tableKey, toByteString } from '../../../store/byte-string.js';
 import { allOf } from '../../../store/filtered.js';
+import type { State } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
@@ -24,7 +25,6 @@ import {
   RecentChanges,
 } from './recent-changes.js';
 import { type DetailRequest, serviceDetail } from './service-detail.js';
-import type { State } from '../../../store/state.js';
 import { causeView } from './views.js';
 
 const mayReadWeb: AclPermissions = ({ resource, name }) =>

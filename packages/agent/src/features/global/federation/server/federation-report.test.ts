@@ -1,6 +1,7 @@
 import type { ReplicatorStatus } from '@konsul/replicator';
 import { expect, test } from 'vitest';
 import { type Command, encodeCommand } from '../../../../../test/support/commands.js';
+import { StateLog } from '../../../../../test/support/state-log.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { stateSchema } from '../../../state-machine.js';
 import { leaderlessReport, reportOf } from './federation-report.js';
@@ -54,4 +55,16 @@ test('without a leader, a server reports the state of its data and its age', () 
     state: 'leaderless',
     lastError: 'No cluster leader; known as of 90 s ago',
   });
+});
+
+test('a datacenter that its configured primary lists already is not told to federate', () => {
+  const { state } = new StateLog();
+  const status = { connectedCount: 1, silent: [], followers: [], failureCount: 0, listedBy: 'dc1' };
+  const unknown = { lagMs: undefined, proofAgeMs: undefined, lastError: undefined };
+  const errorWith = (configured: string): string => {
+    const reporter = { datacenter: 'dc2', isJoinExplicit: true, configured, blocker: 'joining' };
+    return reportOf(reporter, state, { ...status, ...unknown }).lastError;
+  };
+  expect(errorWith('dc1')).toBe('joining');
+  expect(errorWith('dc9')).toContain('datacenter federate -primary=dc1');
 });

@@ -25,6 +25,8 @@ import { isolationOf } from './isolation.js';
 export interface Reporter {
   readonly datacenter: string;
   readonly isJoinExplicit: boolean;
+  /** The datacenter that `primary_datacenter` names. */
+  readonly configured?: string;
   /** Why the datacenter is not yet in the federation that its configuration names. */
   readonly blocker: string | undefined;
   readonly hasOlderServers?: boolean | undefined;
@@ -32,7 +34,7 @@ export interface Reporter {
 
 /** The state of a datacenter in its federation. */
 export function reportOf(
-  { datacenter, isJoinExplicit, blocker, hasOlderServers }: Reporter,
+  { datacenter, isJoinExplicit, configured, blocker, hasOlderServers }: Reporter,
   state: State,
   status: ReplicatorStatus,
 ): FederationReport {
@@ -43,7 +45,11 @@ export function reportOf(
   const { listedBy, silent } = status;
   const [primary, members] = [record?.primary ?? '', record?.members ?? []];
   const lastError = isolationOf({ datacenter, primary, members, silent }) ?? status.lastError;
-  const hint = rejoinAdvice({ listedBy, ownItemCount: ownCount, isJoinExplicit });
+  // A primary lists a joining datacenter before that one knows it, and the join needs no operator.
+  const isJoining = listedBy === configured && ownCount === 0;
+  const hint = isJoining
+    ? undefined
+    : rejoinAdvice({ listedBy, ownItemCount: ownCount, isJoinExplicit });
   return {
     datacenter,
     primary,

@@ -254,10 +254,16 @@ export class Federation {
   }
 
   get #reporter(): Reporter {
-    const { datacenter } = this.#options.context.config;
+    const { datacenter, primaryDatacenter: configured } = this.#options.context.config;
     const { blocker } = this.#configured;
     const hasOlderServers = this.#options.hasOlderServers?.();
-    return { datacenter, isJoinExplicit: this.#isJoinExplicit, blocker, hasOlderServers };
+    return {
+      datacenter,
+      isJoinExplicit: this.#isJoinExplicit,
+      configured,
+      blocker,
+      hasOlderServers,
+    };
   }
 
   /** Why this datacenter has not yet joined the configured federation, if something is wrong. */
