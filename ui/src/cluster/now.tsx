@@ -57,8 +57,14 @@ export function Now(): JSX.Element {
   );
 }
 
-/** The causes that the verdict and its steps already state. */
-const STATED = ['no-leader', 'no-spare-server', 'server-unhealthy', 'frequent-elections'];
+/** The causes that the verdict, its steps or the list of troubles already state. */
+const STATED = [
+  'no-leader',
+  'no-spare-server',
+  'server-unhealthy',
+  'frequent-elections',
+  'node-failed',
+];
 
 function Headline({ examination }: { readonly examination: Examination }): JSX.Element | null {
   const { verdict } = examination;

@@ -1,4 +1,3 @@
-import type * as api from '@konsul/client/api';
 import { test } from 'vitest';
 import { inFederation, type Scenario } from '../federation/simulated-calls.js';
 import { cure } from './operator.js';
@@ -15,7 +14,9 @@ test('a service without a token gets one of its own', () =>
   inFederation(ONE, async (scenario) => {
     const { dc1 } = scenario;
     const ServiceIdentities = [{ ServiceName: 'web' }];
-    const first = await dc1.ok<api.Token>('PUT acl/token', { ServiceIdentities });
+    const first = await dc1.ok<{ AccessorID: string; SecretID: string }>('PUT acl/token', {
+      ServiceIdentities,
+    });
     await register(scenario, 'web', {}, first.SecretID);
     await dc1.ok(`DELETE acl/token/${first.AccessorID}`);
     await dc1.ok('PUT catalog/deregister', { Node: at, ServiceID: 'web' });
@@ -71,9 +72,9 @@ test('maintenance ends', () =>
 test('a denied upstream is allowed', () =>
   inFederation(ONE, async (scenario) => {
     const Upstreams = [{ DestinationName: 'db', LocalBindPort: 5432 }];
-    const Proxy = { DestinationServiceName: 'web', Upstreams };
+    const served = { DestinationServiceName: 'web', Upstreams };
     await register(scenario, 'db');
-    await register(scenario, 'proxy', { Kind: 'connect-proxy', Proxy });
+    await register(scenario, 'proxy', { Kind: 'connect-proxy', Proxy: served });
     const command = 'konsul intention create -replace SOURCE DESTINATION';
     const steps = [{ command, at, values: { SOURCE: 'web', DESTINATION: 'db' } }];
     await cure(scenario, { cause: 'upstream-denied', at, name: 'db', steps });

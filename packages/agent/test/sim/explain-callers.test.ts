@@ -118,11 +118,11 @@ test('a loopback address counts only if the datacenter has one machine', async (
     await register('db', { ID: 'other' });
     expect(await outcome('db')).toEqual(['db works', 'warning', 'address-loopback']);
 
-    const Proxy = { DestinationServiceName: 'api' };
+    const served = { DestinationServiceName: 'api' };
     await register('api', { Address: '127.0.0.1' });
-    await register('side', { Kind: 'connect-proxy', Proxy });
+    await register('side', { Kind: 'connect-proxy', Proxy: served });
     expect((await outcome('api')).slice(1)).toEqual(['passing']);
-    await register('side', { Kind: 'connect-proxy', Proxy, Address: 'localhost' });
+    await register('side', { Kind: 'connect-proxy', Proxy: served, Address: 'localhost' });
     expect(await outcome('api')).toEqual([
       'api does not work through the service mesh',
       'critical',
