@@ -1,8 +1,9 @@
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import type { Logger } from '@konsul/runtime';
 import type { HostHeap } from '../../host.js';
 import { createProcessHeap } from '../../telemetry/process-heap.js';
+import { cgroupLimitBytes } from './cgroup-limit.js';
 import { MIB } from './heap-decisions.js';
 import { planServerHeap, type ServerHeapPlan } from './server-heap-plan.js';
 import { heapLimitBytes, startCollection } from './v8-heap.js';
@@ -22,8 +23,16 @@ function presentPlan(): ServerHeapPlan {
     execArgv: process.execArgv,
     heapLimitBytes: heapLimitBytes(),
     machineBytes: totalmem(),
-    containerBytes: process.constrainedMemory(),
+    containerBytes: cgroupLimitBytes(textOf) ?? process.constrainedMemory(),
   });
+}
+
+function textOf(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return undefined;
+  }
 }
 
 /**
