@@ -77,6 +77,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/test/surface/released-surface.test.ts',
   'packages/area-transport/test/transport-contract.test.ts',
   'packages/client/test/changing-credentials.test.ts',
+  'packages/client/test/many-locks.test.ts',
   'packages/discovery/test/service-agents.test.ts',
   'packages/cluster/src/sqlite/sqlite-machine.test.ts',
   'packages/cluster/test/disk-machine.test.ts',

@@ -35,6 +35,7 @@ export function buildRequest(name: string, options: UntypedOptions): HttpRequest
     timeoutMs: timeLimitOf(timeoutMs),
     isBackground: options.isBackground === true,
     ...(options.isWatch === true && { isWatch: true }),
+    ...(options.queue !== undefined && { queue: options.queue }),
     onData,
   };
 }

@@ -1,5 +1,6 @@
 import type { ApiRoutes, RouteName } from '../api/routes.js';
 import type { CommonQuery } from '../api/shared.js';
+import type { QueuePlace } from './transport.js';
 
 /** The options that every call has. */
 export interface RequestOptions {
@@ -96,4 +97,6 @@ export interface UntypedOptions extends RequestOptions, AnswerOptions {
   readonly body?: unknown;
   /** See `isWatch` of `HttpRequest`. */
   readonly isWatch?: boolean | undefined;
+  /** See `queue` of `HttpRequest`. */
+  readonly queue?: QueuePlace | undefined;
 }

@@ -63,7 +63,16 @@ const READ_PARAMETERS = [
 ];
 const WRITE_PARAMETERS = ['cas', 'acquire', 'release', 'flags', 'recurse'];
 
-const CALL_NAMES = [...REQUEST_NAMES, 'params', 'query', 'body', 'accepts', 'onData', 'isWatch'];
+const CALL_NAMES = [
+  ...REQUEST_NAMES,
+  'params',
+  'query',
+  'body',
+  'accepts',
+  'onData',
+  'isWatch',
+  'queue',
+];
 const READ = { known: [...CALL_NAMES, ...READ_PARAMETERS], aliases: READ_ALIASES };
 const WATCH = { known: [...READ.known, ...WATCH_NAMES], aliases: READ_ALIASES };
 // A parameter is not moved for a write, where `recurse` would delete more than it used to.

@@ -1,3 +1,11 @@
+/** The queue in which a call of a lock or a registration waits for a connection. */
+export interface QueuePlace {
+  /** The party that answers. Each has its own connections, so that one that hangs delays no other. */
+  readonly to: 'agent' | 'servers' | 'primary';
+  /** The call goes before those that ask for something new. */
+  readonly isUrgent?: boolean;
+}
+
 /** A request to an agent. */
 export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -13,10 +21,12 @@ export interface HttpRequest {
   readonly signal: AbortSignal | undefined;
   /** The request fails if no data arrives for this long. */
   readonly timeoutMs: number | undefined;
-  /** The request must not keep the process running, nor wait for a free connection. */
+  /** The request must not keep the process running, nor wait behind calls that do. */
   readonly isBackground: boolean;
   /** The request is a read of a watch, which is repeated. A transport may queue it, or cut its wait. */
   readonly isWatch?: boolean | undefined;
+  /** The request is one of many alike, which a transport may send a few at a time. */
+  readonly queue?: QueuePlace | undefined;
   /** Receives the body of an answer with status 200 in pieces. The body in the result is then empty. */
   readonly onData: ((bytes: Uint8Array) => void) | undefined;
 }

@@ -26,7 +26,7 @@ export type {
   UntypedOptions,
 } from '../calls/call-options.js';
 export type { Timers } from '../calls/timers.js';
-export type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
+export type { HttpRequest, HttpResponse, QueuePlace, Transport } from '../calls/transport.js';
 export type { Position } from '../core/query-pace.js';
 export {
   ApiError,

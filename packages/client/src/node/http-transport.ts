@@ -3,8 +3,9 @@ import https from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls';
 import { trustAnchors } from '@konsul/runtime';
-import type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
+import type { HttpRequest, HttpResponse, QueuePlace, Transport } from '../calls/transport.js';
 import { ApiError } from '../errors.js';
+import { CallQueue } from './call-queue.js';
 import {
   type ConnectionOptions,
   type ConnectionSettings,
@@ -37,6 +38,15 @@ const IDLE_MS_MAX = 4000;
 const KEEP_ALIVE_MS = 1000;
 const ANSWER_BYTES_MAX: number = 256 * 1024 * 1024;
 const WATCH_CONNECTION_COUNT_MAX = 100;
+/**
+ * The connections of locks and registrations. Those to the agent and the servers fit into the 200
+ * beside those of watches and other calls. The primary may be far away, and its locks need no watch.
+ */
+const QUEUED_COUNTS_MAX: Readonly<Record<QueuePlace['to'], number>> = {
+  agent: 4,
+  servers: 16,
+  primary: 32,
+};
 const BLOCKING = /[?&](index|hash)=/;
 const DATACENTER = /[?&]dc=([^&]*)/;
 const WAIT = /(?<=[?&]wait=)[^&]*/;
@@ -60,8 +70,19 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
     shortReads.set(datacenter, pool);
     return pool;
   };
-  // Blocking queries would fill a limited pool, and heartbeats must not queue behind a bulk write.
+  // Blocking queries would fill a limited pool, and background calls must not wait for a bulk write.
   const unlimited = createPool({ maxFreeSockets: CONNECTION_COUNT_MAX });
+  // Hundreds of locks renew at the same moment. With pools of their own, no watch takes their connections.
+  const queues = new Map<QueuePlace['to'], { calls: CallQueue; pool: http.Agent }>();
+  const sendQueued = ({ to }: QueuePlace, request: HttpRequest): Promise<HttpResponse> => {
+    const maxSockets = QUEUED_COUNTS_MAX[to];
+    const queue = queues.get(to) ?? {
+      calls: new CallQueue(maxSockets),
+      pool: createPool({ maxSockets }),
+    };
+    queues.set(to, queue);
+    return queue.calls.run(request, () => sendBy(queue.pool, request));
+  };
 
   const sendBy = (agent: http.Agent, request: HttpRequest): Promise<HttpResponse> => {
     const { method, target, body, token = '' } = request;
@@ -84,6 +105,7 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
 
   const send: Transport = async (request) => {
     const { target, isBackground } = request;
+    if (request.queue !== undefined) return await sendQueued(request.queue, request);
     const isBlocking = BLOCKING.test(target);
     if (request.isWatch !== true)
       return await sendBy(isBackground || isBlocking ? unlimited : limited, request);
@@ -91,10 +113,13 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
     const slots = watchSlotsOf(JSON.stringify(settings.place));
     const release = await slots.take(watchConnectionCountMax, request.signal);
     if (release !== undefined) return await sendBy(unlimited, request).finally(release);
+    // On a busy machine, the polls of hundreds of locks would take the time that their renewals need.
+    await queues.get('servers')?.calls.untilCalm(request.signal);
     return await sendBy(shortReadsOf(target), { ...request, target: target.replace(WAIT, '1ms') });
   };
   const close = (): void => {
     for (const pool of [limited, unlimited, ...shortReads.values()]) pool.destroy();
+    for (const { pool } of queues.values()) pool.destroy();
   };
   return { address: settings.address, send, close };
 }

@@ -11,6 +11,7 @@ import {
 import type { OptionNames, Rng } from '@konsul/runtime/core';
 import type { ApiClient } from '../calls/api-client.js';
 import { readNames } from '../calls/option-names.js';
+import type { QueuePlace } from '../calls/transport.js';
 import { ApiError, isApiError, isRefusal } from '../errors.js';
 import type { TokenState } from '../node/followed-token.js';
 
@@ -38,6 +39,13 @@ export type DurationOption = string | number;
 
 /** The time limit of a single call that a recipe repeats if it fails. */
 export const CALL_MS_MAX = 10_000;
+
+/** The options of a call that a lock or a registration makes. */
+export interface CallLimits {
+  readonly timeoutMs: number;
+  readonly isBackground: true;
+  readonly queue?: QueuePlace;
+}
 
 export function millisecondsOf(duration: DurationOption): number {
   return Math.ceil(

@@ -1,7 +1,7 @@
 import type { Answer } from '../calls/answer.js';
 import type { AnswerOptions } from '../calls/call-options.js';
 import { type ApiErrorCode, isApiError } from '../errors.js';
-import type { Context } from './context.js';
+import type { CallLimits, Context } from './context.js';
 import type { Lease } from './lease.js';
 
 const GLOBAL_PREFIX = 'global/';
@@ -14,7 +14,12 @@ const WITHOUT_GLOBAL_LOCKS: readonly ApiErrorCode[] = [
   'UPGRADE_REQUIRED',
 ];
 
-type Limits = Lease['limits'] & { readonly signal?: AbortSignal };
+type Limits = CallLimits & { readonly signal?: AbortSignal };
+
+/** The same limits for a call that the primary answers. */
+function atPrimary<Given extends Limits>(limits: Given): Given {
+  return { ...limits, queue: { ...limits.queue, to: 'primary' } };
+}
 
 /** Whether a key takes a global lock, rather than a session's. Rejects if that is not known yet. */
 export async function takesGlobalLock(
@@ -24,7 +29,7 @@ export async function takesGlobalLock(
 ): Promise<boolean> {
   if (!key.startsWith(GLOBAL_PREFIX)) return false;
   try {
-    await api.call('GET /v1/global/lock/*key', { params: { key }, ...limits });
+    await api.call('GET /v1/global/lock/*key', { params: { key }, ...atPrimary(limits) });
     return true;
   } catch (error) {
     if (isApiError(error) && WITHOUT_GLOBAL_LOCKS.includes(error.code)) return false;
@@ -51,7 +56,8 @@ export async function acquireGlobalLock(
     readonly signal: AbortSignal;
   },
 ): Promise<number | undefined> {
-  const { sessionId: id, limits } = lease;
+  const id = lease.sessionId;
+  const limits = atPrimary(lease.limits);
   const route = 'PUT /v1/global/lock/*key';
   const params = { key };
   const sentAtMs = clock.nowMs();
@@ -59,7 +65,12 @@ export async function acquireGlobalLock(
   const { Held, FencingToken } = await api.call(route, { params, query, body, signal, ...limits });
   if (!Held) return undefined;
   lease.include(sentAtMs, async () => {
-    const renewal = { params, query: { renew: id }, signal: lease.signal, ...limits };
+    const renewal = {
+      params,
+      query: { renew: id },
+      signal: lease.signal,
+      ...atPrimary(lease.urgentLimits),
+    };
     return (await api.call(route, renewal)).FencingToken === FencingToken;
   });
   return FencingToken;
@@ -72,5 +83,5 @@ export function releaseGlobalLock(
   limits: Limits & AnswerOptions,
 ): Promise<Answer<unknown>> {
   const query = { release: holder };
-  return api.request('PUT /v1/global/lock/*key', { params: { key }, query, ...limits });
+  return api.request('PUT /v1/global/lock/*key', { params: { key }, query, ...atPrimary(limits) });
 }

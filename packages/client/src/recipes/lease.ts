@@ -2,7 +2,7 @@ import type { Cancel } from '@konsul/runtime';
 import { sleepUntil } from '../calls/timers.js';
 import { RETRY_MS_MIN } from '../core/query-pace.js';
 import { ApiError, isApiError } from '../errors.js';
-import type { Context } from './context.js';
+import { type CallLimits, type Context, refuse } from './context.js';
 
 /** The servers cut a longer lock delay to this. */
 const LOCK_DELAY_MS_MAX = 60_000;
@@ -11,6 +11,30 @@ const LEASE_SHARE = 0.9;
 const RENEWALS_PER_LEASE = 5;
 /** A call to a server that hangs must leave time for more calls. */
 const CALLS_PER_LEASE = 3;
+/** More renewals would come late on a busy machine, and so end locks that are held. */
+const RENEWALS_PER_SECOND_MAX = 1000;
+
+/** The sum of the rates of each client's leases. */
+const renewalsPerSecond = new WeakMap<Context, number>();
+
+/**
+ * Counts the renewals of a new lease against the limit of its client.
+ *
+ * @returns a function to call once, when the lease has ended.
+ * @throws ApiError `INVALID_ARGUMENT` if they do not fit.
+ */
+function reserveRenewals(context: Context, leaseMs: number): () => void {
+  const rate = (RENEWALS_PER_LEASE * 1000) / leaseMs;
+  const sum = (): number => renewalsPerSecond.get(context) ?? 0;
+  // The margin is for the rounding errors of the sum.
+  if (sum() + rate > RENEWALS_PER_SECOND_MAX + 1e-3) {
+    refuse(
+      `this client holds or awaits too many locks: it sends at most ${RENEWALS_PER_SECOND_MAX} renewals a second, enough for ${Math.round(RENEWALS_PER_SECOND_MAX / rate)} locks with this ttl; release some, or give them a longer ttl, up to 60s`,
+    );
+  }
+  renewalsPerSecond.set(context, sum() + rate);
+  return () => void renewalsPerSecond.set(context, sum() - rate);
+}
 
 /**
  * A session, and the time for which no other session can get its locks.
@@ -49,20 +73,27 @@ export class Lease {
   ): Promise<Lease> {
     const delayMs = Math.min(ttlMs, LOCK_DELAY_MS_MAX);
     const leaseMs = delayMs * LEASE_SHARE;
+    const endRenewals = reserveRenewals(context, leaseMs);
     const sentAtMs = context.clock.nowMs();
-    const creating = context.api.call('PUT /v1/session/create', {
-      body: { Name: name, TTL: `${ttlMs}ms`, LockDelay: `${delayMs}ms`, Behavior: 'release' },
+    const limits: CallLimits = {
       timeoutMs: Math.ceil(leaseMs),
       isBackground: true,
+      queue: { to: 'servers' },
+    };
+    const creating = context.api.call('PUT /v1/session/create', {
+      body: { Name: name, TTL: `${ttlMs}ms`, LockDelay: `${delayMs}ms`, Behavior: 'release' },
       signal,
+      ...limits,
     });
     const { ID } = await creating.catch((cause: unknown) => {
+      endRenewals();
       // Servers answer with the status of an outage, which would be repeated.
       if (!isApiError(cause) || !cause.detail.includes('Invalid Session TTL')) throw cause;
       const detail = `ttl is below the servers' session_ttl_min: ${cause.detail}`;
       throw new ApiError('INVALID', detail, { cause });
     });
     const lease = new Lease(context, ID, delayMs);
+    lease.signal.addEventListener('abort', endRenewals);
     lease.#extend(sentAtMs);
     void lease.#keepRenewing(sentAtMs);
     return lease;
@@ -74,8 +105,14 @@ export class Lease {
   }
 
   /** The options for a call that acts on the session or its locks. */
-  get limits(): { readonly timeoutMs: number; readonly isBackground: true } {
-    return { timeoutMs: Math.ceil(this.#leaseMs / CALLS_PER_LEASE), isBackground: true };
+  get limits(): CallLimits {
+    const timeoutMs = Math.ceil(this.#leaseMs / CALLS_PER_LEASE);
+    return { timeoutMs, isBackground: true, queue: { to: 'servers' } };
+  }
+
+  /** The options for a renewal or a release, which must not wait for the calls of new locks. */
+  get urgentLimits(): CallLimits {
+    return { ...this.limits, queue: { to: 'servers', isUrgent: true } };
   }
 
   /** Whether the lease still runs. Unlike the signal, this is right after a pause of the process, too. */
@@ -109,7 +146,7 @@ export class Lease {
       const sessions = await api.find('PUT /v1/session/renew/*id', {
         params: { id },
         signal,
-        ...this.limits,
+        ...this.urgentLimits,
       });
       if (!sessions?.length) this.end('its session has ended');
       else if (this.#renewLock !== undefined && !(await this.#renewLock())) {

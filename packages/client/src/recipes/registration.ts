@@ -7,6 +7,7 @@ import { linkedController, sleepUntil } from '../calls/timers.js';
 import { isApiError } from '../errors.js';
 import {
   CALL_MS_MAX,
+  type CallLimits,
   type Context,
   checkedOptions,
   type DurationOption,
@@ -333,7 +334,7 @@ class Heartbeat implements Registration {
     return Math.min(this.#ttlMs / BEATS_PER_TTL, BEAT_MS_MAX);
   }
 
-  get #limits(): { readonly timeoutMs: number; readonly isBackground: true } {
-    return { timeoutMs: CALL_MS_MAX, isBackground: true };
+  get #limits(): CallLimits {
+    return { timeoutMs: CALL_MS_MAX, isBackground: true, queue: { to: 'agent' } };
   }
 }
