@@ -12,6 +12,7 @@ import { createClosedFederation } from './web-interface/closed-federation.mjs';
 import * as closed from './web-interface/closed-steps.mjs';
 import { createCluster, ROOT } from './web-interface/cluster.mjs';
 import * as daily from './web-interface/daily-steps.mjs';
+import * as instances from './web-interface/instance-steps.mjs';
 import * as outage from './web-interface/outage-steps.mjs';
 import * as pages from './web-interface/page-steps.mjs';
 import { steerRollouts } from './web-interface/rollout-steps.mjs';
@@ -42,6 +43,16 @@ const serviceSteps = [
   services.readWithoutNodes,
 ];
 
+const instanceSteps = [
+  instances.registerFleet,
+  instances.findFailingCanary,
+  instances.tellRowsApart,
+  instances.searchLists,
+  instances.showOddInstance,
+  instances.readFailoverOnce,
+  instances.followSidecar,
+];
+
 const outageSteps = [
   outage.findCause,
   outage.noticeCertificate,
@@ -70,6 +81,7 @@ const tours = {
     steps: closedSteps,
   },
   services: { create: services.createWithClient, steps: serviceSteps },
+  instances: { create: instances.createWithFailover, steps: instanceSteps },
   outages: { create: createCluster, steps: outageSteps },
   showcase: { create: createShowcase, steps: [showHealthyFederation] },
 };

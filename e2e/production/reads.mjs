@@ -176,6 +176,13 @@ function operatorReads(ids) {
     read('internal/ui/all-services', /classified-svc-1/, /open-svc-1/, NOTHING),
     read('internal/ui/changes', /classified/, /^\[/, 0, ofRollouts),
     forOperators('internal/ui/datacenters', /"dc2"/),
+    read(
+      'internal/ui/instance-search?search=open-svc-1',
+      /classified-node-/,
+      /open-node-/,
+      /"Nodes": ?\[\]/,
+      { isNew: true },
+    ),
     read('internal/ui/instances/open-svc-1', 100, 50, 0),
     read('internal/ui/keys?search=99', /"classified\/99"/, /"open\/99"/, NOTHING),
     forOperators('internal/ui/map', /"dc2"/),

@@ -7,8 +7,9 @@ import { ROOT } from './cluster.mjs';
  * Prepares all agents. Nothing runs before `start`.
  *
  * @param sizes - the number of servers by datacenter. The first datacenter is the primary.
+ * @param settings - further settings of all servers.
  */
-export function createClosedFederation(directory, sizes) {
+export function createClosedFederation(directory, sizes, settings = {}) {
   const tokens = { initial_management: ROOT, agent: ROOT, dns: ROOT, replication: ROOT };
   const [primary] = Object.keys(sizes);
   const servers = Object.entries(sizes).flatMap(([datacenter, count], place) => {
@@ -22,6 +23,7 @@ export function createClosedFederation(directory, sizes) {
           config: {
             acl: { enabled: true, default_policy: 'deny', tokens },
             primary_datacenter: primary,
+            ...settings,
             ...{ retry_join: count > 1 ? hosts : [], retry_interval: '1s' },
             ...{ retry_join_wan: ['127.0.45.11'], retry_interval_wan: '1s' },
           },

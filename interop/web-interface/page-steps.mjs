@@ -41,8 +41,9 @@ export async function checkPage(visitor, name) {
     assert.deepEqual(found, [], `${name}, ${colorScheme}`);
     await visitor.takePicture(`${name}-${colorScheme}`, { fullPage: true });
   }
-  const isExplained = (await page.locator('.explanation').count()) > 0;
-  const unlinked = await page.locator('span.mark.bad').allTextContents();
+  // An instance's page explains by the output of its checks, and a button of a search states nothing.
+  const isExplained = (await page.locator('.explanation, .instance .checks pre').count()) > 0;
+  const unlinked = await page.locator(':not(button) > span.mark.bad').allTextContents();
   assert(isExplained || unlinked.length === 0, `${name} does not explain: ${unlinked}`);
   await page.setViewportSize(PHONE);
   const surplus = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);

@@ -82,7 +82,7 @@ export async function readService(visitor, { servers: [server], client }) {
   await visitor.sees(/\* → web\s*deny/);
   await checkPage(visitor, 'services-web');
   await checkView(visitor, 'services');
-  await visitor.fill('Search by name or tag', 'tag:canary');
+  await visitor.fill('Search services', 'tag:canary');
   const names = visitor.page.locator('tbody td:first-child');
   await eventually('the search has narrowed the list', async () => {
     assert.deepEqual(await names.allTextContents(), ['web', 'web-sidecar-proxy']);

@@ -7,6 +7,7 @@ import './styles/lists.css';
 import './styles/access.css';
 import './styles/keys.css';
 import './styles/catalog.css';
+import './styles/instances.css';
 import './styles/map.css';
 
 const root = document.getElementById('app');

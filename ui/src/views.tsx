@@ -5,6 +5,7 @@ import { Role, Roles } from './access/roles';
 import { Token } from './access/token';
 import { Tokens } from './access/tokens';
 import { AllServices } from './catalog/all-services';
+import { Instance } from './catalog/instance';
 import { Node } from './catalog/node';
 import { Nodes } from './catalog/nodes';
 import { Service } from './catalog/service';
@@ -61,6 +62,7 @@ export const views: readonly View[] = Object.values(menu).flat();
 
 /** Pages that belong to an entry of the menu, by the first segments of their URLs. */
 const subviews = new Map<string, { readonly of: string; readonly Page: View['List'] }>([
+  ['instances', { of: 'services', Page: Instance }],
   ['folder', { of: 'keys', Page: Keys }],
   ['new-key', { of: 'keys', Page: ({ name }) => <KeyEditor name={name} isNew /> }],
 ]);

@@ -324,6 +324,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Txn.Read': less('key:read')(operation('get')),
   'Ui.Causes': instances(),
   'Ui.Changes': anybody,
+  'Ui.InstanceSearch': instances({ name: 'web' }),
   'Ui.Instances': instances({ name: 'web' }),
   'Ui.Keys': less('key:read')(),
   'Ui.Node': instances({ name: 'n1' }),

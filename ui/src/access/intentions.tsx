@@ -79,7 +79,7 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
             { title: 'From', cell: ({ SourceName }) => SourceName },
             { title: 'To', cell: ({ DestinationName }) => DestinationName },
             { title: 'Rule', cell: ({ Action }) => <Rule action={Action} /> },
-            { title: 'Description', cell: (one) => one.Description, isWide: true, isExtra: true },
+            { title: 'Description', cell: (one) => one.Description, isExtra: true },
             { title: 'Action', cell: remove, isNumber: true },
           ]}
         />

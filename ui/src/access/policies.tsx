@@ -22,7 +22,6 @@ const columns: readonly Column<api.AclPolicyListEntry>[] = [
   {
     title: 'Policy',
     cell: ({ ID, Name }) => <a href={linkTo('policies', ID)}>{Name}</a>,
-    isWide: true,
   },
   { title: 'Description', cell: (one) => one.Description, isExtra: true },
   { title: 'Datacenters', cell: datacentersOf, isNumber: true, isExtra: true },

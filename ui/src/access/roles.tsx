@@ -16,8 +16,8 @@ import { Overtaken } from './overtaken';
 
 const columns: readonly Column<api.AclRole>[] = [
   { title: 'Role', cell: ({ ID, Name }) => <a href={linkTo('roles', ID)}>{Name}</a> },
-  { title: 'Rights', cell: grantsText, isWide: true },
-  { title: 'Description', cell: (one) => one.Description, isWide: true, isExtra: true },
+  { title: 'Rights', cell: grantsText },
+  { title: 'Description', cell: (one) => one.Description, isExtra: true },
 ];
 
 export function Roles(): JSX.Element {

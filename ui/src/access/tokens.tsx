@@ -14,9 +14,8 @@ const columns: readonly Column<api.AclTokenListEntry>[] = [
     cell: ({ AccessorID, Description }) => (
       <a href={linkTo('tokens', AccessorID)}>{Description || AccessorID}</a>
     ),
-    isWide: true,
   },
-  { title: 'Rights', cell: grantsText, isWide: true },
+  { title: 'Rights', cell: grantsText },
   {
     title: 'Expires',
     cell: ({ ExpirationTime }) => (ExpirationTime ? momentOf(ExpirationTime) : 'never'),

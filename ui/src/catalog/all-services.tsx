@@ -1,18 +1,18 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { verdictTone } from '../cluster/verdict';
 import { client } from '../data/api';
 import { useOnce, useRound } from '../data/once';
 import { linkTo } from '../data/place';
+import { useSought, withTerm } from '../data/search';
 import { countOf } from '../data/words';
-import { Search } from '../parts/controls';
 import { Mark, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
+import { ListSearch, Tags } from './list-search';
 import { serviceLink } from './service-facts';
-import { findServices, SEARCH_LABEL, useTags } from './service-search';
-import { shareOf, Tags, troubledFirst } from './services';
+import { findServices, useServiceSearch, useTags } from './service-search';
+import { shareOf, troubledFirst } from './services';
 
 /** Each read calls all datacenters, so it is repeated slowly. */
 const REFRESH_MS = 5000;
@@ -36,9 +36,15 @@ export function AllServices({ name }: { readonly name: string }): JSX.Element {
     `${round}`,
   );
   const tagsOf = useTags('*', round);
-  const [sought, setSought] = useState(name);
+  const [sought, setSought] = useSought(name);
   const all = spreadsOf(value ?? []);
   const silent = (value ?? []).filter(({ Services }) => Services.Value === null);
+  const answering = (value ?? []).filter((one) => !silent.includes(one));
+  const search = useServiceSearch(
+    sought,
+    answering.map(({ Datacenter }) => Datacenter),
+  );
+  const found = findServices(all, sought, tagsOf, search).sort(troubledFirst);
   return (
     <>
       <Head
@@ -64,10 +70,19 @@ export function AllServices({ name }: { readonly name: string }): JSX.Element {
       )}
       {all.length > 0 && (
         <>
-          <Search label={SEARCH_LABEL} value={sought} onChange={setSought} />
+          <ListSearch
+            noun="service"
+            sought={sought}
+            onChange={setSought}
+            foundCount={found.length}
+            allCount={all.length}
+          >
+            {search.gap}
+          </ListSearch>
           <Rows
             label="Services of all datacenters"
-            items={findServices(all, sought, tagsOf).sort(troubledFirst)}
+            hasTwoLines
+            items={found}
             keyOf={({ Name }) => Name}
             columns={[
               {
@@ -79,11 +94,15 @@ export function AllServices({ name }: { readonly name: string }): JSX.Element {
               {
                 title: 'Datacenters',
                 cell: ({ places }) => <Places places={places} />,
-                isWide: true,
               },
               {
                 title: 'Tags',
-                cell: ({ Name }) => <Tags tags={tagsOf(Name)} onChoose={setSought} />,
+                cell: ({ Name }) => (
+                  <Tags
+                    tags={tagsOf(Name)}
+                    onChoose={(tag) => setSought(withTerm(sought, 'tag', tag))}
+                  />
+                ),
                 isExtra: true,
               },
             ]}

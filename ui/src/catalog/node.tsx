@@ -5,12 +5,14 @@ import { useExamination, VerdictLine } from '../cluster/verdict';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
-import { chosenDatacenter } from '../data/place';
+import { chosenDatacenter, linkTo } from '../data/place';
+import { useSought } from '../data/search';
 import { countOf } from '../data/words';
 import { Confirmed, Problem } from '../parts/controls';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Instances } from './instances';
+import { Metadata, pairsOf } from './labels';
 import { MaintenanceSwitch } from './maintenance';
 
 /** One node: why it fails, its own checks, and the instances on it. */
@@ -19,6 +21,7 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
     params: { node: name },
     query: { stale: true },
   });
+  const [sought, setSought] = useSought();
   const node = live.value ?? undefined;
   const checks = [...(node?.Checks ?? [])].sort(worstFirst);
   const failing = checks.filter(({ Status }) => Status !== 'passing');
@@ -79,8 +82,20 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
           />
         </section>
       )}
+      {pairsOf(node?.Meta).length > 0 && (
+        <section class="node-metadata">
+          <h2>Metadata</h2>
+          <Metadata meta={node?.Meta} linkOf={(search) => linkTo('nodes', '', search)} />
+        </section>
+      )}
       <LatestChanges changes={history} about={name} />
-      <Instances instances={node?.Instances ?? []} by="Service" isNodeDown={isDown} />
+      <Instances
+        instances={node?.Instances ?? []}
+        by="Service"
+        sought={sought}
+        onSearch={setSought}
+        isNodeDown={isDown}
+      />
     </>
   );
 }

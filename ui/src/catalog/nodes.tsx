@@ -1,16 +1,18 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
-import { countOf, matching } from '../data/words';
-import { Search } from '../parts/controls';
+import { matchesTerms, termsOf, useSought, withoutKind, withTerm } from '../data/search';
+import { countOf } from '../data/words';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { type Column, Rows } from '../parts/rows';
+import { type Column, NameLink, Rows } from '../parts/rows';
+import { useInstanceSearch } from './instance-search';
+import { pairsOf } from './labels';
+import { ListSearch, Tags } from './list-search';
 
 const columns: readonly Column<api.UiNode>[] = [
-  { title: 'Node', cell: ({ Node }) => <a href={linkTo('nodes', Node)}>{Node}</a> },
+  { title: 'Node', cell: ({ Node }) => <NameLink href={linkTo('nodes', Node)} name={Node} /> },
   {
     title: 'Health',
     cell: ({ Node, Status, CheckName }) => (
@@ -23,11 +25,46 @@ const columns: readonly Column<api.UiNode>[] = [
   { title: 'Instances', cell: (node) => node.InstanceCount, isNumber: true, isExtra: true },
 ];
 
+/** The metadata that an operator gave to a node, as `KEY=VALUE`. */
+function ownPairsOf({ Meta }: api.UiNode): string[] {
+  return pairsOf(Meta)
+    .filter(([key]) => !/^[ck]onsul-/.test(key))
+    .map((pair) => pair.join('='));
+}
+
 /** All nodes, those in trouble first. */
 export function Nodes(): JSX.Element {
   const live = useLive('GET /v1/internal/ui/short-nodes', { query: { stale: true } });
-  const [sought, setSought] = useState('');
+  const [sought, setSought] = useSought();
   const all = live.value ?? [];
+  // A node has the tags of the instances on it. Only those that the search names matter.
+  const tags = termsOf(sought).flatMap(({ kind, value }) => (kind === 'tag' ? [value] : []));
+  const { answers, gap } = useInstanceSearch(
+    tags.map((tag) => ({ search: withTerm('', 'tag', tag) })),
+  );
+  const tagged = answers?.map((answer) => new Set(answer?.Nodes));
+  const find = (search: string): api.UiNode[] => {
+    const terms = termsOf(search);
+    return all.filter(({ Node, Address, Status, Meta = {} }) =>
+      matchesTerms(terms, {
+        texts: [Node, Address, Status],
+        tags: tags.filter((_, at) => tagged?.[at]?.has(Node)),
+        meta: Meta,
+        status: Status,
+      }),
+    );
+  };
+  const found = find(sought).sort(worstFirst);
+  const metadata: Column<api.UiNode> = {
+    title: 'Metadata',
+    cell: (node) => (
+      <Tags
+        tags={ownPairsOf(node)}
+        onChoose={(pair) => setSought(withTerm(sought, 'meta', pair))}
+      />
+    ),
+    isExtra: true,
+  };
   const criticalCount = all.filter(({ Status }) => Status === 'critical').length;
   return (
     <>
@@ -41,14 +78,25 @@ export function Nodes(): JSX.Element {
       )}
       {all.length > 0 && (
         <>
-          <Search label="Search nodes" value={sought} onChange={setSought} />
+          <ListSearch
+            noun="node"
+            sought={sought}
+            onChange={setSought}
+            foundCount={found.length}
+            allCount={all.length}
+            candidates={find(withoutKind(sought, 'health'))}
+          >
+            {gap}{' '}
+            {all[0]?.Meta === undefined &&
+              'Metadata was not searched, since a server is of an older release.'}
+          </ListSearch>
           <Rows
             label="Nodes"
-            items={matching(all, sought, ({ Node, Address }) => `${Node} ${Address}`).sort(
-              worstFirst,
-            )}
+            items={found}
             keyOf={({ Node }) => Node}
-            columns={columns}
+            columns={
+              all.some((node) => ownPairsOf(node).length > 0) ? [...columns, metadata] : columns
+            }
           />
         </>
       )}

@@ -5,6 +5,7 @@ import { Rule } from '../access/rule';
 import { client, isDenied, reasonOf } from '../data/api';
 import { useOnce } from '../data/once';
 import { linkTo } from '../data/place';
+import { withTerm } from '../data/search';
 import { InstanceMaintenance } from './maintenance';
 
 interface FactsProps {
@@ -18,7 +19,7 @@ interface FactsProps {
 export function ServiceFacts({ name, detail, version }: FactsProps): JSX.Element {
   return (
     <div class="panels">
-      {detail.Labels.length > 0 && <Labels detail={detail} />}
+      {detail.Labels.length > 0 && <Labels name={name} detail={detail} />}
       {detail.Upstreams.length > 0 && <Upstreams upstreams={detail.Upstreams} />}
       <IntentionsOf name={name} version={version} />
       <InstanceMaintenance detail={detail} />
@@ -26,7 +27,7 @@ export function ServiceFacts({ name, detail, version }: FactsProps): JSX.Element
   );
 }
 
-function Labels({ detail }: { readonly detail: api.UiServiceDetail }): JSX.Element {
+function Labels({ name, detail }: Omit<FactsProps, 'version'>): JSX.Element {
   const { Labels: all, InstanceCount } = detail;
   const tags = all.filter(({ Key }) => Key === '');
   const keys = new Set(all.map(({ Key }) => Key).filter((key) => key !== ''));
@@ -34,7 +35,7 @@ function Labels({ detail }: { readonly detail: api.UiServiceDetail }): JSX.Eleme
     label.InstanceCount < InstanceCount && (
       <span class="small">
         {' '}
-        ({label.InstanceCount} of {InstanceCount})
+        ({label.InstanceCount.toLocaleString('en')} of {InstanceCount.toLocaleString('en')})
       </span>
     );
   return (
@@ -44,7 +45,7 @@ function Labels({ detail }: { readonly detail: api.UiServiceDetail }): JSX.Eleme
         <ul class="tags" aria-label="Tags">
           {tags.map((tag) => (
             <li key={tag.Value}>
-              <a class="tag" href={linkTo('all-services', `tag:${tag.Value}`)}>
+              <a class="tag" href={linkTo('services', name, withTerm('', 'tag', tag.Value))}>
                 {tag.Value}
                 {shareOf(tag)}
               </a>
@@ -61,7 +62,17 @@ function Labels({ detail }: { readonly detail: api.UiServiceDetail }): JSX.Eleme
                 .filter(({ Key }) => Key === key)
                 .map((label) => (
                   <dd key={label.Value}>
-                    {label.Value}
+                    {label.Value !== '' && (
+                      <a
+                        href={linkTo(
+                          'services',
+                          name,
+                          withTerm('', 'meta', `${key}=${label.Value}`),
+                        )}
+                      >
+                        {label.Value}
+                      </a>
+                    )}
                     {shareOf(label)}
                   </dd>
                 ))}

@@ -1,12 +1,8 @@
 import type * as api from '@konsul/client/api';
 import { client } from '../data/api';
 import { useOnce } from '../data/once';
-import { matching } from '../data/words';
-
-const TAG_PREFIX = 'tag:';
-
-/** The label of the search field of a list of services. */
-export const SEARCH_LABEL = 'Search by name or tag';
+import { matchesTerms, termsOf } from '../data/search';
+import { useInstanceSearch } from './instance-search';
 
 /** Gives the tags of a service. */
 export type TagsOf = (service: string) => readonly string[];
@@ -29,20 +25,47 @@ export function useTags(dc: '*' | undefined, version: number): TagsOf {
   return (service) => value?.get(service) ?? [];
 }
 
+/** The result of a search in a list of services. */
+export interface ServiceSearch {
+  /** The number of a service's instances that match; undefined while that is not known. */
+  readonly countIn?: ((service: string) => number) | undefined;
+  /** Says why matches may be missing; empty if none is. */
+  readonly gap: string;
+}
+
+/** @param datacenters - those to search; by default that of the page. */
+export function useServiceSearch(search: string, datacenters?: readonly string[]): ServiceSearch {
+  const questions = datacenters?.map((dc) => ({ search, dc })) ?? [{ search }];
+  const isEmpty = termsOf(search).length === 0;
+  const { answers, gap } = useInstanceSearch(isEmpty ? [] : questions);
+  if (isEmpty || answers === undefined) return { gap };
+  const counts = new Map<string, number>();
+  for (const { Name, InstanceCount } of answers.flatMap((one) => one?.Services ?? [])) {
+    const name = Name.toLowerCase();
+    counts.set(name, (counts.get(name) ?? 0) + InstanceCount);
+  }
+  return { gap, countIn: (service) => counts.get(service.toLowerCase()) ?? 0 };
+}
+
 /**
- * Filters services. Each word of the search must be part of the name or of a tag. A search that
- * begins with `tag:` finds the services with exactly that tag.
+ * Finds the services of which one instance matches the whole search, and those whose name and verdict
+ * match it. While not all instances are searched, the tags of all together stand in for them.
  */
-export function findServices<Service extends { readonly Name: string }>(
+export function findServices<Service extends Pick<api.UiService, 'Name' | 'Verdict'>>(
   services: readonly Service[],
   sought: string,
   tagsOf: TagsOf,
+  { countIn, gap }: ServiceSearch = { gap: '' },
 ): Service[] {
-  const text = sought.trim().toLowerCase();
-  if (!text.startsWith(TAG_PREFIX))
-    return matching(services, text, ({ Name }) => [Name, ...tagsOf(Name)].join(' '));
-  const wanted = text.slice(TAG_PREFIX.length).trim();
-  return services.filter(({ Name }) =>
-    tagsOf(Name).some((tag) => wanted === '' || tag.toLowerCase() === wanted),
-  );
+  const terms = termsOf(sought);
+  const isWhole = countIn !== undefined && gap === '';
+  const needsInstance = terms.some(({ kind }) => kind === 'meta' || (isWhole && kind === 'tag'));
+  // Links of earlier releases have a tag with spaces and without quotes.
+  const wholeTag = /^\s*tag:(.*)/i.exec(sought)?.[1]?.trim().toLowerCase();
+  return services.filter(({ Name, Verdict }) => {
+    if (countIn?.(Name) || tagsOf(Name).some((tag) => tag.toLowerCase() === wholeTag)) return true;
+    const tags = isWhole ? [] : tagsOf(Name);
+    const service = { texts: [Name], tags, meta: {}, status: Verdict.Status };
+    return !needsInstance && matchesTerms(terms, service);
+  });
 }

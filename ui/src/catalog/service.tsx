@@ -6,9 +6,10 @@ import { useExamination, VerdictLine } from '../cluster/verdict';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useOnce, useRound } from '../data/once';
-import { chosenDatacenter, linkTo } from '../data/place';
+import { chosenDatacenter, instanceLink, linkTo } from '../data/place';
+import { useSought, withTerm } from '../data/search';
 import { countOf } from '../data/words';
-import { Mark, toneOf } from '../parts/mark';
+import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Head } from '../parts/page';
 import { Elsewhere } from './elsewhere';
 import { Instances } from './instances';
@@ -25,6 +26,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
     query: { stale: true },
   });
   const all = live.value ?? [];
+  const [sought, setSought] = useSought();
   const round = useRound(REFRESH_MS, true);
   const { value: detail, error } = useOnce(
     (signal) =>
@@ -70,7 +72,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
           hint !== '' && <p>{hint}</p>
         )}
       </Explain>
-      <Instances instances={all} by="Node" isFolded />
+      <Instances instances={all} by="Node" sought={sought} onSearch={setSought} isFolded />
       <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
       {detail !== undefined && detail.InstanceCount > 0 && (
         <ServiceFacts name={name} detail={detail} version={round} />
@@ -91,7 +93,7 @@ function hintOf(name: string, reasons: readonly Readonly<Reason>[]): string {
 }
 
 function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Element {
-  const { first, count, nodes } = reason;
+  const { first, count, nodes, ids, tags } = reason;
   return (
     <li>
       <h2>
@@ -103,9 +105,33 @@ function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Eleme
         </Mark>
       </h2>
       <p>
-        {first.IsOfNode
-          ? `This check concerns the whole node ${first.Node}.`
-          : `${countOf(count, 'instance')} on ${nodes.join(', ')}${count > nodes.length ? ' and others' : ''}.`}
+        {first.IsOfNode ? (
+          `This check concerns the whole node ${first.Node}.`
+        ) : (
+          <>
+            {countOf(count, 'instance')}
+            {tags.length > 0 && (count === 1 ? ', tagged ' : ', each tagged ')}
+            {tags.slice(0, TAG_COUNT_MAX).map((tag) => (
+              <a
+                key={tag}
+                class="tag"
+                href={linkTo('services', first.Service, withTerm('', 'tag', tag))}
+              >
+                {tag}
+              </a>
+            ))}{' '}
+            on{' '}
+            {nodes.map((node, at) => (
+              <span key={`${node}/${ids[at]}`}>
+                {at > 0 && ', '}
+                <a class="whole" href={instanceLink(node, ids[at] ?? '')}>
+                  {node}
+                </a>
+              </span>
+            ))}
+            {count > nodes.length && ' and others'}.
+          </>
+        )}
       </p>
       {first.Output !== '' && <pre>{first.Output}</pre>}
     </li>
@@ -116,30 +142,48 @@ function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Eleme
 interface Reason {
   readonly first: api.UiInstance;
   count: number;
-  /** Some of their nodes. */
+  /** The nodes of some of them, and their ids there. */
   readonly nodes: string[];
+  readonly ids: string[];
+  /** The tags that all of them have, without those that every instance of the service has. */
+  tags: readonly string[];
 }
 
 /** The most reasons that are shown above the table. */
 const REASON_COUNT_MAX = 5;
 const NODE_COUNT_MAX = 5;
+const TAG_COUNT_MAX = 3;
 
 /**
- * The most frequent kinds of failure among the instances, at most `REASON_COUNT_MAX`, the most
- * frequent first.
+ * The kinds of failure among the instances, at most `REASON_COUNT_MAX`: the critical ones first, and
+ * of equal ones the most frequent.
  */
 export function reasonsOf(instances: readonly api.UiInstance[]): readonly Readonly<Reason>[] {
   const reasons = new Map<string, Reason>();
+  const usual = (instances[0]?.Tags ?? []).filter((tag) =>
+    instances.every(({ Tags }) => Tags?.includes(tag)),
+  );
   for (const instance of instances) {
     if (instance.Status === 'passing') continue;
     const where = instance.IsOfNode ? instance.Node : '';
     const key = JSON.stringify([instance.Status, instance.CheckName, where]);
-    const reason = reasons.get(key) ?? { first: instance, count: 0, nodes: [] };
+    const tags = (instance.Tags ?? []).filter((tag) => !usual.includes(tag));
+    const reason: Reason = reasons.get(key) ?? {
+      first: instance,
+      count: 0,
+      nodes: [],
+      ids: [],
+      tags,
+    };
     reason.count += 1;
-    if (reason.nodes.length < NODE_COUNT_MAX) reason.nodes.push(instance.Node);
+    reason.tags = reason.tags.filter((tag) => tags.includes(tag));
+    if (reason.nodes.length < NODE_COUNT_MAX) {
+      reason.nodes.push(instance.Node);
+      reason.ids.push(instance.ID);
+    }
     reasons.set(key, reason);
   }
   return [...reasons.values()]
-    .sort((left, right) => right.count - left.count)
+    .sort((left, right) => worstFirst(left.first, right.first) || right.count - left.count)
     .slice(0, REASON_COUNT_MAX);
 }

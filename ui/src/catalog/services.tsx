@@ -1,22 +1,38 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { verdictTone } from '../cluster/verdict';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
+import { useSought, withTerm } from '../data/search';
 import { countOf } from '../data/words';
-import { Search } from '../parts/controls';
 import { Mark, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { Rows } from '../parts/rows';
-import { findServices, SEARCH_LABEL, useTags } from './service-search';
+import { type Column, Rows } from '../parts/rows';
+import { ListSearch, Tags } from './list-search';
+import { findServices, useServiceSearch, useTags } from './service-search';
 
 /** All services, the failing ones first. */
 export function Services(): JSX.Element {
   const live = useLive('GET /v1/internal/ui/services', { query: { stale: true } });
   const tagsOf = useTags(undefined, live.asOfMs);
-  const [sought, setSought] = useState('');
+  const [sought, setSought] = useSought();
+  const search = useServiceSearch(sought);
   const all = live.value ?? [];
+  const found = findServices(all, sought, tagsOf, search).sort(troubledFirst);
+  const matches: Column<api.UiService> = {
+    title: 'Instances',
+    cell: ({ Name }) => {
+      const count = search.countIn?.(Name) ?? 0;
+      return (
+        count > 0 && (
+          <a href={linkTo('services', Name, sought)}>{countOf(count, 'match', 'matches')}</a>
+        )
+      );
+    },
+  };
+  const isPartial = found.some(
+    ({ Name, InstanceCount }) => (search.countIn?.(Name) || InstanceCount) < InstanceCount,
+  );
   return (
     <>
       <Head title="Services" live={live}>
@@ -29,49 +45,41 @@ export function Services(): JSX.Element {
       )}
       {all.length > 0 && (
         <>
-          <Search label={SEARCH_LABEL} value={sought} onChange={setSought} />
+          <ListSearch
+            noun="service"
+            sought={sought}
+            onChange={setSought}
+            foundCount={found.length}
+            allCount={all.length}
+          >
+            {search.gap}
+          </ListSearch>
           <Rows
             label="Services"
-            items={findServices(all, sought, tagsOf).sort(troubledFirst)}
+            hasTwoLines
+            items={found}
             keyOf={({ Name }) => Name}
             columns={[
               {
                 title: 'Service',
                 cell: ({ Name }) => <a href={linkTo('services', Name)}>{Name}</a>,
               },
-              { title: 'Health', cell: (service) => <Health service={service} />, isWide: true },
+              { title: 'Health', cell: (service) => <Health service={service} /> },
+              ...(isPartial ? [matches] : []),
               {
                 title: 'Tags',
-                cell: ({ Name }) => <Tags tags={tagsOf(Name)} onChoose={setSought} />,
+                cell: ({ Name }) => (
+                  <Tags
+                    tags={tagsOf(Name)}
+                    onChoose={(tag) => setSought(withTerm(sought, 'tag', tag))}
+                  />
+                ),
                 isExtra: true,
               },
             ]}
           />
         </>
       )}
-    </>
-  );
-}
-
-/** The most tags in a row of a table. */
-const TAG_COUNT_MAX = 3;
-
-/** The first tags of a service. A click on one searches for it. */
-export function Tags({
-  tags,
-  onChoose,
-}: {
-  readonly tags: readonly string[];
-  readonly onChoose: (sought: string) => void;
-}): JSX.Element {
-  return (
-    <>
-      {tags.slice(0, TAG_COUNT_MAX).map((tag) => (
-        <button key={tag} class="tag" type="button" onClick={() => onChoose(`tag:${tag}`)}>
-          {tag}
-        </button>
-      ))}
-      {tags.length > TAG_COUNT_MAX && <span class="small">+{tags.length - TAG_COUNT_MAX}</span>}
     </>
   );
 }

@@ -1,6 +1,12 @@
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
-import { badgeOf, lagText, withoutOutdated } from './datacenter-facts';
+import {
+  badgeOf,
+  lagText,
+  sentencesOnce,
+  withoutOutdated,
+  withoutSentences,
+} from './datacenter-facts';
 
 test('a datacenter that is not reached has an unknown lag, whatever it said last', () => {
   const Value = { Primary: 'dc1', State: 'level', Reason: '', LagSeconds: 0 };
@@ -21,4 +27,14 @@ test('the map marks the home while another datacenter is the primary', () => {
   };
   expect(badges('dc1')).toEqual(['primary', undefined]);
   expect(badges('dc2')).toEqual(['home', 'primary']);
+});
+
+test('a sentence about failover stands once on the page', () => {
+  expect(sentencesOnce([[], ['A.', 'B.'], ['A.', 'C.']], 'It works. B.')).toEqual([
+    [],
+    ['A.'],
+    ['C.'],
+  ]);
+  const verdict = { Kind: '', Status: '', Title: '', Detail: 'It works. A. B.', Steps: [] };
+  expect(withoutSentences(verdict, ['A.', 'B.']).Detail).toBe('It works.');
 });

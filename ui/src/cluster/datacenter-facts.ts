@@ -54,3 +54,21 @@ export function withoutOutdated(
       : state,
   );
 }
+
+/** Keeps each sentence only in the first list that has it, and in none if `said` has it. */
+export function sentencesOnce(
+  lists: readonly (readonly string[])[],
+  said: string,
+): readonly (readonly string[])[] {
+  return lists.map((list, at) =>
+    list.filter(
+      (one) => !said.includes(one) && lists.findIndex((other) => other.includes(one)) === at,
+    ),
+  );
+}
+
+/** A verdict without the sentences that the page has elsewhere. */
+export function withoutSentences(verdict: api.Verdict, sentences: readonly string[]): api.Verdict {
+  const Detail = sentences.reduce((text, one) => text.replace(` ${one}`, ''), ` ${verdict.Detail}`);
+  return { ...verdict, Detail: Detail.trim() };
+}

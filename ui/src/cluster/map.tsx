@@ -7,12 +7,18 @@ import { linkTo } from '../data/place';
 import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { homesOf, primariesOf, withoutOutdated } from './datacenter-facts';
+import {
+  homesOf,
+  primariesOf,
+  sentencesOnce,
+  withoutOutdated,
+  withoutSentences,
+} from './datacenter-facts';
 import { Explain } from './explain';
 import { globalSentence, isGlobalDataWell } from './global-data';
 import { roundTripOf } from './map-layout';
 import { Picture } from './map-picture';
-import { useExamination, VerdictLine } from './verdict';
+import { type Examination, useExamination, VerdictLine } from './verdict';
 
 /** Each read of the states calls all datacenters, so it is repeated slowly. */
 const REFRESH_MS = 4000;
@@ -58,6 +64,10 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
     );
   const primaries = primariesOf(states);
   const homes = homesOf(states);
+  const quick = states.find(({ Datacenter }) => Datacenter === name)?.Verdict;
+  const chosen = useExamination({ kind: 'datacenter', name, quick, isWanted: name !== '' });
+  const failover = entries.map(({ state }) => state?.GlobalData.Value?.Failover ?? []);
+  const told = sentencesOnce(failover, name === '' ? '' : (chosen.verdict?.Detail ?? ''));
   return (
     <>
       <Head title="Federation" live={live}>
@@ -86,6 +96,8 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
                 homes.has(entry.name) && 'home',
               ]}
               isExamined={at < EXAMINED_COUNT_MAX}
+              chosen={entry.name === name ? chosen : undefined}
+              failover={{ all: failover.flat(), own: told[at] ?? [] }}
             />
           ))}
         </ul>
@@ -104,13 +116,22 @@ interface OneProps {
   readonly entry: Entry;
   readonly roles: readonly (string | false)[];
   readonly isExamined: boolean;
+  /** The examination of the datacenter that the URL names. Its verdict is shown whole. */
+  readonly chosen: Examination | undefined;
+  /** The page's sentences about failover, and those that stand at this datacenter. */
+  readonly failover: { readonly all: readonly string[]; readonly own: readonly string[] };
 }
 
 /** Says in words what the picture shows of a datacenter, and explains its faults. */
-function OneDatacenter({ entry, roles, isExamined }: OneProps): JSX.Element {
+function OneDatacenter({ entry, roles, isExamined, chosen, failover }: OneProps): JSX.Element {
   const { name, route, state } = entry;
   const quick = state?.Verdict;
-  const examination = useExamination({ kind: 'datacenter', name, quick, isWanted: isExamined });
+  const isWanted = isExamined && chosen === undefined;
+  const own = useExamination({ kind: 'datacenter', name, quick, isWanted });
+  const examination = chosen ?? {
+    ...own,
+    verdict: own.verdict && withoutSentences(own.verdict, failover.all),
+  };
   const href = linkTo('map', name);
   return (
     <li>
@@ -134,7 +155,7 @@ function OneDatacenter({ entry, roles, isExamined }: OneProps): JSX.Element {
           <VerdictLine examination={examination} href={isExamined ? undefined : href} />
         </p>
       )}
-      <Global own={name} data={state?.GlobalData.Value ?? undefined} />
+      <Global own={name} data={state?.GlobalData.Value ?? undefined} failover={failover.own} />
       {route !== undefined && <RouteTo route={route} />}
       {isExamined && <Explain examination={examination} />}
     </li>
@@ -144,9 +165,11 @@ function OneDatacenter({ entry, roles, isExamined }: OneProps): JSX.Element {
 function Global({
   own,
   data,
+  failover,
 }: {
   readonly own: string;
   readonly data: api.UiGlobalData | undefined;
+  readonly failover: readonly string[];
 }): JSX.Element | null {
   if (data === undefined || data.Primary === '') return null;
   const isWell = isGlobalDataWell(data);
@@ -156,13 +179,13 @@ function Global({
         <Mark tone={isWell ? 'good' : 'warning'}>{globalSentence(own, data)}</Mark>{' '}
         {!isWell && <span class="small">{data.Reason}</span>}
       </p>
-      {data.Failover !== undefined && (
+      {failover.length > 0 && (
         <p>
           {data.FailureTolerance === undefined ? (
-            data.Failover.join(' ')
+            failover.join(' ')
           ) : (
             <Mark tone={data.FailureTolerance > 0 && !data.MissingLinks ? 'good' : 'warning'}>
-              {data.Failover.join(' ')}
+              {failover.join(' ')}
             </Mark>
           )}
         </p>

@@ -1,5 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 
+const SEARCH = '?search=';
+
 /** A place in the interface: a view, and the name of the thing that it shows. */
 export interface Place {
   readonly view: string;
@@ -11,19 +13,47 @@ export interface Place {
  * The URL of a place. It is a fragment that begins with `#/`, so the agent needs no route for each
  * view.
  */
-export function linkTo(view: string, name = ''): string {
-  return name === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(name)}`;
+export function linkTo(view: string, name = '', search = ''): string {
+  return withSearch(name === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(name)}`, search);
 }
 
-/** Parses the fragment of a URL, from `#` on. A name with an unescaped `%` is used as it is. */
-export function placeOf(hash: string): Place {
-  const [view = '', ...rest] = hash.slice(2).split('/');
-  const name = rest.join('/');
+/** The URL of the page of an instance, whose id is unique only on its node. */
+export function instanceLink(node: string, id: string): string {
+  return `${linkTo('instances', node)}/${encodeURIComponent(id)}`;
+}
+
+/** Parses a URL of {@link instanceLink}. */
+export function instanceAt(hash: string): { readonly node: string; readonly id: string } {
+  const [, , node = '', ...rest] = hash.split('/');
+  return { node: decoded(node), id: decoded(rest.join('/')) };
+}
+
+/** The fragment with another search. The page's own default needs no mention. */
+export function withSearch(hash: string, search: string, initial = ''): string {
+  const [place = ''] = hash.split(SEARCH);
+  if (search === initial) return place;
+  return place + SEARCH + encodeURIComponent(search).replace(/%3A|%3D/g, decodeURIComponent);
+}
+
+/** The search in a fragment; undefined if it has none. */
+export function searchIn(hash: string): string | undefined {
+  const at = hash.indexOf(SEARCH);
+  return at < 0 ? undefined : decoded(hash.slice(at + SEARCH.length));
+}
+
+/** A text with an unescaped `%` is used as it is. */
+function decoded(text: string): string {
   try {
-    return { view, name: decodeURIComponent(name) };
+    return decodeURIComponent(text);
   } catch {
-    return { view, name };
+    return text;
   }
+}
+
+/** Parses the fragment of a URL, from `#` on. */
+export function placeOf(hash: string): Place {
+  const [view = '', ...rest] = withSearch(hash, '').slice(2).split('/');
+  return { view, name: decoded(rest.join('/')) };
 }
 
 /** The place that the page's URL points to. */

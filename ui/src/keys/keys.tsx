@@ -151,7 +151,6 @@ const keyColumn: Column<api.UiKey> = {
 const excerptColumn: Column<api.UiKey> = {
   title: 'In the value',
   cell: (one) => one.Excerpt,
-  isWide: true,
 };
 const sizeColumn: Column<api.UiKey> = {
   title: 'Size',

@@ -49,7 +49,7 @@ export function Sessions({ name }: { readonly name: string }): JSX.Element {
             items={matching(all, sought, ({ ID, Name, Node }) => `${ID} ${Name} ${Node}`)}
             keyOf={({ ID }) => ID}
             columns={[
-              { title: 'Session', cell: ({ Name, ID }) => Name || ID, isWide: true },
+              { title: 'Session', cell: ({ Name, ID }) => Name || ID },
               { title: 'Node', cell: ({ Node }) => <a href={linkTo('nodes', Node)}>{Node}</a> },
               {
                 title: 'ID',

@@ -1,8 +1,12 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { fitColumns } from './column-widths';
 import { Empty } from './page';
 
 const ROW_HEIGHT = 44;
+/** These two equal the height of `.two-lines tr` and its condition in lists.css. */
+const TWO_LINES_HEIGHT = 68;
+const PHONE = '(max-width: 640px)';
 /** Rows above and below the window that are also drawn, so that scrolling shows no gaps. */
 const SPARE_COUNT = 10;
 
@@ -11,8 +15,6 @@ export interface Column<T> {
   cell(item: T): ComponentChildren;
   /** The column holds numbers. */
   readonly isNumber?: boolean;
-  /** The column gets more room than the others. */
-  readonly isWide?: boolean;
   /** The column is left out on narrow screens. */
   readonly isExtra?: boolean;
 }
@@ -22,15 +24,18 @@ interface RowsProps<T> {
   readonly columns: readonly Column<T>[];
   readonly items: readonly T[];
   readonly keyOf: (item: T) => string;
+  /** On a phone, a row has two lines, and its first cell has the first of them. */
+  readonly hasTwoLines?: boolean;
 }
 
 /** The index range of the items to render at the current scroll position; `to` is exclusive. */
 export function rowsInSight(
   count: number,
   { top, height }: { readonly top: number; readonly height: number },
+  rowHeight = ROW_HEIGHT,
 ): { readonly from: number; readonly to: number } {
-  const from = Math.max(0, Math.floor(top / ROW_HEIGHT) - SPARE_COUNT);
-  const to = Math.min(count, Math.ceil((top + height) / ROW_HEIGHT) + SPARE_COUNT);
+  const from = Math.max(0, Math.floor(top / rowHeight) - SPARE_COUNT);
+  const to = Math.min(count, Math.ceil((top + height) / rowHeight) + SPARE_COUNT);
   return { from: Math.min(from, to), to };
 }
 
@@ -38,7 +43,9 @@ export function rowsInSight(
  * A table of any length. The page contains only the rows in sight; assistive technology is told how
  * many there are.
  */
-export function Rows<T>({ label, columns, items, keyOf }: RowsProps<T>): JSX.Element {
+export function Rows<T>({ label, columns, items, keyOf, hasTwoLines }: RowsProps<T>): JSX.Element {
+  const table = useRef<HTMLTableElement>(null);
+  const widest = useRef<readonly number[]>([]);
   const body = useRef<HTMLTableSectionElement>(null);
   const [sight, setSight] = useState({ top: 0, height: innerHeight });
   useEffect(() => {
@@ -53,10 +60,22 @@ export function Rows<T>({ label, columns, items, keyOf }: RowsProps<T>): JSX.Ele
       removeEventListener('resize', look);
     };
   }, []);
+  const isStacked = hasTwoLines && matchMedia(PHONE).matches;
+  const rowHeight = isStacked ? TWO_LINES_HEIGHT : ROW_HEIGHT;
+  useLayoutEffect(() => {
+    if (table.current === null || isStacked) return;
+    // At the top nothing scrolls, so the columns may shrink again, as after a search.
+    widest.current = fitColumns(table.current, sight.top === 0 ? [] : widest.current);
+  });
   if (items.length === 0) return <Empty>Nothing matches the search.</Empty>;
-  const { from, to } = rowsInSight(items.length, sight);
+  const { from, to } = rowsInSight(items.length, sight, rowHeight);
   return (
-    <table aria-label={label} aria-rowcount={items.length + 1}>
+    <table
+      ref={table}
+      class={hasTwoLines ? 'two-lines' : undefined}
+      aria-label={label}
+      aria-rowcount={items.length + 1}
+    >
       <thead>
         <tr aria-rowindex={1}>
           {columns.map((column) => (
@@ -67,7 +86,7 @@ export function Rows<T>({ label, columns, items, keyOf }: RowsProps<T>): JSX.Ele
         </tr>
       </thead>
       <tbody ref={body}>
-        <Gap rowCount={from} />
+        <Gap height={from * rowHeight} />
         {items.slice(from, to).map((item, at) => (
           <tr key={keyOf(item)} aria-rowindex={from + at + 2}>
             {columns.map((column) => (
@@ -77,18 +96,33 @@ export function Rows<T>({ label, columns, items, keyOf }: RowsProps<T>): JSX.Ele
             ))}
           </tr>
         ))}
-        <Gap rowCount={items.length - to} />
+        <Gap height={(items.length - to) * rowHeight} />
       </tbody>
     </table>
   );
 }
 
 /** A spacer with the height of the rows that are out of sight. */
-function Gap({ rowCount }: { readonly rowCount: number }): JSX.Element | null {
-  if (rowCount <= 0) return null;
-  return <tr style={{ height: `${rowCount * ROW_HEIGHT}px` }} />;
+function Gap({ height }: { readonly height: number }): JSX.Element | null {
+  if (height <= 0) return null;
+  return <tr style={{ height: `${height}px` }} />;
 }
 
-function classOf({ isNumber, isWide, isExtra }: Column<never>): string {
-  return [isNumber && 'number', isWide && 'roomy', isExtra && 'extra'].filter(Boolean).join(' ');
+/** A link in a cell. A long name loses its beginning, since ids and hosts differ at their end. */
+export function NameLink({
+  href,
+  name,
+}: {
+  readonly href: string;
+  readonly name: string;
+}): JSX.Element {
+  return (
+    <a class="name" href={href} title={name}>
+      <bdi dir="ltr">{name}</bdi>
+    </a>
+  );
+}
+
+function classOf({ isNumber, isExtra }: Column<never>): string {
+  return [isNumber && 'number', isExtra && 'extra'].filter(Boolean).join(' ');
 }

@@ -12,7 +12,6 @@ const columns: readonly Column<api.Rollout>[] = [
   {
     title: 'Rollout',
     cell: (one) => <a href={linkTo('rollouts', one.ID)}>{titleOf(one)}</a>,
-    isWide: true,
   },
   {
     title: 'State',
@@ -21,7 +20,6 @@ const columns: readonly Column<api.Rollout>[] = [
         {stateOf(one)}
       </Mark>
     ),
-    isWide: true,
   },
   {
     title: 'Started',

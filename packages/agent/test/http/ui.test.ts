@@ -52,7 +52,10 @@ test.each([
   ['dc1', ''],
   ['dc1/overview/server-status', '#/servers'],
   ['dc1/services', '#/services'],
-  ['_default/~default/dc2/services/web/instances/a/web-1/health-checks', '?dc=dc2#/services/web'],
+  [
+    '_default/~default/dc2/services/web/instances/a/web-1/health-checks',
+    '?dc=dc2#/instances/a/web-1',
+  ],
   ['dc1/nodes/edge-1/health-checks', '#/nodes/edge-1'],
   ['dc1/kv', '#/keys'],
   ['dc1/kv/app/', '#/folder/app%2F'],
@@ -87,6 +90,31 @@ test('a search covers all keys, and its answer stays short', async () => {
   expect(await api.get(`/v1/internal/ui/keys?search=${'x'.repeat(1001)}`)).toMatchObject({
     status: 400,
   });
+});
+
+test('instances are listed and searched with their tags and metadata', async () => {
+  for (const [Node, tag, version] of [
+    ['a', 'canary', '1.5'],
+    ['b', 'stable', '1.4'],
+  ]) {
+    const Service = { Service: 'Web', Tags: [tag], Meta: { version } };
+    const node = { Node, Address: '10.0.0.1', NodeMeta: { rack: Node } };
+    await api.put('/v1/catalog/register', JSON.stringify({ ...node, Service }));
+  }
+  const read = async (path: string) => parse(await api.get(`/v1/internal/ui/${path}`));
+  expect(await read('instances/web')).toMatchObject([
+    { Tags: ['canary'], Meta: { version: '1.5' } },
+    {},
+  ]);
+  expect(await read('short-nodes')).toContainEqual(
+    expect.objectContaining({ Meta: { rack: 'b' } }),
+  );
+  for (const search of ['tag:canary', '1.5', '-meta:version=1.4 health:passing']) {
+    expect(await read(`instance-search?search=${encodeURIComponent(search)}`)).toEqual({
+      Services: [{ Name: 'web', InstanceCount: 1 }],
+      Nodes: ['a'],
+    });
+  }
 });
 
 test('the state of the cluster is also answered when nobody leads', async () => {

@@ -121,6 +121,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/internal/ui/all-services': less('service:read'),
   'GET /v1/internal/ui/changes': open,
   'GET /v1/internal/ui/datacenters': operatorRead,
+  'GET /v1/internal/ui/instance-search': readInstances,
   'GET /v1/internal/ui/instances/*': readInstances,
   'GET /v1/internal/ui/keys': less('key:read'),
   'GET /v1/internal/ui/map': operatorRead,

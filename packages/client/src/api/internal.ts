@@ -1,7 +1,7 @@
 import type { ReachedDatacenter } from './areas.js';
 import type { VoterLink } from './federation.js';
 import type { Rollout } from './rollouts.js';
-import type { Float64, HashQuery, ReadQuery, Timestamp } from './shared.js';
+import type { Float64, HashQuery, ReadQuery, TextMap, Timestamp } from './shared.js';
 
 /** One reason why something does not work. */
 export interface ExplanationCause {
@@ -115,6 +115,16 @@ export interface UiInstance {
   readonly Output: string;
   /** Whether that check tests the node and not the instance. */
   readonly IsOfNode: boolean;
+  /** Servers of earlier releases give neither tags nor metadata. */
+  readonly Tags?: readonly string[];
+  readonly Meta?: TextMap;
+}
+
+/** The services and the nodes of the instances that match a search. */
+export interface UiInstanceSearch {
+  /** With their names in lower case, and the number of their matching instances. */
+  readonly Services: readonly { readonly Name: string; readonly InstanceCount: number }[];
+  readonly Nodes: readonly string[];
 }
 
 /** A node in the list of all nodes. */
@@ -125,6 +135,8 @@ export interface UiNode {
   /** The name of the worst check; empty if all pass. */
   readonly CheckName: string;
   readonly InstanceCount: number;
+  /** Servers of earlier releases give none. */
+  readonly Meta?: TextMap;
 }
 
 /** A check of a node itself. */
@@ -144,6 +156,8 @@ export interface UiNodeDetail {
   readonly AgentNode: string;
   readonly Checks: readonly UiCheck[];
   readonly Instances: readonly UiInstance[];
+  /** Servers of earlier releases give none. */
+  readonly Meta?: TextMap;
 }
 
 /** A key that matches a search. */
@@ -343,6 +357,10 @@ export interface InternalRoutes {
   'GET /v1/internal/ui/all-services': { response: readonly UiDatacenterServices[] };
   'GET /v1/internal/ui/service/*service': { response: UiServiceDetail };
   'GET /v1/internal/ui/instances/*service': { query: ReadQuery; response: readonly UiInstance[] };
+  'GET /v1/internal/ui/instance-search': {
+    query: ReadQuery & { readonly search?: string };
+    response: UiInstanceSearch;
+  };
   'GET /v1/internal/ui/short-nodes': { query: ReadQuery; response: readonly UiNode[] };
   'GET /v1/internal/ui/short-node/*node': { query: ReadQuery; response: UiNodeDetail | null };
   'GET /v1/internal/ui/keys': {

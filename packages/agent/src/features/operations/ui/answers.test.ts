@@ -13,6 +13,7 @@ import { explainService } from '../explain/explain-service.js';
 import { countServices, verdictOfCounted } from './counted-services.js';
 import { uiCauses, uiChanges } from './endpoints.js';
 import { CERTIFICATE_CHECK_ID, certificatesOf } from './expiring-certificates.js';
+import { uiInstanceSearch } from './instance-search.js';
 import type { Change, CriticalCause } from './messages.js';
 import { uiNode, uiNodes } from './nodes.js';
 import {
@@ -64,6 +65,21 @@ function troubledState(): StateLog {
 function causesIn({ state }: StateLog, may: AclPermissions = () => true): readonly CriticalCause[] {
   return uiCauses.rule.show(uiCauses.read(state, {}, ignoredWatches).value, may).value.causes;
 }
+
+test('a search of instances tells a narrow token nothing of what it may not read', () => {
+  const { state } = troubledState();
+  const search = (name: string, may: AclPermissions) =>
+    uiInstanceSearch.rule.show(
+      allOf(uiInstanceSearch.read(state, { name }, ignoredWatches).value),
+      may,
+    );
+  expect(search('api health:critical', () => true)).toMatchObject({
+    value: { length: 3 },
+    isTrimmed: false,
+  });
+  expect(search('health:critical', mayReadWeb).value).toEqual([{ service: 'web', node: 'c' }]);
+  expect(search('api', mayReadWeb)).toEqual(search('nothing', mayReadWeb));
+});
 
 test('a dead node is one cause with all its services, and instances that fail alike share one', () => {
   expect(causesIn(troubledState())).toMatchObject([

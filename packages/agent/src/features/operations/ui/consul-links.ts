@@ -4,9 +4,10 @@
  */
 const CONSUL_PATH = /^(?:_[^/]+\/)?(?:~[^/]+\/)?([\w-]+)(?:\/(.*))?$/s;
 
-/** Consul's pages, and the views that match them. The group is the name of the item. */
+/** Consul's pages, and the views that match them. The groups name the item. */
 const VIEWS: readonly (readonly [page: RegExp, view: string])[] = [
   [/^overview(?:\/.*)?$/, 'servers'],
+  [/^services\/[^/]+\/instances\/([^/]+)\/([^/]+).*$/, 'instances'],
   [/^services(?:\/([^/]*).*)?$/, 'services'],
   [/^nodes(?:\/([^/]*).*)?$/, 'nodes'],
   [/^kv(?:\/|\/create)?$/, 'keys'],
@@ -35,7 +36,10 @@ export function placeOfConsulLink(path: string, ownDatacenter: string): string |
   for (const [pattern, view] of VIEWS) {
     const match = pattern.exec(page);
     if (match === null) continue;
-    const name = match[1] ? `/${encodeURIComponent(match[1])}` : '';
+    const name = match
+      .slice(1)
+      .map((part) => (part ? `/${encodeURIComponent(part)}` : ''))
+      .join('');
     return `${isOwn ? '' : `?dc=${datacenter}`}#/${view}${name}`;
   }
   return undefined;

@@ -3,6 +3,7 @@ import type { AgentRouteContext } from '../agent/local-agent.js';
 import { clusterRoutes } from './cluster-routes.js';
 import { uiCauses, uiChanges, uiInstances, uiServices } from './endpoints.js';
 import { federationRoutes } from './federation-routes.js';
+import { uiInstanceSearch } from './instance-search.js';
 import { uiKeys } from './key-search.js';
 import { listRoutes } from './list-routes.js';
 import { uiNode, uiNodes } from './nodes.js';
@@ -17,6 +18,7 @@ export const ui: Feature<AgentRouteContext> = defineFeature<AgentRouteContext>({
     uiServices,
     uiService,
     uiInstances,
+    uiInstanceSearch,
     uiNodes,
     uiNode,
     uiKeys,

@@ -4,8 +4,10 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import { foldCase } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
 import { uiInstances, uiServices } from './endpoints.js';
+import { uiInstanceSearch } from './instance-search.js';
 import { type FoundKey, uiKeys } from './key-search.js';
 import { uiNode, uiNodes } from './nodes.js';
 import { uiService } from './service-detail.js';
@@ -15,6 +17,7 @@ import {
   nodeDetailView,
   serviceDetailView,
   shortInstanceView,
+  shortNodeView,
 } from './views.js';
 
 /** A search answers with at most this many keys, and with the number of all that match. */
@@ -50,7 +53,8 @@ export function listRoutes(context: RouteContext): readonly TypedRoute[] {
     },
     {
       path: '/v1/internal/ui/instances/*',
-      summary: 'The instances of a service, each with the check that decides its health.',
+      summary:
+        'The instances of a service, each with its tags, its metadata and the check that decides its health.',
       methods: {
         GET: (request) =>
           answerRead(context, request, {
@@ -61,14 +65,20 @@ export function listRoutes(context: RouteContext): readonly TypedRoute[] {
       },
     },
     {
+      path: '/v1/internal/ui/instance-search',
+      summary:
+        'Searches all instances by name, address, tag, metadata and health. Answers with the services and nodes of the matches.',
+      methods: { GET: (request) => searchInstances(context, request) },
+    },
+    {
       path: '/v1/internal/ui/short-nodes',
-      summary: 'Every node with its health and the number of its instances.',
+      summary: 'Every node with its health, its metadata and the number of its instances.',
       methods: {
         GET: (request) =>
           answerRead(context, request, {
             endpoint: uiNodes,
             query: {},
-            answer: (nodes) => json(nodes),
+            answer: (nodes) => json(nodes.map(shortNodeView)),
           }),
       },
     },
@@ -99,10 +109,7 @@ function agentNodeOf({ config }: RouteContext, { datacenter }: ApiRequest): stri
   return datacenter === '' || datacenter === config.datacenter ? config.nodeName : '';
 }
 
-function searchKeys(
-  context: RouteContext,
-  request: ApiRequest,
-): Promise<ApiResponse<api.UiKeySearch>> {
+function searchOf(request: ApiRequest): string {
   const text = request.text('search');
   if (text.length > SEARCH_LENGTH_MAX) {
     throw new HttpError(
@@ -110,6 +117,38 @@ function searchKeys(
       `search has ${text.length} characters; at most ${SEARCH_LENGTH_MAX} are allowed`,
     );
   }
+  return text;
+}
+
+function searchInstances(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<api.UiInstanceSearch>> {
+  const counts = new Map<string, number>();
+  const nodes = new Set<string>();
+  return answerGathered(context, request, {
+    endpoint: uiInstanceSearch,
+    query: { name: searchOf(request) },
+    gather(found) {
+      for (const { service, node } of found) {
+        const name = foldCase(service);
+        counts.set(name, (counts.get(name) ?? 0) + 1);
+        nodes.add(node);
+      }
+    },
+    answer: () =>
+      json({
+        Services: Array.from(counts, ([Name, InstanceCount]) => ({ Name, InstanceCount })),
+        Nodes: [...nodes],
+      }),
+  });
+}
+
+function searchKeys(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<api.UiKeySearch>> {
+  const text = searchOf(request);
   const first: FoundKey[] = [];
   let count = 0;
   return answerGathered(context, request, {

@@ -7,9 +7,12 @@ import {
   maybe,
   maybeNested,
   messageCodec,
+  type NestableCodec,
   text,
+  textMap,
   texts,
 } from '../../../store/message.js';
+import type { TextMap } from '../../data/catalog/model.js';
 import type { HealthCounts } from '../explain/service-verdict.js';
 
 /** A service and the number of its instances by health. */
@@ -82,6 +85,18 @@ export const causesCodec: Codec<Causes> = messageCodec<Causes>({
   ),
 });
 
+/** Tags and metadata. A message of their own tells an older server's silence from having none. */
+export interface Labels {
+  readonly tags: readonly string[];
+  readonly meta: TextMap;
+}
+
+/** Codec of {@link Labels}. */
+export const labelsCodec: NestableCodec<Labels> = messageCodec<Labels>({
+  tags: texts(1),
+  meta: textMap(2),
+});
+
 /** An instance of a service, with the check that decides its health. */
 export interface ShortInstance {
   readonly service: string;
@@ -96,6 +111,7 @@ export interface ShortInstance {
   readonly output: string;
   /** Whether this check tests the node and not the instance. */
   readonly isOfNode: boolean;
+  readonly labels?: Labels | undefined;
 }
 
 /** Codec of a {@link ShortInstance}. */
@@ -109,6 +125,7 @@ export const shortInstanceCodec: Codec<ShortInstance> = messageCodec<ShortInstan
   output: text(7),
   isOfNode: flag(8),
   service: text(9),
+  labels: maybeNested(10, labelsCodec),
 });
 
 /** Something that happened in the cluster. */

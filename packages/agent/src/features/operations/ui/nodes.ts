@@ -9,13 +9,21 @@ import { listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filterMap } from '../../../store/filtered.js';
-import { count, listCodec, many, maybeCodec, messageCodec, text } from '../../../store/message.js';
+import {
+  count,
+  listCodec,
+  many,
+  maybeCodec,
+  maybeNested,
+  messageCodec,
+  text,
+} from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { ownChecks } from '../../data/catalog/checks.js';
 import { checkTable, nodeTable, serviceTable } from '../../data/catalog/table.js';
-import { type ShortInstance, shortInstanceCodec } from './messages.js';
+import { type Labels, labelsCodec, type ShortInstance, shortInstanceCodec } from './messages.js';
 import { decidingCheck, instanceShortener, outputOf } from './short-instances.js';
 
 /** A node with its own checks and the instances on it. */
@@ -24,30 +32,48 @@ export interface NodeDetail {
   readonly address: string;
   readonly checks: readonly api.UiCheck[];
   readonly instances: readonly ShortInstance[];
+  readonly labels?: Labels | undefined;
+}
+
+/** A node in the list of all nodes. */
+export interface ShortNode extends Omit<api.UiNode, 'Meta'> {
+  readonly labels?: Labels | undefined;
 }
 
 /** Every node with its health and the number of its instances. */
-export const uiNodes: ReadEndpoint<NoRequest, readonly api.UiNode[], Filtered<api.UiNode>> = {
+export const uiNodes: ReadEndpoint<NoRequest, readonly ShortNode[], Filtered<ShortNode>> = {
   name: 'Ui.Nodes',
   kind: 'read',
   rule: listOf(({ Node }, may) => may({ resource: 'node', name: Node, access: 'read' })),
   request: noRequestCodec,
   response: listCodec(
-    messageCodec<api.UiNode>({
+    messageCodec<ShortNode>({
       Node: text(1),
       Address: text(2),
       Status: text(3),
       CheckName: text(4),
       InstanceCount: count(5),
+      labels: maybeNested(6, labelsCodec),
     }),
   ),
   read(state, _request, watch) {
     const index = watchNodes(state, '', watch);
-    const value = filterMap(listValues(state, nodeTable, watch).value, ({ node, address }) => {
-      const { status = 'passing', name = '' } = decidingCheck(ownChecks(state, node)) ?? {};
-      const InstanceCount = treeOf(state, serviceTable).count(tableKey(node));
-      return { Node: node, Address: address, Status: status, CheckName: name, InstanceCount };
-    });
+    const value = filterMap(
+      listValues(state, nodeTable, watch).value,
+      ({ node, address, meta }) => {
+        const { status = 'passing', name = '' } = decidingCheck(ownChecks(state, node)) ?? {};
+        const InstanceCount = treeOf(state, serviceTable).count(tableKey(node));
+        const labels = { tags: [], meta };
+        return {
+          Node: node,
+          Address: address,
+          Status: status,
+          CheckName: name,
+          InstanceCount,
+          labels,
+        };
+      },
+    );
     return { index, value };
   },
 };
@@ -85,6 +111,7 @@ export const uiNode: ReadEndpoint<NameRequest, NodeDetail | undefined> = {
         }),
       ),
       instances: many(4, shortInstanceCodec),
+      labels: maybeNested(5, labelsCodec),
     }),
   ),
   read: (state, { name }, watch) => ({
@@ -94,7 +121,7 @@ export const uiNode: ReadEndpoint<NameRequest, NodeDetail | undefined> = {
 };
 
 /** Watches the nodes with this key prefix, their services and their checks. @returns their index. */
-function watchNodes(state: State, prefix: string, watch: WatchSet): number {
+export function watchNodes(state: State, prefix: string, watch: WatchSet): number {
   for (const { name } of [nodeTable, serviceTable, checkTable]) watch.addPrefix(name, prefix);
   return tablesIndex(state, nodeTable, serviceTable, checkTable);
 }
@@ -106,6 +133,7 @@ function nodeDetail(state: State, name: string): NodeDetail | undefined {
   return {
     node: node.node,
     address: node.address,
+    labels: { tags: [], meta: node.meta },
     checks: ownChecks(state, name).map((check) => ({
       CheckID: check.checkId,
       Name: check.name,

@@ -61,5 +61,6 @@ function shortInstance(
     checkName: worst?.name ?? '',
     output: worst === undefined ? '' : outputOf(worst),
     isOfNode: worst?.serviceId === '',
+    labels: { tags: service.tags, meta: service.meta },
   };
 }

@@ -12,7 +12,7 @@ import { verdictView } from '../explain/explanation.js';
 import { verdictOfCounted } from './counted-services.js';
 import type { FoundKey } from './key-search.js';
 import type { Change, CountedService, CriticalCause, ShortInstance } from './messages.js';
-import type { NodeDetail } from './nodes.js';
+import type { NodeDetail, ShortNode } from './nodes.js';
 import type { Opinion } from './opinions.js';
 import type { Part } from './part-views.js';
 import { firstFailureOf, suspectOf } from './recent-changes.js';
@@ -58,12 +58,18 @@ export function shortInstanceView(instance: ShortInstance): api.UiInstance {
     CheckName: instance.checkName,
     Output: instance.output,
     IsOfNode: instance.isOfNode,
+    ...(instance.labels && { Tags: instance.labels.tags, Meta: instance.labels.meta }),
   };
+}
+
+/** A node in the list of all nodes. */
+export function shortNodeView({ labels, ...node }: ShortNode): api.UiNode {
+  return Object.assign(node, labels && { Meta: labels.meta });
 }
 
 /** A node on its own page. */
 export function nodeDetailView(
-  { node, address, checks, instances }: NodeDetail,
+  { node, address, checks, instances, labels }: NodeDetail,
   agentNode: string,
 ): api.UiNodeDetail {
   return {
@@ -75,6 +81,7 @@ export function nodeDetailView(
     AgentNode: agentNode,
     Checks: checks,
     Instances: instances.map(shortInstanceView),
+    ...(labels && { Meta: labels.meta }),
   };
 }
 

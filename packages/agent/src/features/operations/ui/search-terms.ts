@@ -1,0 +1,64 @@
+// The pages bundle this file, so that they and the servers read a search alike. It imports nothing.
+
+/** One condition of a search, in lower case. */
+export interface Term {
+  readonly kind: 'word' | 'tag' | 'meta' | 'health';
+  readonly value: string;
+  readonly isNegated: boolean;
+}
+
+/** An instance, a node or a service, as far as a search looks at it. */
+export interface Searchable {
+  /** Its names and addresses. */
+  readonly texts: readonly string[];
+  readonly tags: readonly string[];
+  readonly meta: Readonly<Record<string, string>>;
+  readonly status: string;
+}
+
+const TERM =
+  /(-(?=tag:|meta:|health:))?(?:(tag|meta|health): *(?!-?(?:tag|meta|health):))?((?:"(?:[^"]|"")*"?|[^\s"])*)/g;
+const QUOTED = /"((?:[^"]|"")*)"?/g;
+
+/**
+ * Reads a search: words, `tag:NAME`, `meta:KEY`, `meta:KEY=VALUE` and `health:STATUS`. A minus
+ * negates the last four. Quotes keep spaces in a value, and a quote inside them is doubled. A term
+ * without a value is left out, since it is still being typed.
+ */
+export function termsOf(search: string): Term[] {
+  return Array.from(
+    search.toLowerCase().matchAll(TERM),
+    ([, minus, kind = 'word', value = '']) => ({
+      kind: kind as Term['kind'],
+      value: value.replace(QUOTED, (_, inner: string) => inner.replaceAll('""', '"')),
+      isNegated: minus !== undefined,
+    }),
+  ).filter(({ value }) => value !== '');
+}
+
+/** The text that {@link termsOf} reads as this term. */
+export function textOfTerm({ kind, value, isNegated }: Term): string {
+  const isPlain = !/[\s"]|^-?(tag|meta|health):/i.test(value);
+  const quoted = isPlain ? value : `"${value.replaceAll('"', '""')}"`;
+  return `${isNegated ? '-' : ''}${kind === 'word' ? '' : `${kind}:`}${quoted}`;
+}
+
+/** Whether all terms hold. A word may be any part of a text, a tag or `KEY=VALUE`. */
+export function matchesTerms(terms: readonly Term[], item: Searchable): boolean {
+  return terms.every((term) => holds(term, item) !== term.isNegated);
+}
+
+function holds({ kind, value }: Term, { texts, tags, meta, status }: Searchable): boolean {
+  if (kind === 'health') return status.startsWith(value);
+  const isEqual = (text: string): boolean => text.toLowerCase() === value;
+  if (kind === 'tag') return tags.some(isEqual);
+  const pairs = Object.entries(meta).map(([key, text]) => `${key}=${text}`);
+  if (kind === 'meta') return pairs.some(isEqual) || Object.keys(meta).some(isEqual);
+  return [...texts, ...tags, ...pairs].some((text) => text.toLowerCase().includes(value));
+}
+
+/** An address with its port, if it has one. */
+export function addressText(address: string, port: number): string {
+  if (port === 0) return address;
+  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
+}
