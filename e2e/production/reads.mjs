@@ -173,6 +173,7 @@ function operatorReads(ids) {
     forOperators('internal/explain/open-svc-1', /open-svc-1 on open-node-0/),
     classified('internal/explain/classified-svc-1', /classified-svc-1 on open-node-0/),
     classified('internal/explain/classified-node-0', /disk is critical/),
+    read('internal/sidecars/open-svc-2', /^\[/, /^\[/, REFUSED, { isNew: true }),
     read('internal/ui/all-services', /classified-svc-1/, /open-svc-1/, NOTHING),
     read('internal/ui/changes', /classified/, /^\[/, 0, ofRollouts),
     forOperators('internal/ui/datacenters', /"dc2"/),

@@ -122,6 +122,17 @@ async function serviceCases({ dc1, dc2 }, check) {
     await expectChecks(undefined);
   });
 
+  await check('the state of a sidecar', async () => {
+    const service = { Name: 'tested', Port: 80, Connect: { SidecarService: {} } };
+    await client.ok('PUT agent/service/register', service);
+    await eventually('the other datacenter sees it connected', async () => {
+      await client.ok('PUT agent/sidecar/tested-sidecar-proxy');
+      const [sidecar] = await dc1.client.get('internal/sidecars/tested?dc=dc2');
+      assert.equal(sidecar?.State, 'connected');
+    });
+    await client.konsul('services deregister -id=tested');
+  });
+
   await check('a node without an agent', async () => {
     const node = { Datacenter: 'dc2', Node: 'outside', Address: '127.1.1.1' };
     await dc1.client.ok('PUT catalog/register', { ...node, Service: { Service: 'trial' } });

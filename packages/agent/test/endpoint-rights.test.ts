@@ -254,6 +254,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Internal.EventFire': refused('event:write')({ name: 'x' }),
   'Conditions.List': operatorRead,
   'Conditions.Report': refused('node:write')({ node: 'n1', conditions: [] }),
+  'Sidecars.List': refused('service:read')({ service: 'web', node: '' }),
+  'Sidecars.Report': refused('node:write')({ node: 'n1', sidecars: [] }),
   'Internal.Explain': operatorRead,
   'Internal.ExplainRelay': operatorRead,
   'Internal.NodeDump': instances(),

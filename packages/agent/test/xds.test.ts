@@ -46,6 +46,9 @@ const register = (Name: string, more: object = {}) =>
     ...more,
   });
 
+const stateOf = async (service: string): Promise<string> =>
+  JSON.parse(await api('GET', `internal/sidecars/${service}`))[0]?.State;
+
 function encoded(fields: readonly (readonly [number, string | Uint8Array])[]): Uint8Array {
   const writer = Writer.create();
   for (const [number, value] of fields) writer.uint32(number * 8 + 2).bytes(Buffer.from(value));
@@ -157,11 +160,26 @@ test('a sidecar gets its key with service:write, and admits nobody once its toke
   const peer = openSidecar(SecretID, 'db');
   await expect.poll(() => peer.textOf('Secret leaf')).toContain('PRIVATE KEY');
   await expect.poll(() => peer.textOf('Secret callers')).toContain('/svc/(?:web)');
+  await expect.poll(() => stateOf('db')).toBe('connected');
   await api('DELETE', `acl/token/${AccessorID}`);
   // Without a change, the agent would notice it within a minute.
   await allow('shop');
   expect(await peer.ended).toMatch(/^7 .*ACL not found/);
   expect(peer.isClosed()).toBe(true);
+  expect(await stateOf('db')).toBe('closed');
+  const listed = () => api('GET', 'health/connect/db');
+  await expect.poll(listed).toContain('its token is refused: ACL not found');
+  const next = openSidecar(agent.token, 'db');
+  await expect.poll(() => stateOf('db')).toBe('connected');
+  await expect.poll(listed).not.toContain('_sidecar_closed');
+  next.stream.end();
+  await expect.poll(() => stateOf('db')).toBe('absent');
+});
+
+test('a sidecar that refuses its access rules is closed', async () => {
+  await register('vault');
+  openSidecar(agent.token, 'vault').refusals.set('Routes', 'no such filter');
+  await expect.poll(() => stateOf('vault')).toBe('closed');
 });
 
 test('without service:write, or without a registration, a sidecar gets only closed rules', async () => {
@@ -180,6 +198,7 @@ test('without service:write, or without a registration, a sidecar gets only clos
   expect(peers.map((peer) => [peer.resources.size, peer.isClosed()])).toEqual(
     Array(3).fill([2, true]),
   );
+  expect(await stateOf('cache')).toBe('absent');
 });
 
 test('a refused sidecar that calls again and again does not fill the log', async () => {

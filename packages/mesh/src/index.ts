@@ -15,4 +15,5 @@ export { PlanFollower } from './node/plan-follower.js';
 export type { ServedService } from './node/serve-as.js';
 export { serveAs } from './node/serve-as.js';
 export type { Caller } from './node/service-listener.js';
+export type { SidecarProxyOptions } from './node/sidecar-proxy.js';
 export { SidecarProxy } from './node/sidecar-proxy.js';

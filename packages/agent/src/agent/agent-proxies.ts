@@ -1,7 +1,10 @@
 import type { AgentApi } from '@konsul/discovery';
 import { SidecarProxy } from '@konsul/mesh';
+import type { Cancel } from '@konsul/runtime';
 import type { AgentContext } from '../cluster/agent-context.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
+import { SidecarReporter } from '../features/operations/sidecars/agent/sidecar-reporter.js';
+import type { OwnSidecars } from '../features/operations/sidecars/own-sidecars.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { OwnProxies } from '../machine/proxies/own-proxies.js';
 import type { Requester } from '../request/requester.js';
@@ -27,14 +30,28 @@ export function startOwnProxies(
   let ask: InnerClient | undefined;
   const proxies = new OwnProxies({
     ...{ config, local, clock, logger, conditions },
-    createSidecar(service, token) {
+    createSidecar(service, token, proxyId) {
       ask ??= createInnerClient({ ...context, requester, local: shown }, turns);
       const world = { api: innerApi(ask, token), clock, rng, logger, metrics };
-      return new SidecarProxy(world, service, config.datacenter);
+      return new SidecarProxy(world, service, config.datacenter, { proxyId });
     },
   });
   proxies.start();
   return proxies;
+}
+
+/** Keeps the leader informed of the states of this agent's sidecars. */
+export function reportSidecars(
+  context: AgentContext,
+  parts: {
+    readonly member: { readonly datacenterSize: number };
+    readonly requester: Requester;
+    readonly sidecars: OwnSidecars;
+  },
+): Cancel {
+  const datacenterSize = (): number => parts.member.datacenterSize;
+  const reporter = new SidecarReporter({ ...context, ...parts, datacenterSize });
+  return () => reporter.stop();
 }
 
 function innerApi(ask: InnerClient, token: () => string): AgentApi {

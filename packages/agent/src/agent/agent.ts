@@ -21,6 +21,7 @@ import { pingServer } from '../features/operations/operator/server/ping.js';
 import { createLocalServices } from '../machine/local-services.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import type { OwnProxies } from '../machine/proxies/own-proxies.js';
+import { SidecarStates } from '../machine/proxies/sidecar-states.js';
 import { RequestError } from '../request/request-error.js';
 import { Turns } from '../request/turns.js';
 import { createDnsListeners, type DnsListeners } from '../surfaces/dns/dns-listeners.js';
@@ -30,7 +31,7 @@ import { raisingLimits } from '../telemetry/condition-metrics.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
 import type { Watches } from '../watch/watches.js';
 import type { AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
-import { startOwnProxies } from './agent-proxies.js';
+import { type ProxyParts, reportSidecars, startOwnProxies } from './agent-proxies.js';
 import {
   compareClocks,
   createAgentConnections,
@@ -162,9 +163,10 @@ class RunningAgent implements AgentRun {
       ...(dataDirectory === undefined ? {} : { dataDirectory }),
     });
     const servedLeaves = new ServedLeaves();
+    const sidecars = new SidecarStates({ local, clock, logger, dataDirectory });
     const wan = member instanceof Server ? member.wan : undefined;
     const shown = createLocalAgent(this.#context, this.#options, {
-      ...{ member, router, local, requester, servedLeaves },
+      ...{ member, router, local, requester, servedLeaves, sidecars },
       prober: new Prober({ ...transport, context: this.#context, lan: member.lan, wan }),
       leave: () => this.#leaveOnRequest(member),
       reload: (options) => this.#reloadAnew(options),
@@ -177,17 +179,31 @@ class RunningAgent implements AgentRun {
     if (loading !== undefined)
       await http.start(() => `the agent is starting: ${loading.progress()}`);
     await member.start(requests);
-    this.#parts = { ...this.#parts, local };
+    this.#parts = { ...this.#parts, local, sidecars };
     await local.start();
+    await sidecars.start();
     const health = { member, requester, local, servedLeaves, dataDirectory };
     this.#cancellations.push(
       ...reportOwnHealth(this.#context, { ...health, onReloaded: this.#onReloaded }),
       sendCoordinates(this.#context, { member, requester, local }),
       compareClocks(this.#context, transport),
+      reportSidecars(this.#context, { member, requester, sidecars }),
     );
     syncAtEvents(member.lan, local);
     if (member instanceof Server) await member.group.replayed();
     await http.start();
+    await this.#startServing({ requester, shown, local }, sidecars);
+    this.#joinPools(member);
+    if (member instanceof Server) member.group.raft.on('fault', (error) => this.#onFault(error));
+    for (const pool of member.pools) pool.on('fault', (error) => this.#onFault(error));
+  }
+
+  /** Starts the parts that serve the programs of this machine, besides HTTP. */
+  async #startServing(
+    { requester, shown, local }: ProxyParts,
+    sidecars: SidecarStates,
+  ): Promise<void> {
+    const { config } = this.#context;
     const dns = createDnsListeners({ config, requester, context: this.#context });
     this.#parts = { ...this.#parts, dns };
     await dns.start();
@@ -195,12 +211,9 @@ class RunningAgent implements AgentRun {
     const proxies = startOwnProxies(this.#context, { requester, shown, local });
     this.#parts = { ...this.#parts, watches, proxies };
     watches.run(config.watches);
-    const xds = await createXdsListeners(this.#context, { requester, shown });
+    const xds = await createXdsListeners(this.#context, { requester, shown }, sidecars);
     this.#parts = { ...this.#parts, xds };
     await xds?.start();
-    this.#joinPools(member);
-    if (member instanceof Server) member.group.raft.on('fault', (error) => this.#onFault(error));
-    for (const pool of member.pools) pool.on('fault', (error) => this.#onFault(error));
   }
 
   async leave(): Promise<void> {
@@ -298,6 +311,7 @@ class RunningAgent implements AgentRun {
         // Take the final Raft snapshot first, while the server still answers, so that it adds no
         // downtime.
         { name: 'snapshot', stop: () => member instanceof Server && member.group.lastSnapshot() },
+        { name: 'sidecars', stop: () => this.#parts.sidecars?.stop() },
         { name: 'xDS', stop: () => this.#parts.xds?.stop() },
         { name: 'watches', stop: () => watches?.stop() },
         { name: 'DNS', stop: () => dns?.stop() },
@@ -353,5 +367,6 @@ export interface Parts {
   readonly dns: DnsListeners;
   readonly watches: Watches;
   readonly proxies: OwnProxies;
+  readonly sidecars: SidecarStates;
   readonly xds: XdsListeners | undefined;
 }

@@ -14,6 +14,7 @@ import type { AgentControl, LocalAgent } from '../features/operations/agent/loca
 import { RecentEvents } from '../features/operations/events/recent-events.js';
 import type { Prober } from '../features/operations/explain/server/prober.js';
 import { createRecovery } from '../features/operations/operator/server/server-recovery.js';
+import type { OwnSidecars } from '../features/operations/sidecars/own-sidecars.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { createSyncedServices } from '../machine/synced-services.js';
 import type { Requester } from '../request/requester.js';
@@ -30,6 +31,7 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
   readonly requester: Requester;
   readonly servedLeaves: ServedLeaves;
   readonly prober: Prober;
+  readonly sidecars: OwnSidecars;
   readonly reload: (options: ReloadOptions) => Promise<void>;
 }
 
@@ -64,6 +66,7 @@ export function createLocalAgent(
     tokens,
     servedLeaves,
     prober,
+    sidecars: parts.sidecars,
     conditions: context.conditions,
     dns: createDnsTrial(context, requester),
   };

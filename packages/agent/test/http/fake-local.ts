@@ -200,6 +200,7 @@ export function createFakeLocal(authorizer: Authorizer = openAuthorizer): FakeLo
     authorizer,
     tokens: new FakeTokens(),
     servedLeaves: new ServedLeaves(),
+    sidecars: { list: () => [], hear: () => undefined, onChanged: () => () => undefined },
     prober: {
       lookAt: async (datacenter) => ({ datacenter, servers: [], joins: [] }),
       touch: async () => undefined,

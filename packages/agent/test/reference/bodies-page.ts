@@ -20,6 +20,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'config-entries': 'config entries',
   intentions: 'intentions',
   connect: 'certificates of services',
+  sidecars: 'states of sidecars',
   federation: 'the federation',
   'global-data': 'history and size of global data',
   rollouts: 'rollouts',

@@ -58,7 +58,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   loglevel: 'The lowest level to show: `trace`, `debug`, `info`, `warn` or `error`.',
   name: 'The name of a datacenter or event; for intentions, the names of services.',
   near: 'Sort by distance from this node. `_agent` is the node of the agent that is asked. For prepared queries, `_ip` is the node of the caller.',
-  node: 'Only nodes whose name matches this regular expression.',
+  node: 'Only this node; for an event, the nodes whose name matches this regular expression.',
   'node-meta': 'Only nodes with this `key:value`; repeatable.',
   note: 'The output of the check.',
   'of-node': 'Only changes of the node with this name.',

@@ -118,6 +118,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/health/service/*': readInstances,
   'GET /v1/health/state/*': readInstances,
   'GET /v1/internal/explain/*': operatorRead,
+  'GET /v1/internal/sidecars/*': refused('service:read'),
   'GET /v1/internal/ui/all-services': less('service:read'),
   'GET /v1/internal/ui/changes': open,
   'GET /v1/internal/ui/datacenters': operatorRead,

@@ -28,5 +28,6 @@ export type * from './routes.js';
 export type * from './service.js';
 export type * from './session.js';
 export type * from './shared.js';
+export type * from './sidecars.js';
 export type * from './status.js';
 export type * from './txn.js';

@@ -18,6 +18,7 @@ import type { OperatorRoutes } from './operator.js';
 import type { PreparedQueryRoutes } from './query.js';
 import type { RolloutRoutes } from './rollouts.js';
 import type { SessionRoutes } from './session.js';
+import type { SidecarRoutes } from './sidecars.js';
 import type { StatusRoutes } from './status.js';
 import type { TxnRoutes } from './txn.js';
 
@@ -51,6 +52,7 @@ export type ApiRoutes = AclRoutes &
   PreparedQueryRoutes &
   RolloutRoutes &
   SessionRoutes &
+  SidecarRoutes &
   StatusRoutes &
   TxnRoutes;
 

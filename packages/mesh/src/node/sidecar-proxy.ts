@@ -1,5 +1,7 @@
+import type { Cancel } from '@konsul/runtime';
 import type { Place, ProxyPlan } from '../core/index.js';
 import { CallingService } from './calling-service.js';
+import { sendHeartbeats } from './heartbeat.js';
 import { inboundPort } from './inbound-port.js';
 import type { MeshWorld } from './mesh-world.js';
 import { PortServer } from './port-server.js';
@@ -16,6 +18,14 @@ interface Port {
 
 const INBOUND = 'inbound ';
 
+export interface SidecarProxyOptions {
+  /**
+   * The id of the proxy's registration. With it, the agent knows that the proxy runs, and takes it
+   * out of the mesh's lists while its token is refused. Default: the agent is told nothing.
+   */
+  readonly proxyId?: string | undefined;
+}
+
 /**
  * The proxy of one service. It accepts callers whom intentions allow, and forwards them to the
  * service. It also opens a local port for each upstream that the service calls.
@@ -30,11 +40,19 @@ export class SidecarProxy {
   readonly #ports = new Map<string, Port>();
   /** Closed ports whose connections have not all ended yet. */
   readonly #draining = new Map<Port, Promise<void>>();
+  readonly #proxyId: string | undefined;
+  #stopHeartbeats: Cancel | undefined;
   #applied: Promise<void> = Promise.resolve();
   #isEnding = false;
   #inboundPort: number | undefined;
 
-  constructor(world: MeshWorld, service: string, ownDatacenter: string) {
+  constructor(
+    world: MeshWorld,
+    service: string,
+    ownDatacenter: string,
+    options: SidecarProxyOptions = {},
+  ) {
+    this.#proxyId = options.proxyId;
     this.#caller = new CallingService(world, service, ownDatacenter);
     this.#meter = new TrafficMeter(world.clock);
   }
@@ -53,6 +71,8 @@ export class SidecarProxy {
       await this.#caller.start();
       await this.apply(plan);
     });
+    if (this.#proxyId === undefined || this.#isEnding) return;
+    this.#stopHeartbeats ??= sendHeartbeats(this.#caller.world, this.#proxyId);
   }
 
   /**
@@ -71,6 +91,7 @@ export class SidecarProxy {
    */
   async drain(): Promise<void> {
     this.#isEnding = true;
+    this.#stopHeartbeats?.();
     await this.#applied.catch(() => undefined);
     await Promise.all(this.#close((key) => key.startsWith(INBOUND)));
     this.#close(() => true);
@@ -79,6 +100,7 @@ export class SidecarProxy {
 
   stop(): void {
     this.#isEnding = true;
+    this.#stopHeartbeats?.();
     this.#caller.stop();
     for (const port of [...this.#ports.values(), ...this.#draining.keys()]) port.stop();
     this.#ports.clear();

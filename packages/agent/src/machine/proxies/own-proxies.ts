@@ -37,7 +37,7 @@ export interface OwnProxiesOptions {
   /**
    * Creates the proxy of a service. The proxy calls the agent with the token that `token` returns.
    */
-  readonly createSidecar: (service: string, token: () => string) => Sidecar;
+  readonly createSidecar: (service: string, token: () => string, proxyId: string) => Sidecar;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly conditions?: Conditions;
@@ -138,7 +138,8 @@ export class OwnProxies {
     };
     const report = (outcome: ProxyOutcome): void => this.#onOutcome(id, outcome);
     const proxy =
-      running ?? new OwnProxy({ create: () => createSidecar(plan.service, token), clock, report });
+      running ??
+      new OwnProxy({ create: () => createSidecar(plan.service, token, id), clock, report });
     this.#supervised.set(id, { definition, proxy });
     proxy.follow(plan);
   }

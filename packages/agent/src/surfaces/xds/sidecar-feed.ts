@@ -9,6 +9,7 @@ import {
   type SidecarPlan,
   type SidecarRequest,
 } from '@konsul/mesh/core';
+import { type SidecarLink, tokenRefusal } from '../../machine/proxies/sidecar-states.js';
 import {
   type Authorities,
   accessResources,
@@ -35,6 +36,7 @@ interface Planned {
 export class SidecarFeed implements Feed {
   readonly #id: string;
   readonly #options: FeedOptions;
+  readonly #link: SidecarLink;
   readonly #followed: FollowedPlan;
   readonly #hosts: HostAddresses;
   readonly #translations = new Translations();
@@ -43,8 +45,12 @@ export class SidecarFeed implements Feed {
   #plan: SidecarPlan | undefined;
   #refusals = '';
   #hasCondition = false;
+  /** Why the last offer admits nobody. */
+  #closure: string | undefined;
+  #areRulesRefused = false;
 
-  constructor(id: string, options: FeedOptions) {
+  constructor(id: string, options: FeedOptions, link: SidecarLink) {
+    this.#link = link;
     this.#id = id;
     this.#options = options;
     this.#hosts = new HostAddresses(options, () => this.#publish());
@@ -62,11 +68,16 @@ export class SidecarFeed implements Feed {
 
   report(refusals: readonly Refusal[]): void {
     this.#refusals = refusalsText(refusals);
+    this.#areRulesRefused = refusals.some(({ type, name }) =>
+      CLOSED_RESOURCES.some((rules) => rules.type === type && rules.name === name),
+    );
+    this.#updateState();
     this.#updateCondition();
   }
 
   stop(): void {
     this.#followed.stop();
+    this.#link.end();
     this.#hosts.follow([]);
     if (this.#hasCondition) this.#options.conditions.clear('envoy-outdated', this.#id);
   }
@@ -78,12 +89,19 @@ export class SidecarFeed implements Feed {
     const access =
       sidecar.type === 'plan' ? sidecar.access : (sidecar.access ?? closedAccess(sidecar.message));
     if (sidecar.type === 'plan' && access.refusal === undefined) this.#accept(sidecar);
+    const { refusal } = access;
+    this.#closure =
+      refusal === undefined || sidecar.type === 'missing' || sidecar.type === 'invalid'
+        ? refusal
+        : tokenRefusal(refusal);
     try {
       onOffer(this.#offerOf(access, authorities));
     } catch (error) {
       onOffer({ resources: CLOSED_RESOURCES, isComplete: false });
+      this.#closure ??= 'its configuration cannot be translated for Envoy';
       onEnd('internal', `the plan cannot be translated: ${String(error)}`);
     }
+    this.#updateState();
     this.#updateCondition();
     if (sidecar.type === 'missing') onEnd('missing', sidecar.message);
     else if (sidecar.type === 'invalid' && this.#plan === undefined)
@@ -136,6 +154,14 @@ export class SidecarFeed implements Feed {
       ],
       isComplete: true,
     };
+  }
+
+  #updateState(): void {
+    const refused = this.#areRulesRefused ? 'Envoy refuses its access rules' : undefined;
+    const refusal = this.#closure ?? refused;
+    // Only the service's certificate proves that the token has the service's rights.
+    const isProven = this.#plan?.certificates !== undefined;
+    if (isProven || refusal !== undefined) this.#link.set({ refusal, isProven });
   }
 
   #updateCondition(): void {

@@ -25,6 +25,7 @@ import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable } from '../../config/certificate-files.js';
 import { grpcTlsOf } from '../../config/xds-settings.js';
 import { listenHost, openListener } from '../../kit/open-listener.js';
+import type { SidecarStates } from '../../machine/proxies/sidecar-states.js';
 import type { Conditions } from '../../telemetry/conditions.js';
 import { loadCertificate } from '../http/http-listeners.js';
 import { listenAt, type OpenPlace, placeText } from '../http/http-place.js';
@@ -48,6 +49,7 @@ export interface XdsListenersOptions {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly conditions: Conditions;
+  readonly sidecars: Pick<SidecarStates, 'link'>;
   readonly network?: Network | undefined;
   /** The way to the agent's API with a token. An empty one stands for the agent's default token. */
   readonly transportFor: (token: string) => Transport;
@@ -56,7 +58,7 @@ export interface XdsListenersOptions {
 /** The ports at which Envoy and gRPC clients get their configuration. */
 export class XdsListeners {
   readonly #options: XdsListenersOptions;
-  readonly #shared: Omit<XdsStreamOptions, 'followerFor' | 'sidecarRefusal'>;
+  readonly #shared: Omit<XdsStreamOptions, 'followerFor' | 'linkFor' | 'sidecarRefusal'>;
   readonly #ports: OpenPlace[] = [];
   readonly #secureServers: Http2SecureServer[] = [];
   readonly #streamLimits = new SourceLimits(() => this.#streamCountMax);
@@ -182,7 +184,7 @@ export class XdsListeners {
     headers: IncomingHttpHeaders,
     sidecarRefusal: string | undefined,
   ): void {
-    const { config, transportFor, metrics } = this.#options;
+    const { config, transportFor, metrics, sidecars } = this.#options;
     const bearer = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1];
     const token = String(headers['x-consul-token'] ?? bearer ?? '').trim();
     const newFollower = () =>
@@ -194,6 +196,7 @@ export class XdsListeners {
       ...this.#shared,
       // A key that was read for an earlier stream proves no right of this one.
       followerFor: (isProxy) => (isProxy && config.acl.isEnabled ? newFollower() : shared.follower),
+      linkFor: (proxyId) => sidecars.link(proxyId, token),
       sidecarRefusal,
     });
     metrics.gauge('xds.server.streams', this.#streams.add(served).size);

@@ -1,6 +1,7 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import type { PlanFollower } from '@konsul/mesh';
 import type { Cancel, Metrics } from '@konsul/runtime';
+import type { SidecarLink } from '../../machine/proxies/sidecar-states.js';
 import { ClientFeed } from './client-feed.js';
 import { type Feed, type FeedOptions, STATUS, type Status } from './feed.js';
 import { SidecarFeed } from './sidecar-feed.js';
@@ -15,6 +16,7 @@ const RETRY_MS = 10_000;
 export interface XdsStreamOptions extends Omit<FeedOptions, 'follower' | 'onOffer' | 'onEnd'> {
   /** Gives a follower that reads with the token of the stream. */
   readonly followerFor: (isProxy: boolean) => PlanFollower;
+  readonly linkFor: (proxyId: string) => SidecarLink;
   readonly metrics: Metrics;
   /** Set if this port hands out no keys. */
   readonly sidecarRefusal: string | undefined;
@@ -118,7 +120,9 @@ export class XdsStream {
     };
     this.#peer = {
       order,
-      feed: isProxy ? new SidecarFeed(nodeId, options) : new ClientFeed(options),
+      feed: isProxy
+        ? new SidecarFeed(nodeId, options, this.#options.linkFor(nodeId))
+        : new ClientFeed(options),
     };
     this.#cancel();
     this.#retryLater(order);

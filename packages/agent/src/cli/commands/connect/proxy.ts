@@ -46,7 +46,7 @@ async function runPlan(
   registerId: string | undefined,
 ): Promise<number> {
   const datacenter = await ownDatacenterOf(world);
-  const starting = startProxy(context.host, world, { plan, datacenter });
+  const starting = startProxy(context.host, world, { plan, datacenter, proxyId: registerId });
   const proxy = await withPortAdvice(starting, (error) => proxyFlagOf(plan, error));
   if (proxy === undefined) return 0;
   try {
@@ -96,7 +96,7 @@ async function runRegistered(context: CommandContext, world: World, id: string):
   try {
     const first = plan;
     if (typeof first === 'string') throw new AgentError('INVALID_USAGE', first);
-    const starting = startProxy(context.host, world, { plan: first, datacenter });
+    const starting = startProxy(context.host, world, { plan: first, datacenter, proxyId: id });
     proxy = await withPortAdvice(starting, (error) => proxySettingOf(first, error));
     if (proxy === undefined) return 0;
     if (plan !== first) apply();

@@ -1,5 +1,5 @@
 import { isDiscoveryError } from '@konsul/discovery';
-import { type MeshWorld, SidecarProxy } from '@konsul/mesh';
+import { type MeshWorld, SidecarProxy, type SidecarProxyOptions } from '@konsul/mesh';
 import type { ProxyPlan } from '@konsul/mesh/core';
 import { randomBetween } from '@konsul/runtime';
 import { apiErrorOf } from '../../attempt.js';
@@ -41,10 +41,14 @@ export async function waitForRights(
 export function startProxy(
   host: Pick<CliHost, 'onSignal' | 'pause'>,
   world: MeshWorld,
-  { plan, datacenter }: { readonly plan: ProxyPlan; readonly datacenter: string },
+  {
+    plan,
+    datacenter,
+    proxyId,
+  }: { readonly plan: ProxyPlan; readonly datacenter: string } & SidecarProxyOptions,
 ): Promise<SidecarProxy | undefined> {
   return repeatWhileTemporary(host, world, async (signal) => {
-    const proxy = new SidecarProxy(world, plan.service, datacenter);
+    const proxy = new SidecarProxy(world, plan.service, datacenter, { proxyId });
     const stop = (): void => proxy.stop();
     signal.addEventListener('abort', stop);
     try {

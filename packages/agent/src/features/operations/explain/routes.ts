@@ -14,6 +14,7 @@ import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
 import { dnsNameOfQuery } from './agent/named-query.js';
 import { compareOwnInstances } from './agent/own-instances.js';
+import { sidecarEvidence } from './agent/sidecar-evidence.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
 import { type Evidence, explanationOf, explanationView, withEvidence } from './explanation.js';
@@ -68,6 +69,7 @@ async function explain(
     ownConditions(inquiry),
     isDatacenter && !explanation.isWorking ? {} : reportedConditions(inquiry),
     compareOwnInstances(asked),
+    explanation.kinds.includes('service') ? sidecarEvidence(asked) : {},
   ]);
   const isUnknown = explanation.kinds.length === 0;
   const ofAgents = isUnknown ? told : told.map(withoutAbsences);

@@ -5,6 +5,7 @@ import type { RequestOptions } from '../../../../request/requester.js';
 import type { AgentConditions } from '../../../../telemetry/conditions.js';
 import type { LocalServices } from '../../../data/catalog/local-services.js';
 import type { RouteContext } from '../../../route-context.js';
+import type { OwnSidecars } from '../../sidecars/own-sidecars.js';
 import type { Evidence } from '../explanation.js';
 import type { Prober } from '../server/prober.js';
 
@@ -32,6 +33,7 @@ export interface ExplainingAgent {
   readonly authorizer: AgentAuthorizer;
   readonly prober: Pick<Prober, 'lookAt' | 'touch'>;
   readonly services: LocalServices;
+  readonly sidecars: OwnSidecars;
   readonly conditions: Pick<AgentConditions, 'list'>;
   readonly dns: {
     readonly isOn: boolean;

@@ -1,0 +1,62 @@
+import type { Logger } from '@konsul/runtime';
+import type { DataDirectory } from '../../config/data-directory.js';
+import { FileWriter } from '../file-writer.js';
+
+const NAME = 'sidecars.json';
+
+/** The facts about a sidecar that outlast a restart of its agent. */
+export interface KeptSidecar {
+  readonly id: string;
+  /** The SHA-256 of the token with which it last had the rights of its service. */
+  readonly tokenHash: string;
+  readonly closed?: { readonly reason: string; readonly sinceWallMs: number };
+}
+
+/** Keeps the sidecars in the data directory, if the agent has one. Failures are only logged. */
+export class SidecarFile {
+  readonly #directory: Pick<DataDirectory, 'path' | 'disk'> | undefined;
+  readonly #writer: FileWriter | undefined;
+  readonly #logger: Logger;
+  #text = '[]';
+
+  constructor(directory: Pick<DataDirectory, 'path' | 'disk'> | undefined, logger: Logger) {
+    this.#directory = directory;
+    this.#writer = directory && new FileWriter(directory.disk);
+    this.#logger = logger;
+  }
+
+  async read(): Promise<readonly KeptSidecar[]> {
+    if (this.#directory === undefined) return [];
+    const { disk, path } = this.#directory;
+    try {
+      if (!(await disk.list(path)).includes(NAME)) return [];
+      this.#text = new TextDecoder().decode(await disk.readFile(`${path}/${NAME}`));
+      return (JSON.parse(this.#text) as readonly KeptSidecar[]).filter(isWhole);
+    } catch (error) {
+      this.#logger.warn('the former states of the sidecars cannot be read', { error });
+      return [];
+    }
+  }
+
+  write(sidecars: readonly KeptSidecar[]): void {
+    const text = JSON.stringify(sidecars);
+    if (text === this.#text || this.#directory === undefined) return;
+    this.#text = text;
+    const change = { path: `${this.#directory.path}/${NAME}`, bytes: Buffer.from(text), after: [] };
+    this.#writer?.replace(change).catch((error: unknown) => {
+      this.#logger.warn('a restart will not know the states of the sidecars', { error });
+    });
+  }
+
+  async settled(): Promise<void> {
+    await this.#writer?.retry();
+    await this.#writer?.settled();
+  }
+}
+
+function isWhole({ id, tokenHash, closed }: KeptSidecar): boolean {
+  const isClosureWhole =
+    closed === undefined ||
+    (typeof closed.reason === 'string' && Number.isSafeInteger(closed.sinceWallMs));
+  return typeof id === 'string' && typeof tokenHash === 'string' && isClosureWhole;
+}
