@@ -1,5 +1,5 @@
 // Real Envoy and gRPC clients in two closed datacenters:
-//   npm run e2e -- envoy [--only access,traffic,grpc] [--seed 54] [--rounds 24]
+//   npm run e2e -- envoy [--only access,traffic,grpc,requests,faults] [--seed 54] [--rounds 24]
 // Ends with 1 when a check fails.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,12 +8,20 @@ import { parseArgs } from 'node:util';
 import { findPrograms } from '../test-support/processes/programs.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { testAccess } from './envoy/access.mjs';
+import { testFaults } from './envoy/faults.mjs';
 import { testGrpc } from './envoy/grpc.mjs';
 import { Mesh } from './envoy/mesh.mjs';
+import { testRequests } from './envoy/requests.mjs';
 import { testTraffic } from './envoy/traffic.mjs';
 import { step } from './peers/peer-test.mjs';
 
-const PARTS = { access: testAccess, traffic: testTraffic, grpc: testGrpc };
+const PARTS = {
+  access: testAccess,
+  traffic: testTraffic,
+  grpc: testGrpc,
+  requests: testRequests,
+  faults: testFaults,
+};
 
 const envoy = findPrograms('envoy')?.envoy;
 if (envoy !== undefined && isInOwnNetwork()) {

@@ -40,7 +40,7 @@ const TESTS = [
   ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
   ['demo', 2, '`konsul demo` with each network model'],
   ['election', 6, 'three copies of a service elect a leader, while all are killed and paused'],
-  ['envoy', 3, 'real Envoy: the same access as the built-in proxy, and changes under load'],
+  ['envoy', 7, 'real Envoy: the same access as the built-in proxy, changes under load, faults'],
   ['explain', 5, 'whether `konsul explain` names the causes of many faults'],
   ['failover', 8, 'the primary datacenter is killed and cut off, and another is elected'],
   ['failover-upgrade', 3, 'a federation that has failed over is upgraded by datacenters'],

@@ -43,7 +43,7 @@ jobs:
       - run: npm run e2e -- cluster
       - run: npm run e2e -- serving
       - run: npm run e2e -- election
-      - run: npm run e2e -- envoy
+      - run: sudo apt-get install -y nftables && npm run e2e -- envoy
       - run: npm run e2e -- fleet
       - run: npm run e2e -- failover
       - run: npm run e2e -- failover --witness

@@ -1,8 +1,9 @@
 // Two closed datacenters with xDS, and services with real proxies in them.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, get } from 'node:http';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import {
   endProgram,
   eventually,
@@ -24,6 +25,15 @@ export async function listening(server) {
   return server.address().port;
 }
 
+export async function call(port, path = '/', options = {}) {
+  const signal = AbortSignal.timeout(10_000);
+  const [response] = await once(
+    get({ host: '127.0.0.1', port, path, signal, agent: false, ...options }),
+    'response',
+  );
+  return { status: response.statusCode, headers: response.headers, body: await text(response) };
+}
+
 export function startHttp(onRequest) {
   return listening(createServer({ keepAliveTimeout: 0 }, onRequest));
 }
@@ -32,18 +42,16 @@ export function startHttp(onRequest) {
 class Site {
   #mesh;
 
-  constructor(mesh, datacenter) {
+  constructor(mesh, datacenter, number = 11) {
     this.#mesh = mesh;
     const xds = { xds: { enabled: true }, ports: { grpc: 8502 } };
-    this.agent = datacenter.newAgent('client', 11, xds);
+    this.agent = datacenter.newAgent('client', number, xds);
     this.api = mesh.fleet.callerAt(this.agent);
   }
 
   /** Registers a service with its sidecar. @returns the sidecar's address, and its `token`. */
   async register(service, proxy = {}) {
     const { Name, ID = Name } = service;
-    const identity = { ServiceIdentities: [{ ServiceName: Name }] };
-    const token = await this.api.ok('PUT acl/token', identity);
     const place = { host: this.agent.host, port: nextPort() };
     const Checks = [
       { Name: 'listening', TCP: `${place.host}:${place.port}`, Interval: '500ms' },
@@ -51,14 +59,23 @@ class Site {
     ];
     const Connect = { SidecarService: { Port: place.port, Proxy: proxy, Checks } };
     await this.api.ok('PUT agent/service/register', { ...service, Connect });
+    return { ...place, id: ID, ...(await this.newToken(Name)) };
+  }
+
+  /** @returns a `token` of a service, and the `api` that calls with it. */
+  async newToken(ServiceName) {
+    const token = await this.api.ok('PUT acl/token', { ServiceIdentities: [{ ServiceName }] });
     const api = this.api.withToken(token.SecretID);
     await eventually('the token is known', () => api.get('acl/token/self'));
-    return { ...place, id: ID, token, api };
+    return { token, api };
   }
 
   /** Registers a service, and runs Envoy for it with a token of that service. */
   async startEnvoy(service, proxy) {
-    const sidecar = await this.register(service, proxy);
+    return await this.runEnvoy(await this.register(service, proxy));
+  }
+
+  async runEnvoy(sidecar) {
     const [{ fleet, envoy }, admin] = [this.#mesh, `127.0.0.1:${nextPort()}`];
     const name = `${this.agent.name}-${sidecar.id}-envoy`;
     const line = `connect envoy -sidecar-for=${sidecar.id} -admin-bind=${admin} -bootstrap`;
@@ -73,8 +90,8 @@ class Site {
     return { ...sidecar, stats, stop: () => endProgram(child) };
   }
 
-  async startBuiltIn(service) {
-    const sidecar = await this.register(service);
+  async startBuiltIn(service, proxy) {
+    const sidecar = await this.register(service, proxy);
     const { stop } = sidecar.api.launch(
       sidecar.id,
       `connect proxy -sidecar-for=${sidecar.id} -drain-time=0s`,
@@ -122,6 +139,14 @@ export class Mesh {
     await Promise.all([this.dc1, this.dc2].map(({ agent }) => agent.start()));
     for (const site of [this.dc1, this.dc2])
       await eventually('certificates are issued', () => site.identityOf('probe'));
+  }
+
+  /** Starts one more client agent in dc1. */
+  async addSite(number) {
+    const site = new Site(this, this.fleet.dc1, number);
+    await site.agent.start();
+    await eventually('certificates are issued', () => site.identityOf('probe'));
+    return site;
   }
 
   write(Kind, Name, fields) {

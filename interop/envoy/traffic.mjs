@@ -1,13 +1,11 @@
 // Calls through two Envoys: the features of routers, and changes under load.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { Agent, get } from 'node:http';
+import { Agent } from 'node:http';
 import { createServer } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { step } from '../peers/peer-test.mjs';
-import { listening, nextPort, startHttp } from './mesh.mjs';
+import { call, listening, nextPort, startHttp } from './mesh.mjs';
 
 const WAIT_MS = 30_000;
 const SUBSETS = Object.fromEntries(
@@ -32,15 +30,6 @@ const VARIABLES = [
     ['ADDRESS', 'ADDRESS_WITHOUT_PORT', 'PORT'].map((part) => `${end}_${part}`),
   ),
 ];
-
-async function call(port, path = '/', options = {}) {
-  const signal = AbortSignal.timeout(10_000);
-  const [response] = await once(
-    get({ host: '127.0.0.1', port, path, signal, agent: false, ...options }),
-    'response',
-  );
-  return { status: response.statusCode, headers: response.headers, body: await text(response) };
-}
 
 function startShop(name) {
   let callCount = 0;

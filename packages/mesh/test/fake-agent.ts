@@ -2,7 +2,7 @@ import type { AgentAnswer, AgentApi, AgentCall } from '@konsul/discovery';
 import type { AccessDecision } from '../src/index.js';
 
 /** Query parameters that the fake ignores when it looks up the answer for a path. */
-const READ_PARAMETERS = ['index', 'wait', 'hash', 'passing'];
+const READ_PARAMETERS = ['index', 'wait', 'hash'];
 
 /** The part of an agent's API that proxies and gateways use, in memory. */
 export class FakeAgent implements AgentApi {

@@ -254,3 +254,18 @@ describe('HTTP/2 under an intention with permissions', () => {
     expect(seen).toEqual([]);
   });
 });
+
+test("a service gets its caller's certificate, and never the caller's own header", async () => {
+  const name = 'x-forwarded-client-cert';
+  const http1 = await guarded(createServer(({ headers }, response) => response.end(headers[name])));
+  const http2 = await guarded(
+    createHttp2Server(({ headers }, response) => response.end(String(headers[name]))),
+  );
+  const real = /^Hash=[0-9a-f]{64};URI=spiffe:[^,;]+\/svc\/web$/;
+  const answer = await allOf(openTo(http1.port).end(get('/public', `${name}: URI=forged\r\n`)));
+  expect(String(answer).split('\r\n\r\n')[1]).toMatch(real);
+  const session = connect(`http://${HOST}:${http2.port}`);
+  expect(await text(session.request({ ':path': '/public', [name]: 'URI=forged' }))).toMatch(real);
+  expect(session.remoteSettings.maxConcurrentStreams).toBe(10_000);
+  session.destroy();
+});

@@ -18,7 +18,7 @@ export class TableSource implements PlanSource {
   }
 
   read(route: string, params: object = {}, query: object = {}): Reading<never> | undefined {
-    const options = { params, query: { ...query, passing: false, stale: false } };
+    const options = { params, query: { ...query, stale: false } };
     const path = buildRequest(route, options as never).target.slice('/v1/'.length);
     this.asked.add(path);
     const value = this.#answers[path];

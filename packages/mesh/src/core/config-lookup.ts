@@ -3,7 +3,7 @@ import type { DefaultsEntry } from './gateway-mode.js';
 import type { Protocol } from './mesh-plan.js';
 import type { PlanSource, Reading } from './plan-source.js';
 import type { ExposeSettings } from './registered-proxy.js';
-import type { ResolverEntry } from './targets.js';
+import { type ResolverEntry, type Selection, selectionOf } from './targets.js';
 
 /** The settings of a service for its calls to one upstream, or to all. */
 export interface UpstreamDefaults {
@@ -48,17 +48,17 @@ export function readDefaults(
   return source.read('GET /v1/config/:kind/:name', { kind, name: service ?? 'global' });
 }
 
-/** The filter of a subset: empty if it has all instances, undefined if the resolver lacks it. */
-export function subsetFilter(
+/** The conditions of a subset; undefined if the resolver lacks it. */
+export function subsetSelection(
   resolver: ResolverEntry | undefined,
   subset: string,
-): string | undefined {
-  if (subset === '') return '';
+): Selection | undefined {
+  if (subset === '') return { filter: '' };
   const subsets = Object.entries(resolver?.Subsets ?? {});
   const found =
     subsets.find(([name]) => name === subset) ??
     subsets.find(([name]) => name.toLowerCase() === subset.toLowerCase());
-  return found && (found[1]?.Filter ?? '');
+  return found && selectionOf(found[1]);
 }
 
 /** The first protocol that is set, the one of `proxy-defaults` last. An unknown one counts as `tcp`. */

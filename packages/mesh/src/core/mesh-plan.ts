@@ -90,7 +90,7 @@ export interface TargetPlan extends Target {
   readonly connectTimeoutMs: number;
   /** Only Envoy gets it. */
   readonly balancing?: BalancingPlan;
-  /** Only healthy ones, and none if a region forbids the call. */
+  /** Only those that may get calls, and none if a region forbids the call. */
   readonly addresses: readonly WeightedPlace[];
   /** Whether the addresses are those of gateways. */
   readonly isThroughGateway: boolean;

@@ -6,7 +6,7 @@ import {
   itemsOf,
   readDefaults,
   type ServiceDefaults,
-  subsetFilter,
+  subsetSelection,
   type UpstreamDefaults,
 } from './config-lookup.js';
 import { defaultGatewayMode, type GatewayMode } from './gateway-mode.js';
@@ -185,11 +185,12 @@ function targetsOf(
   try {
     for (const datacenter of datacenters.length === 0 ? [calling.datacenter] : datacenters) {
       for (const one of resolveTargets({ service, subset, datacenter }, resolverOf)) {
-        const filter = subsetFilter(resolverOf(one.service), one.subset);
+        const selection = subsetSelection(resolverOf(one.service), one.subset);
         // A subset without a definition has no filter, so it would match all instances.
-        if (filter === undefined) {
+        if (selection === undefined) {
           reason ??= `no service-resolver defines the subset "${one.subset}" of "${one.service}"`;
-        } else targets.set(nameOf(one.service, one.subset, one.datacenter), { ...one, filter });
+        } else
+          targets.set(nameOf(one.service, one.subset, one.datacenter), { ...one, ...selection });
       }
     }
   } catch (error) {

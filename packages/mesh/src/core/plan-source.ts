@@ -3,15 +3,20 @@ import type { RegisteredProxy } from './registered-proxy.js';
 
 /** An instance in a list of the API. */
 export interface ListedInstance {
-  readonly Node: { readonly Address: string };
+  readonly Node: {
+    readonly Address: string;
+    readonly TaggedAddresses?: Readonly<Record<string, string>> | null;
+  };
   readonly Service: {
     readonly Address: string;
     readonly Port: number;
     readonly TaggedAddresses?: Readonly<
       Record<string, { readonly Address: string; readonly Port: number }>
     >;
-    readonly Weights?: { readonly Passing: number };
+    readonly Weights?: { readonly Passing: number; readonly Warning?: number };
   };
+  /** The checks of the instance and of its node. */
+  readonly Checks?: readonly { readonly Status: string }[] | null;
 }
 
 /** An intention in a list of the API. */

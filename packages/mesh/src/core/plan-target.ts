@@ -1,5 +1,6 @@
 import type { GatewayMode } from './gateway-mode.js';
 import { identityUri } from './identity.js';
+import { placesOf } from './listed-places.js';
 import type {
   BalancingPlan,
   Calling,
@@ -25,17 +26,7 @@ export interface TargetRequest {
 interface List {
   readonly reading: Reading<readonly ListedInstance[]> | undefined;
   readonly isOfGateways: boolean;
-  readonly isFar: boolean;
-}
-
-/** The address of an instance. Another datacenter prefers its WAN address. */
-export function placeOf({ Node, Service }: ListedInstance, isFar: boolean): WeightedPlace {
-  const wan = isFar ? Service.TaggedAddresses?.['wan'] : undefined;
-  return {
-    host: wan?.Address || Service.Address || Node.Address,
-    port: wan?.Port || Service.Port,
-    weight: Service.Weights?.Passing || 1,
-  };
+  readonly places: readonly WeightedPlace[];
 }
 
 export function isFarFrom(calling: Calling, { datacenter }: Pick<Target, 'datacenter'>): boolean {
@@ -79,7 +70,7 @@ export function planTarget(source: PlanSource, request: TargetRequest): TargetPl
   const readings = [region, ...[...gateways, ...direct].map(({ reading }) => reading)];
   if (region === undefined || readings.includes(undefined)) return undefined;
 
-  const isFilled = ({ reading }: List): boolean => Boolean(reading?.value?.length);
+  const isFilled = ({ places }: List): boolean => places.length > 0;
   // An agent without the route knows no regions.
   const isForbidden = region.value?.Allowed === false;
   // Servers refuse a forbidden list of instances themselves, so only gateways need the region's word.
@@ -90,7 +81,7 @@ export function planTarget(source: PlanSource, request: TargetRequest): TargetPl
   const error = readings.find((reading) => reading?.error)?.error;
   return {
     ...emptyTarget(request),
-    addresses: list?.reading?.value?.map((entry) => placeOf(entry, list.isFar)) ?? [],
+    addresses: list?.places ?? [],
     isThroughGateway: list?.isOfGateways ?? false,
     isKnown: isForbidden || error === undefined,
     problem: isForbidden ? { message: region.value?.Reason ?? '' } : problemOf(error),
@@ -102,14 +93,15 @@ function instancesOf(source: PlanSource, { calling, target }: TargetRequest): Li
   const reading = source.read(
     calling.proxy === 'none' ? 'GET /v1/health/service/*name' : 'GET /v1/health/connect/*name',
     { name: target.service },
-    { passing: true, dc: isFar && target.datacenter, filter: target.filter || undefined },
+    { dc: isFar && target.datacenter, filter: target.filter || undefined },
   );
-  return { reading, isOfGateways: false, isFar };
+  const places = placesOf(reading?.value, { isFar, isOnlyPassing: target.isOnlyPassing });
+  return { reading, isOfGateways: false, places };
 }
 
 function gatewaysTo(source: PlanSource, { target, gatewayMode }: TargetRequest): List {
   const isFar = gatewayMode !== 'local';
-  const query = { passing: true, dc: isFar && target.datacenter };
+  const query = { dc: isFar && target.datacenter };
   const reading = source.read('GET /v1/health/service/*name', { name: 'mesh-gateway' }, query);
-  return { reading, isOfGateways: true, isFar };
+  return { reading, isOfGateways: true, places: placesOf(reading?.value, { isFar }) };
 }

@@ -47,6 +47,40 @@ test('a target has its server name, its identity, its timeout and its WAN addres
   expect(shareOf(answers, { subset: 'V2' })?.targets[0]?.filter).toBe('two');
 });
 
+test('a warning gives an instance its weight for warnings, unless its subset has OnlyPassing', () => {
+  const instance = (Address: string, statuses: readonly string[], Warning = 2) => ({
+    Node: { Address },
+    Service: { Address: '', Port: 80, Weights: { Passing: 5, Warning } },
+    Checks: statuses.map((Status) => ({ Status })),
+  });
+  const answers = {
+    'config/service-resolver': [{ Name: 'db', Subsets: { strict: { OnlyPassing: true } } }],
+    'health/connect/db': [
+      instance('well', ['passing']),
+      instance('warned', ['passing', 'warning']),
+      instance('weightless', ['warning'], 0),
+      instance('failed', ['warning', 'critical']),
+    ],
+  };
+  for (const proxy of ['built-in', 'envoy'] as const) {
+    expect(shareOf(answers, { proxy })?.targets[0]?.addresses).toEqual([
+      { host: 'well', port: 80, weight: 5 },
+      { host: 'warned', port: 80, weight: 2 },
+    ]);
+    expect(hostsOf(answers, { proxy, subset: 'STRICT' })).toEqual(['well']);
+  }
+});
+
+test("another datacenter calls the node's WAN address, unless the service has an address", () => {
+  const Node = { Address: 'lan', TaggedAddresses: { wan: 'wan' } };
+  const list = ['', 'own'].map((Address) => ({ Node, Service: { Address, Port: 80 } }));
+  const answers = { 'health/connect/db': list, 'health/connect/db?dc=dc2': list };
+  expect([hostsOf(answers), hostsOf(answers, TO_DC2)]).toEqual([
+    ['lan', 'own'],
+    ['wan', 'own'],
+  ]);
+});
+
 test.each([
   ['', 'remote'],
   ['none', 'instance'],

@@ -1,4 +1,5 @@
 import { entryNamed } from './config-lookup.js';
+import { placesOf } from './listed-places.js';
 import type {
   PlanProblem,
   SharePlan,
@@ -16,7 +17,7 @@ import {
   type UpstreamSettings,
 } from './plan-routing.js';
 import type { PlanAnswers, PlanSource, QueryResult, Reading } from './plan-source.js';
-import { emptyTarget, isFarFrom, placeOf, planTarget, problemOf } from './plan-target.js';
+import { emptyTarget, isFarFrom, planTarget, problemOf } from './plan-target.js';
 import { routeSettingsOf } from './request-routes.js';
 
 /**
@@ -91,7 +92,7 @@ export function queryShare(
   const { Service: service, Datacenter: datacenter, Nodes } = value;
   const target = { service, datacenter, subset: '', filter: '' };
   const connectTimeoutMs = connectTimeoutOf(context, entryNamed(resolvers, service));
-  const addresses = (Nodes ?? []).map((entry) => placeOf(entry, isFarFrom(calling, target)));
+  const addresses = placesOf(Nodes, { isFar: isFarFrom(calling, target) });
   const empty = emptyTarget({
     calling,
     target,

@@ -5,10 +5,13 @@ export interface Target {
   readonly subset: string;
   /** Condition of the subset in the filter language of the API; empty: every healthy instance. */
   readonly filter: string;
+  /** Whether the subset leaves out instances with a warning. Default false. */
+  readonly isOnlyPassing?: boolean;
 }
 
 interface Subset {
   readonly Filter?: string;
+  readonly OnlyPassing?: boolean;
 }
 
 /** The fields by which a config entry points to other instances. */
@@ -62,7 +65,7 @@ export function resolveTargets(
   const resolve = ({ service, datacenter, subset }: Omit<Target, 'filter'>): Target => {
     const entry = entryOf(service) ?? {};
     const chosen = subset || entry.DefaultSubset || '';
-    return { service, datacenter, subset: chosen, filter: entry.Subsets?.[chosen]?.Filter ?? '' };
+    return { service, datacenter, subset: chosen, ...selectionOf(entry.Subsets?.[chosen]) };
   };
   let own = wanted;
   // Follow the redirect of each service once: it may lead to the service itself, or in a circle.
@@ -78,6 +81,16 @@ export function resolveTargets(
   const failover = failovers[first.subset] ?? failovers['*'];
   const others = !failover || isForeign(failover) ? [] : failoverPlaces(failover, own).map(resolve);
   return [first, ...others];
+}
+
+/** The conditions by which a subset selects instances. */
+export type Selection = Pick<Target, 'filter' | 'isOnlyPassing'>;
+
+export function selectionOf(subset: Subset | undefined): Selection {
+  return {
+    filter: subset?.Filter ?? '',
+    ...(subset?.OnlyPassing === true && { isOnlyPassing: true }),
+  };
 }
 
 function placeOf(next: Destination, from: Omit<Target, 'filter'>): Omit<Target, 'filter'> {

@@ -1,6 +1,7 @@
 import type { Answer, ServiceEntry } from '@konsul/client';
 import type { WeightedPlace } from '../core/index.js';
-import { placeOf } from '../core/plan-target.js';
+import { placesOf } from '../core/listed-places.js';
+import type { Selection } from '../core/targets.js';
 import { callAgent } from './agent-call.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -10,7 +11,7 @@ import type { MeshWorld } from './mesh-world.js';
  * of a datacenter.
  */
 export type GatewayList =
-  | { readonly type: 'service'; readonly name: string; readonly filter: string }
+  | ({ readonly type: 'service'; readonly name: string } & Selection)
   | { readonly type: 'gateways'; readonly name: string };
 
 /** A cached value of this age is refreshed when it is used. */
@@ -76,7 +77,10 @@ export class GatewayLists {
     const read = async (): Promise<readonly WeightedPlace[]> => {
       const answer = await readList(this.#world, list);
       const entries = answer.status === 200 ? answer.json() : [];
-      const places = entries.map((entry) => placeOf(entry, list.type === 'gateways'));
+      const places = placesOf(
+        entries,
+        list.type === 'gateways' ? { isFar: true } : { ...list, isFar: false },
+      );
       if (places.length === 0) this.#known.delete(key);
       else this.#known.set(key, { places, readAtMs: this.#world.clock.nowMs() });
       return places;
@@ -112,7 +116,8 @@ export class GatewayLists {
 }
 
 function keyOf(list: GatewayList): string {
-  return JSON.stringify([list.type, list.name, list.type === 'service' && (list.filter || '')]);
+  const selection = list.type === 'service' && [list.filter || '', list.isOnlyPassing];
+  return JSON.stringify([list.type, list.name, selection]);
 }
 
 function readList(world: MeshWorld, list: GatewayList): Promise<Answer<readonly ServiceEntry[]>> {
@@ -120,12 +125,12 @@ function readList(world: MeshWorld, list: GatewayList): Promise<Answer<readonly 
   if (list.type === 'gateways') {
     const call = {
       params: { name: 'mesh-gateway' },
-      query: { passing: true, dc: list.name },
+      query: { dc: list.name },
       accepts,
     };
     return callAgent(world, 'GET /v1/health/service/*name', call);
   }
-  const query = { passing: true, filter: list.filter || undefined };
+  const query = { filter: list.filter || undefined };
   return callAgent(world, 'GET /v1/health/connect/*name', {
     params: { name: list.name },
     query,

@@ -5,6 +5,9 @@ export const HEADER_BYTES_MAX: number = 60 * 1024;
 /** The time after which an idle connection is closed, as in Envoy. */
 export const IDLE_MS_MAX = 3_600_000;
 
+/** Tells the service the certificate of the caller. A caller's own value is never passed on. */
+export const CLIENT_CERT_HEADER = 'x-forwarded-client-cert';
+
 export const DENIED = 'An intention denies this request';
 export const NO_ANSWER = 'The service does not answer';
 
@@ -12,6 +15,8 @@ export const NO_ANSWER = 'The service does not answer';
 export interface GuardedCaller {
   /** Where the service listens. */
   readonly local: LocalPlace;
+  /** The value of {@link CLIENT_CERT_HEADER}. */
+  readonly clientCert: string;
   /**
    * Judges a request, which must be allowed in each of the given forms. An allowed request is judged
    * again at each change of the intentions, until `running` closes.

@@ -10,6 +10,7 @@ import { Http1Relay } from './http1-relay.js';
 import { relayHttp2 } from './http2-relay.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
+import { peerUri } from './service-identity.js';
 
 /** The first bytes of every HTTP/2 connection. No HTTP/1 method has this name. Source: RFC 9113. */
 const HTTP2_START = 'PRI ';
@@ -46,6 +47,7 @@ export class HttpGuard {
     const service = this.#service;
     const caller: GuardedCaller = {
       local: this.#local,
+      clientCert: clientCertOf(socket),
       warn: (error) => this.#warn({ service, error }),
       admit: (forms, running) => {
         const isAllowed = this.#allows(guarded.decision, forms);
@@ -83,6 +85,14 @@ export class HttpGuard {
       return false;
     }
   }
+}
+
+/** Describes the caller's certificate in the form of Envoy's `x-forwarded-client-cert`. */
+function clientCertOf(socket: TLSSocket): string {
+  const hash = socket.getPeerX509Certificate()?.fingerprint256.replaceAll(':', '') ?? '';
+  // A service's name must not be able to add a field.
+  const uri = peerUri(socket).replace(/[^!-~]|[;=]/g, encodeURIComponent);
+  return `Hash=${hash.toLowerCase()};URI=${uri}`;
 }
 
 /** Shows the first bytes of a connection, and leaves them unread. Closes it if it ends without any. */

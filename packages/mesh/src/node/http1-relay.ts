@@ -10,6 +10,7 @@ import {
 import type { Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 import {
+  CLIENT_CERT_HEADER,
   DENIED,
   type GuardedCaller,
   HEADER_BYTES_MAX,
@@ -157,7 +158,12 @@ function forward(request: CallerRequest, response: ServerResponse, connection: C
     passed = sendRequest({
       ...('path' in local ? { socketPath: local.path } : local),
       ...{ agent, method: request.method, path: request.url, maxHeaderSize: HEADER_BYTES_MAX },
-      headers: [...endToEnd(request), ...(request.upgrade ? TO_WEBSOCKET : [])] as never,
+      headers: [
+        ...endToEnd(request, [CLIENT_CERT_HEADER]),
+        CLIENT_CERT_HEADER,
+        caller.clientCert,
+        ...(request.upgrade ? TO_WEBSOCKET : []),
+      ] as never,
     });
   } catch (error) {
     fail(error);

@@ -12,6 +12,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import type { RequestHead } from '../core/index.js';
 import { TCP_OPTIONS } from './dial.js';
 import {
+  CLIENT_CERT_HEADER,
   DENIED,
   type GuardedCaller,
   HEADER_BYTES_MAX,
@@ -22,9 +23,18 @@ import { pairsOf } from './http1-headers.js';
 
 const { NGHTTP2_FLAG_END_STREAM: END_STREAM, NGHTTP2_INTERNAL_ERROR: INTERNAL_ERROR } = constants;
 
+/** A gRPC channel keeps one stream for each of its watches. */
+const STREAM_COUNT_MAX = 10_000;
+
 const OPTIONS = {
+  /** In megabytes. Node refuses new streams above it. */
+  maxSessionMemory: 100,
   maxHeaderListPairs: 2000,
-  settings: { maxHeaderListSize: HEADER_BYTES_MAX, maxConcurrentStreams: 1000, enablePush: false },
+  settings: {
+    maxHeaderListSize: HEADER_BYTES_MAX,
+    maxConcurrentStreams: STREAM_COUNT_MAX,
+    enablePush: false,
+  },
 };
 
 type Headers = Readonly<Record<string, string[]>>;
@@ -48,7 +58,7 @@ export function relayHttp2(socket: Socket, caller: GuardedCaller): void {
     else if (!caller.admit(formsOf(headers, hosts), stream)) answer(stream, 403, DENIED);
     else {
       const authority = hosts.length > 0 && { ':authority': hosts };
-      const sent = { ...headers, ...authority };
+      const sent = { ...headers, ...authority, [CLIENT_CERT_HEADER]: [caller.clientCert] };
       forward(stream, sent, { service, hasBody: !(flags & END_STREAM) }).catch((error: unknown) => {
         if (!stream.closed) caller.warn(error);
         answer(stream, 502, NO_ANSWER);

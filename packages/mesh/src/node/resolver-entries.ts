@@ -1,6 +1,7 @@
 import type { ConfigEntry } from '@konsul/client';
 import type { FollowedValue } from '@konsul/discovery';
-import { entryNamed, subsetFilter } from '../core/config-lookup.js';
+import { entryNamed, subsetSelection } from '../core/config-lookup.js';
+import type { Selection } from '../core/targets.js';
 import { followAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
 
@@ -26,11 +27,8 @@ export class ResolverEntries {
     this.#followed.stop();
   }
 
-  /**
-   * Returns the filter expression of a subset. It is empty if the subset has all instances, and
-   * undefined if no entry defines the subset.
-   */
-  filterOf(service: string, subset: string): string | undefined {
-    return subsetFilter(entryNamed(this.#entries, service), subset);
+  /** Undefined if no entry defines the subset. */
+  selectionOf(service: string, subset: string): Selection | undefined {
+    return subsetSelection(entryNamed(this.#entries, service), subset);
   }
 }

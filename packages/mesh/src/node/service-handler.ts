@@ -99,9 +99,9 @@ export class ServiceHandler {
       throw error;
     });
     await this.#resolversRead;
-    const filter = this.#resolvers.filterOf(service, subset);
-    const name = filter === undefined ? `${subset}.${service}` : service;
-    return { type: 'service', name, filter: filter ?? '' };
+    const selection = this.#resolvers.selectionOf(service, subset);
+    const name = selection === undefined ? `${subset}.${service}` : service;
+    return { type: 'service', name, filter: '', ...selection };
   }
 
   /**

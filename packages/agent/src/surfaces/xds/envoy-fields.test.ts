@@ -15,6 +15,7 @@ const FILES = [
 /** gRPC's copy of the API lacks these, so only the test with Envoy checks them. */
 const NOT_IN_GRPC = [
   'Close',
+  'GrpcBridge',
   'HttpOptions',
   'HttpVersion',
   'OtherHosts',

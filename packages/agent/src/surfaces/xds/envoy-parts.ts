@@ -70,9 +70,12 @@ export function meshTls(trusted: keyof typeof SECRETS, peer?: Message<'Text'>): 
   };
 }
 
+/** Envoy's default of 1,024 would make the further calls of a gRPC channel wait. */
+const ALL_STREAMS: Message<'Http2'> = { maxConcurrentStreams: 2 ** 31 - 1 };
+
 export function protocolOptionsOf(protocol: Protocol): Message<'Cluster'> {
   if (protocol !== 'http2' && protocol !== 'grpc') return {};
-  const value = anyOf('HttpOptions', { explicitHttpConfig: { http2ProtocolOptions: {} } });
+  const value = anyOf('HttpOptions', { explicitHttpConfig: { http2ProtocolOptions: ALL_STREAMS } });
   return { typedExtensionProtocolOptions: { key: `envoy.${FULL_NAMES.HttpOptions}`, value } };
 }
 
@@ -89,6 +92,23 @@ export function httpManager(
     generateRequestId: false,
     // By default, Envoy ends a request that is silent for five minutes.
     streamIdleTimeout: 0,
+  };
+}
+
+/** Reads the requests to a service of the mesh, in any version of HTTP. */
+export function serviceManager(
+  name: string,
+  protocol: Protocol,
+  {
+    filters = [],
+    http1,
+  }: { readonly filters?: readonly Message<'Filter'>[]; readonly http1: Message<'Http1'> },
+): Message<'Http'> {
+  const bridge = protocol === 'grpc' ? [plugin('GrpcBridge', {})] : [];
+  return {
+    ...httpManager(name, [...filters, ...bridge]),
+    httpProtocolOptions: { ...http1, acceptHttp_10: true },
+    http2ProtocolOptions: ALL_STREAMS,
   };
 }
 

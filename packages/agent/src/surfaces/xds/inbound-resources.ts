@@ -19,20 +19,32 @@ import {
   meshTls,
   plugin,
   protocolOptionsOf,
+  serviceManager,
   statNameOf,
   virtualHostOf,
 } from './envoy-parts.js';
+import { LISTENER_KEEPALIVE } from './keepalive.js';
 import type { Resource } from './resource.js';
 import { resourceOf } from './xds-wire.js';
 
-export type InboundPorts = Pick<SidecarPlan, 'inbound' | 'healthPort' | 'exposed' | 'access'>;
+export interface InboundPorts
+  extends Pick<SidecarPlan, 'inbound' | 'healthPort' | 'exposed' | 'access'> {
+  readonly hasKeepalive: boolean;
+}
+
+const SANITIZE_SET = 3;
+/** Replaces a caller's own `x-forwarded-client-cert` by the details of its certificate. */
+const CLIENT_CERT: Message<'Http'> = {
+  forwardClientCertDetails: SANITIZE_SET,
+  setCurrentClientCertDetails: { subject: true, cert: true, chain: true, dns: true, uri: true },
+};
 
 export function inboundResources(
   ports: InboundPorts,
   trustDomain: string,
   addressesOf: AddressesOf,
 ): readonly Resource[] {
-  const { inbound, healthPort, exposed, access } = ports;
+  const { inbound, healthPort, exposed, access, hasKeepalive } = ports;
   const resources = exposedResources(exposed, addressesOf);
   const listen = inbound?.listen ?? healthPort;
   if (listen === undefined) return resources;
@@ -42,11 +54,10 @@ export function inboundResources(
   return [
     ...resources,
     ...(inbound ? [localCluster(LOCAL_APP, inbound, addressesOf)] : []),
-    resourceOf(
-      'Listener',
-      `${PUBLIC_ROUTES}:${placeText(listen)}`,
-      listenerAt(listen, chain, addressesOf),
-    ),
+    resourceOf('Listener', `${PUBLIC_ROUTES}:${placeText(listen)}`, {
+      ...listenerAt(listen, chain, addressesOf),
+      ...(hasKeepalive && LISTENER_KEEPALIVE),
+    }),
   ];
 }
 
@@ -72,13 +83,18 @@ function publicChain(
       transportSocket: secured(meshTls('callers')),
     };
   }
-  const manager = httpManager(PUBLIC_ROUTES, [ACCESS_FILTER]);
+  const manager = serviceManager(PUBLIC_ROUTES, protocol, {
+    filters: [ACCESS_FILTER],
+    http1: { allowAbsoluteUrl: false },
+  });
+  const alpnProtocols = protocol === 'http' ? ['http/1.1'] : ['h2', 'http/1.1'];
   return {
-    filters: plugin('Http', { ...manager, httpProtocolOptions: { allowAbsoluteUrl: false } }),
+    filters: plugin('Http', { ...manager, ...CLIENT_CERT }),
     // The prefix keeps out agents and gateways, whose certificates have the same roots.
-    transportSocket: secured(
-      meshTls('roots', { prefix: `spiffe://${trustDomain}/ns/default/dc/` }),
-    ),
+    transportSocket: secured({
+      ...meshTls('roots', { prefix: `spiffe://${trustDomain}/ns/default/dc/` }),
+      alpnProtocols,
+    }),
   };
 }
 
@@ -112,7 +128,8 @@ function exposedResources(
     const name = `exposed_paths:${text}`;
     // After an upgrade, the caller's bytes would reach the service unchecked.
     const own = { rds: undefined, upgradeConfigs: undefined, routeConfig: virtualHostOf(routes) };
-    const filters = plugin('Http', { ...httpManager(name), ...own });
+    const httpProtocolOptions = { acceptHttp_10: true, defaultHostForHttp_10: 'localhost' };
+    const filters = plugin('Http', { ...httpManager(name), ...own, httpProtocolOptions });
     return resourceOf('Listener', name, listenerAt(listen, { filters }, addressesOf));
   });
   return [...exposed.map((one) => localCluster(clusterOf(one), one, addressesOf)), ...listeners];

@@ -32,11 +32,16 @@ interface Planned {
   readonly authorities: Authorities | undefined;
 }
 
+export interface SidecarFeedOptions extends FeedOptions {
+  readonly link: SidecarLink;
+  /** Whether the bootstrap asks for keepalive at the public port. */
+  readonly hasKeepalive: boolean;
+}
+
 /** Keeps the configuration of an Envoy that runs as a registered sidecar. */
 export class SidecarFeed implements Feed {
   readonly #id: string;
-  readonly #options: FeedOptions;
-  readonly #link: SidecarLink;
+  readonly #options: SidecarFeedOptions;
   readonly #followed: FollowedPlan;
   readonly #hosts: HostAddresses;
   readonly #translations = new Translations();
@@ -49,8 +54,7 @@ export class SidecarFeed implements Feed {
   #closure: string | undefined;
   #areRulesRefused = false;
 
-  constructor(id: string, options: FeedOptions, link: SidecarLink) {
-    this.#link = link;
+  constructor(id: string, options: SidecarFeedOptions) {
     this.#id = id;
     this.#options = options;
     this.#hosts = new HostAddresses(options, () => this.#publish());
@@ -77,7 +81,7 @@ export class SidecarFeed implements Feed {
 
   stop(): void {
     this.#followed.stop();
-    this.#link.end();
+    this.#options.link.end();
     this.#hosts.follow([]);
     if (this.#hasCondition) this.#options.conditions.clear('envoy-outdated', this.#id);
   }
@@ -143,7 +147,13 @@ export class SidecarFeed implements Feed {
     if (upstreams === undefined || !this.#hosts.follow(allHostsOf(plan)))
       return { resources, isComplete: false };
     const { addressesOf } = this.#hosts;
-    const ports = { inbound, healthPort, exposed, access };
+    const ports = {
+      inbound,
+      healthPort,
+      exposed,
+      access,
+      hasKeepalive: this.#options.hasKeepalive,
+    };
     return {
       resources: [
         ...resources,
@@ -161,7 +171,7 @@ export class SidecarFeed implements Feed {
     const refusal = this.#closure ?? refused;
     // Only the service's certificate proves that the token has the service's rights.
     const isProven = this.#plan?.certificates !== undefined;
-    if (isProven || refusal !== undefined) this.#link.set({ refusal, isProven });
+    if (isProven || refusal !== undefined) this.#options.link.set({ refusal, isProven });
   }
 
   #updateCondition(): void {

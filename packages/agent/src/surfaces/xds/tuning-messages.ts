@@ -3,21 +3,25 @@ import type {
   BalancingPlan,
   EjectionPlan,
   HashKey,
+  ListeningUpstream,
   SharePlan,
-  UpstreamTuning,
 } from '@konsul/mesh/core';
 import type { Message } from './envoy-fields.js';
 import { breakersOf } from './envoy-parts.js';
 
 const POLICIES = { round_robin: 0, least_request: 1, ring_hash: 2, random: 3, maglev: 5 };
+/** Consul's limits. Below ten instances, Envoy then ejects none. */
+const CAUTIOUS = { failureCount: 5, ejectedPercentMax: 10 };
+const EAGER = { failureCount: 2, ejectedPercentMax: 100 };
 const EJECTION_MS = 5000;
 const EJECTION_MS_MAX = 30_000;
 
 export function tunedCluster(
-  { limits, ejection }: UpstreamTuning,
+  { limits, ejection, protocol, routes }: ListeningUpstream,
   balancing: BalancingPlan | undefined,
 ): Message<'Cluster'> {
   const { policy = 'least_request', choiceCount, ringSizeMin, ringSizeMax } = balancing ?? {};
+  const hasTimeouts = protocol !== 'tcp' && routes.some(({ requestTimeoutMs }) => requestTimeoutMs);
   return {
     lbPolicy: POLICIES[policy],
     ...(policy === 'least_request' && { leastRequestLbConfig: { choiceCount } }),
@@ -25,7 +29,7 @@ export function tunedCluster(
       ringHashLbConfig: { minimumRingSize: ringSizeMin, maximumRingSize: ringSizeMax },
     }),
     circuitBreakers: breakersOf(limits),
-    outlierDetection: outliersOf(ejection),
+    outlierDetection: outliersOf(ejection, hasTimeouts ? CAUTIOUS : EAGER),
   };
 }
 
@@ -52,14 +56,15 @@ export function hashPolicyOf({
 }
 
 /**
- * Failed connections always eject an instance, or a dead one would keep its calls until its check
- * fails. Its answers count only with a passive health check.
+ * Failed connections eject an instance, or a dead one would keep its calls until its check fails.
+ * Its answers count only with a passive health check. Envoy counts a request that times out as a
+ * failed connection, so an upstream with timeouts needs cautious `defaults`.
  */
-function outliersOf(check: EjectionPlan | undefined): Message<'Outliers'> {
+function outliersOf(check: EjectionPlan | undefined, defaults: typeof EAGER): Message<'Outliers'> {
   const baseEjectionTime = check?.ejectionMs ?? EJECTION_MS;
   return {
     splitExternalLocalOriginErrors: true,
-    consecutiveLocalOriginFailure: check?.failureCount ?? 2,
+    consecutiveLocalOriginFailure: check?.failureCount ?? defaults.failureCount,
     consecutive_5xx: check?.failureCount,
     enforcingConsecutive_5xx: check === undefined ? 0 : check.enforcedPercent,
     consecutiveGatewayFailure: check?.gatewayFailureCount,
@@ -69,6 +74,6 @@ function outliersOf(check: EjectionPlan | undefined): Message<'Outliers'> {
     interval: check?.intervalMs ?? 1000,
     baseEjectionTime,
     maxEjectionTime: Math.max(baseEjectionTime, EJECTION_MS_MAX),
-    maxEjectionPercent: check?.ejectedPercentMax ?? 100,
+    maxEjectionPercent: check?.ejectedPercentMax ?? (check ? 100 : defaults.ejectedPercentMax),
   };
 }

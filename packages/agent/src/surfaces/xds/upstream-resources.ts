@@ -12,9 +12,11 @@ import {
   plugin,
   protocolOptionsOf,
   SAME_STREAM,
+  serviceManager,
   statNameOf,
   virtualHostOf,
 } from './envoy-parts.js';
+import { CLUSTER_KEEPALIVE } from './keepalive.js';
 import type { Resource } from './resource.js';
 import {
   CONNECT_ATTEMPT_COUNT,
@@ -49,6 +51,7 @@ export function upstreamResources(
       connectTimeout: connectTimeoutMs,
       ...tunedCluster(upstream, balancing),
       ...protocolOptionsOf(protocol),
+      ...CLUSTER_KEEPALIVE,
       // A resumed session would skip the check of the peer's certificate.
       transportSocket: plugin('TlsOut', {
         sni,
@@ -65,9 +68,13 @@ export function upstreamResources(
   const table = virtualHostOf(
     routes.filter(isSendable).map((route) => envoyRouteOf(route, clusterOf)),
   );
+  const http1 = { defaultHostForHttp_10: encodeURIComponent(upstream.service) };
   return [
     ...clusters,
-    listener(plugin('Http', httpManager(name))),
+    // Only the caller's proxy adds `x-request-id`, so that intentions see the header as it was sent.
+    listener(
+      plugin('Http', { ...serviceManager(name, protocol, { http1 }), generateRequestId: true }),
+    ),
     { ...resourceOf('Routes', name, table), needsClusters: true },
   ];
 }

@@ -4,6 +4,7 @@ import type { Cancel, Metrics } from '@konsul/runtime';
 import type { SidecarLink } from '../../machine/proxies/sidecar-states.js';
 import { ClientFeed } from './client-feed.js';
 import { type Feed, type FeedOptions, STATUS, type Status } from './feed.js';
+import { KEEPALIVE_KEY } from './keepalive.js';
 import { SidecarFeed } from './sidecar-feed.js';
 import { StreamOrder } from './stream-order.js';
 import { type DiscoveryRequest, RequestReader, responseFrame } from './xds-wire.js';
@@ -100,7 +101,7 @@ export class XdsStream {
     if (hadRefusals || request.refusal !== undefined) feed.report(order.refusals);
   }
 
-  #begin({ nodeId, userAgent }: DiscoveryRequest): void {
+  #begin({ nodeId, userAgent, metadataKeys }: DiscoveryRequest): void {
     const { sidecarRefusal } = this.#options;
     const isProxy = userAgent === 'envoy';
     if (this.#state === 'ended') return;
@@ -121,7 +122,11 @@ export class XdsStream {
     this.#peer = {
       order,
       feed: isProxy
-        ? new SidecarFeed(nodeId, options, this.#options.linkFor(nodeId))
+        ? new SidecarFeed(nodeId, {
+            ...options,
+            link: this.#options.linkFor(nodeId),
+            hasKeepalive: metadataKeys.includes(KEEPALIVE_KEY),
+          })
         : new ClientFeed(options),
     };
     this.#cancel();

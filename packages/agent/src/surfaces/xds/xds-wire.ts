@@ -21,6 +21,8 @@ export interface DiscoveryRequest extends Omit<Subscription, 'type'> {
   readonly type: ResourceType | undefined;
   readonly nodeId: string;
   readonly userAgent: string;
+  /** The keys of `node.metadata`. */
+  readonly metadataKeys: readonly string[];
 }
 
 export function anyOf<Type extends NamedType>(type: Type, message: Message<Type>): Message<'Any'> {
@@ -83,11 +85,13 @@ function frameSizeOf(bytes: Buffer): number {
 
 function requestOf(bytes: Buffer): DiscoveryRequest {
   const { 1: version, 2: node, 3: names = [], 4: url, 5: nonce, 6: status } = fieldsIn(bytes);
-  const { 1: id, 6: userAgent } = fieldsIn(node?.[0]);
+  const { 1: id, 3: metadata, 6: userAgent } = fieldsIn(node?.[0]);
+  const { 1: entries = [] } = fieldsIn(metadata?.[0]);
   const textOf = (values: readonly Buffer[] | undefined): string => values?.[0]?.toString() ?? '';
   return {
     ...{ nodeId: textOf(id), userAgent: textOf(userAgent), nonce: textOf(nonce) },
     type: RESOURCE_TYPES.find((type) => urlOf(type) === textOf(url)),
+    metadataKeys: entries.map((entry) => textOf(fieldsIn(entry)[1])),
     names: names.map(String),
     hasVersion: textOf(version) !== '',
     refusal: status && textOf(fieldsIn(status[0])[2]),
