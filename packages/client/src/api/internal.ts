@@ -1,3 +1,4 @@
+import type { SidecarCounts } from './sidecars.js';
 import type { ReachedDatacenter } from './areas.js';
 import type { VoterLink } from './federation.js';
 import type { Rollout } from './rollouts.js';
@@ -45,6 +46,8 @@ export interface Explanation {
   readonly Causes: readonly ExplanationCause[];
   /** The things that could not be examined, and in which a fault may hide. */
   readonly Unchecked?: readonly string[];
+  /** The states of a service's sidecars. Missing if it has none. */
+  readonly Sidecars?: SidecarCounts;
 }
 
 /** A service with the number of its instances by health. */

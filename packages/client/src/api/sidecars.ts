@@ -21,6 +21,9 @@ export interface InstanceSidecar extends SidecarState {
   readonly ProxyID: string;
 }
 
+/** The number of sidecar proxies in each state. A state without any is left out. */
+export type SidecarCounts = { readonly [State in SidecarState['State']]?: number };
+
 /** The routes for the states of sidecar proxies. Consul has none of them. */
 export interface SidecarRoutes {
   'GET /v1/internal/sidecars/*service': {

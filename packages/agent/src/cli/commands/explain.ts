@@ -67,12 +67,14 @@ function linesOf(found: api.Explanation): readonly string[] {
   const { Name, Working, Causes: causes, Verdicts = [], Suggestion, Unchecked = [] } = found;
   const outcome = { isWorking: Working, causes: causes.map(({ Cause }) => ({ cause: Cause })) };
   const state = `${Name} ${stateOf(outcome)}`;
+  const sidecars = Object.entries(found.Sidecars ?? {}).map(([one, count]) => `${count} ${one}`);
   return [
     `${state}.`,
     ...Verdicts.filter(({ Title }) => Title !== state).map(({ Title, Detail }) =>
       `${Title}. ${Detail}`.trim(),
     ),
     ...(Suggestion === undefined ? [] : [`Did you mean ${Suggestion}?`]),
+    ...(sidecars.length === 0 ? [] : [`Sidecars: ${sidecars.join(', ')}.`]),
     ...causes.flatMap((cause) => [
       '',
       `${cause.Text} (${cause.Cause}).`,

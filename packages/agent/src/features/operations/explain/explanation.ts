@@ -37,15 +37,20 @@ export interface Evidence {
   readonly isBroken?: boolean;
   /** Whether DNS answers the name with an address. */
   readonly isResolved?: boolean;
+  readonly sidecars?: api.SidecarCounts;
 }
 
+/** An explanation with the findings of the asked agent. */
+export type FullExplanation = Explanation & { readonly sidecars?: api.SidecarCounts | undefined };
+
 /** Adds evidence, which can make the verdicts worse, but never better. */
-export function withEvidence(explanation: Explanation, all: readonly Evidence[]): Explanation {
+export function withEvidence(explanation: Explanation, all: readonly Evidence[]): FullExplanation {
   const added = all.flatMap(({ causes = [] }) => causes);
   // The servers' verdicts are final for their own causes, and each has its own outcome.
   const ofAdded = { isWorking: !all.some(({ isBroken }) => isBroken), causes: added };
   return {
     ...explanation,
+    sidecars: all.find(({ sidecars }) => sidecars)?.sidecars,
     isWorking: explanation.isWorking && ofAdded.isWorking,
     causes: [...explanation.causes, ...added],
     verdicts: explanation.verdicts.map((one) => finalVerdict(explanation.name, one, ofAdded)),
@@ -65,7 +70,7 @@ export function inWords(cause: Cause): SentCause {
 }
 
 /** The explanation as the HTTP API shows it. */
-export function explanationView(explanation: Explanation): api.Explanation {
+export function explanationView(explanation: FullExplanation): api.Explanation {
   const { name, kinds, isWorking, causes, verdicts, suggestion, unchecked } = explanation;
   const shown = verdicts.length > 0 ? verdicts : [plainVerdict(name, kinds[0] ?? '', explanation)];
   return {
@@ -75,6 +80,7 @@ export function explanationView(explanation: Explanation): api.Explanation {
     Verdicts: shown.map(verdictView),
     ...(suggestion === '' ? {} : { Suggestion: suggestion }),
     ...(unchecked.length === 0 ? {} : { Unchecked: unchecked }),
+    ...(explanation.sidecars && { Sidecars: explanation.sidecars }),
     Causes: causes.map(({ cause, subject, text, cure, evidence }) => ({
       Cause: cause,
       Subject: subject,

@@ -17,7 +17,7 @@ import { compareOwnInstances } from './agent/own-instances.js';
 import { sidecarEvidence } from './agent/sidecar-evidence.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
-import { type Evidence, explanationOf, explanationView, withEvidence } from './explanation.js';
+import { type Evidence, explanationOf, explanationView, type FullExplanation, withEvidence } from './explanation.js';
 import type { Explanation } from './messages.js';
 import { dnsNameOf, subjectOf } from './subject.js';
 
@@ -49,7 +49,7 @@ async function explain(
   request: ApiRequest,
   given = request.tail,
   deadlineAtMs = context.clock.nowMs() + ANSWER_TIMEOUT_MS,
-): Promise<Explanation> {
+): Promise<FullExplanation> {
   const { config } = context;
   const { token } = request;
   const isDialling = request.isOn('dial');

@@ -6,10 +6,11 @@ import { countOf } from '../verdict.js';
 import { gather, type Inquiry } from './inquiry.js';
 import { lookupCause } from './lookup-causes.js';
 
+const STATES = ['connected', 'closed', 'absent', 'unknown'] as const;
 /** The most sidecars of one state that are named. */
 const SHOWN_COUNT_MAX = 10;
 
-/** Names the sidecars of a service that are closed or absent, and those whose state is unknown. */
+/** Counts the sidecars of a service by their states, and names those that are not connected. */
 export function sidecarEvidence(inquiry: Inquiry): Promise<Evidence> {
   const { context, name, token } = inquiry;
   return gather(inquiry, 'the states of the sidecars', async (options) => {
@@ -18,7 +19,10 @@ export function sidecarEvidence(inquiry: Inquiry): Promise<Evidence> {
     const all = await listSidecars(context, { service: name, node: '' }, options);
     const inState = (state: api.SidecarState['State']): readonly api.InstanceSidecar[] =>
       all.filter(({ State }) => State === state);
+    if (all.length === 0) return {};
+    const found = STATES.map((state) => [state, inState(state).length] as const);
     return {
+      sidecars: Object.fromEntries(found.filter(([, count]) => count > 0)),
       causes: [
         ...causesOf('sidecar-closed', inState('closed')),
         ...causesOf('sidecar-absent', inState('absent')),
