@@ -1,3 +1,4 @@
+import type { SidecarCounts } from './sidecars.js';
 import type { ReachedDatacenter } from './areas.js';
 import type { VoterLink } from './federation.js';
 import type { Rollout } from './rollouts.js';
@@ -38,6 +39,8 @@ export interface Explanation {
   /** Which of `datacenter`, `service` and `node` have the name; empty if nothing has it. */
   readonly Kinds: readonly string[];
   readonly Working: boolean;
+  /** The outcome in one sentence, without its full stop. Agents of earlier releases give none. */
+  readonly Headline?: string;
   /** One verdict for each kind. Agents of earlier releases give none. */
   readonly Verdicts?: readonly Verdict[];
   /** If nothing has the name, a similar one that the token may read. */
@@ -45,6 +48,8 @@ export interface Explanation {
   readonly Causes: readonly ExplanationCause[];
   /** The things that could not be examined, and in which a fault may hide. */
   readonly Unchecked?: readonly string[];
+  /** The states of a service's sidecars. Missing if it has none. */
+  readonly Sidecars?: SidecarCounts;
 }
 
 /** A service with the number of its instances by health. */
@@ -54,6 +59,8 @@ export interface UiService {
   readonly InstancesPassing: number;
   readonly InstancesWarning: number;
   readonly InstancesCritical: number;
+  /** The instances that lookups give, and to which other machines can connect. */
+  readonly InstancesUsable?: number;
   readonly Verdict: Verdict;
 }
 

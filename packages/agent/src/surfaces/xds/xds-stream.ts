@@ -1,8 +1,10 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import type { PlanFollower } from '@konsul/mesh';
 import type { Cancel, Metrics } from '@konsul/runtime';
+import type { SidecarLink } from '../../machine/proxies/sidecar-states.js';
 import { ClientFeed } from './client-feed.js';
 import { type Feed, type FeedOptions, STATUS, type Status } from './feed.js';
+import { KEEPALIVE_KEY } from './keepalive.js';
 import { SidecarFeed } from './sidecar-feed.js';
 import { StreamOrder } from './stream-order.js';
 import { type DiscoveryRequest, RequestReader, responseFrame } from './xds-wire.js';
@@ -15,6 +17,7 @@ const RETRY_MS = 10_000;
 export interface XdsStreamOptions extends Omit<FeedOptions, 'follower' | 'onOffer' | 'onEnd'> {
   /** Gives a follower that reads with the token of the stream. */
   readonly followerFor: (isProxy: boolean) => PlanFollower;
+  readonly linkFor: (proxyId: string) => SidecarLink;
   readonly metrics: Metrics;
   /** Set if this port hands out no keys. */
   readonly sidecarRefusal: string | undefined;
@@ -98,7 +101,7 @@ export class XdsStream {
     if (hadRefusals || request.refusal !== undefined) feed.report(order.refusals);
   }
 
-  #begin({ nodeId, userAgent }: DiscoveryRequest): void {
+  #begin({ nodeId, userAgent, metadataKeys }: DiscoveryRequest): void {
     const { sidecarRefusal } = this.#options;
     const isProxy = userAgent === 'envoy';
     if (this.#state === 'ended') return;
@@ -118,7 +121,13 @@ export class XdsStream {
     };
     this.#peer = {
       order,
-      feed: isProxy ? new SidecarFeed(nodeId, options) : new ClientFeed(options),
+      feed: isProxy
+        ? new SidecarFeed(nodeId, {
+            ...options,
+            link: this.#options.linkFor(nodeId),
+            hasKeepalive: metadataKeys.includes(KEEPALIVE_KEY),
+          })
+        : new ClientFeed(options),
     };
     this.#cancel();
     this.#retryLater(order);

@@ -1,8 +1,8 @@
 import type * as api from '@konsul/client/api';
-import { type Cause, causeTable, causeText, sortCauses } from '../../../request/causes.js';
+import { type Cause, causeTable, causeText, sortCauses } from './causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import type { Explanation, SentCause } from './messages.js';
-import { finalVerdict, plainVerdict, type Verdict } from './verdict.js';
+import { finalVerdict, plainVerdict, stateOf, type Verdict } from './verdict.js';
 
 /**
  * Builds the explanation for a datacenter, service or node from the findings about it.
@@ -26,6 +26,7 @@ export function explanationOf(
     verdicts,
     suggestion: '',
     unchecked: diagnoses.flatMap(({ unchecked = [] }) => unchecked),
+    otherPort: diagnoses.find(({ otherPort }) => otherPort !== undefined)?.otherPort,
   };
 }
 
@@ -37,18 +38,31 @@ export interface Evidence {
   readonly isBroken?: boolean;
   /** Whether DNS answers the name with an address. */
   readonly isResolved?: boolean;
+  readonly sidecars?: api.SidecarCounts;
+  /** Changes the verdict on a service by what its callers get. */
+  readonly revise?: (verdict: Verdict) => Verdict;
 }
 
+/** An explanation with the findings of the asked agent. */
+export type FullExplanation = Explanation & { readonly sidecars?: api.SidecarCounts | undefined };
+
 /** Adds evidence, which can make the verdicts worse, but never better. */
-export function withEvidence(explanation: Explanation, all: readonly Evidence[]): Explanation {
+export function withEvidence(explanation: Explanation, all: readonly Evidence[]): FullExplanation {
   const added = all.flatMap(({ causes = [] }) => causes);
   // The servers' verdicts are final for their own causes, and each has its own outcome.
   const ofAdded = { isWorking: !all.some(({ isBroken }) => isBroken), causes: added };
+  const revised = (verdict: Verdict): Verdict =>
+    verdict.kind === 'service'
+      ? all.reduce((one, { revise }) => revise?.(one) ?? one, verdict)
+      : verdict;
   return {
     ...explanation,
+    sidecars: all.find(({ sidecars }) => sidecars)?.sidecars,
     isWorking: explanation.isWorking && ofAdded.isWorking,
     causes: [...explanation.causes, ...added],
-    verdicts: explanation.verdicts.map((one) => finalVerdict(explanation.name, one, ofAdded)),
+    verdicts: explanation.verdicts.map((one) =>
+      finalVerdict(explanation.name, revised(one), ofAdded),
+    ),
     unchecked: [...new Set([explanation, ...all].flatMap(({ unchecked = [] }) => unchecked))],
   };
 }
@@ -65,16 +79,18 @@ export function inWords(cause: Cause): SentCause {
 }
 
 /** The explanation as the HTTP API shows it. */
-export function explanationView(explanation: Explanation): api.Explanation {
+export function explanationView(explanation: FullExplanation): api.Explanation {
   const { name, kinds, isWorking, causes, verdicts, suggestion, unchecked } = explanation;
   const shown = verdicts.length > 0 ? verdicts : [plainVerdict(name, kinds[0] ?? '', explanation)];
   return {
     Name: name,
     Kinds: kinds,
     Working: isWorking,
+    Headline: headlineOf(explanation),
     Verdicts: shown.map(verdictView),
     ...(suggestion === '' ? {} : { Suggestion: suggestion }),
     ...(unchecked.length === 0 ? {} : { Unchecked: unchecked }),
+    ...(explanation.sidecars && { Sidecars: explanation.sidecars }),
     Causes: causes.map(({ cause, subject, text, cure, evidence }) => ({
       Cause: cause,
       Subject: subject,
@@ -83,6 +99,15 @@ export function explanationView(explanation: Explanation): api.Explanation {
       Evidence: evidence,
     })),
   };
+}
+
+/** The words of a verdict count only if they agree with the outcome of all that has the name. */
+function headlineOf(explanation: Explanation): string {
+  const { name, isWorking, verdicts } = explanation;
+  const worded = verdicts.find(
+    ({ state, status }) => state !== undefined && (status !== 'critical') === isWorking,
+  );
+  return `${name} ${worded?.state ?? stateOf(explanation)}`;
 }
 
 /** A verdict as the HTTP API shows it. */

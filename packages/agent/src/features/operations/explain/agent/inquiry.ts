@@ -5,6 +5,7 @@ import type { RequestOptions } from '../../../../request/requester.js';
 import type { AgentConditions } from '../../../../telemetry/conditions.js';
 import type { LocalServices } from '../../../data/catalog/local-services.js';
 import type { RouteContext } from '../../../route-context.js';
+import type { OwnSidecars } from '../../sidecars/own-sidecars.js';
 import type { Evidence } from '../explanation.js';
 import type { Prober } from '../server/prober.js';
 
@@ -32,9 +33,12 @@ export interface ExplainingAgent {
   readonly authorizer: AgentAuthorizer;
   readonly prober: Pick<Prober, 'lookAt' | 'touch'>;
   readonly services: LocalServices;
+  readonly sidecars: OwnSidecars;
   readonly conditions: Pick<AgentConditions, 'list'>;
   readonly dns: {
     readonly isOn: boolean;
+    /** The token that DNS uses. */
+    token(): string;
     /** The setting that gives DNS its token. */
     tokenName(): string;
     /** Looks a name up with a token; without one, with the token that DNS uses. */
