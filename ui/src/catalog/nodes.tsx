@@ -22,8 +22,14 @@ const columns: readonly Column<api.UiNode>[] = [
     ),
   },
   { title: 'Address', cell: ({ Address }) => Address, isExtra: true },
-  { title: 'Instances', cell: (node) => node.InstanceCount, isNumber: true, isExtra: true },
 ];
+
+const instanceCount: Column<api.UiNode> = {
+  title: 'Instances',
+  cell: (node) => node.InstanceCount,
+  isNumber: true,
+  isExtra: true,
+};
 
 /** The metadata that an operator gave to a node, as `KEY=VALUE`. */
 function ownPairsOf({ Meta }: api.UiNode): string[] {
@@ -55,6 +61,7 @@ export function Nodes(): JSX.Element {
     );
   };
   const found = find(sought).sort(worstFirst);
+  const hasMetadata = all.some((node) => ownPairsOf(node).length > 0);
   const metadata: Column<api.UiNode> = {
     title: 'Metadata',
     cell: (node) => (
@@ -94,9 +101,7 @@ export function Nodes(): JSX.Element {
             label="Nodes"
             items={found}
             keyOf={({ Node }) => Node}
-            columns={
-              all.some((node) => ownPairsOf(node).length > 0) ? [...columns, metadata] : columns
-            }
+            columns={[...columns, ...(hasMetadata ? [metadata] : []), instanceCount]}
           />
         </>
       )}

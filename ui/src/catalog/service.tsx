@@ -110,7 +110,7 @@ function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Eleme
         ) : (
           <>
             {countOf(count, 'instance')}
-            {tags.length > 0 && (count === 1 ? ', tagged ' : ', each tagged ')}
+            {tags.length > 0 && ' tagged '}
             {tags.slice(0, TAG_COUNT_MAX).map((tag) => (
               <a
                 key={tag}

@@ -38,8 +38,9 @@ export function fitColumns(table: HTMLTableElement, before: readonly number[]): 
     ({ offsetWidth }, at) => offsetWidth && Math.max(offsetWidth + 1, before[at] ?? 0),
   );
   const widths = shareWidths(wanted, total);
+  // Shares keep the table inside a window that shrinks before the next call.
   for (const [at, head] of heads.entries())
-    head.style.setProperty('--width', `${Math.floor(widths[at] ?? 0)}px`);
+    head.style.setProperty('--width', `${((widths[at] ?? 0) / total) * 100}%`);
   table.classList.remove('measured');
   return wanted;
 }
