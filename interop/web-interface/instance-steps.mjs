@@ -174,6 +174,7 @@ export async function followSidecar(visitor, { servers: [server] }) {
   const Connect = { SidecarService: {} };
   await server.put('/v1/agent/service/register', { Name: 'cart', Port: 8080, Check, Connect });
   await visitor.turnTo('instances/frankfurt-1/cart');
+  await visitor.sees('The sidecar of this instance fails.');
   await visitor.sees(/Absent from its agent since \d/);
   await checkPage(visitor, 'fleet-sidecar');
   const program = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
@@ -198,7 +199,7 @@ export async function showOddInstance(visitor, { servers: [server] }) {
   const Check = { Name: MARKUP, ServiceID: MARKUP, Status: 'warning', Output: MARKUP };
   await server.put('/v1/catalog/register', { Node: 'odd-1', Address: '10.3.0.1', Service, Check });
   await visitor.turnTo('services/odd');
-  for (const link of ['.tags a', '.metadata a']) {
+  for (const link of ['.tags a', 'a[href*="meta:"]']) {
     await visitor.page.locator('tbody a').first().click();
     await visitor.sees('This instance has 1 warning.');
     assert.equal(await visitor.page.locator('h1').textContent(), MARKUP);

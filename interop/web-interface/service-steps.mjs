@@ -72,6 +72,8 @@ export async function readService(visitor, { servers: [server], client }) {
     Tags: ['public', 'canary'],
     Meta: { team: 'shop', release: '1.5' },
   });
+  // No proxy runs here. Their heartbeats keep the agents from reporting them as absent.
+  for (const agent of [server, client]) await agent.put('/v1/agent/sidecar/web-sidecar-proxy');
   await server.put('/v1/connect/intentions/exact?source=web&destination=db', { Action: 'allow' });
   await server.put('/v1/connect/intentions/exact?source=*&destination=web', { Action: 'deny' });
   await visitor.turnTo('services/web');

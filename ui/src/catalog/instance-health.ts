@@ -15,9 +15,14 @@ interface InstanceVerdict {
   readonly detail: string;
 }
 
-/** Says what the checks of an instance show, and no more: nothing has called it for this. */
+/**
+ * Says what the checks of an instance show, and no more: nothing has called it for this.
+ *
+ * @param ofProxies - the checks of each of its sidecar proxies.
+ */
 export function instanceVerdict(
   checks: readonly Pick<api.HealthCheck, 'CheckID' | 'Status' | 'ServiceID'>[],
+  ofProxies: readonly (readonly Pick<api.HealthCheck, 'Status'>[])[] = [],
 ): InstanceVerdict {
   const critical = checks.filter(({ Status }) => Status === 'critical');
   const warnings = checks.filter(({ Status }) => Status === 'warning');
@@ -29,6 +34,11 @@ export function instanceVerdict(
   if (critical.some(({ CheckID }) => /^_(node|service)_maintenance/.test(CheckID)))
     return { tone: 'warning', title: 'This instance is in maintenance', detail };
   if (critical.length > 0) return { tone: 'bad', title: 'This instance fails', detail };
+  const failing = ofProxies.filter((all) => all.some(({ Status }) => Status === 'critical'));
+  if (failing.length > 0 && failing.length === ofProxies.length) {
+    const title = 'The sidecar of this instance fails';
+    return { tone: 'bad', title, detail: 'Callers in the mesh are not sent to it.' };
+  }
   if (warnings.length > 0) {
     const title = `This instance has ${countOf(warnings.length, 'warning')}`;
     return { tone: 'warning', title, detail: 'Lookups list it, unless they ask for passing ones.' };

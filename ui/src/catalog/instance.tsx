@@ -9,7 +9,7 @@ import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { checksOf, instanceVerdict } from './instance-health';
 import { Metadata, pairsOf, TagLinks } from './labels';
-import { Sidecar } from './sidecar';
+import { Sidecar, serves } from './sidecar';
 
 /** The definitions and the sidecar are read again at this interval, because they wake no query here. */
 const REFRESH_MS = 5000;
@@ -42,13 +42,19 @@ export function Instance(): JSX.Element {
     );
   }
   const checks = checksOf(live.value, instance.ID).sort(worstFirst);
-  const { tone, title, detail } = instanceVerdict(checks);
+  const ofNode = live.value;
+  const proxies = services.filter((one) => serves(one, instance));
+  const { tone, title, detail } = instanceVerdict(
+    checks,
+    proxies.map(({ ID }) => checksOf(ofNode, ID)),
+  );
   const isOld = live.caveat === 'leaderless';
   const alike = (search: string): string => linkTo('services', instance.Service, search);
   return (
     <div class="instance">
       <p class="place">
-        <a href={linkTo('services')}>Services</a> / <a href={alike('')}>{instance.Service}</a>
+        <a href={linkTo('services')}>Services</a> / <a href={alike('')}>{instance.Service}</a> on{' '}
+        <a href={linkTo('nodes', value.Node.Node)}>{value.Node.Node}</a>
       </p>
       <Head title={instance.ID} live={shown}>
         <span class="verdict">
@@ -82,7 +88,8 @@ export function Instance(): JSX.Element {
 
 function Check({ check }: { readonly check: api.HealthCheck }): JSX.Element {
   const { Name, Status, Output, Notes, Type, Interval, ServiceID } = check;
-  const facts = [Status, ServiceID === '' && 'of the node', Type, Interval && `every ${Interval}`];
+  const pace = Interval && Interval !== '0s' && `every ${Interval}`;
+  const facts = [Status, ServiceID === '' && 'of the node', Type, pace];
   return (
     <li>
       <h3>

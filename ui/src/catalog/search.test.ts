@@ -76,4 +76,5 @@ test('an instance without a check of its own is not called well', () => {
   expect(instanceVerdict([ofNode]).tone).toBe('quiet');
   expect(instanceVerdict([ofNode, { ...ofNode, ServiceID: 'w' }]).tone).toBe('good');
   expect(instanceVerdict([{ ...ofNode, Status: 'critical' }]).title).toBe('Its node is down');
+  expect(instanceVerdict([ofNode], [[{ Status: 'critical' }]]).title).toContain('sidecar');
 });

@@ -80,7 +80,7 @@ export function Sidecar({ node, instance, services, checks, round }: SidecarProp
 }
 
 /** A proxy that names no instance stands for those of its service on its node. */
-function serves(
+export function serves(
   { Kind, Proxy: proxy }: api.NodeService,
   { ID, Service }: api.NodeService,
 ): boolean {
