@@ -122,6 +122,7 @@ function open(token: string, id: string, { userAgent = 'envoy', method = 'Stream
     );
   return {
     stream,
+    send,
     ask,
     ended,
     refusals,
@@ -175,6 +176,24 @@ test('a sidecar gets its key with service:write, and admits nobody once its toke
   next.stream.end();
   await expect.poll(() => stateOf('db')).toBe('absent');
 });
+
+test.runIf(process.platform === 'linux')(
+  'the public port has keepalive, unless Envoy has it open without',
+  async () => {
+    await register('post');
+    const listenerAfter = async (version: string): Promise<Buffer> => {
+      const peer = open(agent.token, 'post-sidecar-proxy');
+      peer.ask('Cluster');
+      await expect.poll(() => peer.resources.size).toBeGreaterThan(0);
+      peer.send('Listener', [[1, version]]);
+      const found = () => [...peer.resources].find(([key]) => key.startsWith('Listener'))?.[1];
+      await expect.poll(found).toBeDefined();
+      return found() as Buffer;
+    };
+    const listeners = await Promise.all(['', '7+keepalive', '7'].map(listenerAfter));
+    expect(listeners.map((one) => fieldsIn(one)[13]?.length)).toEqual([4, 4, undefined]);
+  },
+);
 
 test('a sidecar that refuses its access rules is closed', async () => {
   await register('vault');

@@ -4,7 +4,7 @@ import type { Cancel } from '@konsul/runtime';
 import type { AgentContext } from '../cluster/agent-context.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { SidecarReporter } from '../features/operations/sidecars/agent/sidecar-reporter.js';
-import type { OwnSidecars } from '../features/operations/sidecars/own-sidecars.js';
+import type { OwnSidecars } from '../features/operations/sidecars/agent/own-sidecars.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { OwnProxies } from '../machine/proxies/own-proxies.js';
 import type { Requester } from '../request/requester.js';

@@ -14,7 +14,7 @@ import type { AgentControl, LocalAgent } from '../features/operations/agent/loca
 import { RecentEvents } from '../features/operations/events/recent-events.js';
 import type { Prober } from '../features/operations/explain/server/prober.js';
 import { createRecovery } from '../features/operations/operator/server/server-recovery.js';
-import type { OwnSidecars } from '../features/operations/sidecars/own-sidecars.js';
+import type { OwnSidecars } from '../features/operations/sidecars/agent/own-sidecars.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { createSyncedServices } from '../machine/synced-services.js';
 import type { Requester } from '../request/requester.js';

@@ -4,8 +4,7 @@ import type { DataDirectory } from '../../config/data-directory.js';
 import { isRunning } from '../../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
 import type { SidecarStatus } from '../../features/operations/sidecars/endpoints.js';
-import type { OwnSidecars } from '../../features/operations/sidecars/own-sidecars.js';
-import { SIDECAR_LISTENING } from '../sidecar.js';
+import type { OwnSidecars } from '../../features/operations/sidecars/agent/own-sidecars.js';
 import type { OwnProxiesOptions } from './own-proxies.js';
 import { type KeptSidecar, SidecarFile } from './sidecar-file.js';
 import { type Contact, type Presence, SidecarPresence } from './sidecar-presence.js';
@@ -82,8 +81,8 @@ export class SidecarStates implements OwnSidecars {
   list(): readonly SidecarStatus[] {
     const { local } = this.#options;
     const listening = new Set<string>();
-    for (const { name, status, serviceId } of local.checks().values())
-      if (name === SIDECAR_LISTENING && status === 'passing') listening.add(serviceId);
+    for (const { type, status, serviceId } of local.checks().values())
+      if (type === 'tcp' && status === 'passing') listening.add(serviceId);
     return Array.from(this.#entries, ([proxyId, { presence, shown, sinceWallMs }]) => {
       const service = local.services().get(proxyId)?.proxy?.destinationServiceName ?? '';
       const isStranger = presence.tokenHash === undefined && listening.has(proxyId);

@@ -27,8 +27,15 @@ export const LISTENER_KEEPALIVE: Message<'Listener'> = {
   ],
 };
 
+/** Ends the versions that a peer with {@link LISTENER_KEEPALIVE} gets. */
+export const KEEPALIVE_MARK = '+keepalive';
+
 /**
- * The key in `node.metadata` by which a bootstrap asks for {@link LISTENER_KEEPALIVE}. Envoy refuses
- * new socket options for an open port, so one that an older release has configured must get none.
+ * Whether an Envoy may get {@link LISTENER_KEEPALIVE}. It refuses new socket options for an open port,
+ * so one that an older release has configured gets none until it starts anew.
+ *
+ * @param version - that of the listeners which it has from an earlier stream; empty if it has none.
  */
-export const KEEPALIVE_KEY = 'konsul_linux_keepalive';
+export function takesKeepalive(version: string): boolean {
+  return version === '' ? process.platform === 'linux' : version.endsWith(KEEPALIVE_MARK);
+}

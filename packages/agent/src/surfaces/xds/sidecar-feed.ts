@@ -34,8 +34,8 @@ interface Planned {
 
 export interface SidecarFeedOptions extends FeedOptions {
   readonly link: SidecarLink;
-  /** Whether the bootstrap asks for keepalive at the public port. */
-  readonly hasKeepalive: boolean;
+  /** Whether the public port gets keepalive. The first request for listeners may change it. */
+  readonly hasKeepalive: () => boolean;
 }
 
 /** Keeps the configuration of an Envoy that runs as a registered sidecar. */
@@ -53,10 +53,12 @@ export class SidecarFeed implements Feed {
   /** Why the last offer admits nobody. */
   #closure: string | undefined;
   #areRulesRefused = false;
+  #hasKeepalive: boolean;
 
   constructor(id: string, options: SidecarFeedOptions) {
     this.#id = id;
     this.#options = options;
+    this.#hasKeepalive = options.hasKeepalive();
     this.#hosts = new HostAddresses(options, () => this.#publish());
     this.#followed = options.follower.follow(planWithAuthorities, {
       input: { id, datacenter: options.datacenter },
@@ -68,7 +70,11 @@ export class SidecarFeed implements Feed {
     });
   }
 
-  ask(): void {}
+  ask(): void {
+    if (this.#hasKeepalive === this.#options.hasKeepalive()) return;
+    this.#hasKeepalive = !this.#hasKeepalive;
+    this.#publish();
+  }
 
   report(refusals: readonly Refusal[]): void {
     this.#refusals = refusalsText(refusals);
@@ -152,7 +158,7 @@ export class SidecarFeed implements Feed {
       healthPort,
       exposed,
       access,
-      hasKeepalive: this.#options.hasKeepalive,
+      hasKeepalive: this.#hasKeepalive,
     };
     return {
       resources: [

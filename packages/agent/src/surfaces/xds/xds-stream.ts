@@ -4,7 +4,7 @@ import type { Cancel, Metrics } from '@konsul/runtime';
 import type { SidecarLink } from '../../machine/proxies/sidecar-states.js';
 import { ClientFeed } from './client-feed.js';
 import { type Feed, type FeedOptions, STATUS, type Status } from './feed.js';
-import { KEEPALIVE_KEY } from './keepalive.js';
+import { KEEPALIVE_MARK, takesKeepalive } from './keepalive.js';
 import { SidecarFeed } from './sidecar-feed.js';
 import { StreamOrder } from './stream-order.js';
 import { type DiscoveryRequest, RequestReader, responseFrame } from './xds-wire.js';
@@ -38,6 +38,8 @@ export class XdsStream {
   #peer: { readonly order: StreamOrder; readonly feed: Feed } | undefined;
   /** The next timed step: the end of the stream, or a retry. */
   #cancel: Cancel;
+  /** Undefined until the first request for listeners. */
+  #hasKeepalive: boolean | undefined;
   #state: 'open' | 'ending' | 'ended' = 'open';
 
   constructor(stream: ServerHttp2Stream, options: XdsStreamOptions) {
@@ -96,12 +98,15 @@ export class XdsStream {
     const { order, feed } = this.#peer;
     const hadRefusals = order.refusals.length > 0;
     order.receive({ ...request, type });
-    if (type === 'Listener') feed.ask(request.names);
+    if (type === 'Listener') {
+      this.#hasKeepalive ??= takesKeepalive(request.version);
+      feed.ask(request.names);
+    }
     if (request.refusal !== undefined) this.#options.metrics.increment('xds.refusals', 1, { type });
     if (hadRefusals || request.refusal !== undefined) feed.report(order.refusals);
   }
 
-  #begin({ nodeId, userAgent, metadataKeys }: DiscoveryRequest): void {
+  #begin({ nodeId, userAgent }: DiscoveryRequest): void {
     const { sidecarRefusal } = this.#options;
     const isProxy = userAgent === 'envoy';
     if (this.#state === 'ended') return;
@@ -125,7 +130,7 @@ export class XdsStream {
         ? new SidecarFeed(nodeId, {
             ...options,
             link: this.#options.linkFor(nodeId),
-            hasKeepalive: metadataKeys.includes(KEEPALIVE_KEY),
+            hasKeepalive: () => this.#hasKeepalive ?? takesKeepalive(''),
           })
         : new ClientFeed(options),
     };
@@ -153,7 +158,9 @@ export class XdsStream {
   #send(): void {
     const stream = this.#stream;
     if (this.#state === 'ended' || stream.destroyed || stream.writableNeedDrain) return;
-    for (const delivery of this.#peer?.order.take() ?? []) stream.write(responseFrame(delivery));
+    const mark = this.#hasKeepalive === true ? KEEPALIVE_MARK : '';
+    for (const delivery of this.#peer?.order.take() ?? [])
+      stream.write(responseFrame(delivery, mark));
   }
 
   #after(delayMs: number, action: () => void): Cancel {

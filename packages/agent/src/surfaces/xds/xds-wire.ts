@@ -21,8 +21,8 @@ export interface DiscoveryRequest extends Omit<Subscription, 'type'> {
   readonly type: ResourceType | undefined;
   readonly nodeId: string;
   readonly userAgent: string;
-  /** The keys of `node.metadata`. */
-  readonly metadataKeys: readonly string[];
+  /** The last version of this type that the peer has accepted. */
+  readonly version: string;
 }
 
 export function anyOf<Type extends NamedType>(type: Type, message: Message<Type>): Message<'Any'> {
@@ -38,11 +38,14 @@ export function resourceOf<Type extends ResourceType>(
   return { type, name, bytes, digest: createHash('sha256').update(bytes).digest('base64url') };
 }
 
-/** A `DiscoveryResponse` in a frame of gRPC. */
-export function responseFrame({ type, nonce, resources }: Delivery): Buffer {
+/**
+ * A `DiscoveryResponse` in a frame of gRPC.
+ * @param mark - ends the version, which the peer repeats in its next stream.
+ */
+export function responseFrame({ type, nonce, resources }: Delivery, mark = ''): Buffer {
   const typeUrl = urlOf(type);
   const response: Message<'Response'> = {
-    ...{ versionInfo: nonce, typeUrl, nonce },
+    ...{ versionInfo: nonce + mark, typeUrl, nonce },
     resources: resources.map(({ bytes }) => ({ typeUrl, value: bytes })),
   };
   const body = encode('Response', response);
@@ -85,14 +88,13 @@ function frameSizeOf(bytes: Buffer): number {
 
 function requestOf(bytes: Buffer): DiscoveryRequest {
   const { 1: version, 2: node, 3: names = [], 4: url, 5: nonce, 6: status } = fieldsIn(bytes);
-  const { 1: id, 3: metadata, 6: userAgent } = fieldsIn(node?.[0]);
-  const { 1: entries = [] } = fieldsIn(metadata?.[0]);
+  const { 1: id, 6: userAgent } = fieldsIn(node?.[0]);
   const textOf = (values: readonly Buffer[] | undefined): string => values?.[0]?.toString() ?? '';
   return {
     ...{ nodeId: textOf(id), userAgent: textOf(userAgent), nonce: textOf(nonce) },
     type: RESOURCE_TYPES.find((type) => urlOf(type) === textOf(url)),
-    metadataKeys: entries.map((entry) => textOf(fieldsIn(entry)[1])),
     names: names.map(String),
+    version: textOf(version),
     hasVersion: textOf(version) !== '',
     refusal: status && textOf(fieldsIn(status[0])[2]),
   };

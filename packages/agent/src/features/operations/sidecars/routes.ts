@@ -4,7 +4,7 @@ import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';
 import { demandOwn, onService, unknownService } from '../agent/local-rights.js';
 import { listSidecars } from './agent/list-sidecars.js';
-import type { SidecarContext } from './own-sidecars.js';
+import type { SidecarContext } from './agent/own-sidecars.js';
 
 export function sidecarRoutes(context: SidecarContext): readonly TypedRoute[] {
   return [

@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
 import type { LocalPlace } from '@konsul/mesh/core';
-import { KEEPALIVE_KEY } from '../../../../surfaces/xds/keepalive.js';
 import { addressOf, clusterOf, tlsSocket, typed } from './bootstrap-parts.js';
 import type { Monitoring } from './monitoring.js';
 import type { XdsPort, XdsTls } from './xds-port.js';
@@ -35,9 +34,8 @@ export function bootstrapOf(settings: BootstrapSettings): object {
   };
   const log = typed('extensions.access_loggers.file.v3.FileAccessLog', { path });
   const limits = { 're2.max_program_size.error_level': PATTERN_SIZE_MAX };
-  const metadata = process.platform === 'linux' ? { [KEEPALIVE_KEY]: true } : {};
   return {
-    node: { id: settings.proxyId, cluster: settings.service, metadata },
+    node: { id: settings.proxyId, cluster: settings.service },
     admin: {
       address: addressOf(settings.admin),
       ...(path && { access_log: [{ name: 'envoy.access_loggers.file', typed_config: log }] }),

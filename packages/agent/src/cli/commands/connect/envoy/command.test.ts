@@ -43,11 +43,7 @@ test('the bootstrap names the proxy, and sends the token of a file that is read 
   const reads = ['secret\n'];
   host.readFile = async () => Buffer.from(reads.pop() ?? '');
   const bootstrap = await bootstrapOf(host, '-token-file=pipe');
-  expect(bootstrap.node).toEqual({
-    id: 'web-proxy',
-    cluster: 'web',
-    metadata: process.platform === 'linux' ? { konsul_linux_keepalive: true } : {},
-  });
+  expect(bootstrap.node).toEqual({ id: 'web-proxy', cluster: 'web' });
   expect(bootstrap.admin).toEqual({ address: socket('127.0.0.1', 19_000) });
   expect(bootstrap.dynamic_resources.ads_config.grpc_services[0].initial_metadata).toEqual([
     { key: 'x-consul-token', value: 'secret' },

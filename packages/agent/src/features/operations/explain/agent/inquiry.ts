@@ -5,7 +5,7 @@ import type { RequestOptions } from '../../../../request/requester.js';
 import type { AgentConditions } from '../../../../telemetry/conditions.js';
 import type { LocalServices } from '../../../data/catalog/local-services.js';
 import type { RouteContext } from '../../../route-context.js';
-import type { OwnSidecars } from '../../sidecars/own-sidecars.js';
+import type { OwnSidecars } from '../../sidecars/agent/own-sidecars.js';
 import type { Evidence } from '../explanation.js';
 import type { Prober } from '../server/prober.js';
 

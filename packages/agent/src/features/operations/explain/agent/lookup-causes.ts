@@ -32,7 +32,7 @@ export const lookupCauses = {
   },
   'sidecar-closed': {
     text: "admits nobody, so its agent keeps it out of the mesh's lists",
-    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity SERVICE. Otherwise read the log of its agent. The sidecar returns by itself.',
+    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. Otherwise read the log of its agent. The sidecar returns by itself.',
   },
   'sidecar-absent': {
     text: 'is not connected to its agent; if it still runs, it hears of no new address, intention or certificate',

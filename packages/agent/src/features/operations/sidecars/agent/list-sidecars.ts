@@ -11,7 +11,7 @@ import {
   type SidecarStatus,
   sidecarsList,
 } from '../endpoints.js';
-import type { SidecarContext } from '../own-sidecars.js';
+import type { SidecarContext } from './own-sidecars.js';
 
 const LEADER_TIMEOUT_MS = 3000;
 const NO_REPORT =

@@ -6,7 +6,7 @@ import { agentTokenOf } from '../../../../config/own-tokens.js';
 import type { Requester } from '../../../../request/requester.js';
 import { reportIntervalMs, reportSpreadMs } from '../../conditions/reporting-rules.js';
 import { sidecarsReport } from '../endpoints.js';
-import type { OwnSidecars } from '../own-sidecars.js';
+import type { OwnSidecars } from './own-sidecars.js';
 
 const REPORT_TIMEOUT_MS = 9000;
 /** The least time between two reports. */

@@ -1,7 +1,7 @@
 import type { Cancel } from '@konsul/runtime';
-import type { LocalServices } from '../../data/catalog/local-services.js';
-import type { RouteContext } from '../../route-context.js';
-import type { SidecarStatus } from './endpoints.js';
+import type { LocalServices } from '../../../data/catalog/local-services.js';
+import type { RouteContext } from '../../../route-context.js';
+import type { SidecarStatus } from '../endpoints.js';
 
 /** The states of the sidecar proxies that are registered with this agent. */
 export interface OwnSidecars {
