@@ -9,9 +9,15 @@ test('a closed sidecar gets a new token', () =>
     const { dc1, federation } = scenario;
     const heartbeat = (token = '') => dc1.as(token).ask('PUT agent/sidecar/web-sidecar-proxy');
     const SidecarService = { Check: { TTL: '1h', Status: 'passing' } };
-    await dc1.ok('PUT agent/service/register', { Name: 'web', Port: 80, Connect: { SidecarService } });
+    await dc1.ok('PUT agent/service/register', {
+      Name: 'web',
+      Port: 80,
+      Connect: { SidecarService },
+    });
     const ServiceIdentities = [{ ServiceName: 'web' }];
-    const first = await dc1.ok<{ AccessorID: string; SecretID: string }>('PUT acl/token', { ServiceIdentities });
+    const first = await dc1.ok<{ AccessorID: string; SecretID: string }>('PUT acl/token', {
+      ServiceIdentities,
+    });
     await heartbeat(first.SecretID);
     await dc1.ok(`DELETE acl/token/${first.AccessorID}`);
     await federation.sleep(31_000);

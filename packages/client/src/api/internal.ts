@@ -1,8 +1,8 @@
-import type { SidecarCounts } from './sidecars.js';
 import type { ReachedDatacenter } from './areas.js';
 import type { VoterLink } from './federation.js';
 import type { Rollout } from './rollouts.js';
 import type { Float64, HashQuery, ReadQuery, Timestamp } from './shared.js';
+import type { SidecarCounts } from './sidecars.js';
 
 /** One reason why something does not work. */
 export interface ExplanationCause {

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { SidecarPresence } from './sidecar-presence.js';
 
-const good = (tokenHash: string) => ({ tokenHash, refusal: undefined, isProven: true, untilMs: Infinity });
+const good = (tokenHash: string) => ({
+  tokenHash,
+  refusal: undefined,
+  isProven: true,
+  untilMs: Infinity,
+});
 const refused = (tokenHash: string) => ({ ...good(tokenHash), refusal: 'ended', isProven: false });
 
 test('only the last good token can close a sidecar', () => {

@@ -18,7 +18,13 @@ import { compareOwnInstances } from './agent/own-instances.js';
 import { sidecarEvidence } from './agent/sidecar-evidence.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
-import { type Evidence, explanationOf, explanationView, type FullExplanation, withEvidence } from './explanation.js';
+import {
+  type Evidence,
+  explanationOf,
+  explanationView,
+  type FullExplanation,
+  withEvidence,
+} from './explanation.js';
 import type { Explanation } from './messages.js';
 import { isHiddenFromDns } from './service-verdict.js';
 import { dnsNameOf, subjectOf } from './subject.js';

@@ -1,6 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
-import { sidecarsList, sidecarsReport } from './endpoints.js';
 import type { SidecarContext } from './agent/own-sidecars.js';
+import { sidecarsList, sidecarsReport } from './endpoints.js';
 import { sidecarRoutes } from './routes.js';
 import { sidecarServer } from './server/sidecar-server.js';
 
