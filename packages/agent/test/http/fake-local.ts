@@ -200,7 +200,12 @@ export function createFakeLocal(authorizer: Authorizer = openAuthorizer): FakeLo
     authorizer,
     tokens: new FakeTokens(),
     servedLeaves: new ServedLeaves(),
-    sidecars: { list: () => [], hear: () => undefined, onChanged: () => () => undefined },
+    sidecars: {
+      list: () => [],
+      hear: () => undefined,
+      link: () => ({ set: () => undefined, end: () => undefined }),
+      onChanged: () => () => undefined,
+    },
     prober: {
       lookAt: async (datacenter) => ({ datacenter, servers: [], joins: [] }),
       touch: async () => undefined,

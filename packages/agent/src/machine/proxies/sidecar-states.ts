@@ -3,7 +3,11 @@ import type { Cancel, Clock, Logger } from '@konsul/runtime';
 import type { DataDirectory } from '../../config/data-directory.js';
 import { isRunning } from '../../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
-import type { OwnSidecars } from '../../features/operations/sidecars/agent/own-sidecars.js';
+import {
+  type OwnSidecars,
+  type SidecarLink,
+  tokenRefusal,
+} from '../../features/operations/sidecars/agent/own-sidecars.js';
 import type { SidecarStatus } from '../../features/operations/sidecars/endpoints.js';
 import type { OwnProxiesOptions } from './own-proxies.js';
 import { type KeptSidecar, SidecarFile } from './sidecar-file.js';
@@ -19,12 +23,6 @@ const COMPARE_MS = 250;
 const REASON_LENGTH_MAX = 300;
 const SILENT_LISTENER =
   "a program listens on its port but has never called the agent, such as an Envoy with Consul's bootstrap or a proxy of an older release";
-
-/** The contact of one xDS stream with the agent. */
-export interface SidecarLink {
-  set(state: Pick<Contact, 'refusal' | 'isProven'>): void;
-  end(): void;
-}
 
 export interface SidecarStatesOptions extends Pick<OwnProxiesOptions, 'local'> {
   readonly clock: Clock;
@@ -222,11 +220,6 @@ export class SidecarStates implements OwnSidecars {
   #changed(): void {
     for (const listener of this.#listeners) listener();
   }
-}
-
-/** The reason why a sidecar is closed, given the answer to its token. */
-export function tokenRefusal(answer: string): string {
-  return `its token is refused: ${answer}`;
 }
 
 function hashOf(token: string): string {

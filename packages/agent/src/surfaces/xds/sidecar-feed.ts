@@ -9,7 +9,10 @@ import {
   type SidecarPlan,
   type SidecarRequest,
 } from '@konsul/mesh/core';
-import { type SidecarLink, tokenRefusal } from '../../machine/proxies/sidecar-states.js';
+import {
+  type SidecarLink,
+  tokenRefusal,
+} from '../../features/operations/sidecars/agent/own-sidecars.js';
 import {
   type Authorities,
   accessResources,

@@ -24,8 +24,8 @@ import type { Rng } from '@konsul/runtime/core';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable } from '../../config/certificate-files.js';
 import { grpcTlsOf } from '../../config/xds-settings.js';
+import type { OwnSidecars } from '../../features/operations/sidecars/agent/own-sidecars.js';
 import { listenHost, openListener } from '../../kit/open-listener.js';
-import type { SidecarStates } from '../../machine/proxies/sidecar-states.js';
 import type { Conditions } from '../../telemetry/conditions.js';
 import { loadCertificate } from '../http/http-listeners.js';
 import { listenAt, type OpenPlace, placeText } from '../http/http-place.js';
@@ -49,7 +49,7 @@ export interface XdsListenersOptions {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly conditions: Conditions;
-  readonly sidecars: Pick<SidecarStates, 'link'>;
+  readonly sidecars: Pick<OwnSidecars, 'link'>;
   readonly network?: Network | undefined;
   /** The way to the agent's API with a token. An empty one stands for the agent's default token. */
   readonly transportFor: (token: string) => Transport;

@@ -1,7 +1,7 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import type { PlanFollower } from '@konsul/mesh';
 import type { Cancel, Metrics } from '@konsul/runtime';
-import type { SidecarLink } from '../../machine/proxies/sidecar-states.js';
+import type { SidecarLink } from '../../features/operations/sidecars/agent/own-sidecars.js';
 import { ClientFeed } from './client-feed.js';
 import { type Feed, type FeedOptions, STATUS, type Status } from './feed.js';
 import { KEEPALIVE_MARK, takesKeepalive } from './keepalive.js';

@@ -2,7 +2,6 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { done, json } from '../../../kit/http/api-response.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';
-import { demandOwn, onService, unknownService } from '../agent/local-rights.js';
 import { listSidecars } from './agent/list-sidecars.js';
 import type { SidecarContext } from './agent/own-sidecars.js';
 
@@ -24,7 +23,7 @@ export function sidecarRoutes(context: SidecarContext): readonly TypedRoute[] {
       path: '/v1/agent/sidecar/*',
       summary:
         'Tells the agent that a registered proxy runs. The built-in proxy calls it every 10 s.',
-      rights: { PUT: ['service:write', 'node:write'] },
+      rights: { PUT: ['service:write'] },
       methods: { PUT: (request) => takeHeartbeat(context, request) },
     },
   ];
@@ -32,22 +31,21 @@ export function sidecarRoutes(context: SidecarContext): readonly TypedRoute[] {
 
 /** A refused heartbeat counts, too: a proxy whose token is refused admits nobody. */
 async function takeHeartbeat(
-  { local, config }: SidecarContext,
+  { local }: SidecarContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/agent/sidecar/*id'>> {
   const id = request.requiredTail('Missing proxy ID');
   const service = local.services.services().get(id)?.proxy?.destinationServiceName;
-  const unknown = unknownService(id);
+  if (!service)
+    throw new RequestError('NOT_FOUND', `no proxy "${id}" is registered with this agent`);
   try {
-    const demand = service ? onService(service, 'write') : undefined;
-    await demandOwn(request, demand, { node: config.nodeName, unknown });
+    await request.demand({ resource: 'service', name: service, access: 'write' });
   } catch (error) {
     const isDenied = error instanceof RequestError && error.code === 'DENIED';
     if (isDenied && !hasReason(error, 'RIGHTS_UNKNOWN'))
       local.sidecars.hear(id, request.token, error.detail);
     throw error;
   }
-  if (!service) throw unknown;
   local.sidecars.hear(id, request.token, undefined);
   return done();
 }
