@@ -9,7 +9,10 @@ import {
   type SidecarPlan,
   type SidecarRequest,
 } from '@konsul/mesh/core';
-import { type SidecarLink, tokenRefusal } from '../../machine/proxies/sidecar-states.js';
+import {
+  type SidecarLink,
+  tokenRefusal,
+} from '../../features/operations/sidecars/agent/own-sidecars.js';
 import {
   type Authorities,
   accessResources,
@@ -34,8 +37,8 @@ interface Planned {
 
 export interface SidecarFeedOptions extends FeedOptions {
   readonly link: SidecarLink;
-  /** Whether the bootstrap asks for keepalive at the public port. */
-  readonly hasKeepalive: boolean;
+  /** Whether the public port gets keepalive. The first request for listeners may change it. */
+  readonly hasKeepalive: () => boolean;
 }
 
 /** Keeps the configuration of an Envoy that runs as a registered sidecar. */
@@ -53,10 +56,12 @@ export class SidecarFeed implements Feed {
   /** Why the last offer admits nobody. */
   #closure: string | undefined;
   #areRulesRefused = false;
+  #hasKeepalive: boolean;
 
   constructor(id: string, options: SidecarFeedOptions) {
     this.#id = id;
     this.#options = options;
+    this.#hasKeepalive = options.hasKeepalive();
     this.#hosts = new HostAddresses(options, () => this.#publish());
     this.#followed = options.follower.follow(planWithAuthorities, {
       input: { id, datacenter: options.datacenter },
@@ -68,7 +73,11 @@ export class SidecarFeed implements Feed {
     });
   }
 
-  ask(): void {}
+  ask(): void {
+    if (this.#hasKeepalive === this.#options.hasKeepalive()) return;
+    this.#hasKeepalive = !this.#hasKeepalive;
+    this.#publish();
+  }
 
   report(refusals: readonly Refusal[]): void {
     this.#refusals = refusalsText(refusals);
@@ -152,7 +161,7 @@ export class SidecarFeed implements Feed {
       healthPort,
       exposed,
       access,
-      hasKeepalive: this.#options.hasKeepalive,
+      hasKeepalive: this.#hasKeepalive,
     };
     return {
       resources: [
