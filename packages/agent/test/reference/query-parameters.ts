@@ -58,7 +58,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   loglevel: 'The lowest level to show: `trace`, `debug`, `info`, `warn` or `error`.',
   name: 'The name of a datacenter or event; for intentions, the names of services.',
   near: 'Sort by distance from this node. `_agent` is the node of the agent that is asked. For prepared queries, `_ip` is the node of the caller.',
-  node: 'Only nodes whose name matches this regular expression.',
+  node: 'Only this node; for an event, the nodes whose name matches this regular expression.',
   'node-meta': 'Only nodes with this `key:value`; repeatable.',
   note: 'The output of the check.',
   'of-node': 'Only changes of the node with this name.',
@@ -75,7 +75,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   renew: 'Start the TTL of a global lock again, if this holder has it.',
   'replace-existing-checks': 'Remove checks of the service that are missing in the body.',
   role: 'Only tokens with the role of this id.',
-  search: 'Only keys that contain this text, in any letter case.',
+  search: 'Only keys that contain this text, or instances that match this search of the web interface, in any letter case.',
   segment: 'Only this network segment.',
   separator:
     'Cut each key after the first occurrence of this text that follows the prefix, and list equal results once.',

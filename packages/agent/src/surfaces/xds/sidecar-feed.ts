@@ -10,6 +10,10 @@ import {
   type SidecarRequest,
 } from '@konsul/mesh/core';
 import {
+  type SidecarLink,
+  tokenRefusal,
+} from '../../features/operations/sidecars/agent/own-sidecars.js';
+import {
   type Authorities,
   accessResources,
   CLOSED_RESOURCES,
@@ -31,10 +35,16 @@ interface Planned {
   readonly authorities: Authorities | undefined;
 }
 
+export interface SidecarFeedOptions extends FeedOptions {
+  readonly link: SidecarLink;
+  /** Whether the public port gets keepalive. The first request for listeners may change it. */
+  readonly hasKeepalive: () => boolean;
+}
+
 /** Keeps the configuration of an Envoy that runs as a registered sidecar. */
 export class SidecarFeed implements Feed {
   readonly #id: string;
-  readonly #options: FeedOptions;
+  readonly #options: SidecarFeedOptions;
   readonly #followed: FollowedPlan;
   readonly #hosts: HostAddresses;
   readonly #translations = new Translations();
@@ -43,10 +53,15 @@ export class SidecarFeed implements Feed {
   #plan: SidecarPlan | undefined;
   #refusals = '';
   #hasCondition = false;
+  /** Why the last offer admits nobody. */
+  #closure: string | undefined;
+  #areRulesRefused = false;
+  #hasKeepalive: boolean;
 
-  constructor(id: string, options: FeedOptions) {
+  constructor(id: string, options: SidecarFeedOptions) {
     this.#id = id;
     this.#options = options;
+    this.#hasKeepalive = options.hasKeepalive();
     this.#hosts = new HostAddresses(options, () => this.#publish());
     this.#followed = options.follower.follow(planWithAuthorities, {
       input: { id, datacenter: options.datacenter },
@@ -58,15 +73,24 @@ export class SidecarFeed implements Feed {
     });
   }
 
-  ask(): void {}
+  ask(): void {
+    if (this.#hasKeepalive === this.#options.hasKeepalive()) return;
+    this.#hasKeepalive = !this.#hasKeepalive;
+    this.#publish();
+  }
 
   report(refusals: readonly Refusal[]): void {
     this.#refusals = refusalsText(refusals);
+    this.#areRulesRefused = refusals.some(({ type, name }) =>
+      CLOSED_RESOURCES.some((rules) => rules.type === type && rules.name === name),
+    );
+    this.#updateState();
     this.#updateCondition();
   }
 
   stop(): void {
     this.#followed.stop();
+    this.#options.link.end();
     this.#hosts.follow([]);
     if (this.#hasCondition) this.#options.conditions.clear('envoy-outdated', this.#id);
   }
@@ -78,12 +102,19 @@ export class SidecarFeed implements Feed {
     const access =
       sidecar.type === 'plan' ? sidecar.access : (sidecar.access ?? closedAccess(sidecar.message));
     if (sidecar.type === 'plan' && access.refusal === undefined) this.#accept(sidecar);
+    const { refusal } = access;
+    this.#closure =
+      refusal === undefined || sidecar.type === 'missing' || sidecar.type === 'invalid'
+        ? refusal
+        : tokenRefusal(refusal);
     try {
       onOffer(this.#offerOf(access, authorities));
     } catch (error) {
       onOffer({ resources: CLOSED_RESOURCES, isComplete: false });
+      this.#closure ??= 'its configuration cannot be translated for Envoy';
       onEnd('internal', `the plan cannot be translated: ${String(error)}`);
     }
+    this.#updateState();
     this.#updateCondition();
     if (sidecar.type === 'missing') onEnd('missing', sidecar.message);
     else if (sidecar.type === 'invalid' && this.#plan === undefined)
@@ -125,7 +156,13 @@ export class SidecarFeed implements Feed {
     if (upstreams === undefined || !this.#hosts.follow(allHostsOf(plan)))
       return { resources, isComplete: false };
     const { addressesOf } = this.#hosts;
-    const ports = { inbound, healthPort, exposed, access };
+    const ports = {
+      inbound,
+      healthPort,
+      exposed,
+      access,
+      hasKeepalive: this.#hasKeepalive,
+    };
     return {
       resources: [
         ...resources,
@@ -136,6 +173,14 @@ export class SidecarFeed implements Feed {
       ],
       isComplete: true,
     };
+  }
+
+  #updateState(): void {
+    const refused = this.#areRulesRefused ? 'Envoy refuses its access rules' : undefined;
+    const refusal = this.#closure ?? refused;
+    // Only the service's certificate proves that the token has the service's rights.
+    const isProven = this.#plan?.certificates !== undefined;
+    if (isProven || refusal !== undefined) this.#options.link.set({ refusal, isProven });
   }
 
   #updateCondition(): void {

@@ -1,8 +1,10 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import type { PlanFollower } from '@konsul/mesh';
 import type { Cancel, Metrics } from '@konsul/runtime';
+import type { SidecarLink } from '../../features/operations/sidecars/agent/own-sidecars.js';
 import { ClientFeed } from './client-feed.js';
 import { type Feed, type FeedOptions, STATUS, type Status } from './feed.js';
+import { KEEPALIVE_MARK, takesKeepalive } from './keepalive.js';
 import { SidecarFeed } from './sidecar-feed.js';
 import { StreamOrder } from './stream-order.js';
 import { type DiscoveryRequest, RequestReader, responseFrame } from './xds-wire.js';
@@ -15,6 +17,7 @@ const RETRY_MS = 10_000;
 export interface XdsStreamOptions extends Omit<FeedOptions, 'follower' | 'onOffer' | 'onEnd'> {
   /** Gives a follower that reads with the token of the stream. */
   readonly followerFor: (isProxy: boolean) => PlanFollower;
+  readonly linkFor: (proxyId: string) => SidecarLink;
   readonly metrics: Metrics;
   /** Set if this port hands out no keys. */
   readonly sidecarRefusal: string | undefined;
@@ -35,6 +38,8 @@ export class XdsStream {
   #peer: { readonly order: StreamOrder; readonly feed: Feed } | undefined;
   /** The next timed step: the end of the stream, or a retry. */
   #cancel: Cancel;
+  /** Undefined until the first request for listeners. */
+  #hasKeepalive: boolean | undefined;
   #state: 'open' | 'ending' | 'ended' = 'open';
 
   constructor(stream: ServerHttp2Stream, options: XdsStreamOptions) {
@@ -93,7 +98,10 @@ export class XdsStream {
     const { order, feed } = this.#peer;
     const hadRefusals = order.refusals.length > 0;
     order.receive({ ...request, type });
-    if (type === 'Listener') feed.ask(request.names);
+    if (type === 'Listener') {
+      this.#hasKeepalive ??= takesKeepalive(request.version);
+      feed.ask(request.names);
+    }
     if (request.refusal !== undefined) this.#options.metrics.increment('xds.refusals', 1, { type });
     if (hadRefusals || request.refusal !== undefined) feed.report(order.refusals);
   }
@@ -118,7 +126,13 @@ export class XdsStream {
     };
     this.#peer = {
       order,
-      feed: isProxy ? new SidecarFeed(nodeId, options) : new ClientFeed(options),
+      feed: isProxy
+        ? new SidecarFeed(nodeId, {
+            ...options,
+            link: this.#options.linkFor(nodeId),
+            hasKeepalive: () => this.#hasKeepalive ?? takesKeepalive(''),
+          })
+        : new ClientFeed(options),
     };
     this.#cancel();
     this.#retryLater(order);
@@ -144,7 +158,9 @@ export class XdsStream {
   #send(): void {
     const stream = this.#stream;
     if (this.#state === 'ended' || stream.destroyed || stream.writableNeedDrain) return;
-    for (const delivery of this.#peer?.order.take() ?? []) stream.write(responseFrame(delivery));
+    const mark = this.#hasKeepalive === true ? KEEPALIVE_MARK : '';
+    for (const delivery of this.#peer?.order.take() ?? [])
+      stream.write(responseFrame(delivery, mark));
   }
 
   #after(delayMs: number, action: () => void): Cancel {

@@ -15,9 +15,16 @@ import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
 import { dnsNameOfQuery } from './agent/named-query.js';
 import { compareOwnInstances } from './agent/own-instances.js';
+import { sidecarEvidence } from './agent/sidecar-evidence.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
-import { type Evidence, explanationOf, explanationView, withEvidence } from './explanation.js';
+import {
+  type Evidence,
+  explanationOf,
+  explanationView,
+  type FullExplanation,
+  withEvidence,
+} from './explanation.js';
 import type { Explanation } from './messages.js';
 import { isHiddenFromDns } from './service-verdict.js';
 import { dnsNameOf, subjectOf } from './subject.js';
@@ -50,7 +57,7 @@ async function explain(
   request: ApiRequest,
   given = request.tail,
   deadlineAtMs = context.clock.nowMs() + ANSWER_TIMEOUT_MS,
-): Promise<Explanation> {
+): Promise<FullExplanation> {
   const { config } = context;
   const { token } = request;
   const isDialling = request.isOn('dial');
@@ -71,6 +78,7 @@ async function explain(
     ownConditions(inquiry),
     isDatacenter && !explanation.isWorking ? {} : reportedConditions(inquiry),
     compareOwnInstances(asked),
+    explanation.kinds.includes('service') ? sidecarEvidence(asked) : {},
   ]);
   const isUnknown = explanation.kinds.length === 0;
   const ofAgents = isUnknown ? told : told.map(withoutAbsences);
