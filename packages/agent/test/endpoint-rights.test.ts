@@ -304,6 +304,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Session.Renew': refused('session:write')({ name: ID }),
   'Snapshot.Check': aclWrite,
   'Snapshot.Import': aclWrite,
+  'Snapshot.Plan': aclWrite,
   'Snapshot.Restore': aclWrite,
   'Snapshot.Save': aclWrite,
   'Status.FarServers': open,

@@ -34,3 +34,15 @@ export async function isConfirmed(
   say('Nothing was changed. Add -yes to do it.');
   return false;
 }
+
+/** Prints the plan of a dry run, with further fields for `-format=json`. @returns the exit code 0. */
+export function printDryRun(
+  { flags, say }: Pick<CommandContext, 'flags' | 'say'>,
+  plan: readonly string[],
+  more: object = {},
+): number {
+  const isJson = flags.text('format') === 'json';
+  if (isJson) say(JSON.stringify({ IsDone: false, Plan: plan, ...more }, undefined, 2));
+  else say([...plan.map(oneLine), 'Nothing was changed.'].join('\n'));
+  return 0;
+}

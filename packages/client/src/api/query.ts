@@ -105,6 +105,8 @@ export interface PreparedQueryRoutes {
   'POST /v1/query': { body: PreparedQueryRequest; response: CreatedId };
   'GET /v1/query/:id': { query: ReadQuery; response: readonly PreparedQuery[] };
   'PUT /v1/query/:id': { body: PreparedQueryRequest };
+  /** Creates or replaces the query with this id. */
+  'PUT /v1/query/:id/import': { body: PreparedQueryRequest };
   'DELETE /v1/query/:id': Record<never, never>;
   'GET /v1/query/:id/execute': {
     query: Omit<ReadQuery, 'index' | 'wait'> & {

@@ -62,6 +62,50 @@ export interface ImportRemark {
   readonly Text: string;
 }
 
+/** The differences between a backup and the present data, for one kind of entries. */
+export interface RestoreDifference {
+  /** A name in the plural, such as `keys` or `global tokens`. */
+  readonly Kind: string;
+  readonly OnlyInBackup: number;
+  readonly Different: number;
+  readonly NotInBackup: number;
+}
+
+/** The effects that a restore would have, by the data and the links of this moment. */
+export interface RestorePlan {
+  readonly Datacenter: string;
+  /** The differences that the restore undoes. Kinds without a difference are left out. */
+  readonly Replaced: readonly RestoreDifference[];
+  /**
+   * `replaced`: no other datacenter shares the global data. `merged`: this datacenter stays the
+   * primary, and takes the later writes from the others. `copied`: it copies the primary's data.
+   * `rejoined`: it has no federation, and returns to that of the backup.
+   */
+  readonly GlobalData: string;
+  /** The differences in the global data that the restore does not undo. Empty for `rejoined`. */
+  readonly NotRestored: readonly RestoreDifference[];
+  /** The backup's global entries that differ, and come from writes that this datacenter never had. */
+  readonly Foreign: number;
+  /** Whether these entries enter the federation's data. If not, they are set aside. */
+  readonly ForeignMerged: boolean;
+  /** The number of running network areas, which stay. */
+  readonly KeptAreas: number;
+  /** The number of enforced regions, which stay. */
+  readonly KeptRegions: number;
+  /** The present primary, or for `rejoined` that of the backup. Empty without a federation. */
+  readonly Primary: string;
+  /** `stays`, `moves` or `unknown`. Empty without a federation. */
+  readonly PrimaryAfter: string;
+  /** The datacenters that can be elected, if the primary moves. */
+  readonly Candidates: readonly string[];
+  /** Whether this datacenter loses its vote until it has caught up. */
+  readonly LosesVote: boolean;
+  /** The members that do not answer. For `rejoined`, all other members. */
+  readonly Silent: readonly string[];
+  /** The reason why the restore needs `force`; empty if it does not. */
+  readonly NeedsForce: string;
+}
+
 /** The routes about a datacenter as a whole: its servers, its size and its snapshots. */
 export interface StatusRoutes {
   /** Answers `host:port`, or an empty text while there is no leader. */
@@ -87,5 +131,7 @@ export interface StatusRoutes {
   };
   /** Answers 403 if the caller may not restore a snapshot. */
   'GET /v1/snapshot/check': Record<never, never>;
+  /** Takes the same archive as `PUT /v1/snapshot`, and changes nothing. */
+  'PUT /v1/snapshot/plan': { body: Uint8Array; response: RestorePlan };
   'PUT /v1/snapshot/import': { body: Uint8Array; response: readonly ImportRemark[] };
 }

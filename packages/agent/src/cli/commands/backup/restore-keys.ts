@@ -9,7 +9,7 @@ import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
-import { isConfirmed } from '../../confirm.js';
+import { isConfirmed, printDryRun } from '../../confirm.js';
 import { oneLine } from '../../printable.js';
 import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
 import { type ApiKvPair, pairsOf } from '../kv/pair.js';
@@ -47,6 +47,7 @@ export async function restoreKeys(
     `Written anew: ${missing}. Changed back: ${changes.length - missing}. The same already: ${saved.length - changes.length}.`,
     ...(newer === 0 ? [] : [`Keys that the backup does not have stay: ${newer}.`]),
   ];
+  if (flags.isOn('dry-run')) return printDryRun(context, plan);
   if (!(await isConfirmed(context, plan))) return 2;
   const missed = await attempt('Error writing keys', new KeyWriter(client).write(changes));
   const doneCount = changes.length - missed.length;

@@ -5,22 +5,32 @@ import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
+import { restoreGlobal } from '../snapshot/global/restore-global.js';
 import { onlyFile, readImage } from '../snapshot/read-image.js';
-import { forceFlag, restoreImage, snapshotRestore } from '../snapshot/restore.js';
+import {
+  askPlan,
+  choosesGlobal,
+  printPlan,
+  RESTORED,
+  restoreFlags,
+  restoreImage,
+  snapshotRestore,
+} from '../snapshot/restore.js';
+import { successNote } from '../snapshot/restore-plan.js';
 import { filesOf } from './create.js';
 import { restoreKeys } from './restore-keys.js';
 
 /**
- * `backup restore`: the same as {@link snapshotRestore}, but it first shows what it will replace.
+ * `backup restore`: the same as {@link snapshotRestore}, but it needs a confirmation of its plan.
  */
 export const backupRestore: CliCommand = {
   ...snapshotRestore,
   usage: '[options] [FILE]',
-  help: `${snapshotRestore.help} Unlike \`snapshot restore\`, this command first says what it would replace, and needs a confirmation or -yes. With -prefix, it restores only the keys below that prefix.`,
+  help: `${snapshotRestore.help} Unlike \`snapshot restore\`, this command needs a confirmation or -yes. With -prefix, it restores only the keys below that prefix.`,
   flags: [
     ...clientFlags,
     ...confirmFlags,
-    ...forceFlag,
+    ...restoreFlags,
     ...valueFlags({
       datacenter: 'Datacenter to restore. Default: that of the agent.',
       file: 'File to read.',
@@ -30,17 +40,24 @@ export const backupRestore: CliCommand = {
   ],
   async run(context) {
     const path = onlyFile(filesOf(context));
+    const { flags, say } = context;
+    const prefix = flags.text('prefix');
+    const isGlobal = choosesGlobal(context);
+    if (isGlobal && prefix !== undefined) {
+      throw new AgentError('INVALID_USAGE', '-prefix and -global exclude each other');
+    }
     const read = await readImage(context.host, path);
-    const prefix = context.flags.text('prefix');
     if (prefix !== undefined) return await restoreKeys(context, read.image, prefixOf(prefix));
-    const { origin } = read.image;
+    if (isGlobal) return await restoreGlobal(context, read.image);
     await checkRestore(context.client);
-    const plan = [
-      `Everything that the servers replicate is replaced by the state of ${origin.datacenter} from ${origin.madeAt}.`,
-      'What was written since is lost. Services and checks of living agents return by themselves.',
-    ];
-    if (!(await isConfirmed(context, plan))) return 2;
-    return await restoreImage(context, path, read);
+    if (flags.isOn('dry-run')) return await printPlan(context, read);
+    const { plan, lines } = await askPlan(context, read);
+    if (!(await isConfirmed(context, lines))) return 2;
+    await restoreImage(context, path, read);
+    const note = successNote(plan);
+    if (note !== undefined && flags.text('format') !== 'json') say(note);
+    say(RESTORED);
+    return 0;
   },
 };
 

@@ -1,38 +1,110 @@
-import { booleanFlags } from '@konsul/runtime/command-line';
-import { isAgentError } from '../../../errors.js';
-import { attempt } from '../../attempt.js';
+import type * as api from '@konsul/client/api';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError, isAgentError } from '../../../errors.js';
+import { apiErrorOf, attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
+import { printDryRun } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
+import { formatFlag } from '../../json-output.js';
+import { oneLine } from '../../printable.js';
+import { restoreGlobal } from './global/restore-global.js';
 import { onlyFile, type ReadImage, readImage, sourceName } from './read-image.js';
+import { planLines, successNote, unknownPlanLines } from './restore-plan.js';
 
-export const forceFlag: CliCommand['flags'] = booleanFlags({
-  force: "Restore even if the loss of this datacenter's vote stops global writes.",
-});
+/** The flags that `snapshot restore` and `backup restore` share. */
+export const restoreFlags: CliCommand['flags'] = [
+  ...booleanFlags({
+    'dry-run': 'Print the plan, and change nothing.',
+    force: "Restore even if the loss of this datacenter's vote stops global writes.",
+    overwrite: 'With -global, also change entries back that were changed since the backup.',
+  }),
+  ...valueFlags({
+    global:
+      'Bring back only these global entries, by ordinary writes after a preview: all, a kind (global, acl-policy, acl-role, acl-token, config-entry, query, rollout-prefix), or a name such as acl-policy/web or global/app. A deleted token needs acl-token/ACCESSOR_ID. May be repeated.',
+  }),
+];
 
 /** `snapshot restore`. Source: Consul's command of that name. */
 export const snapshotRestore: CliCommand = {
   usage: '[options] FILE',
-  help: 'Replaces the replicated state of one datacenter by the state saved in a file. Writes since the file was saved are lost, except that in a federation the global data is merged with that of the other datacenters. A restore never changes which datacenter is the primary. The file - is standard input.',
+  help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost. In a federation this brings back no global data, which needs -global. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
   flags: [
     ...clientFlags,
-    ...forceFlag,
+    ...restoreFlags,
+    ...formatFlag,
     ...booleanFlags({
-      yes: 'Has no effect: this command never asks for confirmation. Accepted for scripts that always pass it.',
+      yes: 'With -global, proceed without asking. A whole restore never asks.',
     }),
   ],
   async run(context) {
     const path = onlyFile(context.positionals);
-    return await restoreImage(context, path, await readImage(context.host, path));
+    const isGlobal = choosesGlobal(context);
+    const read = await readImage(context.host, path);
+    if (isGlobal) return await restoreGlobal(context, read.image);
+    if (context.flags.isOn('dry-run')) return await printPlan(context, read);
+    const { plan, lines } = await askPlan(context, read);
+    // Scripts compare the standard output with the one line that Consul prints.
+    context.complain(lines.map(oneLine).join('\n'));
+    await restoreImage(context, path, read);
+    const note = successNote(plan);
+    if (note !== undefined) context.complain(note);
+    context.say(RESTORED);
+    return 0;
   },
 };
 
-/** Replaces the state of the datacenter. @returns the exit code. */
+export const RESTORED = 'Restored snapshot';
+
+/** Whether only global entries are to be restored. @throws AgentError for flags that have no effect. */
+export function choosesGlobal({ flags }: CommandContext): boolean {
+  const isGlobal = flags.list('global').length > 0;
+  if (!isGlobal && flags.isOn('overwrite')) {
+    throw new AgentError('INVALID_USAGE', '-overwrite needs -global');
+  }
+  if (isGlobal && flags.isOn('force')) {
+    throw new AgentError('INVALID_USAGE', '-force is for a whole restore; -global has -overwrite');
+  }
+  return isGlobal;
+}
+
+/** A plan with its sentences. */
+export interface AskedPlan {
+  /** Undefined if the servers have computed none; the lines then give the reason. */
+  readonly plan: api.RestorePlan | undefined;
+  readonly lines: readonly string[];
+}
+
+/** Asks the servers for the plan. A failure is no error, because it must not prevent a restore. */
+export async function askPlan(
+  { client, flags }: CommandContext,
+  { bytes, image: { origin } }: ReadImage,
+): Promise<AskedPlan> {
+  try {
+    const plan = await client.call('PUT /v1/snapshot/plan', { body: bytes });
+    return { plan, lines: planLines(plan, origin, flags.isOn('force')) };
+  } catch (error) {
+    if (!isAgentError(error) || error.code === 'INVALID_USAGE') throw error;
+    const { status, code } = apiErrorOf(error) ?? {};
+    const isOlder = status === 404 || code === 'UNSUPPORTED';
+    const reason = isOlder ? 'the agent or a server runs a release without plans.' : error.detail;
+    return { plan: undefined, lines: unknownPlanLines(origin, reason) };
+  }
+}
+
+/** Prints the plan. @returns the exit code: 1 if it is unknown, or the restore would be refused. */
+export async function printPlan(context: CommandContext, read: ReadImage): Promise<number> {
+  const { plan, lines } = await askPlan(context, read);
+  printDryRun(context, lines, { Effects: plan ?? null });
+  return plan !== undefined && (plan.NeedsForce === '' || context.flags.isOn('force')) ? 0 : 1;
+}
+
+/** Replaces the state of the datacenter. */
 export async function restoreImage(
-  { client, flags, say, complain }: CommandContext,
+  { client, flags, complain }: CommandContext,
   path: string,
   { bytes, image }: ReadImage,
-): Promise<number> {
+): Promise<void> {
   const own = flags.text('datacenter') ?? (await datacenterOf(client));
   const { datacenter } = image.origin;
   if (own.toLowerCase() !== datacenter && own !== '') {
@@ -43,8 +115,6 @@ export async function restoreImage(
   const query = flags.isOn('force') ? { force: true } : {};
   const call = client.call('PUT /v1/snapshot', { body: bytes, query });
   await attempt('Error restoring snapshot', call);
-  say('Restored snapshot');
-  return 0;
 }
 
 /**

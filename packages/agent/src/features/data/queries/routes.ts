@@ -39,6 +39,12 @@ export function queryRoutes(context: RouteContext): readonly TypedRoute[] {
       },
     },
     {
+      path: '/v1/query/:id/import',
+      summary: 'Creates a prepared query with the id that it had before, such as in a backup.',
+      methods: { PUT: (request) => importQuery(context, request) },
+      rights: { PUT: ['acl:write'] },
+    },
+    {
       path: '/v1/query/:id/execute',
       summary: 'Runs the prepared query with this id or name.',
       methods: { GET: (request) => executeQuery(context, request) },
@@ -94,6 +100,26 @@ async function replaceQuery(
     type: 'query-set',
     query: { ...given, id },
     isNew: false,
+    isCalledLocal,
+  } as const;
+  await requester.write(queryApply, command, request.options);
+  return done();
+}
+
+async function importQuery(
+  { requester }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/query/:id/import'>> {
+  // A caller who chooses the id gets the lookups of all that still use it.
+  await request.demand({ resource: 'acl', name: '', access: 'write' });
+  const id = request.parameter('id').toLowerCase();
+  const problem = uuidProblem(id);
+  if (problem !== undefined) throw new HttpError(400, `the ID is invalid: ${problem}`);
+  const { query: given, isCalledLocal } = await queryOfBody(request);
+  const command = {
+    type: 'query-set',
+    query: { ...given, id },
+    isNew: true,
     isCalledLocal,
   } as const;
   await requester.write(queryApply, command, request.options);

@@ -16,6 +16,7 @@ import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { type ImportBatch, type ImportResult, importResultCodec } from './import/batch.js';
 import { batchProblem } from './import/batch-problem.js';
 import { importCommand } from './import/command.js';
+import { type RestorePlan, restorePlanCodec } from './restore-plan.js';
 
 /**
  * Maximum size of an image (a backup of the state) that can be restored. It is limited because
@@ -114,6 +115,17 @@ export const snapshotRestore: ServerEndpoint<RestorePiece, NoRequest> = {
   rule: everything,
   request: restorePieceCodec,
   response: noRequestCodec,
+  isLeaderOnly: true,
+  isRepeatable: false,
+};
+
+/** Like {@link snapshotRestore}, but changes nothing. The answer to the last part has the plan. */
+export const snapshotPlan: ServerEndpoint<RestorePiece, readonly RestorePlan[]> = {
+  name: 'Snapshot.Plan',
+  kind: 'server',
+  rule: everything,
+  request: restorePieceCodec,
+  response: listCodec(restorePlanCodec),
   isLeaderOnly: true,
   isRepeatable: false,
 };

@@ -1,5 +1,11 @@
 import { defineFeature, type Feature } from '../../feature.js';
-import { snapshotCheck, snapshotImport, snapshotRestore, snapshotSave } from './endpoints.js';
+import {
+  snapshotCheck,
+  snapshotImport,
+  snapshotPlan,
+  snapshotRestore,
+  snapshotSave,
+} from './endpoints.js';
 import { importTable } from './import/batch.js';
 import { importCommand } from './import/command.js';
 import { snapshotRoutes } from './routes.js';
@@ -9,7 +15,7 @@ import { snapshotServer } from './server/snapshot-server.js';
 export const snapshots: Feature = defineFeature({
   tables: [importTable],
   commands: [importCommand],
-  endpoints: [snapshotCheck, snapshotImport, snapshotRestore, snapshotSave],
+  endpoints: [snapshotCheck, snapshotImport, snapshotPlan, snapshotRestore, snapshotSave],
   routes: snapshotRoutes,
   server: snapshotServer,
 });

@@ -7,8 +7,16 @@ import { hasTrailer } from '../../../store/snapshot-contents.js';
 import { decidedDatacenter } from '../../global/federation/decided-datacenter.js';
 import type { RouteContext } from '../../route-context.js';
 import { ArchiveError, type Image, openImage, packImage } from './archive.js';
-import { snapshotCheck, snapshotImport, snapshotRestore, snapshotSave } from './endpoints.js';
+import {
+  type RestorePiece,
+  snapshotCheck,
+  snapshotImport,
+  snapshotPlan,
+  snapshotRestore,
+  snapshotSave,
+} from './endpoints.js';
 import { importBatchCodec } from './import/batch.js';
+import { restorePlanView } from './restore-plan.js';
 
 /** Maximum size of an archive that is accepted. */
 const ARCHIVE_BYTES_MAX = 1024 * 1024 * 1024;
@@ -35,6 +43,12 @@ export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
       path: '/v1/snapshot/check',
       summary: 'Checks whether the caller may restore a snapshot. Changes nothing.',
       methods: { GET: (request) => check(context, request) },
+    },
+    {
+      path: '/v1/snapshot/plan',
+      summary: 'Computes the effects that the restore of an archive would have. Changes nothing.',
+      methods: { PUT: (request) => plan(context, request) },
+      rights: { PUT: ['acl:write'] },
     },
     {
       path: '/v1/snapshot/import',
@@ -71,7 +85,27 @@ async function restore(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/snapshot'>> {
-  const { requester, rng } = context;
+  const isForced = request.isOn('force');
+  for (const piece of await piecesOf(context, request)) {
+    await context.requester.serve(snapshotRestore, { isForced, ...piece }, request.options);
+  }
+  return done();
+}
+
+async function plan(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/snapshot/plan'>> {
+  for (const piece of await piecesOf(context, request)) {
+    const [found] = await context.requester.serve(snapshotPlan, piece, request.options);
+    if (found !== undefined) return json(restorePlanView(found));
+  }
+  throw new HttpError(500, 'the leader has sent no plan');
+}
+
+/** Reads the archive of a request, and cuts its state into the parts that go to the leader. */
+async function piecesOf(context: RouteContext, request: ApiRequest): Promise<RestorePiece[]> {
+  const { rng } = context;
   await requireRight(context, request);
   const archive = await request.bytes({
     bytesMax: ARCHIVE_BYTES_MAX,
@@ -79,14 +113,13 @@ async function restore(
   });
   const { origin, state } = await openOrRefuse(context, archive);
   const index = Number.isSafeInteger(origin.index) ? Math.max(0, origin.index) : 0;
-  const isForced = request.isOn('force');
+  const pieces: RestorePiece[] = [];
   const id = [0, 1, 2, 3].map(() => rng.uint32().toString(16)).join('');
   for (let offset = 0; offset === 0 || offset < state.length; offset += PIECE_BYTES) {
     const bytes = state.subarray(offset, offset + PIECE_BYTES);
-    const piece = { id, offset, sizeBytes: state.length, index, bytes, isForced };
-    await requester.serve(snapshotRestore, piece, request.options);
+    pieces.push({ id, offset, sizeBytes: state.length, index, bytes });
   }
-  return done();
+  return pieces;
 }
 
 async function importBatch(

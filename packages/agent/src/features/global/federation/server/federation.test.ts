@@ -6,9 +6,11 @@ import { eventually } from '../../../../../../../test-support/eventually.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import { treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
+import { StateTransaction } from '../../../../store/state-transaction.js';
 import { globalValue } from '../../../data/kv/global-keys.js';
 import { stateSchema } from '../../../state-machine.js';
 import type { GlobalWriteResult } from '../messages.js';
+import { reduceFederation } from '../reduce.js';
 import { knownWriteTable, versionTable } from '../table.js';
 import { Federation, type FederationOptions } from './federation.js';
 
@@ -205,5 +207,26 @@ describe('the ids of global writes', () => {
     // before the hold timeout ends, and may then last until its call times out.
     expect(clock.nowMs() - sentAtMs).toBeGreaterThan(11_000);
     expect(clock.nowMs() - sentAtMs).toBeLessThan(60_000);
+  });
+});
+
+describe('a restore at the primary', () => {
+  it('is not seen by the replicator of the former state, even if that has input waiting', async () => {
+    site = new Site();
+    await site.found();
+    const backup = site.holder.state;
+    await site.federation.write([set('global/a')]);
+    await new Promise((resolve) => setImmediate(resolve));
+    const { holder, federation } = site;
+    const { record, revision } = federation.store.state;
+    const transaction = new StateTransaction(backup, holder.appliedIndex + 2);
+    const action = { type: 'restore', record, revision: revision + 1 } as const;
+    const command = { action, random: '0123456789abcdef', pool: ['dc2'] };
+    reduceFederation(transaction, federation.store.kinds, { datacenter: 'dc1', command });
+    site.afterApplied = () => holder.abandon(transaction.commit().state, holder.appliedIndex + 1);
+    await federation.writeAsPrimary([set('global/b')]).catch(() => undefined);
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(JSON.stringify(site.warn.mock.calls)).not.toContain('INVARIANT_BROKEN');
+    expect(federation.report()).toMatchObject({ state: 'closed', reason: 'restored' });
   });
 });

@@ -141,9 +141,12 @@ export class Federation {
       replicator,
       seen: () => this.#seenDatacenters(),
     });
-    // A restored backup replaces the state, so forget everything that was read from the old one.
+    // A restored backup replaces the state. The replicator must not take another step, since it
+    // would combine the new state with the index and the role that it has read from the old one.
     const stopWatching = holder.onChanged((touched) => {
-      if (touched === undefined && this.#replicator !== undefined) clock.defer(() => this.#renew());
+      if (touched !== undefined || this.#replicator === undefined) return;
+      this.#replicator.stop();
+      clock.defer(() => this.#replicator && this.begin());
     });
     const stopFollowing = consensus.onLeaderChanged(() => {
       if (consensus.leaderEndpoint !== undefined) this.#hasFollowed = true;
@@ -203,10 +206,6 @@ export class Federation {
     this.#runBegun = mustBegin
       ? coldStart(replicator, this.#options.context, () => this.#replicator === replicator)
       : Promise.resolve();
-  }
-
-  #renew(): void {
-    if (this.#replicator !== undefined) this.begin();
   }
 
   end(): void {

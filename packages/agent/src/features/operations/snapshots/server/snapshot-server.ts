@@ -1,9 +1,17 @@
 import { drawId } from '@konsul/replicator/core';
+import { paceOf } from '@konsul/runtime';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
-import { type ImagePiece, snapshotCheck, snapshotRestore, snapshotSave } from '../endpoints.js';
+import {
+  type ImagePiece,
+  snapshotCheck,
+  snapshotPlan,
+  snapshotRestore,
+  snapshotSave,
+} from '../endpoints.js';
 import { importWait } from './import-wait.js';
+import { planRestore } from './plan-restore.js';
 import { restoreBlocker } from './restore-blocker.js';
 import { StateImages } from './state-images.js';
 
@@ -12,7 +20,7 @@ export function snapshotServer(server: ServerParts): ServerModule {
   const { context, group, holder, clusterId, formatBlocker } = server;
   const { federation } = server.use(federationServer);
   server.use(importWait);
-  const images = new StateImages({
+  const options = {
     datacenter: context.config.datacenter,
     clusterId,
     formatBlocker,
@@ -24,17 +32,36 @@ export function snapshotServer(server: ServerParts): ServerModule {
     clock: context.clock,
     logger: context.logger,
     drawId: () => drawId(context.rng),
-  });
+  };
+  const images = new StateImages(options);
+  // A plan has a receiver of its own, so that it cannot cancel a restore whose parts are arriving.
+  const planned = new StateImages(options);
+  // A backup goes through the log, where it would use up the space that is left for elections.
+  const requireSpace = (): void => {
+    const reason = server.whyNoSpace();
+    if (reason !== undefined) throw new RequestError('INTERNAL', reason);
+  };
   return {
     answers: [
       // The cast is safe: the server streams the iterable in parts, and the caller receives the
       // list that the endpoint's type describes.
       bind(snapshotSave, () => images.save() as unknown as readonly ImagePiece[]),
       bind(snapshotCheck, () => ({})),
+      bind(snapshotPlan, async (piece) => {
+        requireSpace();
+        const restored = await planned.rehearse(piece);
+        if (restored === undefined) return [];
+        const facts = {
+          datacenter: context.config.datacenter,
+          running: holder.state,
+          restored,
+          election: federation.election,
+          silent: federation.status()?.silent ?? [],
+        };
+        return [await planRestore(facts, paceOf(context.clock))];
+      }),
       bind(snapshotRestore, (piece) => {
-        // A backup goes through the log, where it would use up the space that is left for elections.
-        const reason = server.whyNoSpace();
-        if (reason !== undefined) throw new RequestError('INTERNAL', reason);
+        requireSpace();
         const election = piece.isForced === true ? undefined : federation.election;
         const blocker = restoreBlocker(context.config.datacenter, election);
         if (blocker !== undefined) throw new RequestError('INVALID', blocker);

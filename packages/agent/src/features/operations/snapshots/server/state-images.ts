@@ -91,13 +91,20 @@ export class StateImages {
   }
 
   /** Receives a part of an image. The last part replaces the state of every server. */
-  async take({
-    id,
-    offset,
-    sizeBytes,
-    index,
-    bytes,
-  }: RestorePiece): Promise<Record<string, never>> {
+  async take(piece: RestorePiece): Promise<Record<string, never>> {
+    const pieces = this.#receive(piece);
+    if (pieces !== undefined) await this.#restore(pieces, piece.index);
+    return {};
+  }
+
+  /** Like {@link take}, but the last part only returns the state that would replace the present one. */
+  async rehearse(piece: RestorePiece): Promise<State | undefined> {
+    const pieces = this.#receive(piece);
+    return pieces && (await this.#adapt(pieces, piece.index)).state;
+  }
+
+  /** @returns all parts of the image, once the last one has arrived. */
+  #receive({ id, offset, sizeBytes, bytes }: RestorePiece): Uint8Array[] | undefined {
     const { clock } = this.#options;
     if (sizeBytes > IMAGE_BYTES_MAX) throw new RequestError('TOO_LARGE', 'the image is too large');
     if (offset === 0) this.#options.heaps?.checkRestore(sizeBytes);
@@ -113,16 +120,15 @@ export class StateImages {
       this.#cancelTimeout = clock.schedule(clock.nowMs() + PIECE_TIMEOUT_MS, () => {
         this.#incoming = undefined;
       });
-      return {};
+      return undefined;
     }
     this.#incoming = undefined;
-    await this.#restore(incoming.pieces, index);
-    return {};
+    return incoming.pieces;
   }
 
   async #restore(pieces: Uint8Array[], savedAtIndex: number): Promise<void> {
     const { raft, holder, logger } = this.#options;
-    const { chunks, lowered, ...sums } = await this.#adapt(pieces, savedAtIndex);
+    const { chunks, lowered, ...sums } = await this.#encode(pieces, savedAtIndex);
     const metadata = { index: holder.appliedIndex, term: raft.status().term, ...sums };
     try {
       await raft.restore(metadata, inOrder(chunks));
@@ -136,8 +142,25 @@ export class StateImages {
   }
 
   /** Apart from `#restore`, so that this copy of the state is freed before Raft reads the next. */
-  async #adapt(pieces: Uint8Array[], savedAtIndex: number): Promise<AdaptedImage> {
-    const { holder, formatBlocker, turns } = this.#options;
+  async #encode(pieces: Uint8Array[], savedAtIndex: number): Promise<AdaptedImage> {
+    const { state, lowered } = await this.#adapt(pieces, savedAtIndex);
+    const chunks: Uint8Array[] = [];
+    let sizeBytes = 0;
+    let checksum = 0;
+    for (const chunk of encodeSnapshot(this.#options.schema, state)) {
+      chunks.push(chunk);
+      sizeBytes += chunk.length;
+      checksum = crc32(chunk, checksum);
+      await this.#options.turns.next();
+    }
+    return { chunks, sizeBytes, checksum, lowered };
+  }
+
+  async #adapt(
+    pieces: Uint8Array[],
+    savedAtIndex: number,
+  ): Promise<Pick<AdaptedImage, 'lowered'> & { readonly state: State }> {
+    const { holder, formatBlocker } = this.#options;
     // Lower the indexes while an older server cannot continue above them. A refusal would leave the
     // operator without the data.
     const reason = formatBlocker(INDEX_OFFSET_FORMAT);
@@ -150,18 +173,9 @@ export class StateImages {
     const blocker = formatBlocker(writtenFormat(state));
     if (blocker !== undefined)
       throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
-    const chunks: Uint8Array[] = [];
-    let sizeBytes = 0;
-    let checksum = 0;
-    for (const chunk of encodeSnapshot(this.#options.schema, state)) {
-      chunks.push(chunk);
-      sizeBytes += chunk.length;
-      checksum = crc32(chunk, checksum);
-      await turns.next();
-    }
     const lowered =
       highestIndex > indexMax ? { from: highestIndex, to: indexMax, reason } : undefined;
-    return { chunks, sizeBytes, checksum, lowered };
+    return { state, lowered };
   }
 
   async #read(

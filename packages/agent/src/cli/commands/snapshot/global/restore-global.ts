@@ -1,0 +1,164 @@
+import { isAgentError } from '../../../../errors.js';
+import { globalKindsOf } from '../../../../features/global/federation/kinds.js';
+import { withoutStaged } from '../../../../features/global/federation/staged-items.js';
+import { type Image, openImage } from '../../../../features/operations/snapshots/archive.js';
+import type { State } from '../../../../store/state.js';
+import { attempt } from '../../../attempt.js';
+import type { CommandContext } from '../../../command.js';
+import { isConfirmed, printDryRun } from '../../../confirm.js';
+import { wantsJson } from '../../../json-output.js';
+import { oneLine } from '../../../printable.js';
+import { opened, restorableState } from '../read-image.js';
+import { type Choice, choose, chosenEntries, readNames } from './choose-entries.js';
+import { EntryWriter } from './entry-writer.js';
+import type { Compared, SavedEntry } from './saved-entry.js';
+
+/** The entries that one list shows, unless `-dry-run` or JSON asks for all. */
+const LISTED_MAX = 50;
+
+/** An entry that did not come back. */
+interface Miss {
+  readonly Name: string;
+  readonly Reason: string;
+}
+
+/**
+ * Brings the global entries that `-global` names back from a backup, by ordinary writes.
+ * @returns the exit code: 1 if an entry did not come back, 2 if the user did not confirm.
+ */
+export async function restoreGlobal(context: CommandContext, image: Image): Promise<number> {
+  const { flags, host, say } = context;
+  const names = readNames(flags.list('global'));
+  const isJson = wantsJson(flags);
+  const saved = globalStateOf(image, 'The backup');
+  const compare = async (): Promise<Compared> => ({
+    saved,
+    present: await readPresent(context),
+    nowMs: host.wallMs(),
+  });
+  const compared = await attempt('Error reading the present data', compare());
+  const choice = choose(compared, names, flags.isOn('overwrite'));
+  const listedMax = isJson || flags.isOn('dry-run') ? Number.POSITIVE_INFINITY : LISTED_MAX;
+  const plan = previewOf(choice, image, listedMax);
+  if (flags.isOn('dry-run')) return printDryRun(context, plan);
+  const wanted = choice.writes.flat();
+  if (wanted.length > 0 && !(await isConfirmed(context, plan))) return 2;
+  if (wanted.length === 0 && !isJson) say(plan.map(oneLine).join('\n'));
+
+  const writer = new EntryWriter(context);
+  for (const entries of choice.writes) await writer.write(entries);
+  const after = wanted.length === 0 ? [] : await sameNames(compare, names);
+  const failed = missesOf(wanted, writer, after);
+  const blocked = choice.blocked.map(({ name, obstacle = '' }) => ({
+    Name: name,
+    Reason: obstacle,
+  }));
+  const missed = [...blocked, ...failed];
+  const restoredCount = wanted.length - failed.length;
+  if (isJson) {
+    say(JSON.stringify({ Restored: restoredCount, Missed: missed, Error: writer.failure ?? null }));
+  } else {
+    const lines = [
+      `Restored and read back: ${restoredCount}`,
+      ...listOf(
+        'Not restored',
+        missed.map(({ Name, Reason }) => `${Name}: ${Reason}`),
+        listedMax,
+      ),
+      ...(writer.failure === undefined ? [] : [`The writes have stopped: ${writer.failure}`]),
+      ...(failed.length > 0 ? ['Run the command again to see and write the rest.'] : []),
+    ];
+    say(lines.map(oneLine).join('\n'));
+  }
+  return missed.length === 0 && writer.failure === undefined ? 0 : 1;
+}
+
+/** Leaves out the values that a rollout only tries, and that may have been rolled back since. */
+function globalStateOf(image: Image, name: string): State {
+  const state = restorableState(image, name);
+  return withoutStaged(state, globalKindsOf(state));
+}
+
+/** Reads a snapshot, since the lists of the API hide the links to deleted policies and roles. */
+async function readPresent({ client }: CommandContext): Promise<State> {
+  const name = 'The present data';
+  const { body } = await client.request('GET /v1/snapshot');
+  return globalStateOf(await opened(name, openImage(body)), name);
+}
+
+/** The names of the entries that equal the backup's, or the reason why that is unknown. */
+async function sameNames(
+  compare: () => Promise<Compared>,
+  names: readonly string[],
+): Promise<readonly string[] | string> {
+  try {
+    const entries = chosenEntries(await compare(), names).flat();
+    return entries.filter(({ status }) => status === 'same').map(({ name }) => name);
+  } catch (error) {
+    if (!isAgentError(error)) throw error;
+    return error.detail;
+  }
+}
+
+function missesOf(
+  wanted: readonly SavedEntry[],
+  { accepted, refusals }: EntryWriter,
+  after: readonly string[] | string,
+): readonly Miss[] {
+  const same = new Set(typeof after === 'string' ? [] : after);
+  const unseen =
+    typeof after === 'string'
+      ? `it was written, but cannot be read back: ${after}`
+      : 'it was written, but this datacenter shows another value, as during a rollout';
+  return wanted
+    .filter(({ name }) => !same.has(name))
+    .map(({ name }) => ({
+      Name: name,
+      Reason: accepted.has(name)
+        ? unseen
+        : (refusals.get(name) ?? 'the writes stopped before it was confirmed'),
+    }));
+}
+
+function previewOf(choice: Choice, { origin }: Image, listedMax: number): readonly string[] {
+  const { kept, unnamed, blocked, sameCount } = choice;
+  const writes = choice.writes.flat();
+  const list = (title: string, entries: readonly SavedEntry[]): readonly string[] =>
+    listOf(title, entries.map(entryLine), listedMax);
+  const lostCount = unnamed.filter(({ obstacle }) => obstacle !== undefined).length;
+  return [
+    `The chosen global entries, compared with ${origin.datacenter} at ${origin.madeAt}:`,
+    ...list(
+      'Deleted since, and brought back',
+      writes.filter(({ status }) => status === 'deleted'),
+    ),
+    ...list(
+      'Changed since, and changed back',
+      writes.filter(({ status }) => status === 'changed'),
+    ),
+    ...list('Changed since, and left as they are without -overwrite', kept),
+    ...list(
+      'Deleted tokens, which come back only with -global=acl-token/ACCESSOR_ID',
+      unnamed.filter(({ obstacle }) => obstacle === undefined),
+    ),
+    ...(lostCount > 0
+      ? [`Deleted tokens that cannot come back, such as expired ones: ${lostCount}`]
+      : []),
+    ...list('Cannot come back', blocked),
+    `The same already: ${sameCount}. Entries that the backup does not have stay.`,
+  ];
+}
+
+function entryLine({ name, note, obstacle }: SavedEntry): string {
+  return `${name}${note === undefined ? '' : ` ${note}`}${obstacle === undefined ? '' : `: ${obstacle}`}`;
+}
+
+function listOf(title: string, lines: readonly string[], listedMax: number): readonly string[] {
+  if (lines.length === 0) return [];
+  const rest = lines.length - listedMax;
+  return [
+    `${title}: ${lines.length}`,
+    ...lines.slice(0, listedMax).map((line) => `  ${line}`),
+    ...(rest > 0 ? [`  and ${rest} more, which -dry-run lists`] : []),
+  ];
+}

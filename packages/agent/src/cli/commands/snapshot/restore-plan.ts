@@ -1,0 +1,110 @@
+import type * as api from '@konsul/client/api';
+import type { ImageOrigin } from '../../../features/operations/snapshots/archive.js';
+
+/** The sentences of a plan that the servers have computed. */
+export function planLines(
+  plan: api.RestorePlan,
+  { datacenter, madeAt }: ImageOrigin,
+  isForced: boolean,
+): readonly string[] {
+  const { Datacenter: own, Replaced: replaced, NeedsForce: needsForce } = plan;
+  const data = plan.GlobalData === 'replaced' ? 'All data' : 'The local data';
+  const kept = [
+    ...(plan.KeptAreas > 0 ? [`network areas (${plan.KeptAreas})`] : []),
+    ...(plan.KeptRegions > 0 ? [`the limits of regions (${plan.KeptRegions})`] : []),
+  ];
+  const force = isForced
+    ? 'Global writes stop in all datacenters, until the silent voters are back.'
+    : `The restore is refused: ${needsForce}`;
+  return [
+    `${data} of ${own} is replaced by that of ${datacenter} from ${madeAt}.`,
+    ...replaced.map((one) => differenceLine(one, ['brought back', 'changed back', 'removed'])),
+    ...(replaced.length === 0 ? ['  No entry differs.'] : []),
+    'Services and checks of running agents return by themselves.',
+    ...(kept.length > 0 ? [`These stay: ${kept.join(', ')}.`] : []),
+    ...globalLines(plan),
+    ...primaryLines(plan),
+    ...(plan.LosesVote ? [`${own} loses its vote until it has caught up.`] : []),
+    ...(needsForce === '' ? [] : [force]),
+  ];
+}
+
+/** The sentences for servers that compute no plan. */
+export function unknownPlanLines({ datacenter, madeAt }: ImageOrigin, reason: string): string[] {
+  return [
+    `The plan is unknown: ${reason}`,
+    `A restore replaces the local data by that of ${datacenter} from ${madeAt}.`,
+    'In a federation it brings back no global data, and with automatic failover a restored primary loses that role.',
+  ];
+}
+
+/** The limits of a restore that has succeeded; undefined if it has replaced all data. */
+export function successNote(plan: api.RestorePlan | undefined): string | undefined {
+  if (plan === undefined) return 'The servers have taken the backup. Global data was not checked.';
+  if (plan.GlobalData === 'replaced') return undefined;
+  return `The servers of ${plan.Datacenter} have taken the backup's local data. Global data follows the federation, which was not checked: "konsul datacenter list" shows its state.`;
+}
+
+function differenceLine(
+  { Kind, OnlyInBackup, Different, NotInBackup }: api.RestoreDifference,
+  words: readonly [string, string, string],
+): string {
+  const counts = [OnlyInBackup, Different, NotInBackup];
+  const parts = counts.flatMap((count, at) => (count > 0 ? [`${count} ${words[at]}`] : []));
+  return `  ${Kind}: ${parts.join(', ')}`;
+}
+
+function globalLines(plan: api.RestorePlan): readonly string[] {
+  const { Datacenter: own, GlobalData: fate, NotRestored: differences, Foreign: foreign } = plan;
+  if (fate === 'replaced') return [];
+  const silent = plan.Silent.join(', ');
+  if (fate === 'rejoined') {
+    return [
+      `Global data is not restored: ${own} returns to the backup's federation, and takes the later writes of ${silent}. Their data is unknown here.`,
+      `Until ${own} reaches them, it serves the backup's global data, with tokens that were deleted since.`,
+    ];
+  }
+  const source =
+    fate === 'merged'
+      ? 'merges it with that of the other datacenters, whose later writes win'
+      : 'copies it from the primary again';
+  const foreignFate = plan.ForeignMerged
+    ? 'They enter the whole federation; where it has the same entry, either value may win.'
+    : 'They are set aside, unless the primary has them.';
+  const words = ['deleted', 'changed', 'created'] as const;
+  const isMissed = differences.some(({ OnlyInBackup, Different }) => OnlyInBackup + Different > 0);
+  const isWriter = plan.Primary === own;
+  return [
+    `Global data is not restored: ${own} ${source}.`,
+    ...(differences.length > 0 ? ['These changes since the backup stay:'] : []),
+    ...differences.map((one) => differenceLine(one, words)),
+    ...(isMissed ? ['To bring such entries back, use -global instead of a whole restore.'] : []),
+    ...(foreign > 0
+      ? [`Global entries of the backup that ${own} never had: ${foreign}. ${foreignFate}`]
+      : []),
+    `Until it has caught up, ${own} serves the backup's global data, with tokens that were deleted since.`,
+    ...(isWriter ? ['Global writes that no other datacenter has copied yet are lost.'] : []),
+    ...(silent === '' ? [] : [`No answer comes from ${silent}; the data there is unknown.`]),
+  ];
+}
+
+function primaryLines(plan: api.RestorePlan): readonly string[] {
+  const { Datacenter: own, Primary: primary, PrimaryAfter: after, GlobalData: fate } = plan;
+  if (primary === '') return [`${own} is in no federation afterwards.`];
+  if (after === 'moves') {
+    return [
+      `The primary moves from ${own} to ${plan.Candidates.join(' or ')}, by an election. Global writes wait for it, and the home stays.`,
+    ];
+  }
+  if (after === 'stays') {
+    const wait = fate === 'merged' ? ' Global writes wait until all members have answered it.' : '';
+    return [`The primary stays ${primary}.${wait}`];
+  }
+  if (fate === 'rejoined') return [`The primary is unknown; in the backup it is ${primary}.`];
+  if (primary !== own) return [`The primary is unknown; it was ${primary} when last heard.`];
+  return [
+    fate === 'merged'
+      ? `The primary is unknown: ${own} stays it, unless a silent datacenter was promoted. It takes no global writes until all members answer, or you type "konsul cluster reconcile -force".`
+      : `The next primary is unknown: ${own} loses that role, and hears no majority that could elect another. Without one, global writes need "konsul datacenter promote -without=majority".`,
+  ];
+}

@@ -1,0 +1,247 @@
+// `backup restore -global` against real agents on virtual time.
+import { readFileSync } from 'node:fs';
+import type * as api from '@konsul/client/api';
+import { expect, test } from 'vitest';
+import type { FakeHost } from '../../src/cli/testing/fake-host.js';
+import { type DatacenterCalls, inFederation, WRITE_PATHS } from '../federation/simulated-calls.js';
+import { hostAt } from '../support/agent-commands.js';
+import { type Elected, electedOf, withElections } from './elected-federation.js';
+
+const ACCESSOR = '6a1253d2-1785-44fd-91c2-f8e78c745511';
+const REVOKED = '7b1253d2-1785-44fd-91c2-f8e78c745522';
+const ENTRIES = [
+  { Kind: 'proxy-defaults', Name: 'global', Config: { protocol: 'http' } },
+  { Kind: 'service-defaults', Name: 'web', Protocol: 'http' },
+  { Kind: 'service-resolver', Name: 'web', Subsets: { v1: { Filter: 'Service.Meta.v == "1"' } } },
+  // This one comes first in the backup, and needs the subsets of the former.
+  { Kind: 'service-resolver', Name: 'old', Redirect: { Service: 'web', ServiceSubset: 'v1' } },
+  { Kind: 'service-intentions', Name: 'web', Sources: [{ Name: 'edge', Action: 'allow' }] },
+  { Kind: 'region', Name: 'all', Datacenters: ['dc*'], KeyPrefixes: ['private/'] },
+];
+const LISTS = [
+  'kv/global/?recurse',
+  'acl/policies',
+  'acl/roles',
+  'acl/tokens',
+  'query',
+  'rollout-prefixes',
+  ...new Set(ENTRIES.map(({ Kind }) => `config/${Kind}`)),
+];
+
+async function globalData(calls: DatacenterCalls): Promise<unknown[]> {
+  const withoutIndexes = (name: string, value: unknown) =>
+    /^(Create|Modify)Index$/.test(name) ? undefined : value;
+  const lists = [];
+  for (const path of LISTS) {
+    const list = JSON.parse((await calls.ask(`GET ${path}`)).text || '[]', withoutIndexes);
+    lists.push(list.filter(({ Local }: api.AclToken) => Local !== true));
+  }
+  return lists;
+}
+
+/** Writes global data of every kind. @returns the secrets, and the requests that delete it all. */
+async function fill(calls: DatacenterCalls) {
+  const Rules = 'key_prefix "global/" { policy = "read" }';
+  const policy = await calls.ok<api.AclPolicy>('PUT acl/policy', { Name: 'web', Rules });
+  const Policies = [{ ID: policy.ID }];
+  const role = await calls.ok<api.AclRole>('PUT acl/role', { Name: 'deploy', Policies });
+  const token = async (body: object) =>
+    (await calls.ok<api.AclToken>('PUT acl/token', body)).SecretID;
+  const Roles = [{ ID: role.ID }];
+  const secrets = {
+    deleted: await token({ AccessorID: ACCESSOR, Description: 'deploy', Roles }),
+    linking: await token({ Policies }),
+    local: await token({ Roles, Local: true }),
+  };
+  await calls.ok('PUT kv/global/app/motd?flags=7', 'hello');
+  for (const entry of ENTRIES) await calls.ok('PUT config', entry);
+  for (const source of ['web', 'edge']) {
+    const path = `connect/intentions/exact?source=${source}&destination=billing`;
+    await calls.ok(`PUT ${path}`, { Action: 'allow' });
+  }
+  const definition = { Name: 'near', Global: true, Token: secrets.linking, Service: { Service: 'web' } };
+  const query = await calls.ok<api.CreatedId>('POST query', definition);
+  const deletions = [
+    `acl/token/${ACCESSOR}`,
+    `acl/role/${role.ID}`,
+    `acl/policy/${policy.ID}`,
+    'kv/global/app/motd',
+    ...ENTRIES.map(({ Kind, Name }) => `config/${Kind}/${Name}`).reverse(),
+    'connect/intentions/exact?source=edge&destination=billing',
+    `query/${query.ID}`,
+  ];
+  const deleteAll = async (): Promise<void> => {
+    for (const path of deletions) await calls.ok(`DELETE ${path}`);
+  };
+  return { secrets, policy, query, deleteAll };
+}
+
+/** Takes a backup. @returns a function that runs a command line beside that file. */
+async function backUp({ federation }: Elected, calls: DatacenterCalls) {
+  const { bytes } = await calls.ask('GET snapshot');
+  return (line: string, prepare?: (host: FakeHost) => object) => {
+    const host = hostAt(federation.agent(calls.name), federation.world.clock.wallMs());
+    host.files = { 'dc1.tgz': bytes };
+    Object.assign(host, { pause: federation.sleep }, prepare?.(host));
+    return host.run(...line.split(' '));
+  };
+}
+
+function inPair(play: (scene: Elected) => Promise<void>, options = {}): Promise<void> {
+  return inFederation(options, (scenario) => play(electedOf(scenario)));
+}
+
+const restore = (flags: string): string => `backup restore ${flags} dc1.tgz`;
+const EVERYTHING = restore(`-global=all -global=acl-token/${ACCESSOR} -overwrite -yes`);
+
+test('the runbook brings global data of every kind back, with automatic failover', () =>
+  withElections({ clientCount: 1 }, async (scene) => {
+    const { dc1, dc2, dc3, federation } = scene;
+    const page = readFileSync(new URL('../../../../docs/guides/disasters.md', import.meta.url));
+    const section = `${page}`.split(/^## /m).find((text) => text.startsWith('A wrong `terraform'));
+    const lines = section?.match(/(?<=^konsul ).*/gm) ?? [];
+    const { secrets, deleteAll } = await fill(dc2);
+    await dc1.ok('PUT rollout-prefix/global/app/', { Waves: ['dc2'], Hold: '1m' });
+    const before = await globalData(dc1);
+    await dc1.ok('PUT acl/token', { AccessorID: REVOKED });
+    const konsul = await backUp(scene, dc1);
+    await dc1.ok(`DELETE acl/token/${REVOKED}`);
+    await dc1.ok('DELETE rollout-prefix/global/app/');
+    await deleteAll();
+    const statuses = async () => {
+      const read = (secret: string) => dc2.as(secret).ask('GET kv/global/app/motd');
+      return (await Promise.all(Object.values(secrets).map(read))).map(({ status }) => status);
+    };
+    expect(await statuses()).toEqual([403, 403, 403]);
+
+    let output = '';
+    for (const line of lines) {
+      const { code, stdout, stderr } = await konsul(line);
+      expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: '' });
+      output += stdout;
+    }
+    await federation.sleep(2000);
+    expect(await statuses()).toEqual([200, 200, 200]);
+    for (const calls of [dc1, dc2, dc3]) expect(await globalData(calls)).toEqual(before);
+    expect(output).toContain(`  acl-token/${REVOKED}\n`);
+    expect(output).toContain('Restored and read back: 11\n');
+    for (const secret of Object.values(secrets)) expect(output).not.toContain(secret);
+    expect((await scene.status('dc1'))?.Primary).toBe('dc1');
+  }));
+
+test.each([
+  ['no federation', { datacenters: ['dc1'] }, 'dc1'],
+  ...WRITE_PATHS.map((path) => [`a secondary, ${path}`, { path }, 'dc2'] as const),
+])('all comes back in one run, and a second one writes nothing: %s', (_, options, at) =>
+  inPair(async (scene) => {
+    const calls = scene.at(at);
+    const { deleteAll } = await fill(calls);
+    const before = await globalData(calls);
+    const konsul = await backUp(scene, calls);
+    await deleteAll();
+    const deleted = await globalData(calls);
+    expect((await konsul(restore('-global=all'))).code).toBe(2);
+    expect((await konsul(restore('-global=all -yes -dry-run'))).code).toBe(0);
+    expect(await globalData(calls)).toEqual(deleted);
+    const { code, stdout } = await konsul(EVERYTHING);
+    expect(code, stdout).toBe(0);
+    expect(await globalData(calls)).toEqual(before);
+    const again = await konsul(EVERYTHING.replace('backup', 'snapshot'));
+    expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining('read back: 0\n') });
+  }, options),
+);
+
+test('entries that were created again, or written after the preview, stay', () =>
+  inPair(async (scene) => {
+    const { dc2 } = scene;
+    const { deleteAll, policy, secrets } = await fill(dc2);
+    const other = await dc2.ok<api.AclPolicy>('PUT acl/policy', { Name: 'other' });
+    const konsul = await backUp(scene, dc2);
+    await deleteAll();
+    const newer = await dc2.ok<api.AclPolicy>('PUT acl/policy', { Name: 'web' });
+    await dc2.ok(`PUT acl/policy/${other.ID}`, { Name: 'other', Description: 'changed' });
+    const ask = async (): Promise<string> => {
+      await dc2.ok('PUT kv/global/app/motd', 'meanwhile');
+      await dc2.ok('PUT config', { ...ENTRIES[1], Protocol: 'grpc' });
+      await dc2.ok(`PUT acl/policy/${other.ID}`, { Name: 'other', Description: 'meanwhile' });
+      return 'yes';
+    };
+    const { code, stdout } = await konsul(restore('-global=all -overwrite'), () => ({ ask }));
+    expect(code).toBe(1);
+    expect(stdout).toContain('acl-policy/web as "web-imported"');
+    expect(stdout.match(/\S+(?=: it was written after the preview)/g)).toEqual([
+      'acl-policy/other',
+      'config-entry/service-defaults/web',
+      'global/app/motd',
+    ]);
+    expect((await dc2.as(secrets.linking).key('global/app/motd'))?.value).toBe('meanwhile');
+    expect(await dc2.ok('GET acl/policy/name/web')).toMatchObject({ ID: newer.ID });
+    expect(await dc2.ok('GET acl/policy/name/web-imported')).toMatchObject({ ID: policy.ID });
+    expect(await dc2.ok('GET acl/policy/name/other')).toMatchObject({ Description: 'meanwhile' });
+  }));
+
+test('an entry that cannot come back is named with its reason', () =>
+  inPair(async (scene) => {
+    const { dc2, federation } = scene;
+    const { deleteAll, secrets } = await fill(dc2);
+    await dc2.ok('PUT acl/token', { AccessorID: REVOKED, ExpirationTTL: '1m' });
+    await dc2.ok('PUT acl/policy', { Name: 'managers', Rules: 'acl = "write"' });
+    const manager = await dc2.ok<api.AclToken>('PUT acl/token', { Policies: [{ Name: 'managers' }] });
+    const konsul = await backUp(scene, dc2);
+    await deleteAll();
+    await federation.sleep(120_000);
+    const failure = async (flags: string): Promise<string> => {
+      const { code, stdout, stderr } = await konsul(restore(`${flags} -yes`));
+      expect(code, stdout).toBe(1);
+      expect(stdout + stderr).not.toContain(secrets.deleted);
+      return stdout + stderr;
+    };
+    expect(await failure(`-global=acl-token/${REVOKED}`)).toContain('it has expired');
+    expect(await failure('-global=acl-role')).toContain('links the deleted acl-policy/web');
+    expect(await failure(`-global=acl-token/${secrets.deleted}`)).toContain('no global token');
+    expect(await failure(`-global=${secrets.deleted}`)).toContain('-global takes all');
+    expect(await failure('-global=acl-policy/wbe')).toContain('holds no "acl-policy/wbe"');
+    expect(await failure(`-global=all -token=${secrets.linking}`)).toContain('403');
+    const partly = await failure(`-global=global -global=acl-policy -token=${manager.SecretID}`);
+    expect(partly).toMatch(/read back: 1\nNot restored: 1\n {2}global\/app\/motd: Permission denied/);
+  }));
+
+test('many entries come back under a rate limit, after a failure half way', () =>
+  inPair(
+    async (scene) => {
+      const { dc1, dc2, federation } = scene;
+      const ids: string[] = [];
+      const write = async (line: string, body?: object): Promise<string> => {
+        await federation.sleep(60);
+        return (await dc1.ok<api.AclPolicy>(line, body)).ID;
+      };
+      for (let at = 0; at < 100; at += 1) ids.push(await write('PUT acl/policy', { Name: `p${at}` }));
+      for (let part = 0; part < 10; part += 1) {
+        const keys = Array.from({ length: 100 }, (_, at) => `global/many/${part}/${at}`);
+        await write('PUT txn', keys.map((Key) => ({ KV: { Verb: 'set', Key, Value: 'eA==' } })));
+      }
+      await federation.sleep(2000);
+      const before = await globalData(dc2);
+      const konsul = await backUp(scene, dc2);
+      for (const id of ids) await write(`DELETE acl/policy/${id}`);
+      await write('DELETE kv/global/many?recurse');
+      await federation.sleep(2000);
+      let heal: (() => void) | undefined;
+      let count = 0;
+      const first = await konsul(restore('-global=all -yes'), ({ http }) => ({
+        http(request: Parameters<FakeHost['http']>[0]) {
+          if (request.method === 'PUT' && ++count === 40) heal = scene.cutOff('dc1');
+          return http(request);
+        },
+      }));
+      expect(first.code).toBe(1);
+      expect(first.stdout).toMatch(/more, which -dry-run lists\nThe writes have stopped: /);
+      expect(count).toBeLessThan(80);
+      heal?.();
+      await federation.sleep(60_000);
+      const second = await konsul(restore('-global=all -yes'));
+      expect(second.code, second.stdout).toBe(0);
+      expect(await globalData(dc2)).toEqual(before);
+    },
+    { config: () => 'global_data { writes_per_second = 20 }' },
+  ));
