@@ -59,6 +59,7 @@ const TESTS = [
   ['move-from-consul', 2, 'a real Consul with Vault on top moves by the guide, and back'],
   ['publish', 4, 'the guides, with packages from a local registry by npm, pnpm and Yarn'],
   ['restore', 2, 'a datacenter that is restored from its snapshot on other servers'],
+  ['restore-global', 2, 'deleted global data comes back, and restores do what their plans say'],
   ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],
   ['rollout-upgrade', 1, 'rollouts while a federation is upgraded server by server'],
   ['roots', 14, 'twenty elections below a supplied root, and an upgrade with long chains'],

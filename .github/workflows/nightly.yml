@@ -64,6 +64,7 @@ jobs:
       - run: sudo apt-get install -y nftables && npm run e2e -- gateway
       - run: npm run e2e -- topology
       - run: npm run e2e -- restore
+      - run: npm run e2e -- restore-global
       - run: npm run e2e -- zones
       - run: npm run e2e -- authorities
       - run: npm run e2e -- history

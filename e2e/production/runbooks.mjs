@@ -6,6 +6,7 @@ import { eventually, ownCheckout } from '../../test-support/processes/agent-proc
 import { assertSame, globalContents, keysBelow, localContents } from './contents.mjs';
 import { tokenWith, writeKeys } from './data.mjs';
 import { resolverAt } from './reads.mjs';
+import { undoWrongApply, WRONG_APPLY } from './wrong-apply.mjs';
 
 const guide = (name) => readFileSync(join(ownCheckout, 'docs/guides', name), 'utf8');
 
@@ -49,6 +50,9 @@ function disasters(fleet, follow) {
       assert.match(await follow(dc1.client), /Restored keys: 1000/);
       assertSame(await keysBelow(dc1.client, 'global/app/'), before);
     },
+
+    [WRONG_APPLY]: () =>
+      undoWrongApply(dc1.client, [dc2.client], () => follow(dc1.client, dc1.client)),
 
     async 'A datacenter was cut off for long'() {
       await dc3.killServers();
@@ -178,6 +182,7 @@ export async function runbookCases(fleet, check) {
   const tokenFor = (line) => {
     // New servers know no token but that of their security file.
     if (line.endsWith('dc3.tgz')) return fleet.token;
+    if (line.includes('-global=')) return fleet.token;
     return line.includes('-prefix=') ? restorers : operators;
   };
   // The examples of the guide have three datacenters.

@@ -19,6 +19,7 @@ export const examples: readonly string[] = [
   'konsul agent -config-dir=/etc/konsul.d',
   'konsul backup create dc1.snap',
   'konsul backup restore dc1.snap',
+  'konsul backup restore -global=acl-policy -dry-run dc1.snap',
   'konsul catalog datacenters',
   'konsul catalog nodes -service=web',
   'konsul catalog services -tags',

@@ -1,9 +1,23 @@
+import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { packImage } from '../features/operations/snapshots/archive.js';
 import { stateSchema } from '../features/state-machine.js';
 import { concatenate, encodeSnapshot } from '../store/snapshot.js';
 import { emptyState } from '../store/state.js';
 import { FakeHost } from './testing/fake-host.js';
+
+const PLAN = {
+  Datacenter: 'dc1',
+  Replaced: [{ Kind: 'keys', OnlyInBackup: 2, Different: 0, NotInBackup: 1 }],
+  GlobalData: 'replaced',
+  Primary: '',
+  NeedsForce: '',
+};
+const PLAN_TEXT = `All data of dc1 is replaced by that of dc1 from 2026-01-02T03:04:05.000Z.
+  keys: 2 brought back, 1 removed
+Services and checks of running agents return by themselves.
+dc1 is in no federation afterwards.
+`;
 
 let archive: Uint8Array;
 
@@ -26,6 +40,7 @@ test.each([
 ])('a snapshot is restored into %s', async (_, self, stderr) => {
   const host = new FakeHost({
     'GET /v1/agent/self': self,
+    'PUT /v1/snapshot/plan': PLAN,
     'PUT /v1/snapshot': { status: 200, text: '' },
   });
   host.files = { 'a.tgz': archive };
@@ -33,6 +48,46 @@ test.each([
   expect({ code, stdout, reported }).toEqual({
     code: 0,
     stdout: 'Restored snapshot\n',
-    reported: stderr,
+    reported: PLAN_TEXT + stderr,
   });
+});
+
+test.each([
+  [{ status: 404, text: '' }, 'the agent or a server runs a release without plans'],
+  [{ status: 400, text: "rpc: can't find method Snapshot.Plan" }, 'a release without plans'],
+  [{ status: 403, text: 'Permission denied' }, 'Permission denied'],
+])('a plan that fails with %j is unknown, and prevents no restore', async (answer, reason) => {
+  const run = (...flags: string[]) => {
+    const host = new FakeHost({
+      'PUT /v1/snapshot/plan': answer,
+      'PUT /v1/snapshot': { status: 200, text: '' },
+    });
+    host.files = { 'a.tgz': archive };
+    return host.run('snapshot', 'restore', ...flags, 'a.tgz');
+  };
+  const unknown = expect.stringMatching(new RegExp(`^The plan is unknown: .*${reason}`));
+  const requests = ['PUT /v1/snapshot/plan'];
+  expect(await run('-dry-run')).toMatchObject({ code: 1, stdout: unknown, requests });
+  const restored = await run();
+  expect(restored).toMatchObject({ code: 0, stdout: 'Restored snapshot\n', stderr: unknown });
+  expect(restored.stderr).toContain('Global data was not checked.');
+});
+
+test.each([['-overwrite'], ['-global=all', '-force'], ['-global=all', '-prefix=a']])(
+  'backup restore refuses flags without effect: %s %s',
+  async (...flags) => {
+    const host = new FakeHost();
+    host.files = { 'a.tgz': archive };
+    const result = await host.run('backup', 'restore', '-yes', ...flags, 'a.tgz');
+    expect(result).toMatchObject({ code: 1, requests: [] });
+  },
+);
+
+test('a snapshot of Consul has no plan, and nothing is sent', async () => {
+  const host = new FakeHost();
+  const path = new URL('../../test/fixtures/consul-1.16.1.snap', import.meta.url);
+  host.files = { 'a.tgz': readFileSync(path) };
+  const result = await host.run('snapshot', 'restore', '-dry-run', 'a.tgz');
+  const stderr = expect.stringContaining('konsul snapshot import');
+  expect(result).toMatchObject({ code: 1, stderr, requests: [] });
 });

@@ -53,7 +53,9 @@ describe('a snapshot', () => {
     expect(await client.command('snapshot', 'restore', file)).toMatchObject({
       exitCode: 0,
       stdout: 'Restored snapshot\n',
-      stderr: '',
+      stderr: expect.stringMatching(
+        /^All data of dc1 is replaced.*\n {2}keys: 1 changed back, 1 removed\n/,
+      ),
     });
     for (const agent of old) {
       await eventually(async () => {
@@ -71,7 +73,9 @@ describe('a snapshot', () => {
   test('brings keys and services into a new datacenter', async () => {
     expect(await fresh.command('snapshot', 'restore', file)).toMatchObject({
       exitCode: 0,
-      stderr: `Warning: ${file} is of datacenter "dc1", and this one is "dc9".\n`,
+      stderr: expect.stringContaining(
+        `Warning: ${file} is of datacenter "dc1", and this one is "dc9".\n`,
+      ),
     });
     expect((await fresh.http('/v1/kv/kept?raw')).text).toBe('yes');
     expect(await fresh.get('/v1/catalog/service/ledger')).toMatchObject([{ Node: 'outside' }]);

@@ -4,7 +4,7 @@ import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
 import type { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { type DatacenterCalls, inFederation, WRITE_PATHS } from '../federation/simulated-calls.js';
-import { hostAt } from '../support/agent-commands.js';
+import { withBackup } from './backup-commands.js';
 import { type Elected, electedOf, withElections } from './elected-federation.js';
 
 const ACCESSOR = '6a1253d2-1785-44fd-91c2-f8e78c745511';
@@ -59,7 +59,12 @@ async function fill(calls: DatacenterCalls) {
     const path = `connect/intentions/exact?source=${source}&destination=billing`;
     await calls.ok(`PUT ${path}`, { Action: 'allow' });
   }
-  const definition = { Name: 'near', Global: true, Token: secrets.linking, Service: { Service: 'web' } };
+  const definition = {
+    Name: 'near',
+    Global: true,
+    Token: secrets.linking,
+    Service: { Service: 'web' },
+  };
   const query = await calls.ok<api.CreatedId>('POST query', definition);
   const deletions = [
     `acl/token/${ACCESSOR}`,
@@ -79,12 +84,8 @@ async function fill(calls: DatacenterCalls) {
 /** Takes a backup. @returns a function that runs a command line beside that file. */
 async function backUp({ federation }: Elected, calls: DatacenterCalls) {
   const { bytes } = await calls.ask('GET snapshot');
-  return (line: string, prepare?: (host: FakeHost) => object) => {
-    const host = hostAt(federation.agent(calls.name), federation.world.clock.wallMs());
-    host.files = { 'dc1.tgz': bytes };
-    Object.assign(host, { pause: federation.sleep }, prepare?.(host));
-    return host.run(...line.split(' '));
-  };
+  return (line: string, prepare?: Parameters<typeof withBackup>[2]) =>
+    withBackup(federation, { at: calls.name, bytes, line }, prepare);
 }
 
 function inPair(play: (scene: Elected) => Promise<void>, options = {}): Promise<void> {
@@ -180,16 +181,41 @@ test('entries that were created again, or written after the preview, stay', () =
     expect(await dc2.ok('GET acl/policy/name/other')).toMatchObject({ Description: 'meanwhile' });
   }));
 
+test('an agent without the import of queries gives a query a new id, and the command says so', () =>
+  inPair(
+    async (scene) => {
+      const { dc1 } = scene;
+      const definition = { Name: 'near', Global: true, Service: { Service: 'web' } };
+      const { ID } = await dc1.ok<api.CreatedId>('POST query', definition);
+      const konsul = await backUp(scene, dc1);
+      await dc1.ok(`DELETE query/${ID}`);
+      const unknown = { status: 404, headers: {}, body: new Uint8Array(0) };
+      const result = await konsul(restore('-global=query -yes'), ({ http }) => ({
+        http: async (request) =>
+          request.url.pathname.endsWith('/import') ? unknown : http(request),
+      }));
+      const stderr = 'Warning: query/near came back with another ID than in the backup\n';
+      expect(result).toMatchObject({ code: 0, stderr });
+      expect(await dc1.ok('GET query')).toMatchObject([{ Name: 'near' }]);
+      expect(
+        (await dc1.as('').ask(`PUT query/${ID}/import`, { Service: { Service: 'web' } })).status,
+      ).toBe(403);
+    },
+    { datacenters: ['dc1'] },
+  ));
+
 test('an entry that cannot come back is named with its reason', () =>
   inPair(async (scene) => {
     const { dc2, federation } = scene;
     const { deleteAll, secrets } = await fill(dc2);
     await dc2.ok('PUT acl/token', { AccessorID: REVOKED, ExpirationTTL: '1m' });
     await dc2.ok('PUT acl/policy', { Name: 'managers', Rules: 'acl = "write"' });
-    const manager = await dc2.ok<api.AclToken>('PUT acl/token', { Policies: [{ Name: 'managers' }] });
+    const manager = await dc2.ok<api.AclToken>('PUT acl/token', {
+      Policies: [{ Name: 'managers' }],
+    });
     const konsul = await backUp(scene, dc2);
     await deleteAll();
-    await federation.sleep(120_000);
+    await federation.sleep(61_000);
     const failure = async (flags: string): Promise<string> => {
       const { code, stdout, stderr } = await konsul(restore(`${flags} -yes`));
       expect(code, stdout).toBe(1);
@@ -203,7 +229,9 @@ test('an entry that cannot come back is named with its reason', () =>
     expect(await failure('-global=acl-policy/wbe')).toContain('holds no "acl-policy/wbe"');
     expect(await failure(`-global=all -token=${secrets.linking}`)).toContain('403');
     const partly = await failure(`-global=global -global=acl-policy -token=${manager.SecretID}`);
-    expect(partly).toMatch(/read back: 1\nNot restored: 1\n {2}global\/app\/motd: Permission denied/);
+    expect(partly).toMatch(
+      /read back: 1\nNot restored: 1\n {2}global\/app\/motd: Permission denied/,
+    );
   }));
 
 test('many entries come back under a rate limit, after a failure half way', () =>
@@ -215,10 +243,14 @@ test('many entries come back under a rate limit, after a failure half way', () =
         await federation.sleep(60);
         return (await dc1.ok<api.AclPolicy>(line, body)).ID;
       };
-      for (let at = 0; at < 100; at += 1) ids.push(await write('PUT acl/policy', { Name: `p${at}` }));
+      for (let at = 0; at < 60; at += 1)
+        ids.push(await write('PUT acl/policy', { Name: `p${at}` }));
       for (let part = 0; part < 10; part += 1) {
         const keys = Array.from({ length: 100 }, (_, at) => `global/many/${part}/${at}`);
-        await write('PUT txn', keys.map((Key) => ({ KV: { Verb: 'set', Key, Value: 'eA==' } })));
+        await write(
+          'PUT txn',
+          keys.map((Key) => ({ KV: { Verb: 'set', Key, Value: 'eA==' } })),
+        );
       }
       await federation.sleep(2000);
       const before = await globalData(dc2);
@@ -230,15 +262,15 @@ test('many entries come back under a rate limit, after a failure half way', () =
       let count = 0;
       const first = await konsul(restore('-global=all -yes'), ({ http }) => ({
         http(request: Parameters<FakeHost['http']>[0]) {
-          if (request.method === 'PUT' && ++count === 40) heal = scene.cutOff('dc1');
+          if (request.method === 'PUT' && ++count === 10) heal = scene.cutOff('dc1');
           return http(request);
         },
       }));
       expect(first.code).toBe(1);
       expect(first.stdout).toMatch(/more, which -dry-run lists\nThe writes have stopped: /);
-      expect(count).toBeLessThan(80);
+      expect(count).toBeLessThan(45);
       heal?.();
-      await federation.sleep(60_000);
+      await scene.until(async () => (await dc2.ask('DELETE kv/global/none')).status === 200);
       const second = await konsul(restore('-global=all -yes'));
       expect(second.code, second.stdout).toBe(0);
       expect(await globalData(dc2)).toEqual(before);

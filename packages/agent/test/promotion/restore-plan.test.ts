@@ -2,12 +2,13 @@
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
 import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
-import { hostAt } from '../support/agent-commands.js';
+import { withBackup } from './backup-commands.js';
 import { type Elected, electedOf, VOTER, WITNESS, withElections } from './elected-federation.js';
 import { destroy } from './emptied-datacenters.js';
 
 const THREE = ['dc1', 'dc2', 'dc3'];
-const SETTLE_MS = 20_000;
+/** The time after which a datacenter counts as silent. */
+const SILENT_MS = 10_000;
 
 type Contents = Record<string, Record<string, string>>;
 
@@ -16,7 +17,9 @@ async function contentsOf(calls: DatacenterCalls): Promise<Contents> {
   const answer = await calls.ask('GET kv/?recurse');
   const pairs = answer.status === 404 ? [] : (answer.json() as api.KvPair[]);
   const keys = (isGlobal: boolean) =>
-    pairs.filter(({ Key }) => Key.startsWith('global/') === isGlobal).map((one) => [one.Key, one.Value]);
+    pairs
+      .filter(({ Key }) => Key.startsWith('global/') === isGlobal)
+      .map((one) => [one.Key, one.Value]);
   const policies = await calls.ok<api.AclPolicy[]>('GET acl/policies');
   return {
     keys: Object.fromEntries(keys(false)),
@@ -59,14 +62,22 @@ async function backUpAndChange({ federation }: Elected, calls: DatacenterCalls) 
 }
 
 function konsul({ federation }: Elected, at: string, bytes: Uint8Array, line: string) {
-  const host = hostAt(federation.agent(at));
-  host.files = { 'a.tgz': bytes };
-  return host.run(...line.split(' '), 'a.tgz');
+  return withBackup(federation, { at, bytes, line: `${line} dc1.tgz` });
 }
 
 async function planOf(scene: Elected, at: string, bytes: Uint8Array): Promise<api.RestorePlan> {
   const { stdout } = await konsul(scene, at, bytes, 'snapshot restore -dry-run -format=json');
   return JSON.parse(stdout).Effects;
+}
+
+/** Waits until all datacenters follow one primary, and hold as many global items as it does. */
+async function settled({ federation, status, until }: Elected): Promise<void> {
+  await until(async () => {
+    await federation.sleep(2000);
+    const all = await Promise.all(federation.datacenters.map(status));
+    const isLevel = all.every((one) => ['open', 'level', 'none'].includes(one?.State ?? ''));
+    return isLevel && new Set(all.map((one) => `${one?.Primary} ${one?.GlobalItems}`)).size === 1;
+  });
 }
 
 /** Restores, and checks the plan against the data and the primary that follow. */
@@ -79,13 +90,13 @@ async function restoreByPlan(scene: Elected, at: string, fault?: () => Promise<(
   expect(await contentsOf(calls)).toEqual(before);
   const { stderr: text, ...result } = await konsul(scene, at, bytes, 'snapshot restore');
   expect(result).toMatchObject({ code: 0, stdout: 'Restored snapshot\n' });
-  await scene.federation.sleep(SETTLE_MS);
   if (heal !== undefined) {
+    await scene.federation.sleep(2000);
     expect(await contentsOf(calls)).toEqual(saved);
     expect(text).toContain(`Until it has caught up, ${at} serves the backup's global data`);
     heal();
-    await scene.federation.sleep(3 * SETTLE_MS);
   }
+  await settled(scene);
   const after = await contentsOf(calls);
   expect(compared(plan.Replaced)).toEqual(differences(after, before));
   expect(compared(plan.NotRestored)).toEqual(differences(saved, after));
@@ -102,7 +113,7 @@ function withoutElections(datacenters: string[], play: (scene: Elected) => Promi
 function cutOff(scene: Elected, datacenter: string) {
   return async () => {
     const heal = scene.cutOff(datacenter);
-    await scene.federation.sleep(SETTLE_MS);
+    await scene.federation.sleep(SILENT_MS);
     return heal;
   };
 }
@@ -138,7 +149,7 @@ test.each(['dc1', 'dc2'])('%s serves the backup while it is cut off', (at) =>
 );
 
 test('with elections, a secondary loses its vote, and the primary loses its role', () =>
-  withElections({ serverCount: 3, clientCount: 1 }, async (scene) => {
+  withElections({ clientCount: 1 }, async (scene) => {
     const { plan } = await restoreByPlan(scene, 'dc1');
     expect(plan).toMatchObject({ PrimaryAfter: 'moves', Candidates: ['dc2', 'dc3'] });
     expect((await scene.status('dc1'))?.Home).toBe('dc1');
@@ -172,23 +183,22 @@ test('the plan names a refusal, and the effect of -force', () =>
     expect((await konsul(scene, 'dc2', bytes, 'backup restore -yes')).code).toBe(1);
     const forced = await konsul(scene, 'dc2', bytes, 'backup restore -yes -force');
     expect(forced.stdout).toMatch(/Global writes stop in all datacenters.*\nRestored snapshot\n$/s);
-    await scene.federation.sleep(SETTLE_MS);
+    await scene.federation.sleep(SILENT_MS);
     expect((await scene.dc1.ask('PUT kv/global/later', 'x')).status).not.toBe(200);
   }));
 
 test('the new servers of a lost datacenter return to the federation', () =>
   withoutElections(THREE, async (scene) => {
-    const { federation, dc1, dc3 } = scene;
+    const { dc1, dc3 } = scene;
     const { bytes, saved } = await backUpAndChange(scene, dc3);
     const heal = scene.cutOff('dc3');
     await (await destroy(scene, 'dc3'))();
-    await federation.sleep(SETTLE_MS);
     const plan = await planOf(scene, 'dc3', bytes);
     expect(plan).toMatchObject({ GlobalData: 'rejoined', PrimaryAfter: 'unknown' });
     expect((await konsul(scene, 'dc3', bytes, 'snapshot restore')).code).toBe(0);
     expect(await contentsOf(dc3)).toEqual(saved);
     heal();
-    await federation.sleep(6 * SETTLE_MS);
+    await settled(scene);
     expect(await contentsOf(dc3)).toEqual({ ...(await contentsOf(dc1)), keys: saved['keys'] });
   }));
 
@@ -210,7 +220,7 @@ test.each([
     const plan = await planOf(scene, at, bytes);
     expect(plan.Foreign).toBeGreaterThan(0);
     expect((await konsul(scene, at, bytes, 'snapshot restore')).code).toBe(0);
-    await scene.federation.sleep(3 * SETTLE_MS);
+    await settled(scene);
     const keys = [...(plan.ForeignMerged ? ['global/foreign'] : []), 'global/own'];
     for (const name of THREE) expect(await scene.at(name).ok('GET kv/global/?keys')).toEqual(keys);
     const setAside = await scene.at(at).ok<api.SetAsideItem[]>('GET operator/federation/set-aside');

@@ -19,7 +19,7 @@ export function planLines(
   return [
     `${data} of ${own} is replaced by that of ${datacenter} from ${madeAt}.`,
     ...replaced.map((one) => differenceLine(one, ['brought back', 'changed back', 'removed'])),
-    ...(replaced.length === 0 ? ['  No entry differs.'] : []),
+    ...(replaced.length === 0 ? ['  The compared entries do not differ.'] : []),
     'Services and checks of running agents return by themselves.',
     ...(kept.length > 0 ? [`These stay: ${kept.join(', ')}.`] : []),
     ...globalLines(plan),

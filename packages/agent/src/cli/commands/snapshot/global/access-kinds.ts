@@ -100,7 +100,8 @@ export const tokens: EntryKind = {
       roles: knownLinks(compared, ROLE, token.roles),
     });
     for (const { value: saved } of treeOf(compared.saved, tokenTable).entries(GLOBAL_TOKENS)) {
-      const present = lookup.byAccessor(saved.accessorId);
+      const stored = lookup.byAccessor(saved.accessorId);
+      const present = stored && isExpired(stored, compared.nowMs) ? undefined : stored;
       const wanted = linked(saved);
       yield {
         name: `${TOKEN}/${saved.accessorId}`,

@@ -57,7 +57,10 @@ export const configEntries: EntryKind = {
         write(client) {
           const { CreateIndex, ModifyIndex, ...body } = entryView(saved);
           const query = { cas: present?.modifyIndex ?? 0 };
-          return client.call('PUT /v1/config', { body: unchecked<api.ConfigEntryDefinition>(body), query });
+          return client.call('PUT /v1/config', {
+            body: unchecked<api.ConfigEntryDefinition>(body),
+            query,
+          });
         },
       };
     }
@@ -75,6 +78,7 @@ export const queries: EntryKind = {
       yield {
         name: `query/${value.name}`,
         status: statusOf(present, (one) => isSame(definitionView(one), definitionView(wanted))),
+        note: wanted.id === value.id ? undefined : 'with another ID than in the backup',
         write: (client) => writeQuery(client, wanted, present),
       };
     }

@@ -47,13 +47,19 @@ export async function restoreGlobal(context: CommandContext, image: Image): Prom
 
   const writer = new EntryWriter(context);
   for (const entries of choice.writes) await writer.write(entries);
-  const after = wanted.length === 0 ? [] : await sameNames(compare, names);
+  const after = wanted.length === 0 ? [] : await sameEntries(compare, names);
   const failed = missesOf(wanted, writer, after);
   const blocked = choice.blocked.map(({ name, obstacle = '' }) => ({
     Name: name,
     Reason: obstacle,
   }));
   const missed = [...blocked, ...failed];
+  const previewed = new Map(wanted.map(({ name, note }) => [name, note]));
+  for (const entry of typeof after === 'string' ? [] : after) {
+    const isOther = previewed.has(entry.name) && previewed.get(entry.name) !== entry.note;
+    if (isOther)
+      context.complain(oneLine(`Warning: ${entry.name} came back ${entry.note ?? 'as saved'}`));
+  }
   const restoredCount = wanted.length - failed.length;
   if (isJson) {
     say(JSON.stringify({ Restored: restoredCount, Missed: missed, Error: writer.failure ?? null }));
@@ -86,14 +92,14 @@ async function readPresent({ client }: CommandContext): Promise<State> {
   return globalStateOf(await opened(name, openImage(body)), name);
 }
 
-/** The names of the entries that equal the backup's, or the reason why that is unknown. */
-async function sameNames(
+/** The entries that equal the backup's, or the reason why that is unknown. */
+async function sameEntries(
   compare: () => Promise<Compared>,
   names: readonly string[],
-): Promise<readonly string[] | string> {
+): Promise<readonly SavedEntry[] | string> {
   try {
     const entries = chosenEntries(await compare(), names).flat();
-    return entries.filter(({ status }) => status === 'same').map(({ name }) => name);
+    return entries.filter(({ status }) => status === 'same');
   } catch (error) {
     if (!isAgentError(error)) throw error;
     return error.detail;
@@ -103,9 +109,9 @@ async function sameNames(
 function missesOf(
   wanted: readonly SavedEntry[],
   { accepted, refusals }: EntryWriter,
-  after: readonly string[] | string,
+  after: readonly SavedEntry[] | string,
 ): readonly Miss[] {
-  const same = new Set(typeof after === 'string' ? [] : after);
+  const same = new Set(typeof after === 'string' ? [] : after.map(({ name }) => name));
   const unseen =
     typeof after === 'string'
       ? `it was written, but cannot be read back: ${after}`

@@ -221,12 +221,15 @@ describe('a restore at the primary', () => {
     const { record, revision } = federation.store.state;
     const transaction = new StateTransaction(backup, holder.appliedIndex + 2);
     const action = { type: 'restore', record, revision: revision + 1 } as const;
-    const command = { action, random: '0123456789abcdef', pool: ['dc2'] };
+    const command = { action, random: '0123456789abcdef', pool: [] };
     reduceFederation(transaction, federation.store.kinds, { datacenter: 'dc1', command });
     site.afterApplied = () => holder.abandon(transaction.commit().state, holder.appliedIndex + 1);
     await federation.writeAsPrimary([set('global/b')]).catch(() => undefined);
     await new Promise((resolve) => setImmediate(resolve));
     expect(JSON.stringify(site.warn.mock.calls)).not.toContain('INVARIANT_BROKEN');
-    expect(federation.report()).toMatchObject({ state: 'closed', reason: 'restored' });
+    site.afterApplied = () => undefined;
+    await expect(federation.writeAsPrimary([set('global/c')])).resolves.toMatchObject({
+      refusal: undefined,
+    });
   });
 });

@@ -1,4 +1,4 @@
-import { emptyRoleState } from '@konsul/replicator/core';
+import { emptyRoleState, hasElections } from '@konsul/replicator/core';
 import { tableKey } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import type { StateTransaction } from '../../../../store/state-transaction.js';
@@ -66,14 +66,16 @@ export function keepRegions(
  * Drops the history of runs from another federation's backup at a secondary, as a join does. The
  * primary would take these runs for writes that it has lost, and merge them. Without them, the
  * secondary copies the primary's data and sets the backup's items aside. A primary keeps the runs,
- * since its restore is the way to move global data into a new federation.
+ * since its restore is the way to move global data into a new federation, unless it is an elected
+ * one, which the restore makes a secondary.
  */
 export function dropForeignRuns(
   transaction: StateTransaction,
   { backup, running }: { readonly backup: State; readonly running: State },
   datacenter: string,
 ): void {
-  if (otherPrimary(running, datacenter) === undefined) return;
+  const isElected = hasElections(roleOf(running).record);
+  if (otherPrimary(running, datacenter) === undefined && !isElected) return;
   const { record, removal, revision } = roleOf(backup);
   if (record === undefined || record.id === roleOf(running).record?.id) return;
   transaction.table(federationRoleTable).put({ ...emptyRoleState, record, removal, revision });
