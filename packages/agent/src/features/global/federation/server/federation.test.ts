@@ -223,13 +223,15 @@ describe('a restore at the primary', () => {
     const action = { type: 'restore', record, revision: revision + 1 } as const;
     const command = { action, random: '0123456789abcdef', pool: [] };
     reduceFederation(transaction, federation.store.kinds, { datacenter: 'dc1', command });
-    site.afterApplied = () => holder.abandon(transaction.commit().state, holder.appliedIndex + 1);
-    await federation.writeAsPrimary([set('global/b')]).catch(() => undefined);
+    site.afterApplied = () => {
+      site.afterApplied = () => undefined;
+      holder.abandon(transaction.commit().state, holder.appliedIndex + 1);
+    };
+    await federation.writeAsPrimary([set('global/b')]);
+    // This write arrives before the next replicator has begun.
+    const { refusal } = await federation.writeAsPrimary([set('global/c')]);
     await new Promise((resolve) => setImmediate(resolve));
     expect(JSON.stringify(site.warn.mock.calls)).not.toContain('INVARIANT_BROKEN');
-    site.afterApplied = () => undefined;
-    await expect(federation.writeAsPrimary([set('global/c')])).resolves.toMatchObject({
-      refusal: undefined,
-    });
+    expect(refusal).toBeUndefined();
   });
 });

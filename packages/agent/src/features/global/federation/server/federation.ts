@@ -146,7 +146,8 @@ export class Federation {
     const stopWatching = holder.onChanged((touched) => {
       if (touched !== undefined || this.#replicator === undefined) return;
       this.#replicator.stop();
-      clock.defer(() => this.#replicator && this.begin());
+      const nextTurn = new Promise<void>((resolve) => clock.defer(resolve));
+      this.#runBegun = nextTurn.then(() => this.#replicator && this.begin());
     });
     const stopFollowing = consensus.onLeaderChanged(() => {
       if (consensus.leaderEndpoint !== undefined) this.#hasFollowed = true;
