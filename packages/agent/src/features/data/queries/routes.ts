@@ -42,7 +42,7 @@ export function queryRoutes(context: RouteContext): readonly TypedRoute[] {
       path: '/v1/query/:id/import',
       summary: 'Creates a prepared query with the id that it had before, such as in a backup.',
       methods: { PUT: (request) => importQuery(context, request) },
-      rights: { PUT: ['acl:write'] },
+      rights: { PUT: ['acl:write', 'query:write'] },
     },
     {
       path: '/v1/query/:id/execute',
