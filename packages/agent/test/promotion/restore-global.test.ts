@@ -131,7 +131,7 @@ test('the runbook brings global data of every kind back, with automatic failover
   }));
 
 test.each([
-  ['no federation', { datacenters: ['dc1'] }, 'dc1'],
+  ['no federation', { datacenters: ['dc1'] }, 'dc1'] as const,
   ...WRITE_PATHS.map((path) => [`a secondary, ${path}`, { path }, 'dc2'] as const),
 ])('all comes back in one run, and a second one writes nothing: %s', (_, options, at) =>
   inPair(async (scene) => {
