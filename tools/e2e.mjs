@@ -57,6 +57,7 @@ const TESTS = [
   ['mixed-lists', 1, 'agents of this checkout and of release 0.3 give equal lists under writes'],
   ['move-federation', 3, 'three real datacenters of Consul move one by one, with links between'],
   ['move-from-consul', 2, 'a real Consul with Vault on top moves by the guide, and back'],
+  ['move-link', 2, 'a link to a real Consul at 80 ms, with 300 services and restarts of watches'],
   ['publish', 4, 'the guides, with packages from a local registry by npm, pnpm and Yarn'],
   ['restore', 2, 'a datacenter that is restored from its snapshot on other servers'],
   ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],

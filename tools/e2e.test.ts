@@ -18,6 +18,7 @@ const withOtherPrograms = [
   'generated-clients',
   'move-federation',
   'move-from-consul',
+  'move-link',
   'publish',
   'runtimes',
 ];

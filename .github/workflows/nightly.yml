@@ -82,5 +82,6 @@ jobs:
       - run: sudo --preserve-env=PATH node interop/consul-dashboard.mjs
       - run: sudo --preserve-env=PATH npm run e2e -- move-from-consul
       - run: sudo --preserve-env=PATH npm run e2e -- move-federation
+      - run: sudo --preserve-env=PATH npm run e2e -- move-link
       - run: sudo --preserve-env=PATH npm run e2e -- backup-store
       - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools

@@ -146,7 +146,7 @@ export const dnsFields = {
   enableTruncate: ['flag', 'Set the flag TC when answers were left out.'],
   udpAnswerLimit: [
     'count',
-    'Largest number of answers in a UDP response without EDNS0; values above 8 act like 8.',
+    'Largest number of answers in a UDP response without EDNS0, besides CNAME records; values above 8 act like 8.',
     { default: 3, min: 1, max: 1000, isLenient: true },
   ],
   aRecordLimit: [

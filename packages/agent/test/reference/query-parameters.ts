@@ -57,7 +57,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   logjson: 'Return each line as JSON.',
   loglevel: 'The lowest level to show: `trace`, `debug`, `info`, `warn` or `error`.',
   name: 'The name of a datacenter or event; for intentions, the names of services.',
-  near: 'Sort by distance from this node. `_agent` is the node of the agent that is asked. For prepared queries, `_ip` is the node of the caller.',
+  near: 'Sort by distance from this node. `_agent` is the node of the agent that is asked. For prepared queries, `_ip` is the node of the caller, or that with the address in the client subnet of a DNS query.',
   node: 'Only nodes whose name matches this regular expression.',
   'node-meta': 'Only nodes with this `key:value`; repeatable.',
   note: 'The output of the check.',

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { type DecodedPacket, decode } from 'dns-packet';
+import ipaddr from 'ipaddr.js';
 import { encodeName } from './wire-name.js';
 
 /** The client's options in the EDNS0 part of its query. Source: RFC 6891. */
@@ -125,6 +126,22 @@ function readEdns(packet: DecodedPacket): EdnsQuery | undefined {
     };
   }
   return undefined;
+}
+
+/** The length of an address by its family. Family 0 comes with the empty subnet. */
+const ADDRESS_BYTES_BY_FAMILY: readonly number[] = [4, 4, 16];
+
+/**
+ * The address in a query's client-subnet option, by which a forwarder names its own client.
+ * Undefined if there is none. Source: RFC 7871 section 6.
+ */
+export function subnetAddressOf({ edns }: DnsQuery): string | undefined {
+  const option = edns?.clientSubnet;
+  if (option === undefined) return undefined;
+  const length = ADDRESS_BYTES_BY_FAMILY[((option[0] ?? 0) << 8) | (option[1] ?? 0)];
+  if (length === undefined) return undefined;
+  const bytes = Array.from({ length }, (_, at) => option[4 + at] ?? 0);
+  return ipaddr.process(ipaddr.fromByteArray(bytes).toString()).toString();
 }
 
 /** The last label of a reverse name, after its length. */

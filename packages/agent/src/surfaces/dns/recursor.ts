@@ -43,8 +43,8 @@ const HEADER_BYTES = 12;
 const QUESTION_TAIL_BYTES = 4;
 const RCODE_NO_ERROR = 0;
 const RCODE_NAME_ERROR = 3;
-/** Maximum number of records of a host that are passed on, including its chain of aliases. */
-const HOST_RECORD_COUNT_MAX = 5;
+/** Maximum number of addresses of a host that are passed on, after its whole chain of aliases. */
+const HOST_ADDRESS_COUNT_MAX = 5;
 
 /** Sends queries for names outside the agent's domains to other servers. */
 export class DnsRecursor {
@@ -87,7 +87,13 @@ export class DnsRecursor {
    */
   async resolveHost(name: string, type: string): Promise<readonly DnsRecord[]> {
     const asked = type === 'AAAA' ? 'AAAA' : 'A';
-    const answer = await this.forward(hostQuery(name, asked), 'udp');
+    const query = hostQuery(name, asked);
+    const first = await this.forward(query, 'udp');
+    const records = first === undefined ? [] : hostRecords(first);
+    // A truncated answer may end within a chain of CNAME records.
+    const isCut = isTruncated(first) && records.every((record) => record.type === 'CNAME');
+    if (!isCut) return records;
+    const answer = await this.forward(query, 'tcp');
     return answer === undefined ? [] : hostRecords(answer);
   }
 
@@ -183,6 +189,10 @@ function isAnswerTo(answer: Uint8Array, query: Uint8Array): boolean {
   );
 }
 
+function isTruncated(answer: Uint8Array | undefined): boolean {
+  return ((answer?.[2] ?? 0) & 0x02) !== 0;
+}
+
 function hasNoQuestion(answer: Uint8Array): boolean {
   return answer[4] === 0 && answer[5] === 0;
 }
@@ -231,5 +241,7 @@ function hostRecords(answer: Uint8Array): DnsRecord[] {
     // Ignore a malformed answer of another server.
     return [];
   }
-  return records.slice(0, HOST_RECORD_COUNT_MAX);
+  const aliases = records.filter(({ type }) => type === 'CNAME');
+  const addresses = records.filter(({ type }) => type !== 'CNAME');
+  return [...aliases, ...addresses.slice(0, HOST_ADDRESS_COUNT_MAX)];
 }

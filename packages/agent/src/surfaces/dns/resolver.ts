@@ -13,7 +13,7 @@ import {
 import type { AddressFamily, DnsBackend, DnsInstance, DnsOutcome } from './backend.js';
 import { byRank } from './instance-order.js';
 import { type DnsLookup, parseDnsName } from './name.js';
-import type { DnsQuery } from './query.js';
+import { type DnsQuery, subnetAddressOf } from './query.js';
 import { type DnsRecord, targetOf } from './record.js';
 import { type DnsResponse, emptyResponse, RCODE, type Rcode } from './response.js';
 
@@ -194,7 +194,7 @@ export class DnsResolver {
     datacenter: string | undefined,
   ): Promise<Result> {
     const { backend, settings } = this.#options;
-    const { clientAddress } = request;
+    const clientAddress = subnetAddressOf(request.query) ?? request.clientAddress;
     const family = familyOf(request.query);
     const outcome = await backend.preparedQuery({ query, datacenter, clientAddress, ...family });
     if (outcome.type !== 'found') return answered(outcome, () => NOTHING);
@@ -256,8 +256,15 @@ export class DnsResolver {
       answers: [...answers, ...followed],
       authorities: answers.length === 0 ? [soa()] : (result.authorities ?? []),
       additionals: [...additionals, ...hosts],
-      dependsOnClient: result.dependsOnClient === true,
+      dependsOnClient:
+        result.dependsOnClient === true || this.#leadsToQuery([...followed, ...hosts]),
     };
+  }
+
+  /** Whether a host name is that of a prepared query, whose order may depend on the client. */
+  #leadsToQuery(records: readonly DnsRecord[]): boolean {
+    const { domains } = this.#options;
+    return records.some(({ name }) => parseDnsName(name, domains, false).lookup.type === 'query');
   }
 
   /** The records that a CNAME leads to, from the catalogue or from other servers. */

@@ -6,7 +6,7 @@ import type { DnsResponse } from './response.js';
 /** The settings that limit the size of responses. */
 export interface TrimSettings {
   readonly transport: 'udp' | 'tcp';
-  /** Maximum number of answer records in a UDP response to a client without EDNS0. */
+  /** Maximum number of answer records in a UDP response to a client without EDNS0, besides CNAMEs. */
   readonly udpAnswerLimit: number;
   readonly isTruncationShown: boolean;
   readonly isCompressed: boolean;
@@ -37,7 +37,8 @@ export function udpRecordCountMax(query: DnsResponse['query']): number {
 
 /**
  * Shortens a response to the limit of UDP or TCP, and encodes it. First removes authority records,
- * then answers from the end, each with its additional records. One answer always stays.
+ * then answers from the end, each with its additional records. One answer always stays, with the
+ * CNAME records that lead to it: a stub resolver does not follow a chain that ends too early.
  */
 export function encodeTrimmed(response: DnsResponse, settings: TrimSettings): Uint8Array {
   const hasEdns = response.query.edns !== undefined;
@@ -52,11 +53,29 @@ export function encodeTrimmed(response: DnsResponse, settings: TrimSettings): Ui
   // resolver may undo the compression.
   const fits = ({ bytes, plainBytes }: EncodedResponse): boolean =>
     (isPlainUdp ? plainBytes : bytes.length) <= bytesMax;
-  const counted = withAnswers(response, countLimit(response, settings));
+  const aliasCount = aliasCountOf(response);
+  const ordered = aliasCount === 0 ? response : withChainFirst(response);
+  const counted = withAnswers(ordered, aliasCount + countLimit(response, settings));
   const whole = encode(counted);
   // Return early: nearly every response fits, and is encoded only once.
   if (fits(whole)) return whole.bytes;
-  return encode(trimToSize(counted, (candidate) => fits(encode(candidate)))).bytes;
+  const trimmed = encode(trimToSize(counted, aliasCount + 1, (one) => fits(encode(one))));
+  if (aliasCount === 0 || trimmed.bytes.length <= bytesMax) return trimmed.bytes;
+  // No part of the chain is of use, so the client must ask over TCP, whatever the settings say.
+  const empty = { ...response, answers: [], authorities: [], additionals: [] };
+  return encodeResponse(empty, { isCompressed, isTruncated: true }).bytes;
+}
+
+function aliasCountOf({ answers }: DnsResponse): number {
+  return answers[0]?.type === 'CNAME' ? answers.filter(({ type }) => type === 'CNAME').length : 0;
+}
+
+/** Moves other records, such as the TXT records of a node, behind the chain and its addresses. */
+function withChainFirst(response: DnsResponse): DnsResponse {
+  const rankOf = ({ type }: DnsRecord): number =>
+    type === 'CNAME' ? 0 : type === 'A' || type === 'AAAA' ? 1 : 2;
+  const answers = [...response.answers].sort((left, right) => rankOf(left) - rankOf(right));
+  return { ...response, answers };
 }
 
 function bytesLimit(
@@ -77,11 +96,15 @@ function countLimit(response: DnsResponse, settings: TrimSettings): number {
   return Math.min(UDP_PLAIN_ANSWER_COUNT_MAX, settings.udpAnswerLimit);
 }
 
-function trimToSize(response: DnsResponse, fits: (candidate: DnsResponse) => boolean): DnsResponse {
+function trimToSize(
+  response: DnsResponse,
+  countMin: number,
+  fits: (candidate: DnsResponse) => boolean,
+): DnsResponse {
   const bare: DnsResponse = { ...response, authorities: [] };
   if (fits(bare)) return bare;
   // Find the largest number of answers that fits by a binary search.
-  let fewest = 1;
+  let fewest = countMin;
   let most = bare.answers.length;
   while (fewest < most) {
     const middle = Math.ceil((fewest + most) / 2);

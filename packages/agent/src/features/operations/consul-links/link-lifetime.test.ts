@@ -17,7 +17,6 @@ const INVALID_PORT = 1;
 let consul: Server;
 /** The ports of the mirrored instances, by their ids. */
 const mirrored = new Map<string, number>();
-let waits: string[];
 let writeCount: number;
 let beforeWrite: Promise<void> | undefined;
 
@@ -25,10 +24,8 @@ stopAgentsAfterEach();
 
 beforeEach(async () => {
   mirrored.clear();
-  [waits, writeCount, beforeWrite] = [[], 0, undefined];
+  [writeCount, beforeWrite] = [0, undefined];
   consul = createServer(async (incoming, outgoing) => {
-    const wait = /[?&]wait=(\w+)/.exec(incoming.url ?? '')?.[1];
-    if (wait !== undefined) return void waits.push(wait);
     outgoing.setHeader('X-Consul-Index', 1);
     if (incoming.method === 'GET') {
       const checks = [...mirrored.keys()].map((ServiceID) => ({
@@ -53,10 +50,10 @@ afterEach(() => {
   consul.close();
 });
 
-async function startLinked(): Promise<TestAgent> {
+async function startLinked(mirror = ['web']): Promise<TestAgent> {
   const agent = await start({
     hcl: `consul_link {
-      datacenter = "dc2", insecure = true, mirror = ["web"]
+      datacenter = "dc2", insecure = true, mirror = ${JSON.stringify(mirror)}
       addresses = ["http://127.0.0.1:${(consul.address() as AddressInfo).port}"]
     }`,
   });
@@ -92,19 +89,28 @@ test('the link gives way when its datacenter has moved, even within an update', 
     agent,
     Array.from({ length: 20 }, (_, at) => 80 + at),
   );
-  await eventually(() => expect(writeCount).toBeGreaterThanOrEqual(8));
+  await eventually(() => expect(writeCount).toBeGreaterThanOrEqual(16));
   await agent.put(`/v1/agent/join/${moved.at('serf_wan')}?wan=1`);
   await eventually(async () => expect((await agent.put('/v1/kv/a?dc=dc2', 1)).text).toBe('true'));
   release();
   await eventually(() => expect(agent.log()).toContain('a linked datacenter runs Konsul'));
-  await eventually(() => expect(mirrored.size).toBe(8));
+  await eventually(() => expect(mirrored.size).toBe(16));
 });
 
-test('blocking queries leave connections to Consul for other calls', async () => {
-  const agent = await startLinked();
-  for (let count = 0; count < 101; count += 1) {
-    void agent.ask(`/v1/kv/${count}?dc=dc2&index=1&wait=1m`).catch(String);
-  }
-  await eventually(() => expect(waits).toHaveLength(101));
-  expect(waits.filter((wait) => wait !== '1ms')).toHaveLength(100);
+test('the changes of different services are written at the same time', async () => {
+  const names = Array.from({ length: 20 }, (_, at) => `web${at}`);
+  const agent = await startLinked(names);
+  let release = (): void => undefined;
+  beforeWrite = new Promise((resolve) => {
+    release = resolve;
+  });
+  const node = { Node: { Verb: 'set', Node: { Node: 'web', Address: '10.1.0.1' } } };
+  const services = names.map((Service) => ({
+    Service: { Verb: 'set', Node: 'web', Service: { ID: Service, Service, Port: 80 } },
+  }));
+  await agent.put('/v1/txn', [node, ...services]);
+  await eventually(() => expect(writeCount).toBe(16));
+  release();
+  await eventually(() => expect(mirrored.size).toBe(20));
+  expect(writeCount).toBe(20);
 });

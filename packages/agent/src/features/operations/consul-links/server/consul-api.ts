@@ -1,19 +1,20 @@
 import { type Connection, createHttpTransport } from '@konsul/client';
-import type { HttpRequest, HttpResponse } from '@konsul/client/fetch';
+import type { HttpResponse } from '@konsul/client/fetch';
+import type { Clock } from '@konsul/runtime';
 import { type ConsulLinkSettings, linkUrlOf } from '../../../../config/consul-link-settings.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Parameters } from './consul-reads.js';
+import type { TextMap } from '../../../data/catalog/model.js';
+import { type AgentRequest, ANSWER_BYTES_MAX, ConsulAgent } from './consul-agent.js';
 
-/** An answer is parsed in one turn of the event loop. */
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
-/** The time that an agent may be silent, beyond the wait of a blocking query. */
-const SILENCE_MS_MAX = 5000;
 const ERROR_LENGTH_MAX = 300;
 /** Consul and the proxies before it resolve such a segment, which leads to another route. */
 const DOT_SEGMENT = /(?:\/|%2f|%5c)\.{1,2}(?:\/|%2f|%5c|$)/i;
 
+/** Parameters of a query. An empty value is a flag. */
+export type Parameters = readonly (readonly [name: string, value: string])[];
+
 /** A request to Consul. */
-export interface ConsulRequest {
+export interface ConsulRequest extends Pick<AgentRequest, 'kind' | 'isWanted'> {
   /** The path below `/v1/`, percent-encoded. */
   readonly path: string;
   readonly parameters?: Parameters | undefined;
@@ -21,60 +22,74 @@ export interface ConsulRequest {
   readonly token: string | typeof LINK_TOKEN;
   /** Makes the request a `PUT`. It must be safe to repeat. */
   readonly body?: object;
-  readonly waitMs?: number;
-  readonly signal: AbortSignal;
 }
 
 export const LINK_TOKEN: unique symbol = Symbol('the token of the link');
+
+type AgentConnection = Pick<Connection, 'send' | 'close'>;
+type Connect = (url: string, settings: ConsulLinkSettings) => AgentConnection;
 
 /** The HTTP API of the agents of one datacenter of Consul. */
 export class ConsulApi {
   readonly settings: ConsulLinkSettings;
   readonly datacenter: string;
+  readonly #connect: Connect;
+  readonly #agents: readonly (readonly [url: string, agent: ConsulAgent])[];
   /** Opened at the first use, so that a missing file fails calls and not the server's start. */
-  readonly #connections = new Map<string, Connection>();
-  /** The position of the address to try first. */
+  readonly #connections = new Map<string, AgentConnection>();
+  /** The position of the agent to try first. */
   #first = 0;
   #isClosed = false;
 
-  constructor(settings: ConsulLinkSettings) {
+  constructor(settings: ConsulLinkSettings, clock: Clock, connect: Connect = connectByHttp) {
     this.settings = settings;
     this.datacenter = settings.datacenter.toLowerCase();
+    this.#connect = connect;
+    this.#agents = Array.from(new Set(settings.addresses.map(linkUrlOf)), (url) => [
+      url,
+      new ConsulAgent(async (request) => await this.#connectionTo(url).send(request), clock),
+    ]);
   }
 
   /**
-   * Sends a request to one agent after the other, until one gives an answer below 500. Consul
-   * refuses an invalid write with 500, so a write gets that answer if there is no better one.
+   * Sends a request to one agent after the other, until one gives an answer below 500 other than
+   * 429. If there is no better answer, the result is the 429, or the 500 with which Consul refuses
+   * an invalid write.
    *
-   * @throws RequestError `DATACENTER_UNREACHABLE` if none does, `CANCELLED` after the signal,
-   * `INVALID` for a path with a dot segment.
+   * @throws RequestError `DATACENTER_UNREACHABLE` without such an answer, `CANCELLED` if the request
+   * is not wanted any more, `INVALID` for a path with a dot segment.
    */
   async send(request: ConsulRequest): Promise<HttpResponse> {
     if (DOT_SEGMENT.test(request.path)) {
       const text = `a name with . or .. between slashes cannot be sent to "${this.datacenter}" (Consul)`;
       throw new RequestError('INVALID', text);
     }
-    const { addresses } = this.settings;
-    const start = this.#first;
+    const agents = [...this.#agents.entries()];
     const reasons: string[] = [];
     let refusal: HttpResponse | undefined;
-    for (let count = 0; count < addresses.length; count += 1) {
-      const at = (start + count) % addresses.length;
-      const url = linkUrlOf(addresses[at] ?? '');
+    let isCancelled = false;
+    const isWanted = (): boolean => {
+      isCancelled ||= !request.isWanted();
+      return !isCancelled;
+    };
+    const sent = this.#agentRequestOf({ ...request, isWanted });
+    for (const [at, [url, agent]] of [...agents.splice(this.#first), ...agents]) {
+      if (!isWanted()) break;
       try {
-        const response = await this.#connectionTo(url).send(this.#httpRequestOf(request));
-        if (response.status < 500) return response;
-        if (response.status === 500 && request.body !== undefined) refusal = response;
+        const response = await agent.send(sent);
+        const { status } = response;
+        if (status < 500 && status !== 429) return response;
+        if (status === 429 || (status === 500 && request.body !== undefined)) refusal = response;
         reasons.push(`${new URL(url).host}: ${textOfError(response)}`);
       } catch (error) {
-        reasons.push(error instanceof Error ? error.message : String(error));
-      } finally {
-        // Also move on if the caller gave up before a first answer, as it does at an agent that hangs.
-        const hasFailed = reasons.length > count && !(request.signal.aborted && request.waitMs);
-        if (hasFailed && this.#first === at) this.#first = (at + 1) % addresses.length;
+        if (isCancelled) break;
+        const text = error instanceof Error ? error.message : String(error);
+        const { host } = new URL(url);
+        reasons.push(text.includes(host) ? text : `${host}: ${text}`);
       }
-      if (request.signal.aborted) throw new RequestError('CANCELLED', 'the caller gave up');
+      if (this.#first === at) this.#first = (at + 1) % this.#agents.length;
     }
+    if (isCancelled) throw new RequestError('CANCELLED', 'the caller gave up');
     if (refusal !== undefined) return refusal;
     const text = `Remote DC has no server currently reachable: "${this.datacenter}" (Consul; ${reasons.join('; ')})`;
     throw new RequestError('DATACENTER_UNREACHABLE', text);
@@ -86,14 +101,14 @@ export class ConsulApi {
     this.#connections.clear();
   }
 
-  #httpRequestOf({
+  #agentRequestOf({
     path,
     parameters = [],
     token,
     body,
-    waitMs = 0,
-    signal,
-  }: ConsulRequest): HttpRequest {
+    kind,
+    isWanted,
+  }: ConsulRequest): AgentRequest {
     // Name the datacenter, so that a wrong address never gives another one's data.
     const query = [['dc', this.datacenter], ...parameters].map(([name, value]) =>
       value === '' ? name : `${name}=${encodeURIComponent(value ?? '')}`,
@@ -102,33 +117,44 @@ export class ConsulApi {
       method: body === undefined ? 'GET' : 'PUT',
       target: `/v1/${path}?${query.join('&')}`,
       token: token === LINK_TOKEN ? undefined : token,
-      headers: {},
       body: body && JSON.stringify({ Datacenter: this.datacenter, ...body }),
-      signal,
-      timeoutMs: waitMs + SILENCE_MS_MAX,
-      isBackground: false,
-      // Consul limits the connections of an address, and the mirror needs some of them.
-      isWatch: waitMs > 0,
-      onData: undefined,
+      kind,
+      isWanted,
     };
   }
 
-  #connectionTo(agent: string): Connection {
+  #connectionTo(url: string): AgentConnection {
     // A read that the close has cut off must not go on with the former settings.
     if (this.#isClosed) throw new Error('the link has been changed or removed');
-    const known = this.#connections.get(agent);
-    if (known !== undefined) return known;
-    const { caFile, certFile, keyFile, serverName, isInsecure, token, tokenFile } = this.settings;
-    const tls = { caFile, certFile, keyFile, serverName, isVerified: !isInsecure };
-    const connection = createHttpTransport({
-      ...{ agent, token, tokenFile, answerBytesMax: ANSWER_BYTES_MAX },
-      // The variables of this process are about this agent.
-      env: {},
-      tls: /^https:/i.test(agent) ? tls : undefined,
-    });
-    this.#connections.set(agent, connection);
+    const connection = this.#connections.get(url) ?? this.#connect(url, this.settings);
+    this.#connections.set(url, connection);
     return connection;
   }
+}
+
+function connectByHttp(agent: string, settings: ConsulLinkSettings): Connection {
+  const { caFile, certFile, keyFile, serverName, isInsecure, token, tokenFile } = settings;
+  const tls = { caFile, certFile, keyFile, serverName, isVerified: !isInsecure };
+  return createHttpTransport({
+    agent,
+    token,
+    tokenFile,
+    answerBytesMax: ANSWER_BYTES_MAX,
+    // The variables of this process are about this agent.
+    env: {},
+    tls: /^https:/i.test(agent) ? tls : undefined,
+  });
+}
+
+/** The parameters that select nodes by their metadata. */
+export function metaOf({ nodeMeta }: { readonly nodeMeta: TextMap }): Parameters {
+  return Object.entries(nodeMeta).map(([name, value]) => ['node-meta', `${name}:${value}`]);
+}
+
+/** The number in a header `X-Consul-NAME`; 0 if there is none. */
+export function numberIn(response: HttpResponse | undefined, name: string): number {
+  const number = Number(response?.headers[`x-consul-${name}`]);
+  return Number.isSafeInteger(number) && number > 0 ? number : 0;
 }
 
 /** The status and the beginning of the text of an answer. */

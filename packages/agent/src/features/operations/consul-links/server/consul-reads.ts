@@ -6,11 +6,10 @@ import {
   catalogNodeServices,
   catalogServiceNodes,
 } from '../../../data/catalog/endpoints.js';
-import type { NodePart, NodesRequest, ServiceRequest } from '../../../data/catalog/messages.js';
-import { isMirrorNode, MIRROR_META } from '../../../data/catalog/mirror-nodes.js';
+import type { NodePart, ServiceRequest } from '../../../data/catalog/messages.js';
+import { isMirrorNode } from '../../../data/catalog/mirror-nodes.js';
 import type { HealthCheck } from '../../../data/catalog/model.js';
 import type { ServiceHealth } from '../../../data/catalog/service-health.js';
-import type { ServiceTags } from '../../../data/catalog/service-tags.js';
 import {
   healthChecksInState,
   healthNodeChecks,
@@ -20,12 +19,11 @@ import {
 import { kvGet, kvKeys, kvList } from '../../../data/kv/endpoints.js';
 import { queryInstances } from '../../../data/queries/endpoints.js';
 import { fitsQuery } from '../../../data/queries/instances.js';
-import { jsonOf, packedOf, textsOf } from '../../snapshots/consul/consul-records.js';
+import { jsonOf, packedOf } from '../../snapshots/consul/consul-records.js';
 import type { Packed } from '../../snapshots/consul/msgpack.js';
+import { metaOf, type Parameters } from './consul-api.js';
 import { checkOf, healthOf, nodeOf, nodeServiceOf, pairOf } from './consul-rows.js';
-
-/** Parameters of a query. An empty value is a flag. */
-export type Parameters = readonly (readonly [name: string, value: string])[];
+import { listServices } from './service-list.js';
 
 /** Consul's API, for one read of one caller. Only the first request waits for a change. */
 export interface ConsulReader {
@@ -55,10 +53,6 @@ function encodeBytes(bytes: string): string {
   );
 }
 
-function metaOf({ nodeMeta }: Pick<NodesRequest, 'nodeMeta'>): Parameters {
-  return Object.entries(nodeMeta).map(([name, value]) => ['node-meta', `${name}:${value}`]);
-}
-
 async function instances(
   request: Omit<ServiceRequest, 'near'>,
   consul: ConsulReader,
@@ -81,26 +75,6 @@ async function checks(
 ): Promise<readonly HealthCheck[]> {
   const all = await consul.each(await consul.get(path, parameters), checkOf);
   return all.filter(({ node }) => !isMirrorNode(node));
-}
-
-/** Consul's list does not tell which instances have a name, so mirrored names are looked up. */
-async function services(
-  request: NodesRequest,
-  consul: ConsulReader,
-): Promise<readonly ServiceTags[]> {
-  const all = packedOf(await consul.get('catalog/services', metaOf(request)));
-  const mirrored = (await consul.get('catalog/services', metaOf({ nodeMeta: MIRROR_META }))) ?? {};
-  const found: ServiceTags[] = [];
-  for (const service of all instanceof Map ? [...all.keys()].sort() : []) {
-    if (!Object.hasOwn(mirrored, service)) {
-      found.push({ service, tags: textsOf(all, service) });
-      continue;
-    }
-    const own = await instances({ ...request, service, tags: [], passingOnly: false }, consul);
-    const tags = new Set(own.flatMap((one) => one.service.tags));
-    if (own.length > 0) found.push({ service, tags: [...tags] });
-  }
-  return found;
 }
 
 async function partsOfNode(name: string, consul: ConsulReader): Promise<readonly NodePart[]> {
@@ -129,7 +103,13 @@ export const consulReads: ReadonlyMap<string, ConsulRead> = new Map([
     // The mesh does not cross a link, so no instance there can be reached through it.
     return query.isOfMesh ? [] : found.filter((one) => fitsQuery(one, query));
   }),
-  readOf(catalogListServices, services),
+  readOf(catalogListServices, ({ nodeMeta }, consul) =>
+    listServices(nodeMeta, {
+      get: (path, parameters) => consul.get(path, parameters),
+      instancesOf: (service) =>
+        instances({ service, nodeMeta, tags: [], passingOnly: false }, consul),
+    }),
+  ),
   readOf(catalogListNodes, async (request, consul) => {
     const list = await consul.get('catalog/nodes', metaOf(request));
     const nodes = await consul.each(list, (record) => nodeOf(record, consul.datacenter));

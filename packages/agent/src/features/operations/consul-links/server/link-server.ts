@@ -11,6 +11,7 @@ import { ConsulApi } from './consul-api.js';
 import { consulReads } from './consul-reads.js';
 import { LinkedRead } from './linked-read.js';
 import { Mirror } from './mirror.js';
+import { SharedReads } from './shared-reads.js';
 
 const MIRROR_INTERVAL_MS = 1000;
 
@@ -20,6 +21,7 @@ export interface ConsulLinkModule extends ServerModule {
 
 interface Link {
   readonly api: ConsulApi;
+  readonly reads: SharedReads;
   readonly stop: () => void;
 }
 
@@ -49,16 +51,12 @@ export function consulLinkServer(server: ServerParts): ConsulLinkModule {
         );
     }
   };
-  const apiOf = (name: string): ConsulApi | undefined => {
-    const api = links.get(name)?.api;
-    return api === undefined || hasMoved(name) ? undefined : api;
-  };
   followConfig();
   return {
     links: {
-      has: (name) => apiOf(name) !== undefined,
+      has: (name) => links.has(name) && !hasMoved(name),
       takes: (endpoint) => consulReads.has(endpoint.name),
-      read: (call, name) => new LinkedRead(apiOf(name) as ConsulApi, call, clock).answer(),
+      read: (call, name) => new LinkedRead((links.get(name) as Link).reads, call, clock).answer(),
     },
     reloaded: followConfig,
     stop() {
@@ -74,7 +72,7 @@ function startLink(
   hasMoved: () => boolean,
 ): Link {
   const { context, consensus } = server;
-  const api = new ConsulApi(settings);
+  const api = new ConsulApi(settings, context.clock);
   const { isWaiting } = server.use(importWait);
   let mirror: Mirror | undefined;
   let wasMoved = false;
@@ -105,6 +103,7 @@ function startLink(
   });
   return {
     api,
+    reads: new SharedReads(api, context),
     stop() {
       stopListening();
       repeater.stop();

@@ -3,42 +3,41 @@ import { type Clock, paceOf } from '@konsul/runtime';
 import type { Call } from '../../../../request/call.js';
 import type { LinkedAnswer } from '../../../../request/linked-calls.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { askedWaitMs, longestWaitMs } from '../../../../request/wait-time.js';
 import { packedOf } from '../../snapshots/consul/consul-records.js';
 import type { Packed } from '../../snapshots/consul/msgpack.js';
-import { type ConsulApi, textOfError } from './consul-api.js';
-import { type ConsulReader, consulReads, type Parameters } from './consul-reads.js';
+import { numberIn, type Parameters, textOfError } from './consul-api.js';
+import { type ConsulReader, consulReads } from './consul-reads.js';
+import type { SharedReads } from './shared-reads.js';
+
+/** The callers that share an answer parse it once. */
+const parsed = new WeakMap<HttpResponse, unknown>();
 
 /** Answers one read from Consul's API, with the caller's token. */
 export class LinkedRead implements ConsulReader {
   readonly datacenter: string;
-  readonly #api: ConsulApi;
+  readonly #reads: SharedReads;
   readonly #call: Call;
   readonly #clock: Clock;
-  readonly #controller = new AbortController();
   /** The answer to the first request, whose index the caller gets. */
   #first: HttpResponse | undefined;
 
-  constructor(api: ConsulApi, call: Call, clock: Clock) {
-    this.datacenter = api.datacenter;
-    this.#api = api;
+  constructor(reads: SharedReads, call: Call, clock: Clock) {
+    this.datacenter = reads.datacenter;
+    this.#reads = reads;
     this.#call = call;
     this.#clock = clock;
   }
 
   /** Rejects with a RequestError. */
   async answer(): Promise<LinkedAnswer> {
-    const { endpoint, signal, options } = this.#call;
-    const abort = (): void => this.#controller.abort();
-    if (signal?.aborted === true) abort();
-    signal?.addEventListener('abort', abort);
+    const { endpoint, options } = this.#call;
     try {
       const value = await consulReads.get(endpoint.name)?.(this.#call.request as never, this);
       const header = (name: string): string =>
         String(this.#first?.headers[`x-consul-${name}`] ?? '');
       const metadata = {
-        index: wholeNumberOf(header('index')),
-        lastContactMs: wholeNumberOf(header('lastcontact')),
+        index: numberIn(this.#first, 'index'),
+        lastContactMs: numberIn(this.#first, 'lastcontact'),
         isLeaderKnown: header('knownleader') !== 'false',
         consistency: options.consistency,
         route: [this.datacenter],
@@ -49,42 +48,26 @@ export class LinkedRead implements ConsulReader {
       if (cause instanceof RequestError) throw cause;
       const text = `"${this.datacenter}" (Consul) gave an answer that cannot be read: ${String(cause)}`;
       throw new RequestError('INTERNAL', text, { cause });
-    } finally {
-      signal?.removeEventListener('abort', abort);
     }
   }
 
   async get(path: string, parameters: Parameters = []): Promise<unknown> {
-    const { token, consistency, maxStaleMs, minIndex, waitMs } = this.#call.options;
-    const waits = minIndex > 0 && this.#first === undefined;
-    const response = await this.#api.send({
-      path,
-      token,
-      signal: this.#controller.signal,
-      waitMs: waits ? longestWaitMs(waitMs) : 0,
-      parameters: [
-        ...parameters,
-        ...(consistency === 'default' ? [] : [[consistency, ''] as const]),
-        ...(consistency === 'stale' && maxStaleMs > 0
-          ? [['max_stale', `${maxStaleMs}ms`] as const]
-          : []),
-        ...(waits
-          ? ([
-              ['index', String(minIndex)],
-              ['wait', `${askedWaitMs(waitMs)}ms`],
-            ] as const)
-          : []),
-      ],
-    });
+    const { options, signal } = this.#call;
+    const read = { path, parameters, options, signal };
+    const waits = options.minIndex > 0 && this.#first === undefined;
+    const response = await (waits ? this.#reads.watch(read) : this.#reads.get(read));
     this.#first ??= response;
     const isKey = path.startsWith('kv/');
     // Only Consul's own answer has an index. A proxy's 404 must not pass for a missing key.
     const isOfConsul = response.headers['x-consul-index'] !== undefined;
     if (isOfConsul && isKey && response.status === 404) return null;
     if (!isOfConsul || response.status !== 200) throw refusalOf(response, this.datacenter);
-    const text = new TextDecoder().decode(response.body);
-    // Flags use all 64 bits, and a number would round them.
-    return JSON.parse(isKey ? text.replace(/("Flags": ?)(\d+)/g, '$1"$2"') : text);
+    if (!parsed.has(response)) {
+      const text = new TextDecoder().decode(response.body);
+      // Flags use all 64 bits, and a number would round them.
+      parsed.set(response, JSON.parse(isKey ? text.replace(/("Flags": ?)(\d+)/g, '$1"$2"') : text));
+    }
+    return parsed.get(response);
   }
 
   async each<Row>(
@@ -100,11 +83,6 @@ export class LinkedRead implements ConsulReader {
     }
     return rows;
   }
-}
-
-function wholeNumberOf(text: string): number {
-  const number = Number(text);
-  return Number.isSafeInteger(number) && number > 0 ? number : 0;
 }
 
 function refusalOf(response: HttpResponse, datacenter: string): RequestError {

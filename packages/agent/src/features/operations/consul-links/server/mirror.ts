@@ -6,7 +6,9 @@ import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { mirrorNodeOf } from '../../../data/catalog/mirror-nodes.js';
 import { instancesOfService, withChecks } from '../../../data/catalog/services.js';
+import { CONNECTION_COUNTS } from './consul-agent.js';
 import { type ConsulApi, type ConsulRequest, LINK_TOKEN, textOfError } from './consul-api.js';
+import { inParallel } from './in-parallel.js';
 import {
   type MirrorEntry,
   type MirrorTerms,
@@ -16,7 +18,6 @@ import {
 
 /** The time between two comparisons with Consul's catalogue, which somebody else may have changed. */
 const COMPARE_INTERVAL_MS = 30_000;
-const WRITES_AT_ONCE = 8;
 
 interface ListedCheck {
   readonly ServiceID: string;
@@ -32,20 +33,29 @@ interface Copy {
   index?: number | undefined;
 }
 
+/** The writes that make a copy equal to our service at `index`. */
+interface Difference {
+  readonly copy: Copy;
+  readonly index: number;
+  readonly changed: readonly MirrorEntry[];
+  /** The ids of the instances to remove. */
+  readonly gone: readonly string[];
+}
+
 /**
  * Keeps the chosen services of this datacenter in the catalogue of one datacenter of Consul. It
- * looks only at services that have changed, and writes only the instances that differ.
+ * looks only at services that have changed, and writes only the instances that differ, several at once.
  */
 export class Mirror {
   readonly #server: Pick<ServerParts, 'context' | 'holder'>;
   readonly #api: ConsulApi;
   readonly #hasMoved: () => boolean;
   readonly #node: string;
-  readonly #controller = new AbortController();
   /** By the services' names in Consul, in lower case. */
   #copies = new Map<string, Copy>();
   #comparedAtMs = Number.NEGATIVE_INFINITY;
   #isKonsul = false;
+  #isStopped = false;
 
   constructor(
     server: Pick<ServerParts, 'context' | 'holder'>,
@@ -67,23 +77,18 @@ export class Mirror {
     const wanted = new Map(
       this.#api.settings.mirror.map((name) => [mirroredName(name, terms).toLowerCase(), name]),
     );
-    const failures: unknown[] = [];
+    const differences: Difference[] = [];
+    const pace = paceOf(clock);
     for (const name of new Set([...wanted.keys(), ...this.#copies.keys()])) {
-      try {
-        await this.#updateCopy(name, wanted.get(name), terms);
-      } catch (error) {
-        failures.push(error);
-        if (endsUpdate(error)) break;
-      }
+      await pace.spend();
+      const difference = await this.#differenceOf(name, wanted.get(name), terms);
+      if (difference !== undefined) differences.push(difference);
     }
-    if (failures.length === 0) return;
-    // The agent that answers next may be Konsul's, and a write without an answer may have happened.
-    this.#comparedAtMs = Number.NEGATIVE_INFINITY;
-    throw failures[0];
+    await this.#write(differences);
   }
 
   stop(): void {
-    this.#controller.abort();
+    this.#isStopped = true;
   }
 
   /** Finds out which program answers, and reads the entries that it has. */
@@ -111,7 +116,11 @@ export class Mirror {
   }
 
   /** @param service - our name of the service; undefined if it is not to be mirrored. */
-  async #updateCopy(name: string, service: string | undefined, terms: MirrorTerms): Promise<void> {
+  async #differenceOf(
+    name: string,
+    service: string | undefined,
+    terms: MirrorTerms,
+  ): Promise<Difference | undefined> {
     const {
       holder: { state },
       context,
@@ -122,7 +131,7 @@ export class Mirror {
     const found = isShown
       ? instancesOfService(state, { service }, ignoredWatches)
       : { index: 0, value: [] };
-    if (found.index === copy.index) return;
+    if (found.index === copy.index) return undefined;
     const changed: MirrorEntry[] = [];
     const gone = new Set(copy.versions.keys());
     const pace = paceOf(context.clock);
@@ -133,54 +142,57 @@ export class Mirror {
       gone.delete(entry.id);
       if (copy.versions.get(entry.id) !== entry.version) changed.push(entry);
     }
+    return { copy, index: found.index, changed, gone: [...gone] };
+  }
+
+  /** An instance that Consul refuses must not freeze the health of the others, so it ends nothing. */
+  async #write(differences: readonly Difference[]): Promise<void> {
+    const refusals = new Map<Copy, unknown>();
+    const write = async (copy: Copy, id: string, entry?: MirrorEntry): Promise<void> => {
+      // A write that fails may still have happened.
+      copy.versions.set(id, '');
+      try {
+        await this.#call(
+          entry === undefined
+            ? { path: 'catalog/deregister', body: { Node: this.#node, ServiceID: id } }
+            : { path: 'catalog/register', body: entry.registration },
+        );
+        if (entry === undefined) copy.versions.delete(id);
+        else copy.versions.set(id, entry.version);
+      } catch (error) {
+        refusals.set(copy, error);
+        if (!(error instanceof RequestError)) return;
+        // The agent that answers next may be Konsul's.
+        this.#comparedAtMs = Number.NEGATIVE_INFINITY;
+        throw error;
+      }
+    };
+    const additions = differences.flatMap(({ copy, changed }) =>
+      changed.map((entry) => () => write(copy, entry.id, entry)),
+    );
+    const removals = differences.flatMap(({ copy, gone }) =>
+      gone.map((id) => () => write(copy, id)),
+    );
     // Additions come first, so that a service whose instances are replaced is never empty.
-    const notAdded = await inGroups(changed, async ({ id, registration, version }) => {
-      await this.#call({ path: 'catalog/register', body: registration });
-      copy.versions.set(id, version);
-    });
-    const notRemoved = await inGroups([...gone], async (ServiceID) => {
-      await this.#call({ path: 'catalog/deregister', body: { Node: this.#node, ServiceID } });
-      copy.versions.delete(ServiceID);
-    });
-    const refusals = [...notAdded, ...notRemoved];
-    if (refusals.length > 0) throw refusals[0];
-    copy.index = found.index;
+    await inParallel(additions, CONNECTION_COUNTS.mirror);
+    await inParallel(removals, CONNECTION_COUNTS.mirror);
+    for (const { copy, index } of differences) copy.index = refusals.has(copy) ? undefined : index;
+    if (refusals.size > 0) throw [...refusals.values()][0];
   }
 
   #request(request: Pick<ConsulRequest, 'path' | 'body'>): ConsulRequest {
-    return { ...request, token: LINK_TOKEN, signal: this.#controller.signal };
+    // An update of many instances may outlast the move.
+    const isWanted = (): boolean => !this.#isStopped && !this.#hasMoved();
+    return { kind: 'mirror', token: LINK_TOKEN, isWanted, ...request };
   }
 
+  /** Rejects with a RequestError if further calls are useless, and with an Error if Consul refuses this one. */
   async #call(request: Pick<ConsulRequest, 'path' | 'body'>): Promise<unknown> {
-    // An update of many instances may outlast the move.
-    if (this.#hasMoved()) throw new RequestError('CANCELLED', 'the datacenter runs Konsul');
     const response = await this.#api.send(this.#request(request));
     if (response.status === 200) return JSON.parse(new TextDecoder().decode(response.body));
-    throw new Error(`Consul answers ${textOfError(response)} to ${request.path}`);
+    const text = `Consul answers ${textOfError(response)} to ${request.path}`;
+    if (response.status === 429) throw new RequestError('RATE_LIMITED', text);
+    const isOfKonsul = response.headers['x-konsul-error'] !== undefined;
+    throw isOfKonsul ? new RequestError('INTERNAL', text) : new Error(text);
   }
-}
-
-/** Whether a failure is more than Consul's refusal of one entry: no agent answers, or the mirror has ended. */
-function endsUpdate(error: unknown): boolean {
-  return error instanceof RequestError;
-}
-
-/**
- * Runs `work` for a few items at a time. An instance that Consul refuses must not freeze the health
- * of the others, so only a failure that ends the update rejects.
- *
- * @returns the refusals.
- */
-async function inGroups<Item>(
-  items: readonly Item[],
-  work: (item: Item) => Promise<void>,
-): Promise<readonly unknown[]> {
-  const refusals: unknown[] = [];
-  for (let at = 0; at < items.length; at += WRITES_AT_ONCE) {
-    const results = await Promise.allSettled(items.slice(at, at + WRITES_AT_ONCE).map(work));
-    const failures = results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
-    if (failures.some(endsUpdate)) throw failures.find(endsUpdate);
-    refusals.push(...failures);
-  }
-  return refusals;
 }
