@@ -1,6 +1,8 @@
 // One server of Consul with TLS and access control behind a slow line, and the load that it sees.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '../../test-support/processes/agent-process.mjs';
 import { ConsulSite } from './consul-site.mjs';
 import { Machine } from './machine.mjs';
@@ -32,16 +34,20 @@ export class DistantConsul {
     );
     const far = { host: this.server.host, port: 8501, localAddress: LINK_HOST };
     this.address = `https://127.0.0.1:${await startSlowLine({ ...far, roundTripMs })}`;
-    setInterval(() => {
-      this.connectionCountMax = Math.max(this.connectionCountMax, this.connectionCount());
-    }, SAMPLE_MS).unref();
+    void this.#countConnections();
   }
 
-  /** Consul's sockets for the link. They include those that only the link has closed. */
-  connectionCount() {
-    const rows = readFileSync('/proc/net/tcp', 'utf8').split('\n');
-    const sockets = rows.map((row) => row.trim().split(/\s+/));
-    return sockets.filter((row) => row[2]?.startsWith(LINK_HOST_HEX) && row[9] !== '0').length;
+  /** Counts Consul's sockets for the link. They include those that only the link has closed. */
+  async #countConnections() {
+    for (;;) {
+      const rows = (await readFile('/proc/net/tcp', 'utf8')).split('\n');
+      const sockets = rows.map((row) => row.trim().split(/\s+/));
+      const open = sockets.filter((row) => row[2]?.startsWith(LINK_HOST_HEX) && row[9] !== '0');
+      // The table changes while it is read, so a socket may be listed twice.
+      const count = new Set(open.map((row) => row[2])).size;
+      this.connectionCountMax = Math.max(this.connectionCountMax, count);
+      await delay(SAMPLE_MS, undefined, { ref: false });
+    }
   }
 
   /** Runs `work`. @returns its time, and the count of the link's requests that match meanwhile. */

@@ -15,6 +15,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/features/operations/autopilot/server/vote-rule.property.test.ts',
   'packages/agent/src/features/operations/consul-links/consul-links.test.ts',
   'packages/agent/src/features/operations/consul-links/link-lifetime.test.ts',
+  'packages/agent/src/features/operations/consul-links/server/shared-reads.test.ts',
   'packages/agent/src/features/operations/snapshots/archive.test.ts',
   'packages/agent/src/features/state-endpoints.property.test.ts',
   'packages/agent/src/kit/http/json-text.property.test.ts',

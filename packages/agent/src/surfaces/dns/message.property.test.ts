@@ -168,10 +168,14 @@ test.prop(
     const kept = packet.answers?.length ?? 0;
     expect(packet.answers?.map(ours)).toEqual(records.answers.slice(0, kept).map(normal));
     expect(packet.flag_tc).toBe(kept < records.answers.length);
-    if (records.answers.length > 0) expect(kept).toBeGreaterThan(0);
+    const aliasCount = [...records.answers, undefined].findIndex((one) => one?.type !== 'CNAME');
+    // A chain of CNAMEs stays whole, with the record that it leads to, unless it needs TCP.
+    const needsTcp = transport === 'udp' && aliasCount > 0 && kept === 0;
+    const keptMin = needsTcp ? 0 : Math.min(records.answers.length, aliasCount + 1);
+    expect(kept).toBeGreaterThanOrEqual(keptMin);
     const limit = transport === 'tcp' ? 65_523 : Math.max(512, payload ?? 512);
     if (kept > 1) expect(bytes.length).toBeLessThanOrEqual(limit);
-    if (transport === 'udp' && payload === null) expect(kept).toBeLessThanOrEqual(3);
+    if (transport === 'udp' && payload === null) expect(kept).toBeLessThanOrEqual(aliasCount + 3);
   },
 );
 

@@ -1,7 +1,7 @@
 import type { Buffer } from 'node:buffer';
 import { encode } from 'dns-packet';
 import { expect, test } from 'vitest';
-import { decodeQuery } from './query.js';
+import { type DnsQuery, decodeQuery, subnetAddressOf } from './query.js';
 
 function valid(): Buffer {
   return encode({
@@ -94,3 +94,14 @@ test.each([2, 3, 4, 255, 7])(
     });
   },
 );
+
+test.each([
+  [[0, 1, 32, 0, 10, 1, 2, 3], '10.1.2.3'],
+  [[0, 2, 32, 0, 0x20, 0x01, 0x0d, 0xb8], '2001:db8::'],
+  [[0, 2, 128, 0, ...Array(10).fill(0), 255, 255, 10, 1, 2, 3], '10.1.2.3'],
+  [[0, 0, 0, 0], '0.0.0.0'],
+  [[0, 3, 8, 0, 1], undefined],
+])('the client subnet %j has the address %s', (option, address) => {
+  const query = { edns: { clientSubnet: Uint8Array.from(option) } } as DnsQuery;
+  expect(subnetAddressOf(query)).toBe(address);
+});

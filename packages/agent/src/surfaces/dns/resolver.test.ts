@@ -238,6 +238,38 @@ describe('nodes', () => {
     expect((await ask('far.node.consul', { options: broken })).answers).toHaveLength(1);
   });
 
+  test('a chain of CNAMEs keeps its address, or sends the client to TCP', async () => {
+    const behind = async (count: number, label: string, type: RecordType = 'A') => {
+      const names = Array.from({ length: count }, (_, at) => `${label}${at}.example.com.`);
+      const resolveHost = async (host: string): Promise<readonly DnsRecord[]> => [
+        ...names.map((target, at) => ({
+          type: 'CNAME' as const,
+          name: names[at - 1] ?? host,
+          ttlSeconds: 9,
+          target,
+        })),
+        ...[1, 2, 3, 4].map((last) => ({
+          type: 'A' as const,
+          name: names.at(-1) ?? host,
+          ttlSeconds: 9,
+          address: `192.0.2.${last}`,
+        })),
+      ];
+      const far = node('far', 'host.example.com', { a: '1', b: '2', c: '3' });
+      const withMeta = { ...backend, node: async () => ({ type: 'found' as const, value: far }) };
+      const packet = await ask('far.node.consul', {
+        type,
+        options: { resolveHost, backend: withMeta },
+      });
+      return [packet.answers?.map((record) => record.type[0]).join(''), packet.flag_tc];
+    };
+    expect(await behind(2, 'edge')).toEqual(['CCCAAA', true]);
+    expect(await behind(2, 'edge', 'ANY' as RecordType)).toEqual(['CCCAAA', true]);
+    // This chain fits only with compressed names.
+    expect(await behind(4, 'x'.repeat(60))).toEqual(['CCCCCA', true]);
+    expect(await behind(8, 'x'.repeat(60))).toEqual(['', true]);
+  });
+
   test('an unknown name leads to NXDOMAIN with SOA, and a failure to SERVFAIL', async () => {
     const missing = await ask('nope.node.consul');
     expect(missing.rcode).toBe('NXDOMAIN');
@@ -415,6 +447,24 @@ describe('other questions', () => {
       scopePrefixLength: 0,
     });
     expect((await ask('nope.query.consul')).rcode).toBe('NXDOMAIN');
+  });
+
+  test('a prepared query is sorted for the client subnet, also behind a CNAME', async () => {
+    const seen: string[] = [];
+    const noting: DnsBackend = {
+      ...backend,
+      node: async () => ({ type: 'found', value: node('alias', 'q1.query.consul') }),
+      preparedQuery: (request) => {
+        seen.push(request.clientAddress);
+        return backend.preparedQuery(request);
+      },
+    };
+    const asked = { payload: 4096, options: { backend: noting } };
+    await ask('q1.query.consul', asked);
+    await ask('q1.query.consul', { ...asked, subnet: true });
+    const { additionals } = await ask('alias.node.consul', { ...asked, subnet: true });
+    expect(seen).toEqual(['192.0.2.1', '10.1.2.0', '10.1.2.0']);
+    expect(additionals).toMatchObject([{ options: [{ scopePrefixLength: 24 }] }]);
   });
 
   test('an address in hexadecimal is resolved', async () => {

@@ -253,7 +253,7 @@ export class DnsResolver {
     ]);
     return {
       ...base,
-      answers: [...answers, ...followed],
+      answers: afterAlias(answers, followed),
       authorities: answers.length === 0 ? [soa()] : (result.authorities ?? []),
       additionals: [...additionals, ...hosts],
       dependsOnClient:
@@ -311,7 +311,7 @@ export class DnsResolver {
     const result = await this.#look(inner).catch(() => FAILED);
     if (result.type === 'rcode') return [];
     const own = result.sections.answers;
-    return [...own, ...(await this.#followCname(inner, own))];
+    return afterAlias(own, await this.#followCname(inner, own));
   }
 
   #plain(query: DnsQuery, rcode: Rcode): Resolution {
@@ -344,6 +344,11 @@ interface Request {
 
 const NOTHING: AnswerSections = { answers: [], additionals: [] };
 const EMPTY: Result = { type: 'sections', sections: NOTHING };
+
+/** Puts the records that a CNAME leads to right after it, since trimming keeps the first answers. */
+function afterAlias(answers: readonly DnsRecord[], followed: readonly DnsRecord[]): DnsRecord[] {
+  return answers.slice(0, 1).concat(followed, answers.slice(1));
+}
 
 function familyOf({ type }: DnsQuery): { readonly family?: AddressFamily } {
   if (type === 'A') return { family: 'ipv4' };

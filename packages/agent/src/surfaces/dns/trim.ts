@@ -54,8 +54,7 @@ export function encodeTrimmed(response: DnsResponse, settings: TrimSettings): Ui
   const fits = ({ bytes, plainBytes }: EncodedResponse): boolean =>
     (isPlainUdp ? plainBytes : bytes.length) <= bytesMax;
   const aliasCount = aliasCountOf(response);
-  const ordered = aliasCount === 0 ? response : withChainFirst(response);
-  const counted = withAnswers(ordered, aliasCount + countLimit(response, settings));
+  const counted = withAnswers(response, aliasCount + countLimit(response, settings));
   const whole = encode(counted);
   // Return early: nearly every response fits, and is encoded only once.
   if (fits(whole)) return whole.bytes;
@@ -66,16 +65,10 @@ export function encodeTrimmed(response: DnsResponse, settings: TrimSettings): Ui
   return encodeResponse(empty, { isCompressed, isTruncated: true }).bytes;
 }
 
+/** The length of the chain of CNAME records with which the answers begin. */
 function aliasCountOf({ answers }: DnsResponse): number {
-  return answers[0]?.type === 'CNAME' ? answers.filter(({ type }) => type === 'CNAME').length : 0;
-}
-
-/** Moves other records, such as the TXT records of a node, behind the chain and its addresses. */
-function withChainFirst(response: DnsResponse): DnsResponse {
-  const rankOf = ({ type }: DnsRecord): number =>
-    type === 'CNAME' ? 0 : type === 'A' || type === 'AAAA' ? 1 : 2;
-  const answers = [...response.answers].sort((left, right) => rankOf(left) - rankOf(right));
-  return { ...response, answers };
+  const end = answers.findIndex(({ type }) => type !== 'CNAME');
+  return end < 0 ? answers.length : end;
 }
 
 function bytesLimit(

@@ -1,9 +1,11 @@
+import type { Cancel } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import type { ConsulLinkSettings } from '../../../../config/consul-link-settings.js';
 import type { ConsulLinks } from '../../../../request/linked-calls.js';
 import { isSame } from '../../../../store/structural-equality.js';
 import { conditionOf } from '../../../../telemetry/conditions.js';
+import { serviceIndexTable } from '../../../data/catalog/table.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { importWait } from '../../snapshots/server/import-wait.js';
@@ -14,6 +16,8 @@ import { Mirror } from './mirror.js';
 import { SharedReads } from './shared-reads.js';
 
 const MIRROR_INTERVAL_MS = 1000;
+/** The changes of services within this time are mirrored together. */
+const GATHER_MS = 100;
 
 export interface ConsulLinkModule extends ServerModule {
   readonly links: ConsulLinks;
@@ -71,11 +75,12 @@ function startLink(
   settings: ConsulLinkSettings,
   hasMoved: () => boolean,
 ): Link {
-  const { context, consensus } = server;
+  const { context, consensus, holder } = server;
   const api = new ConsulApi(settings, context.clock);
   const { isWaiting } = server.use(importWait);
   let mirror: Mirror | undefined;
   let wasMoved = false;
+  let isFailing = false;
   const repeater = createRepeater({
     ...context,
     intervalMs: MIRROR_INTERVAL_MS,
@@ -92,9 +97,22 @@ function startLink(
       const isActive = consensus.isReadyLeader && !isMoved && !isWaiting();
       mirror = isActive ? (mirror ?? new Mirror(server, api, hasMoved)) : undefined;
       await mirror?.update();
+      isFailing = false;
     },
-    onError: (error) =>
-      context.logger.debug('the link to Consul fails', { datacenter: api.datacenter, error }),
+    onError(error) {
+      isFailing = true;
+      context.logger.debug('the link to Consul fails', { datacenter: api.datacenter, error });
+    },
+  });
+  let cancelGathering: Cancel | undefined;
+  const stopWatching = holder.onChanged((touched = []) => {
+    // A mirror that fails is only tried at its interval.
+    if (mirror === undefined || isFailing || cancelGathering !== undefined) return;
+    if (!touched.some(({ table }) => table === serviceIndexTable.name)) return;
+    cancelGathering = context.clock.schedule(context.clock.nowMs() + GATHER_MS, () => {
+      cancelGathering = undefined;
+      repeater.trigger();
+    });
   });
   const stopListening = consensus.onLeaderChanged(() => {
     // A former leader must not overwrite the entries of the next one.
@@ -106,6 +124,8 @@ function startLink(
     reads: new SharedReads(api, context),
     stop() {
       stopListening();
+      stopWatching();
+      cancelGathering?.();
       repeater.stop();
       mirror?.stop();
       api.close();
