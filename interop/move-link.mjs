@@ -170,10 +170,12 @@ async function play(directory, program) {
     return report(requestCount === 3, `${ms} ms, ${requestCount} requests`);
   });
   await step('100 changes are mirrored', async () => {
-    const { ms, requestCount } = await consul.measure(/method=PUT/, async () => {
+    const { ms, requestCount } = await consul.measure(/method=PUT/, async (count) => {
       await setHealth(konsul, NAMES.slice(200), 'critical');
-      await untilMirrored(consul, 'critical', 100);
+      // Asking Consul again and again would slow it down.
+      await eventually('100 writes', () => assert.ok(count() >= 100));
     });
+    await untilMirrored(consul, 'critical', 100);
     return report(requestCount === 100, `${ms} ms, ${requestCount} requests`);
   });
   await step('50 equal DNS queries', async () => {
@@ -218,7 +220,8 @@ async function play(directory, program) {
   await step('three kills of the server with 150 watches', async () => {
     for (const run of range(3)) {
       const { stop } = await startWatches(konsul, consul, `kill${run}`, 150);
-      await withLookups(konsul, () => delay(1500));
+      // The first server lives until its watches hold all their connections.
+      await withLookups(konsul, () => delay(run === 0 ? 12_000 : 1500));
       await konsul.stop('SIGKILL');
       stop();
       await konsul.start();

@@ -50,16 +50,21 @@ export class DistantConsul {
     }
   }
 
-  /** Runs `work`. @returns its time, and the count of the link's requests that match meanwhile. */
+  /**
+   * Runs `work`, which gets a function that counts the link's matching requests since its start.
+   *
+   * @returns its time, and that count at its end.
+   */
   async measure(pattern, work) {
-    const count = () =>
+    const total = () =>
       readFileSync(this.server.path('consul.log'), 'utf8')
         .split('\n')
         .filter((line) => line.includes(`from=${LINK_HOST}`) && pattern.test(line)).length;
-    const before = count();
+    const before = total();
+    const count = () => total() - before;
     const startedAtMs = performance.now();
-    await work();
+    await work(count);
     const ms = Math.round(performance.now() - startedAtMs);
-    return { ms, requestCount: count() - before };
+    return { ms, requestCount: count() };
   }
 }

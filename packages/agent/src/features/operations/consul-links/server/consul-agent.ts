@@ -3,6 +3,7 @@ import type { HttpRequest, HttpResponse, Transport } from '@konsul/client/fetch'
 import type { Clock } from '@konsul/runtime';
 import { longestWaitMs } from '../../../../request/wait-time.js';
 import { ConnectionShare, type Lease, SPARE_COUNT } from './connection-share.js';
+import { WatchShare } from './watch-share.js';
 
 /** An answer is parsed in one turn of the event loop. */
 export const ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
@@ -38,23 +39,20 @@ export class ConsulAgent {
     lookup: new ConnectionShare(CONNECTION_COUNTS.lookup),
     mirror: new ConnectionShare(CONNECTION_COUNTS.mirror),
   };
-  /** Until then Consul may count the blocking queries from before a restart or reload of this server. */
-  readonly #watchesFromMs: number;
-  #watchCount = 0;
+  readonly #watches: WatchShare;
 
   constructor(transport: Transport, clock: Clock) {
     this.#transport = transport;
     this.#clock = clock;
-    this.#watchesFromMs = clock.nowMs() + longestWaitMs(WAIT_MS);
+    this.#watches = new WatchShare(clock, CONNECTION_COUNTS.watch, longestWaitMs(WAIT_MS));
   }
 
   /** Rejects if there is no answer. A watch that finds no free connection is answered at once. */
   async send(request: AgentRequest): Promise<HttpResponse> {
     const { kind, target, isWanted } = request;
     if (kind === 'watch') {
-      const hasRoom =
-        this.#watchCount < CONNECTION_COUNTS.watch && this.#clock.nowMs() >= this.#watchesFromMs;
-      if (hasRoom) return await this.#watch({ ...request, target: `${target}&wait=${WAIT_MS}ms` });
+      if (this.#watches.take())
+        return await this.#watch({ ...request, target: `${target}&wait=${WAIT_MS}ms` });
       return await this.send({ ...request, kind: 'poll', target: `${target}&wait=1ms` });
     }
     const lease = await this.#shares[kind].take(isWanted);
@@ -67,14 +65,13 @@ export class ConsulAgent {
   #watch(request: AgentRequest): Promise<HttpResponse> {
     const waitMs = longestWaitMs(WAIT_MS);
     const endsAtMs = this.#clock.nowMs() + waitMs;
-    const release = (): void => {
-      this.#watchCount -= 1;
-    };
-    // Consul goes on waiting if the network, or a proxy before it, has ended the request.
-    const releaseLater = (): unknown => this.#clock.schedule(endsAtMs, release);
-    this.#watchCount += 1;
     const answer = this.#exchange(request, waitMs);
-    answer.ended.then(({ status }) => (status > 500 ? releaseLater() : release()), releaseLater);
+    // Consul goes on waiting if the network, or a proxy before it, has ended the request.
+    const abandon = (): void => this.#watches.abandon(endsAtMs);
+    answer.ended.then(
+      ({ status }) => (status > 500 ? abandon() : this.#watches.release()),
+      abandon,
+    );
     return answer.inTime;
   }
 

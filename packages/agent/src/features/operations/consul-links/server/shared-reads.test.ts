@@ -195,14 +195,21 @@ describe('blocking queries', () => {
     expect([early.result, late.result]).toEqual([2, 3]);
   });
 
-  test('are found again by a program that restarts, and end after it', async () => {
+  test('open ten connections a second, which a program that restarts finds again', async () => {
+    const first = startProgram('key', 80);
+    await pass(100);
+    expect(agents.a.waitingCount).toBe(10);
+    await pass(12_000);
+    expect(agents.a.waitingCount).toBe(80);
+    first.stop();
+    agents.a.requests.length = 0;
     for (let run = 0; run < 10; run += 1) {
       const { stop } = startProgram('key', 80);
-      await pass(1000);
+      await pass(200);
       stop();
     }
     await pass(60_000);
-    expect([agents.a.requests.length, agents.a.open.size]).toEqual([80, 0]);
+    expect([agents.a.requests.length, agents.a.open.size]).toEqual([0, 0]);
   });
 
   test('poll beyond 100, and leave room for lookups and the mirror', async () => {
@@ -231,7 +238,7 @@ describe('blocking queries', () => {
   });
 
   test('stay within the bound while the server restarts', async () => {
-    for (const lifeMs of [1000, 1000, 17_000, 1000, 5000, 20_000, 1000]) {
+    for (const lifeMs of [12_000, 1000, 14_000, 1000, 28_000, 12_000]) {
       startProgram('key', 110);
       await pass(lifeMs);
       api.close();
