@@ -13,7 +13,7 @@ import {
 import type { AddressFamily, DnsBackend, DnsInstance, DnsOutcome } from './backend.js';
 import { byRank } from './instance-order.js';
 import { type DnsLookup, parseDnsName } from './name.js';
-import type { DnsQuery } from './query.js';
+import { type DnsQuery, subnetAddressOf } from './query.js';
 import { type DnsRecord, targetOf } from './record.js';
 import { type DnsResponse, emptyResponse, RCODE, type Rcode } from './response.js';
 
@@ -194,7 +194,7 @@ export class DnsResolver {
     datacenter: string | undefined,
   ): Promise<Result> {
     const { backend, settings } = this.#options;
-    const { clientAddress } = request;
+    const clientAddress = subnetAddressOf(request.query) ?? request.clientAddress;
     const family = familyOf(request.query);
     const outcome = await backend.preparedQuery({ query, datacenter, clientAddress, ...family });
     if (outcome.type !== 'found') return answered(outcome, () => NOTHING);
@@ -253,11 +253,18 @@ export class DnsResolver {
     ]);
     return {
       ...base,
-      answers: [...answers, ...followed],
+      answers: afterAlias(answers, followed),
       authorities: answers.length === 0 ? [soa()] : (result.authorities ?? []),
       additionals: [...additionals, ...hosts],
-      dependsOnClient: result.dependsOnClient === true,
+      dependsOnClient:
+        result.dependsOnClient === true || this.#leadsToQuery([...followed, ...hosts]),
     };
+  }
+
+  /** Whether a host name is that of a prepared query, whose order may depend on the client. */
+  #leadsToQuery(records: readonly DnsRecord[]): boolean {
+    const { domains } = this.#options;
+    return records.some(({ name }) => parseDnsName(name, domains, false).lookup.type === 'query');
   }
 
   /** The records that a CNAME leads to, from the catalogue or from other servers. */
@@ -304,7 +311,7 @@ export class DnsResolver {
     const result = await this.#look(inner).catch(() => FAILED);
     if (result.type === 'rcode') return [];
     const own = result.sections.answers;
-    return [...own, ...(await this.#followCname(inner, own))];
+    return afterAlias(own, await this.#followCname(inner, own));
   }
 
   #plain(query: DnsQuery, rcode: Rcode): Resolution {
@@ -337,6 +344,11 @@ interface Request {
 
 const NOTHING: AnswerSections = { answers: [], additionals: [] };
 const EMPTY: Result = { type: 'sections', sections: NOTHING };
+
+/** Puts the records that a CNAME leads to right after it, since trimming keeps the first answers. */
+function afterAlias(answers: readonly DnsRecord[], followed: readonly DnsRecord[]): DnsRecord[] {
+  return answers.slice(0, 1).concat(followed, answers.slice(1));
+}
 
 function familyOf({ type }: DnsQuery): { readonly family?: AddressFamily } {
   if (type === 'A') return { family: 'ipv4' };

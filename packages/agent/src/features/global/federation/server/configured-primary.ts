@@ -5,7 +5,7 @@ import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { conditionOf } from '../../../../telemetry/conditions.js';
 import { roleOf } from '../table.js';
-import { foundAction, ownItemCount } from './federation-report.js';
+import { foundAction, ownItemCount, type Reporter } from './federation-report.js';
 import { federationStep, joinBlockerOf, LISTEN_MS } from './federation-rule.js';
 import { isUnfounded, joinRefusal } from './join-refusal.js';
 import { refusalText } from './refusal-texts.js';
@@ -86,6 +86,13 @@ export class ConfiguredPrimary {
       seen: seen(),
     };
     return joinBlockerOf(view, this.#refusal);
+  }
+
+  /** The facts about the join that a report of this datacenter needs. */
+  get reporter(): Reporter {
+    const { datacenter, acl } = this.#options.context.config;
+    const isJoinExplicit = acl.isEnabled === true;
+    return { datacenter, isJoinExplicit, configured: this.#configured, blocker: this.blocker };
   }
 
   get #leadingMs(): number {

@@ -26,7 +26,7 @@ export interface Reporter {
   readonly datacenter: string;
   readonly isJoinExplicit: boolean;
   /** The datacenter that `primary_datacenter` names. */
-  readonly configured?: string;
+  readonly configured?: string | undefined;
   /** Why the datacenter is not yet in the federation that its configuration names. */
   readonly blocker: string | undefined;
   readonly hasOlderServers?: boolean | undefined;

@@ -254,16 +254,7 @@ export class Federation {
   }
 
   get #reporter(): Reporter {
-    const { datacenter, primaryDatacenter: configured } = this.#options.context.config;
-    const { blocker } = this.#configured;
-    const hasOlderServers = this.#options.hasOlderServers?.();
-    return {
-      datacenter,
-      isJoinExplicit: this.#isJoinExplicit,
-      configured,
-      blocker,
-      hasOlderServers,
-    };
+    return { ...this.#configured.reporter, hasOlderServers: this.#options.hasOlderServers?.() };
   }
 
   /** Why this datacenter has not yet joined the configured federation, if something is wrong. */

@@ -1,9 +1,11 @@
+import type { Cancel } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import type { ConsulLinkSettings } from '../../../../config/consul-link-settings.js';
 import type { ConsulLinks } from '../../../../request/linked-calls.js';
 import { isSame } from '../../../../store/structural-equality.js';
 import { conditionOf } from '../../../../telemetry/conditions.js';
+import { serviceIndexTable } from '../../../data/catalog/table.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { importWait } from '../../snapshots/server/import-wait.js';
@@ -11,8 +13,11 @@ import { ConsulApi } from './consul-api.js';
 import { consulReads } from './consul-reads.js';
 import { LinkedRead } from './linked-read.js';
 import { Mirror } from './mirror.js';
+import { SharedReads } from './shared-reads.js';
 
 const MIRROR_INTERVAL_MS = 1000;
+/** The changes of services within this time are mirrored together. */
+const GATHER_MS = 100;
 
 export interface ConsulLinkModule extends ServerModule {
   readonly links: ConsulLinks;
@@ -20,6 +25,7 @@ export interface ConsulLinkModule extends ServerModule {
 
 interface Link {
   readonly api: ConsulApi;
+  readonly reads: SharedReads;
   readonly stop: () => void;
 }
 
@@ -49,16 +55,12 @@ export function consulLinkServer(server: ServerParts): ConsulLinkModule {
         );
     }
   };
-  const apiOf = (name: string): ConsulApi | undefined => {
-    const api = links.get(name)?.api;
-    return api === undefined || hasMoved(name) ? undefined : api;
-  };
   followConfig();
   return {
     links: {
-      has: (name) => apiOf(name) !== undefined,
+      has: (name) => links.has(name) && !hasMoved(name),
       takes: (endpoint) => consulReads.has(endpoint.name),
-      read: (call, name) => new LinkedRead(apiOf(name) as ConsulApi, call, clock).answer(),
+      read: (call, name) => new LinkedRead((links.get(name) as Link).reads, call, clock).answer(),
     },
     reloaded: followConfig,
     stop() {
@@ -73,11 +75,12 @@ function startLink(
   settings: ConsulLinkSettings,
   hasMoved: () => boolean,
 ): Link {
-  const { context, consensus } = server;
-  const api = new ConsulApi(settings);
+  const { context, consensus, holder } = server;
+  const api = new ConsulApi(settings, context.clock);
   const { isWaiting } = server.use(importWait);
   let mirror: Mirror | undefined;
   let wasMoved = false;
+  let isFailing = false;
   const repeater = createRepeater({
     ...context,
     intervalMs: MIRROR_INTERVAL_MS,
@@ -94,9 +97,22 @@ function startLink(
       const isActive = consensus.isReadyLeader && !isMoved && !isWaiting();
       mirror = isActive ? (mirror ?? new Mirror(server, api, hasMoved)) : undefined;
       await mirror?.update();
+      isFailing = false;
     },
-    onError: (error) =>
-      context.logger.debug('the link to Consul fails', { datacenter: api.datacenter, error }),
+    onError(error) {
+      isFailing = true;
+      context.logger.debug('the link to Consul fails', { datacenter: api.datacenter, error });
+    },
+  });
+  let cancelGathering: Cancel | undefined;
+  const stopWatching = holder.onChanged((touched = []) => {
+    // A mirror that fails is only tried at its interval.
+    if (mirror === undefined || isFailing || cancelGathering !== undefined) return;
+    if (!touched.some(({ table }) => table === serviceIndexTable.name)) return;
+    cancelGathering = context.clock.schedule(context.clock.nowMs() + GATHER_MS, () => {
+      cancelGathering = undefined;
+      repeater.trigger();
+    });
   });
   const stopListening = consensus.onLeaderChanged(() => {
     // A former leader must not overwrite the entries of the next one.
@@ -105,8 +121,11 @@ function startLink(
   });
   return {
     api,
+    reads: new SharedReads(api, context),
     stop() {
       stopListening();
+      stopWatching();
+      cancelGathering?.();
       repeater.stop();
       mirror?.stop();
       api.close();
