@@ -47,6 +47,7 @@ export async function fullHeap(
 export async function longList(fleet: Fleet, node: string, durationMs: number): Promise<void> {
   const names = Array.from({ length: FILLER_COUNT }, (_, at) => `beside-${node}-${at}`);
   const Check = { Name: 'down', ServiceID: SERVICE, Status: 'critical', Notes: 'x'.repeat(3000) };
+  const end = fleet.note({ kind: 'warned', reason: 'critical instances', place: node });
   for (const Node of names) {
     const body = { Node, Address: '192.0.2.1', Service: { Service: SERVICE }, Check };
     await fleet.insist(serverOf(node), 'PUT /v1/catalog/register', { body });
@@ -55,6 +56,7 @@ export async function longList(fleet: Fleet, node: string, durationMs: number): 
   for (const Node of names) {
     await fleet.insist(serverOf(node), 'PUT /v1/catalog/deregister', { body: { Node } });
   }
+  end();
 }
 
 /** Cached reads at a node exceed the servers' `request_limits`, while a session is renewed. */
