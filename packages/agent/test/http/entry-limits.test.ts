@@ -57,9 +57,38 @@ test('a missing subset is refused only in a failover that callers can reach', as
   expect((await write({ ...web, DefaultSubset: 'old' })).body).toContain('not among the Subsets');
 
   await write({ Kind, Name: 'spare', Subsets: { v1: {} } });
+  await api.put('/v1/catalog/register', {
+    Node: 'a',
+    Address: '10.0.0.1',
+    Service: { Service: 'spare' },
+  });
   expect((await write(web)).headers).not.toHaveProperty('X-Konsul-No-Effect');
   await write({ Kind, Name: 'legacy', Redirect: { Service: 'web', ServiceSubset: 'old' } });
   expect((await write({ Kind, Name: 'spare' })).body).toContain('uses the subset "v1"');
   await write({ Kind, Name: 'legacy' });
   expect((await write({ Kind, Name: 'spare' })).status).toBe(200);
+});
+
+test('a destination without instances is noted, unless its own entries send callers on', async () => {
+  const noticeOf = async (entry: object) => {
+    const { status, headers } = await api.put('/v1/config', entry);
+    expect(status).toBe(200);
+    return headers['X-Konsul-No-Effect'] ?? '';
+  };
+  await noticeOf({ Kind: 'proxy-defaults', Name: 'global', Config: { protocol: 'http' } });
+  const routeTo = (Service: string) =>
+    noticeOf({ Kind: 'service-router', Name: 'shop', Routes: [{ Destination: { Service } }] });
+  expect(await routeTo('split')).toContain('no instance of "split"');
+  await noticeOf({
+    Kind: 'service-splitter',
+    Name: 'split',
+    Splits: [{ Weight: 100, Service: 'blue' }],
+  });
+  expect(await routeTo('split')).not.toContain('no instance');
+  await noticeOf({
+    Kind: 'service-resolver',
+    Name: 'far',
+    Failover: { '*': { Datacenters: ['dc2'] } },
+  });
+  expect(await routeTo('far')).not.toContain('no instance');
 });

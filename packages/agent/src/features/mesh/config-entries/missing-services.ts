@@ -21,9 +21,12 @@ export async function missingServiceNotice(
     .filter(({ service, Datacenter }) => service !== entry.name && !Datacenter)
     .map(({ service }) => service);
   const tried = [...new Set(names)].slice(0, TRIED_COUNT_MAX);
+  const followsSplitter = entry.kind !== 'service-resolver';
   // The entry is written already, so a failed read must not fail the request.
   const outcomes = await Promise.all(
-    tried.map((service) => isMissing(service, requester, options).catch(() => false)),
+    tried.map((service) =>
+      isMissing(service, followsSplitter, requester, options).catch(() => false),
+    ),
   );
   // The notice is sent as a header, which takes only ASCII.
   const missing = tried
@@ -35,6 +38,7 @@ export async function missingServiceNotice(
 
 async function isMissing(
   service: string,
+  followsSplitter: boolean,
   requester: Requester,
   options: RequestOptions,
 ): Promise<boolean> {
@@ -42,10 +46,10 @@ async function isMissing(
   const instances = await requester.read(healthServiceNodes, query, { ...options, inParts: true });
   await forgoRest(instances);
   if (instances.value.length > 0 || instances.rest || instances.isTrimmed) return false;
-  const { value } = await requester.read(
-    configGet,
-    { kind: 'service-resolver', name: service },
-    options,
-  );
-  return value[0]?.content['Redirect'] === undefined;
+  const contentOf = async (kind: string): Promise<EntryDefinition['content'] | undefined> =>
+    (await requester.read(configGet, { kind, name: service }, options)).value[0]?.content;
+  // A name needs no instances if its own entries send callers on. A resolver leads to no splitter.
+  if (followsSplitter && (await contentOf('service-splitter')) !== undefined) return false;
+  const resolver = await contentOf('service-resolver');
+  return resolver?.['Redirect'] === undefined && resolver?.['Failover'] === undefined;
 }
