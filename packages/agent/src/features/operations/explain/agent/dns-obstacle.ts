@@ -1,7 +1,11 @@
+import { answerWithin } from '../../../../cluster/promises.js';
 import { AGENT_SERVICES } from '../../../../config/agent-services.js';
 import { dnsNameProblem } from '../../../../config/dns-name.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { ExplainContext } from './inquiry.js';
+
+/** The pages must also answer while no server can tell the rights of a token. */
+const TIMEOUT_MS = 1000;
 
 export const NO_DNS_NAME = 'Its name is no valid DNS label.';
 
@@ -16,7 +20,7 @@ export function deniedDnsText(node: string): string {
  * @param datacenter that of the services. The token's rights in another one are not known here.
  */
 export async function dnsObstacles(
-  { config, local }: ExplainContext,
+  { config, local, clock }: ExplainContext,
   datacenter: string,
 ): Promise<(service: string) => string | undefined> {
   const mayRead = datacenter === config.datacenter ? await readRight() : () => true;
@@ -28,7 +32,11 @@ export async function dnsObstacles(
 
   async function readRight(): Promise<(service: string) => boolean> {
     try {
-      const may = await local.authorizer.permissionsOf(local.dns.token());
+      const may = await answerWithin(
+        TIMEOUT_MS,
+        clock,
+        async () => await local.authorizer.permissionsOf(local.dns.token()),
+      );
       const mayReadNode = may({ resource: 'node', name: config.nodeName, access: 'read' });
       return (name) => mayReadNode && may({ resource: 'service', name, access: 'read' });
     } catch (error) {
