@@ -13,8 +13,8 @@ export interface Member {
   readonly epoch: number;
   readonly removals: number;
   /**
-   * The state of the datacenter: `open`, `closed`, `frozen`, `level` (in sync), `catching-up` or
-   * `none`.
+   * The state of the datacenter: `open`, `closed`, `frozen`, `level` (in sync), `catching-up`,
+   * `behind` or `none`.
    */
   readonly state: string;
   /**

@@ -114,7 +114,8 @@ export interface FederationReport {
   /**
    * One of `open` (a primary that accepts writes), `closed` (a primary that accepts none), `frozen`
    * (the primary is being switched), `level` (a secondary in sync with the primary), `catching-up`,
-   * `behind` (a secondary not known to be in sync for 10 s) or `none` (no federation); or {@link LEADERLESS} if there is no leader.
+   * `behind` (a secondary not known to be in sync for 10 s) or `none` (no federation); or
+   * {@link LEADERLESS} if there is no leader.
    */
   readonly state: string;
   /**

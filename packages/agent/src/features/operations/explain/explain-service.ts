@@ -76,7 +76,8 @@ export function explainService(
   const counts = withUnreachable(
     countsOf(instances),
     countsOf(inMesh),
-    onLoopback.length + refusingCount,
+    onLoopback.length,
+    refusingCount,
   );
   const verdict = serviceVerdict(counts.instances, counts.mesh, resolution);
   const ill = instances.filter(isIll);

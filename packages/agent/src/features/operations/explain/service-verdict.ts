@@ -74,19 +74,25 @@ export function failedOver({ title }: Verdict, datacenter: string): Verdict {
   return verdict('warning', `Calls fail over to ${datacenter}`, `${title}.`);
 }
 
-/** Adds unreachable instances to the counts that decide: those of the mesh, if the service is in it. */
+/**
+ * Adds the unreachable instances to the counts of a service.
+ *
+ * @param loopbackCount those with a loopback address; they are proxies if the service is in the mesh.
+ * @param refusingCount those that listen only on loopback. Agents report none that has a proxy.
+ */
 export function withUnreachable(
   instances: HealthCounts,
   mesh: HealthCounts,
-  count: number,
+  loopbackCount: number,
+  refusingCount: number,
 ): { readonly instances: HealthCounts; readonly mesh: HealthCounts } {
-  const added = (counts: HealthCounts): HealthCounts => ({
+  const added = (counts: HealthCounts, count: number): HealthCounts => ({
     ...counts,
     unreachable: Math.min(count, counts.passing + counts.warning),
   });
   return totalOf(mesh) > 0
-    ? { instances, mesh: added(mesh) }
-    : { instances: added(instances), mesh };
+    ? { instances: added(instances, refusingCount), mesh: added(mesh, loopbackCount) }
+    : { instances: added(instances, loopbackCount + refusingCount), mesh };
 }
 
 /** The instances that callers get and can connect to. */

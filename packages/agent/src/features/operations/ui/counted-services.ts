@@ -43,7 +43,7 @@ export function judgeCounted(
   dnsObstacle?: string,
 ): JudgedService {
   const { mesh = NO_INSTANCES, loopbackCount = 0, resolution } = counted;
-  const counts = withUnreachable(counted, mesh, loopbackCount + refusingCount);
+  const counts = withUnreachable(counted, mesh, loopbackCount, refusingCount);
   const own = serviceVerdict(counts.instances, counts.mesh, resolution);
   const verdict = dnsObstacle === undefined ? own : withoutDns(own, dnsObstacle);
   return { counted, usableCount: usableOf(counts.instances), verdict };
