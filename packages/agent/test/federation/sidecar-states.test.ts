@@ -76,9 +76,11 @@ test('a sidecar whose token ends leaves the mesh and returns with a new one, ten
       expect(await state()).toMatchObject({ ProxyID: PROXY, State: 'closed', Reason });
       expect(await lists()).toEqual([0, 0, 1, 1]);
     }
-    expect(await causes()).toContainEqual(
-      expect.objectContaining({ Cause: 'sidecar-closed', Subject: `${PROXY} on ${NODE}` }),
-    );
+    const Evidence = [expect.stringMatching(/refused/), expect.stringMatching(/^closed since/)];
+    expect(await causes()).toMatchObject([
+      { Cause: 'registration-refused' },
+      { Cause: 'sidecar-closed', Subject: `${PROXY} on ${NODE}`, Evidence },
+    ]);
   }));
 
 test('a token that ends while the agent is down closes the sidecar, which outlasts a restart', () =>

@@ -3,6 +3,7 @@ import type { Cancel, Clock, Logger } from '@konsul/runtime';
 import type { DataDirectory } from '../../config/data-directory.js';
 import { isRunning } from '../../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
+import { SIDECAR_CLOSED_PREFIX } from '../../features/data/catalog/reserved-names.js';
 import {
   type OwnSidecars,
   type SidecarLink,
@@ -13,8 +14,6 @@ import type { OwnProxiesOptions } from './own-proxies.js';
 import { type KeptSidecar, SidecarFile } from './sidecar-file.js';
 import { type Contact, type Presence, SidecarPresence } from './sidecar-presence.js';
 
-/** Begins the id of the critical check of a closed sidecar. The proxy's id follows. */
-const CHECK_PREFIX = '_sidecar_closed:';
 const CHECK_TTL_MS = 365 * 24 * 3_600_000;
 /** A built-in proxy calls every 10 s. */
 const HEARTBEAT_LIFETIME_MS = 25_000;
@@ -114,6 +113,8 @@ export class SidecarStates implements OwnSidecars {
   }
 
   #put(id: string, key: unknown, contact: Contact): void {
+    // An Envoy is refused at its deregistration, before the comparison has removed its entry.
+    if (!this.#isProxy(id)) return;
     const presence = this.#entryOf(id)?.presence;
     const before = presence?.tokenHash;
     presence?.put(key, { ...contact, refusal: contact.refusal?.slice(0, REASON_LENGTH_MAX) });
@@ -199,7 +200,7 @@ export class SidecarStates implements OwnSidecars {
 
   #showCheck(serviceId: string, { state, reason }: Presence): void {
     const { local, logger } = this.#options;
-    const id = CHECK_PREFIX + serviceId;
+    const id = SIDECAR_CLOSED_PREFIX + serviceId;
     const known = local.checks().get(id);
     const changes: Promise<void>[] = [];
     if (state !== 'closed') {

@@ -4,6 +4,9 @@ export const SERVER_SERVICE = 'consul';
 /** The check that shows a node's status in the gossip pool. */
 export const SERF_CHECK_ID = 'serfHealth';
 
+/** Begins the id of the critical check of a closed sidecar. The proxy's id follows. */
+export const SIDECAR_CLOSED_PREFIX = '_sidecar_closed:';
+
 /**
  * The gossip event with which the leader tells all agents that a backup has replaced the catalogue.
  * It lacks the prefix of users' events, so users can neither send nor see it.

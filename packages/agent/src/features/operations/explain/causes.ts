@@ -82,6 +82,10 @@ const stateCauses = {
     text: 'has failing checks',
     cure: 'Fix the problem that the output of the check reports. If the connection is refused, nothing listens on that port: start the service, or correct the port in its definition.',
   },
+  'sidecar-closed': {
+    text: "admits nobody, so its agent keeps it out of the mesh's lists",
+    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. A proxy that the agent runs needs that token in its registration. For any other reason, read the log of its agent. The sidecar returns by itself.',
+  },
   'proxy-failing': {
     text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',
     cure: 'Start the proxy: konsul connect proxy -sidecar-for SERVICE_ID. If it runs, fix the problem that the output of the check reports.',

@@ -1,5 +1,5 @@
 import type { HealthCheck } from '../../data/catalog/model.js';
-import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
+import { SERF_CHECK_ID, SIDECAR_CLOSED_PREFIX } from '../../data/catalog/reserved-names.js';
 import type { Cause } from './causes.js';
 
 /** The longest part of a check's output that is shown. */
@@ -19,6 +19,8 @@ export function checkCauses(subject: string, checks: readonly HealthCheck[]): re
     if (checkId === SERF_CHECK_ID)
       return [{ cause: 'node-failed', subject: node, evidence: [`${name} is ${status}`] }];
     const text = output.trim().slice(0, OUTPUT_LENGTH_MAX);
+    if (checkId.startsWith(SIDECAR_CLOSED_PREFIX))
+      return [{ cause: 'sidecar-closed', subject, evidence: text === '' ? [] : [text] }];
     const evidence = `${name || checkId} is ${status}${text === '' ? '' : `: ${text}`}`;
     return [{ cause: 'checks-failing', subject, evidence: [evidence] }];
   });

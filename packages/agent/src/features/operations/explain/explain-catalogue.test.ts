@@ -92,6 +92,9 @@ test("a service's failing proxy is named, unless it only repeats the service's f
   register('b', { checkId: 'db', status: 'critical' });
   proxyOn('b', { checkId: 'copy', type: 'alias', status: 'critical' });
   expect(web()).toEqual([false, 'checks-failing: web-1 on b: db is critical', stopped]);
+  proxyOn('a', { checkId: '_sidecar_closed:side', status: 'critical', output: 'no token' });
+  expect(web()).toContain('sidecar-closed: side on a: no token');
+  expect(web()).toContain(stopped);
 });
 
 test('a mistyped name leads to the nearest one that the caller may read', () => {

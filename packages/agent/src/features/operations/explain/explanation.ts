@@ -51,6 +51,10 @@ export function withEvidence(explanation: Explanation, all: readonly Evidence[])
   const added = all.flatMap(({ causes = [] }) => causes);
   // The servers' verdicts are final for their own causes, and each has its own outcome.
   const ofAdded = { isWorking: !all.some(({ isBroken }) => isBroken), causes: added };
+  // The servers know a closed sidecar from its check, and the asked agent from its state.
+  const isRestated = ({ cause, subject }: SentCause): boolean =>
+    cause === 'sidecar-closed' &&
+    added.some((one) => one.cause === cause && one.subject === subject);
   const revised = (verdict: Verdict): Verdict =>
     verdict.kind === 'service'
       ? all.reduce((one, { revise }) => revise?.(one) ?? one, verdict)
@@ -59,7 +63,7 @@ export function withEvidence(explanation: Explanation, all: readonly Evidence[])
     ...explanation,
     sidecars: all.find(({ sidecars }) => sidecars)?.sidecars,
     isWorking: explanation.isWorking && ofAdded.isWorking,
-    causes: [...explanation.causes, ...added],
+    causes: [...explanation.causes.filter((one) => !isRestated(one)), ...added],
     verdicts: explanation.verdicts.map((one) =>
       finalVerdict(explanation.name, revised(one), ofAdded),
     ),

@@ -30,10 +30,6 @@ export const lookupCauses = {
     text: 'is given to callers, but accepts no TCP connection from this agent',
     cure: 'Compare its registered address and port with those that it listens on, and with the firewalls. Give it a check of that address.',
   },
-  'sidecar-closed': {
-    text: "admits nobody, so its agent keeps it out of the mesh's lists",
-    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. Otherwise read the log of its agent. The sidecar returns by itself.',
-  },
   'sidecar-absent': {
     text: 'is not connected to its agent; if it still runs, it hears of no new address, intention or certificate',
     cure: "Start the proxy. If it runs, read its log, and compare its token and the agent's address with those that it was given.",

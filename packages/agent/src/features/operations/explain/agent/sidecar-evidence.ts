@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { listSidecars } from '../../sidecars/agent/list-sidecars.js';
-import type { Evidence } from '../explanation.js';
+import { type Evidence, inWords } from '../explanation.js';
 import type { SentCause } from '../messages.js';
 import { countOf } from '../verdict.js';
 import { gather, type Inquiry } from './inquiry.js';
@@ -46,7 +46,10 @@ function causesOf(
       ...(Since === undefined ? [] : [`${State} since ${Since}`]),
       ...(isLast ? [`the same holds for ${countOf(restCount, 'more sidecar')}`] : []),
     ];
-    return lookupCause(name, subjectOf(sidecar), ...evidence);
+    const subject = subjectOf(sidecar);
+    return name === 'sidecar-closed'
+      ? inWords({ cause: name, subject, evidence })
+      : lookupCause(name, subject, ...evidence);
   });
 }
 
