@@ -62,7 +62,9 @@ export interface ServerParts {
   /** Returns why full disks allow no writes, or undefined if they do. */
   readonly whyNoSpace: () => string | undefined;
   /** The heaps of the voters, as a leader knows them. Absent if this server's host has no heap. */
-  readonly heaps?: Pick<HeapGuard, 'isFilling' | 'checkRestore' | 'measureRestore'> | undefined;
+  readonly heaps?:
+    | Pick<HeapGuard, 'isFilling' | 'checkRestore' | 'measureRestore' | 'withSecondState'>
+    | undefined;
   /**
    * Sends requests to leaders and other datacenters. @throws RequestError `NOT_READY` while the
    * agent starts.

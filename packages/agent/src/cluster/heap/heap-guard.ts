@@ -150,6 +150,11 @@ export class HeapGuard {
     };
   }
 
+  /** Runs work that reads a backup and drops it, so that no write or restore is refused because of it. */
+  withSecondState<Result>(work: () => Promise<Result>): Promise<Result> {
+    return this.#own.withSecondState(work);
+  }
+
   #heaps(): readonly ServerHeap[] {
     const { config, clock } = this.#options.context;
     return this.#voters.heaps({ name: config.nodeName, ...this.#own.figures }, clock.nowMs());

@@ -36,8 +36,8 @@ export class OwnHeap {
   #isFull = false;
   /** The part of `appliedCost` that `#expectedBytes` includes. */
   #countedCost = 0;
-  /** The snapshots that have replaced the state, and whose former state may still be counted. */
-  #replacedCount = 0;
+  /** The other states that may still be counted: those that snapshots have replaced, and those of plans. */
+  #otherCount = 0;
   #last = { endedAtMs: Number.NEGATIVE_INFINITY, durationMs: 0 };
   #collection: Promise<number> | undefined;
   #endCollection: ((liveBytes: number) => void) | undefined;
@@ -119,9 +119,19 @@ export class OwnHeap {
     return collection;
   }
 
+  /** Runs work that builds a second state and drops it. The figures never include that state. */
+  async withSecondState<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#otherCount += 1;
+    try {
+      return await work();
+    } finally {
+      await this.#forgetOtherState();
+    }
+  }
+
   /** The second state is planned for, and must not make the leader refuse writes. */
   get #holdsTwoStates(): boolean {
-    return this.#replacedCount > 0 || this.#options.replicated.restoredShare !== undefined;
+    return this.#otherCount > 0 || this.#options.replicated.restoredShare !== undefined;
   }
 
   async #afterSnapshot(): Promise<void> {
@@ -131,11 +141,15 @@ export class OwnHeap {
       this.#expectedBytes = heap.usedBytes();
       return;
     }
-    this.#replacedCount += 1;
-    // The first collection may have begun while the former state was in use.
+    this.#otherCount += 1;
+    await this.#forgetOtherState();
+  }
+
+  async #forgetOtherState(): Promise<void> {
+    // The first collection may have begun while the other state was in use.
     await this.collect();
     const liveBytes = await this.collect();
-    this.#replacedCount -= 1;
+    this.#otherCount -= 1;
     this.#note(liveBytes);
   }
 

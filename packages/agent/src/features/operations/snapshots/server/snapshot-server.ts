@@ -5,11 +5,13 @@ import { RequestError } from '../../../../request/request-error.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import {
   type ImagePiece,
+  type RestorePiece,
   snapshotCheck,
   snapshotPlan,
   snapshotRestore,
   snapshotSave,
 } from '../endpoints.js';
+import type { RestorePlan } from '../restore-plan.js';
 import { importWait } from './import-wait.js';
 import { planRestore } from './plan-restore.js';
 import { restoreBlocker } from './restore-blocker.js';
@@ -41,24 +43,29 @@ export function snapshotServer(server: ServerParts): ServerModule {
     const reason = server.whyNoSpace();
     if (reason !== undefined) throw new RequestError('INTERNAL', reason);
   };
+  const plan = async (piece: RestorePiece): Promise<readonly RestorePlan[]> => {
+    const restored = await planned.rehearse(piece);
+    if (restored === undefined) return [];
+    const facts = {
+      datacenter: context.config.datacenter,
+      running: holder.state,
+      restored,
+      election: federation.election,
+      silent: federation.status()?.silent ?? [],
+    };
+    return [await planRestore(facts, paceOf(context.clock))];
+  };
   return {
     answers: [
       // The cast is safe: the server streams the iterable in parts, and the caller receives the
       // list that the endpoint's type describes.
       bind(snapshotSave, () => images.save() as unknown as readonly ImagePiece[]),
       bind(snapshotCheck, () => ({})),
-      bind(snapshotPlan, async (piece) => {
+      bind(snapshotPlan, (piece) => {
         requireSpace();
-        const restored = await planned.rehearse(piece);
-        if (restored === undefined) return [];
-        const facts = {
-          datacenter: context.config.datacenter,
-          running: holder.state,
-          restored,
-          election: federation.election,
-          silent: federation.status()?.silent ?? [],
-        };
-        return [await planRestore(facts, paceOf(context.clock))];
+        const { heaps } = server;
+        const isLast = piece.offset + piece.bytes.length >= piece.sizeBytes;
+        return isLast && heaps ? heaps.withSecondState(() => plan(piece)) : plan(piece);
       }),
       bind(snapshotRestore, (piece) => {
         requireSpace();
