@@ -195,6 +195,11 @@ export class CommandClient extends ApiClient {
     await this.#checkedToken();
   }
 
+  /** Reads the token once for all later calls, since its file may be a pipe. @throws as `checkToken` does. */
+  async keepToken(): Promise<void> {
+    this.#keptToken = await this.#checkedToken();
+  }
+
   /**
    * The settings with which another program can call the agent. This client keeps that token from
    * then on, since its file may be a pipe. @throws as `checkToken` does.
@@ -202,9 +207,8 @@ export class CommandClient extends ApiClient {
   async connection(): Promise<AgentConnection> {
     const { hostname, protocol } = new URL(this.#place().origin);
     const host = hostname.replace(/^\[|\]$/g, '');
-    const token = await this.#checkedToken();
-    this.#keptToken = token;
-    return { host, isTls: protocol === 'https:', tls: this.#tls(), token };
+    await this.keepToken();
+    return { host, isTls: protocol === 'https:', tls: this.#tls(), token: this.#keptToken };
   }
 
   /** The value of a flag, or else of the variable `KONSUL_NAME` or `CONSUL_NAME`. */

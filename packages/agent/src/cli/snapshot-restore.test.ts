@@ -91,3 +91,19 @@ test('a snapshot of Consul has no plan, and nothing is sent', async () => {
   const stderr = expect.stringContaining('konsul snapshot import');
   expect(result).toMatchObject({ code: 1, stderr, requests: [] });
 });
+
+test('the token file is read once, since it may be a pipe', async () => {
+  const host = new FakeHost({
+    'PUT /v1/snapshot/plan': PLAN,
+    'PUT /v1/snapshot': { status: 200, text: '' },
+  });
+  host.files = { 'a.tgz': archive, pipe: 'secret' };
+  const { readFile } = host;
+  const paths: string[] = [];
+  host.readFile = (path) => {
+    paths.push(path);
+    return readFile(path);
+  };
+  const result = await host.run('snapshot', 'restore', '-token-file=pipe', 'a.tgz');
+  expect({ code: result.code, paths }).toEqual({ code: 0, paths: ['a.tgz', 'pipe'] });
+});

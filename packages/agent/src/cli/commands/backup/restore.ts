@@ -47,6 +47,7 @@ export const backupRestore: CliCommand = {
       throw new AgentError('INVALID_USAGE', '-prefix and -global exclude each other');
     }
     const read = await readImage(context.host, path);
+    await context.client.keepToken();
     if (prefix !== undefined) return await restoreKeys(context, read.image, prefixOf(prefix));
     if (isGlobal) return await restoreGlobal(context, read.image);
     await checkRestore(context.client);

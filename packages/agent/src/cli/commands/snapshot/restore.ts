@@ -41,6 +41,7 @@ export const snapshotRestore: CliCommand = {
     const path = onlyFile(context.positionals);
     const isGlobal = choosesGlobal(context);
     const read = await readImage(context.host, path);
+    await context.client.keepToken();
     if (isGlobal) return await restoreGlobal(context, read.image);
     if (context.flags.isOn('dry-run')) return await printPlan(context, read);
     const { plan, lines } = await askPlan(context, read);
