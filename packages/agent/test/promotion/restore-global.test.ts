@@ -204,6 +204,23 @@ test('an agent without the import of queries gives a query a new id, and the com
     { datacenters: ['dc1'] },
   ));
 
+test('the preview names the rights that return', () =>
+  inPair(
+    async (scene) => {
+      const { dc1 } = scene;
+      const { policy } = await fill(dc1);
+      const konsul = await backUp(scene, dc1);
+      await dc1.ok(`PUT acl/token/${ACCESSOR}`, { Description: 'deploy' });
+      await dc1.ok(`DELETE acl/policy/${policy.ID}`);
+      const { code, stdout } = await konsul(restore('-global=all -overwrite -yes'));
+      expect(code, stdout).toBe(0);
+      expect(stdout).toContain('  acl-policy/web (tokens and roles that link it here: 2)\n');
+      expect(stdout).toContain(`  acl-token/${ACCESSOR} "deploy" (gets acl-role/deploy)\n`);
+      expect(stdout).toContain('even if they were taken away on purpose');
+    },
+    { datacenters: ['dc1'] },
+  ));
+
 test('an entry that cannot come back is named with its reason', () =>
   inPair(async (scene) => {
     const { dc2, federation } = scene;

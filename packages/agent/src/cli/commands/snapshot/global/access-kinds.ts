@@ -16,6 +16,7 @@ import {
   tokenTable,
 } from '../../../../features/access/acl/table.js';
 import { policyView, roleView, tokenView } from '../../../../features/access/acl/views.js';
+import { tableKey } from '../../../../store/byte-string.js';
 import type { Codec } from '../../../../store/codec.js';
 import type { Indexed } from '../../../../store/indexed.js';
 import { type State, treeOf } from '../../../../store/state.js';
@@ -40,6 +41,7 @@ export const policies: EntryKind = {
   word: POLICY,
   *entries(compared) {
     const lookup = policiesOf(compared.present);
+    const linkedBy = linksIn(compared.present);
     for (const { value: saved } of treeOf(compared.saved, policyTable).entries()) {
       const present = lookup.byId(saved.id);
       const wanted = { ...saved, name: freeName(lookup, saved) };
@@ -47,6 +49,7 @@ export const policies: EntryKind = {
         name: `${POLICY}/${saved.name}`,
         status: statusOf(present, (one) => isEqual(policyDefinitionCodec, one, wanted)),
         note: renamingNote(saved, wanted),
+        effect: linkedBy(saved),
         async write(client) {
           const [params, body] = [{ id: saved.id }, policyView(wanted)];
           const read = await client.request('GET /v1/acl/policy/*id', { params, accepts: ABSENT });
@@ -64,6 +67,7 @@ export const roles: EntryKind = {
   word: ROLE,
   *entries(compared) {
     const lookup = rolesOf(compared.present);
+    const linkedBy = linksIn(compared.present);
     const linked = <Role extends { readonly policies: readonly AclLink[] }>(role: Role): Role => ({
       ...role,
       policies: knownLinks(compared, POLICY, role.policies),
@@ -75,6 +79,7 @@ export const roles: EntryKind = {
         name: `${ROLE}/${saved.name}`,
         status: statusOf(present, (one) => isEqual(roleDefinitionCodec, linked(one), wanted)),
         note: renamingNote(saved, wanted),
+        effect: linkedBy(saved),
         needs: deletedTargets(compared, POLICY, wanted.policies),
         async write(client) {
           const [params, body] = [{ id: saved.id }, roleView(wanted)];
@@ -107,6 +112,7 @@ export const tokens: EntryKind = {
         name: `${TOKEN}/${saved.accessorId}`,
         status: statusOf(present, (one) => isEqual(tokenDefinitionCodec, linked(one), wanted)),
         note: saved.description === '' ? undefined : JSON.stringify(saved.description),
+        effect: addedLinks(compared, wanted, present),
         obstacle: tokenObstacle(compared, saved, present),
         mustBeNamed: present === undefined,
         needs: [
@@ -127,6 +133,37 @@ export const tokens: EntryKind = {
     }
   },
 };
+
+/** Describes the tokens and roles that link a policy or role, since its write changes their rights. */
+function linksIn(state: State): (target: Named) => string | undefined {
+  const counts = new Map<string, number>();
+  const count = (links: readonly AclLink[]): void => {
+    for (const { id } of links) counts.set(tableKey(id), (counts.get(tableKey(id)) ?? 0) + 1);
+  };
+  for (const { value } of treeOf(state, roleTable).entries()) count(value.policies);
+  for (const { value } of treeOf(state, tokenTable).entries()) {
+    count([...value.policies, ...value.roles]);
+  }
+  return ({ id }) => {
+    const total = counts.get(tableKey(id));
+    return total === undefined ? undefined : `tokens and roles that link it here: ${total}`;
+  };
+}
+
+/** Names the policies and roles that a token gets back. */
+function addedLinks(
+  { saved, present }: Compared,
+  wanted: AclToken,
+  token: AclToken | undefined,
+): string | undefined {
+  const added = (kind: keyof typeof LOOKUPS, field: 'policies' | 'roles'): readonly string[] =>
+    wanted[field]
+      .filter(({ id }) => !token?.[field].some((link) => tableKey(link.id) === tableKey(id)))
+      .map(({ id }) => LOOKUPS[kind](present).byId(id) ?? LOOKUPS[kind](saved).byId(id))
+      .map((target) => `${kind}/${target?.name}`);
+  const names = [...added(POLICY, 'policies'), ...added(ROLE, 'roles')];
+  return names.length === 0 ? undefined : `gets ${names.join(', ')}`;
+}
 
 function tokenObstacle(
   compared: Compared,

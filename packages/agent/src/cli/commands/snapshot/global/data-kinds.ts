@@ -5,7 +5,6 @@ import { kvTable } from '../../../../features/data/kv/table.js';
 import { queryOfId } from '../../../../features/data/queries/find.js';
 import {
   GLOBAL_QUERIES,
-  isNameless,
   type PreparedQuery,
   queryTable,
 } from '../../../../features/data/queries/table.js';
@@ -98,8 +97,8 @@ async function writeQuery(
     await client.call('PUT /v1/query/:id', { params, body });
     return true;
   }
-  // Agents of older releases lack the import. A query without a name is useless under another id.
-  const accepts = isNameless(wanted) ? [] : [404];
+  // Agents of older releases lack the import.
+  const accepts = [404];
   const { status } = await client.request('PUT /v1/query/:id/import', { params, body, accepts });
   if (status === 404) await client.call('POST /v1/query', { body });
   return true;

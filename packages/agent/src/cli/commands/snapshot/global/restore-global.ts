@@ -9,12 +9,17 @@ import { isConfirmed, printDryRun } from '../../../confirm.js';
 import { wantsJson } from '../../../json-output.js';
 import { oneLine } from '../../../printable.js';
 import { opened, restorableState } from '../read-image.js';
+import { policies, roles } from './access-kinds.js';
 import { type Choice, choose, chosenEntries, readNames } from './choose-entries.js';
 import { EntryWriter } from './entry-writer.js';
-import type { Compared, SavedEntry } from './saved-entry.js';
+import type { Compared, EntryKind, SavedEntry } from './saved-entry.js';
 
 /** The entries that one list shows, unless `-dry-run` or JSON asks for all. */
 const LISTED_MAX = 50;
+/** The kinds of entries that tokens link. */
+const LINKED: readonly EntryKind[] = [policies, roles];
+const RIGHTS_RETURN =
+  'Every token that links one of these policies or roles gets its saved rights, in all datacenters, even if they were taken away on purpose.';
 
 /** An entry that did not come back. */
 interface Miss {
@@ -142,6 +147,9 @@ function previewOf(choice: Choice, { origin }: Image, listedMax: number): readon
       'Changed since, and changed back',
       writes.filter(({ status }) => status === 'changed'),
     ),
+    ...(writes.some(({ name }) => LINKED.some(({ word }) => name.startsWith(`${word}/`)))
+      ? [RIGHTS_RETURN]
+      : []),
     ...list('Changed since, and left as they are without -overwrite', kept),
     ...list(
       'Deleted tokens, which come back only with -global=acl-token/ACCESSOR_ID',
@@ -155,8 +163,10 @@ function previewOf(choice: Choice, { origin }: Image, listedMax: number): readon
   ];
 }
 
-function entryLine({ name, note, obstacle }: SavedEntry): string {
-  return `${name}${note === undefined ? '' : ` ${note}`}${obstacle === undefined ? '' : `: ${obstacle}`}`;
+function entryLine({ name, note, effect, obstacle }: SavedEntry): string {
+  const title = note === undefined ? name : `${name} ${note}`;
+  if (obstacle !== undefined) return `${title}: ${obstacle}`;
+  return effect === undefined ? title : `${title} (${effect})`;
 }
 
 function listOf(title: string, lines: readonly string[], listedMax: number): readonly string[] {

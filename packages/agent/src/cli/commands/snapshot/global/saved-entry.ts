@@ -19,6 +19,8 @@ export interface SavedEntry {
   readonly status: 'same' | 'deleted' | 'changed';
   /** An explanation for the preview. */
   readonly note?: string | undefined;
+  /** The rights that the write gives to others, or to the entry's holder, for the preview. */
+  readonly effect?: string | undefined;
   /** The reason why the entry can never come back. */
   readonly obstacle?: string | undefined;
   /** Whether the entry comes back only if the user gives its whole name. */
