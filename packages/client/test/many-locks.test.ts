@@ -1,14 +1,15 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, onTestFinished, test } from 'vitest';
+import { silentLogger, systemClock } from '@konsul/runtime';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../src/index.js';
 import { CallQueue } from '../src/node/call-queue.js';
 
 /** Answers the calls of locks, and counts connections as an agent does. */
 async function startAgent() {
   const holders = new Map<string, string>();
-  const seen = { open: 0, peak: 0, sessionCount: 0, renewed: new Set<string>() };
+  const seen = { open: 0, peak: 0, sessionCount: 0, renewed: new Set<string>(), hangingCount: 0 };
   const answer = (response: ServerResponse, body: unknown, status = 200) =>
     response.writeHead(status, { 'X-Consul-Index': '7' }).end(JSON.stringify(body));
   const server = createServer(({ method, url = '' }, response) => {
@@ -18,6 +19,7 @@ async function startAgent() {
       seen.renewed.add(path);
       return answer(response, [{}]);
     }
+    if (query.has('acquire') && path.includes('/hanging/')) return void seen.hangingCount++;
     if (query.has('acquire')) holders.set(path, query.get('acquire') ?? '');
     if (method === 'PUT') return answer(response, true);
     if (query.has('index') && query.get('wait') !== '1ms') return;
@@ -50,36 +52,84 @@ test('220 locks are taken, renewed and released within the connections of one ad
   await expect.poll(() => seen.renewed.size).toBeGreaterThanOrEqual(220);
   expect(locks.filter(({ signal }) => signal.aborted)).toEqual([]);
   expect(await Promise.all(locks.map((lock) => lock.release()))).not.toContain(false);
-  expect(seen.peak).toBeLessThanOrEqual(100 + 32 + 16);
+  expect(seen.peak).toBeLessThanOrEqual(100 + 32 + 16 + 12);
 });
 
-test('a lock beyond the rate of renewals is refused, until another one ends', async () => {
-  let sentCount = 0;
+test('a lock is renewed while the requests for other locks hang', async () => {
+  const { client, seen } = await startAgent();
+  const lock = await client.lock('held', { ttl: '3s' });
+  for (let at = 0; at < 40; at++) {
+    client.lock(`hanging/${at}`, { ttl: '60s' }).catch(String);
+  }
+  await expect.poll(() => seen.hangingCount).toBeGreaterThanOrEqual(12);
+  for (const _ of [1, 2]) {
+    seen.renewed.clear();
+    await expect.poll(() => [...seen.renewed]).toContain(`/v1/session/renew/${lock.sessionId}`);
+  }
+  expect(await lock.release()).toBe(true);
+});
+
+test('a client warns once of a high rate of renewals, and refuses no lock', async () => {
+  const warn = vi.fn();
+  let readCount = 0;
   const client = createClient({
-    transport: ({ signal }) => {
-      sentCount += 1;
-      return new Promise((_, reject) =>
+    logger: { ...silentLogger, warn },
+    clock: { nowMs: () => 0, wallMs: () => 0, schedule: () => () => {}, defer: queueMicrotask },
+    transport: async ({ method, signal }) => {
+      if (method === 'PUT') return { status: 200, headers: {}, body: Buffer.from('{"ID":"s"}') };
+      readCount += 1;
+      return await new Promise((_, reject) =>
         signal?.addEventListener('abort', () => reject(signal.reason)),
       );
     },
   });
   onTestFinished(() => client.close());
+  const awaitLocks = async (count: number, signal?: AbortSignal) => {
+    const wanted = readCount + count;
+    const locks = Array.from({ length: count }, () =>
+      client.lock('a', { ttl: '1s', signal }).catch(String),
+    );
+    await expect.poll(() => readCount).toBe(wanted);
+    return locks;
+  };
   const first = new AbortController();
-  const ask = (signal?: AbortSignal) => client.lock('a', { ttl: '1s', signal });
-  const all = Array.from({ length: 180 }, (_, at) =>
-    ask(at === 0 ? first.signal : undefined).catch(String),
-  );
-  await expect(ask()).rejects.toMatchObject({
-    code: 'INVALID_ARGUMENT',
-    message: expect.stringContaining('enough for 180 locks with this ttl'),
-  });
+  const [ended] = await awaitLocks(1, first.signal);
   first.abort();
-  await all[0];
-  ask().catch(String);
-  await expect.poll(() => sentCount).toBe(181);
+  await ended;
+  await awaitLocks(180);
+  expect(warn).not.toHaveBeenCalled();
+  await awaitLocks(20);
+  expect(warn.mock.calls).toMatchObject([[expect.any(String), { renewalsPerSecond: 1006 }]]);
 });
 
-test('urgent calls go first, and a call that waits ends with its signal or its time limit', async () => {
+test('a queue that moves too slowly lets renewals pass, but no releases', async () => {
+  vi.useFakeTimers();
+  vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now());
+  vi.spyOn(systemClock, 'schedule').mockImplementation((atMs, callback) => {
+    const timer = setTimeout(callback, atMs - Date.now());
+    return () => clearTimeout(timer);
+  });
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    vi.useRealTimers();
+  });
+  const sent = async (kind: string) => {
+    const queue = new CallQueue(1);
+    const withinLimit: boolean[] = [];
+    for (let at = 0; at < 20; at++) {
+      void queue.run({ queue: { kind }, timeoutMs: 3000 } as never, (isWithinLimit) => {
+        withinLimit.push(isWithinLimit);
+        return new Promise((resolve) => setTimeout(resolve, 100));
+      });
+    }
+    await vi.advanceTimersByTimeAsync(790);
+    return withinLimit;
+  };
+  expect(await sent('renewal')).toEqual([...Array(8).fill(true), ...Array(12).fill(false)]);
+  expect(await sent('release')).toEqual(Array(8).fill(true));
+});
+
+test('releases go first, and a call that waits ends with its signal or its time limit', async () => {
   const queue = new CallQueue(1);
   const order: string[] = [];
   const run = (name: string, request = {}) =>
@@ -88,12 +138,12 @@ test('urgent calls go first, and a call that waits ends with its signal or its t
   const hanging = queue.run({} as never, () => new Promise<void>((resolve) => (finish = resolve)));
   const ending = new AbortController();
   const aborted = run('aborted', { signal: ending.signal });
-  const calls = [run('new'), run('renewal', { queue: { isUrgent: true } })];
+  const calls = [run('new'), run('release', { queue: { kind: 'release' } })];
   ending.abort('no need');
   await expect(aborted).rejects.toBe('no need');
   await expect(run('late', { timeoutMs: 1 })).rejects.toMatchObject({ code: 'UNREACHABLE' });
   finish();
   await Promise.all([hanging, ...calls]);
   await run('last');
-  expect(order).toEqual(['renewal', 'new', 'last']);
+  expect(order).toEqual(['release', 'new', 'last']);
 });

@@ -2,8 +2,8 @@
 export interface QueuePlace {
   /** The party that answers. Each has its own connections, so that one that hangs delays no other. */
   readonly to: 'agent' | 'servers' | 'primary';
-  /** The call goes before those that ask for something new. */
-  readonly isUrgent?: boolean;
+  /** A renewal keeps a lock or a registration, and a release ends a lock. Absent for other calls. */
+  readonly kind?: 'renewal' | 'release';
 }
 
 /** A request to an agent. */

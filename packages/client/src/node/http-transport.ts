@@ -42,11 +42,11 @@ const WATCH_CONNECTION_COUNT_MAX = 100;
  * The connections of locks and registrations. Those to the agent and the servers fit into the 200
  * beside those of watches and other calls. The primary may be far away, and its locks need no watch.
  */
-const QUEUED_COUNTS_MAX: Readonly<Record<QueuePlace['to'], number>> = {
-  agent: 4,
-  servers: 16,
-  primary: 32,
-};
+const QUEUED_COUNTS_MAX = {
+  agent: { renewals: 4, others: 4 },
+  servers: { renewals: 16, others: 12 },
+  primary: { renewals: 32, others: 32 },
+} as const;
 const BLOCKING = /[?&](index|hash)=/;
 const DATACENTER = /[?&]dc=([^&]*)/;
 const WAIT = /(?<=[?&]wait=)[^&]*/;
@@ -73,15 +73,20 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
   // Blocking queries would fill a limited pool, and background calls must not wait for a bulk write.
   const unlimited = createPool({ maxFreeSockets: CONNECTION_COUNT_MAX });
   // Hundreds of locks renew at the same moment. With pools of their own, no watch takes their connections.
-  const queues = new Map<QueuePlace['to'], { calls: CallQueue; pool: http.Agent }>();
-  const sendQueued = ({ to }: QueuePlace, request: HttpRequest): Promise<HttpResponse> => {
-    const maxSockets = QUEUED_COUNTS_MAX[to];
-    const queue = queues.get(to) ?? {
+  const queues = new Map<string, { calls: CallQueue; pool: http.Agent }>();
+  const sendQueued = ({ to, kind }: QueuePlace, request: HttpRequest): Promise<HttpResponse> => {
+    // In one queue, writes that hang would delay renewals, and many renewals would starve new locks.
+    const group = kind === 'renewal' ? 'renewals' : 'others';
+    const maxSockets = QUEUED_COUNTS_MAX[to][group];
+    const name = `${to} ${group}`;
+    const queue = queues.get(name) ?? {
       calls: new CallQueue(maxSockets),
       pool: createPool({ maxSockets }),
     };
-    queues.set(to, queue);
-    return queue.calls.run(request, () => sendBy(queue.pool, request));
+    queues.set(name, queue);
+    return queue.calls.run(request, (isWithinLimit) =>
+      sendBy(isWithinLimit ? queue.pool : unlimited, request),
+    );
   };
 
   const sendBy = (agent: http.Agent, request: HttpRequest): Promise<HttpResponse> => {
@@ -114,7 +119,7 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
     const release = await slots.take(watchConnectionCountMax, request.signal);
     if (release !== undefined) return await sendBy(unlimited, request).finally(release);
     // On a busy machine, the polls of hundreds of locks would take the time that their renewals need.
-    await queues.get('servers')?.calls.untilCalm(request.signal);
+    await queues.get('servers renewals')?.calls.untilCalm(request.signal);
     return await sendBy(shortReadsOf(target), { ...request, target: target.replace(WAIT, '1ms') });
   };
   const close = (): void => {

@@ -69,7 +69,7 @@ export async function acquireGlobalLock(
       params,
       query: { renew: id },
       signal: lease.signal,
-      ...atPrimary(lease.urgentLimits),
+      ...atPrimary(lease.limitsOf('renewal')),
     };
     return (await api.call(route, renewal)).FencingToken === FencingToken;
   });

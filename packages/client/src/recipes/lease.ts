@@ -2,7 +2,7 @@ import type { Cancel } from '@konsul/runtime';
 import { sleepUntil } from '../calls/timers.js';
 import { RETRY_MS_MIN } from '../core/query-pace.js';
 import { ApiError, isApiError } from '../errors.js';
-import { type CallLimits, type Context, refuse } from './context.js';
+import type { CallLimits, Context } from './context.js';
 
 /** The servers cut a longer lock delay to this. */
 const LOCK_DELAY_MS_MAX = 60_000;
@@ -11,29 +11,28 @@ const LEASE_SHARE = 0.9;
 const RENEWALS_PER_LEASE = 5;
 /** A call to a server that hangs must leave time for more calls. */
 const CALLS_PER_LEASE = 3;
-/** More renewals would come late on a busy machine, and so end locks that are held. */
-const RENEWALS_PER_SECOND_MAX = 1000;
+/** A client warns above this rate. It refuses no lock, since the rate that works depends on the machines. */
+const WARNING_RENEWALS_PER_SECOND = 1000;
 
 /** The sum of the rates of each client's leases. */
-const renewalsPerSecond = new WeakMap<Context, number>();
+const renewals = new WeakMap<Context, { perSecond: number; hasWarned: boolean }>();
 
-/**
- * Counts the renewals of a new lease against the limit of its client.
- *
- * @returns a function to call once, when the lease has ended.
- * @throws ApiError `INVALID_ARGUMENT` if they do not fit.
- */
-function reserveRenewals(context: Context, leaseMs: number): () => void {
+/** Counts the renewals of a lease until its signal aborts, and warns once for each client of too many. */
+function countRenewals(context: Context, leaseMs: number, signal: AbortSignal): void {
+  const sum = renewals.get(context) ?? { perSecond: 0, hasWarned: false };
+  renewals.set(context, sum);
   const rate = (RENEWALS_PER_LEASE * 1000) / leaseMs;
-  const sum = (): number => renewalsPerSecond.get(context) ?? 0;
-  // The margin is for the rounding errors of the sum.
-  if (sum() + rate > RENEWALS_PER_SECOND_MAX + 1e-3) {
-    refuse(
-      `this client holds or awaits too many locks: it sends at most ${RENEWALS_PER_SECOND_MAX} renewals a second, enough for ${Math.round(RENEWALS_PER_SECOND_MAX / rate)} locks with this ttl; release some, or give them a longer ttl, up to 60s`,
-    );
-  }
-  renewalsPerSecond.set(context, sum() + rate);
-  return () => void renewalsPerSecond.set(context, sum() - rate);
+  sum.perSecond += rate;
+  signal.addEventListener('abort', () => {
+    sum.perSecond -= rate;
+  });
+  const perSecond = Math.round(sum.perSecond);
+  if (sum.hasWarned || perSecond <= WARNING_RENEWALS_PER_SECOND) return;
+  sum.hasWarned = true;
+  context.logger.warn('this client renews so many locks that a busy machine may lose some', {
+    renewalsPerSecond: perSecond,
+    advice: 'hold or await fewer locks, or give them a longer ttl, up to 60s',
+  });
 }
 
 /**
@@ -73,7 +72,6 @@ export class Lease {
   ): Promise<Lease> {
     const delayMs = Math.min(ttlMs, LOCK_DELAY_MS_MAX);
     const leaseMs = delayMs * LEASE_SHARE;
-    const endRenewals = reserveRenewals(context, leaseMs);
     const sentAtMs = context.clock.nowMs();
     const limits: CallLimits = {
       timeoutMs: Math.ceil(leaseMs),
@@ -86,14 +84,13 @@ export class Lease {
       ...limits,
     });
     const { ID } = await creating.catch((cause: unknown) => {
-      endRenewals();
       // Servers answer with the status of an outage, which would be repeated.
       if (!isApiError(cause) || !cause.detail.includes('Invalid Session TTL')) throw cause;
       const detail = `ttl is below the servers' session_ttl_min: ${cause.detail}`;
       throw new ApiError('INVALID', detail, { cause });
     });
     const lease = new Lease(context, ID, delayMs);
-    lease.signal.addEventListener('abort', endRenewals);
+    countRenewals(context, leaseMs, lease.signal);
     lease.#extend(sentAtMs);
     void lease.#keepRenewing(sentAtMs);
     return lease;
@@ -111,8 +108,8 @@ export class Lease {
   }
 
   /** The options for a renewal or a release, which must not wait for the calls of new locks. */
-  get urgentLimits(): CallLimits {
-    return { ...this.limits, queue: { to: 'servers', isUrgent: true } };
+  limitsOf(kind: 'renewal' | 'release'): CallLimits {
+    return { ...this.limits, queue: { to: 'servers', kind } };
   }
 
   /** Whether the lease still runs. Unlike the signal, this is right after a pause of the process, too. */
@@ -146,7 +143,7 @@ export class Lease {
       const sessions = await api.find('PUT /v1/session/renew/*id', {
         params: { id },
         signal,
-        ...this.urgentLimits,
+        ...this.limitsOf('renewal'),
       });
       if (!sessions?.length) this.end('its session has ended');
       else if (this.#renewLock !== undefined && !(await this.#renewLock())) {

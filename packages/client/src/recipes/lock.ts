@@ -314,7 +314,7 @@ function readKey(
 function giveUp(context: Context, lease: Lease, locked: LockedKey | undefined): Promise<boolean> {
   const { api, clock, logger } = context;
   const id = lease.sessionId;
-  const limits = { ...lease.urgentLimits, accepts: OVERLOAD_STATUSES };
+  const limits = { ...lease.limitsOf('release'), accepts: OVERLOAD_STATUSES };
   const untilMs = clock.nowMs() + CALL_MS_MAX;
   const release = ({ key, isGlobal }: LockedKey): Promise<Answer<unknown>> => {
     if (isGlobal) return releaseGlobalLock(context, { key, holder: id }, limits);

@@ -263,7 +263,8 @@ class Heartbeat implements Registration {
   }
 
   async #report(health: Health): Promise<void> {
-    const call = { params: { id: this.#checkId }, body: health, ...this.#limits };
+    const limits: CallLimits = { ...this.#limits, queue: { to: 'agent', kind: 'renewal' } };
+    const call = { params: { id: this.#checkId }, body: health, ...limits };
     try {
       await this.#context.api.call('PUT /v1/agent/check/update/*id', call);
     } catch (error) {
