@@ -117,6 +117,13 @@ test('instances are listed and searched with their tags and metadata', async () 
   }
 });
 
+test('a search of instances has at most 20 terms', async () => {
+  const search = (count: number) =>
+    api.get(`/v1/internal/ui/instance-search?search=${'a%20'.repeat(count)}`);
+  expect((await search(20)).status).toBe(200);
+  expect((await search(21)).status).toBe(400);
+});
+
 test('the state of the cluster is also answered when nobody leads', async () => {
   api.requester.served.set('Status.Leader', () => '');
   api.requester.served.set(autopilotState.name, () => {

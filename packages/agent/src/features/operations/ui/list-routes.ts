@@ -15,6 +15,7 @@ import { uiInstances, uiServices } from './endpoints.js';
 import { uiInstanceSearch } from './instance-search.js';
 import { type FoundKey, uiKeys } from './key-search.js';
 import { uiNode, uiNodes } from './nodes.js';
+import { termsOf } from './search-terms.js';
 import { uiService } from './service-detail.js';
 import {
   countedServiceView,
@@ -28,6 +29,8 @@ import {
 /** A search answers with at most this many keys, and with the number of all that match. */
 const FOUND_COUNT_MAX = 1000;
 const SEARCH_LENGTH_MAX = 1000;
+/** A server pauses after a number of instances, so the cost of each must be bounded. */
+const TERM_COUNT_MAX = 20;
 
 /** The routes that list services, nodes and keys with only the fields that a table shows. */
 export function listRoutes(context: ExplainContext): readonly TypedRoute[] {
@@ -137,11 +140,19 @@ function searchInstances(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<ApiResponse<api.UiInstanceSearch>> {
+  const search = searchOf(request);
+  const termCount = termsOf(search).length;
+  if (termCount > TERM_COUNT_MAX) {
+    throw new HttpError(
+      400,
+      `search has ${termCount} terms; at most ${TERM_COUNT_MAX} are allowed`,
+    );
+  }
   const counts = new Map<string, number>();
   const nodes = new Set<string>();
   return answerGathered(context, request, {
     endpoint: uiInstanceSearch,
-    query: { name: searchOf(request) },
+    query: { name: search },
     gather(found) {
       for (const { service, node } of found) {
         const name = foldCase(service);

@@ -45,16 +45,36 @@ export function textOfTerm({ kind, value, isNegated }: Term): string {
 
 /** Whether all terms hold. A word may be any part of a text, a tag or `KEY=VALUE`. */
 export function matchesTerms(terms: readonly Term[], item: Searchable): boolean {
-  return terms.every((term) => holds(term, item) !== term.isNegated);
+  let lower: LowerCase | undefined;
+  return terms.every(({ kind, value, isNegated }) => {
+    if (kind === 'health') return item.status.startsWith(value) !== isNegated;
+    lower ??= lowerCaseOf(item);
+    return holds(kind, value, lower) !== isNegated;
+  });
 }
 
-function holds({ kind, value }: Term, { texts, tags, meta, status }: Searchable): boolean {
-  if (kind === 'health') return status.startsWith(value);
-  const isEqual = (text: string): boolean => text.toLowerCase() === value;
-  if (kind === 'tag') return tags.some(isEqual);
-  const pairs = Object.entries(meta).map(([key, text]) => `${key}=${text}`);
-  if (kind === 'meta') return pairs.some(isEqual) || Object.keys(meta).some(isEqual);
-  return [...texts, ...tags, ...pairs].some((text) => text.toLowerCase().includes(value));
+/** The texts of an item, which are prepared once for all terms. */
+type LowerCase = Readonly<Record<'texts' | 'tags' | 'keys' | 'pairs', readonly string[]>>;
+
+function lowerCaseOf({ texts, tags, meta }: Searchable): LowerCase {
+  const lower = (text: string): string => text.toLowerCase();
+  return {
+    texts: texts.map(lower),
+    tags: tags.map(lower),
+    keys: Object.keys(meta).map(lower),
+    pairs: Object.entries(meta).map(([key, text]) => lower(`${key}=${text}`)),
+  };
+}
+
+function holds(
+  kind: Term['kind'],
+  value: string,
+  { texts, tags, keys, pairs }: LowerCase,
+): boolean {
+  if (kind === 'tag') return tags.includes(value);
+  if (kind === 'meta') return pairs.includes(value) || keys.includes(value);
+  const hasPart = (text: string): boolean => text.includes(value);
+  return texts.some(hasPart) || tags.some(hasPart) || pairs.some(hasPart);
 }
 
 /** An address with its port, if it has one. */
