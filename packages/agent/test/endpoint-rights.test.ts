@@ -67,7 +67,10 @@ const failing = {
   ...registration,
   node: { ...registration.node, node: 'n2' },
   service: serviceWith({ id: 'db', service: 'db' }),
-  checks: [checkWith({ checkId: 'd', serviceId: 'db', status: 'critical' })],
+  checks: [
+    checkWith({ checkId: 'd', serviceId: 'db', status: 'critical' }),
+    checkWith({ checkId: 'serfHealth', status: 'critical' }),
+  ],
 } as const;
 const position = { vector: [0, 0, 0, 0, 0, 0, 0, 0], error: 1, adjustment: 0, height: 0 };
 const coordinates = {
@@ -253,7 +256,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Intention.Match': refused('intention:read')({ by: 'destination', names: ['x'] }),
   'Internal.EventFire': refused('event:write')({ name: 'x' }),
   'Conditions.List': operatorRead,
-  'Conditions.Refusing': less('service:read')(),
+  // Its answer is filtered by the rights to each service and node.
+  'Conditions.Refusing': anybody,
   'Conditions.Report': refused('node:write')({ node: 'n1', conditions: [] }),
   'Sidecars.List': refused('service:read')({ service: 'web', node: '' }),
   'Sidecars.Report': refused('node:write')({ node: 'n1', sidecars: [] }),

@@ -34,9 +34,9 @@ A service works only if a lookup gives an address that the datacenter's machines
 | its checks probe another port than the registered one | \`web works, as far as its checks tell.\` | true |
 
 The health comes from the latest results of the checks. A sidecar proxy is checked every 10 s by default, so a stopped one
-can go unnoticed for that long. Routers and splitters are not followed. The web interface shows the same verdict; only its
-lists do not look into other datacenters, so they count a service as down while it fails over to one, and as working while
-its resolver redirects to one. If only other datacenters have the service, the command names them, provided that the token has
+can go unnoticed for that long. Routers and splitters are not followed. The web interface shows the same verdict. Its
+lists make no real lookup and do not look into other datacenters: they count a service as down while it fails over to one, and
+as working while its resolver redirects to an empty one, or while \`only_passing\` hides all its instances. If only other datacenters have the service, the command names them, provided that the token has
 \`service:read\` for it; \`-datacenter\` examines the service there.
 
 The asked agent then follows the path of a caller on its machine. It looks the service up with the code and the token of

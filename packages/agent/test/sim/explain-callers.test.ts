@@ -74,6 +74,14 @@ test('a resolver that leads nowhere is named when it is written, and in every ve
     expect((await outcome('pay'))[1]).toBe('passing');
   }));
 
+test('a service that has only a proxy needs no name in DNS', () =>
+  inFederation(ONE, async (scenario) => {
+    const { register, explain } = toolsOf(scenario);
+    await register('side', { Kind: 'connect-proxy', Proxy: { DestinationServiceName: 'api' } });
+    const { Working, Causes } = await explain('api');
+    expect([Working, Causes.filter(({ Cause }) => Cause.startsWith('dns'))]).toEqual([true, []]);
+  }));
+
 test('a name that only a resolver has is judged by its target', () =>
   inFederation(ONE, async (scenario) => {
     const { register, resolver, explain } = toolsOf(scenario);
@@ -117,6 +125,15 @@ test('a loopback address counts only if the datacenter has one machine', async (
     expect(await outcome('db')).toEqual(['db does not work', 'critical', 'address-loopback']);
     await register('db', { ID: 'other' });
     expect(await outcome('db')).toEqual(['db works', 'warning', 'address-loopback']);
+
+    await register('pay');
+    await register('shy', { Address: '127.0.0.1' });
+    await toolsOf(scenario).resolver('pay', { Redirect: { Service: 'shy' } });
+    expect(await outcome('pay')).toEqual([
+      'pay does not work by DNS',
+      'critical',
+      'resolver-empty',
+    ]);
 
     const served = { DestinationServiceName: 'api' };
     await register('api', { Address: '127.0.0.1' });

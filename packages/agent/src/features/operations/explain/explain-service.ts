@@ -66,7 +66,7 @@ export function explainService(
   const isRedirected =
     resolution?.datacenter === '' && foldCase(resolution.service) !== foldCase(service);
   if (instances.length + inMesh.length === 0 && !isAnyHidden && !isRedirected) return undefined;
-  const onLoopback = hasSeveralMachines(state)
+  const onLoopback = resultOf(hasSeveralMachines(state))
     ? allOf(loopbackInstances(state, service)).filter(
         ({ node, service: name }) =>
           may({ resource: 'node', name: node, access: 'read' }) &&

@@ -13,9 +13,9 @@ const VISITED_COUNT_MAX = 1000;
 
 /**
  * Whether the datacenter's agents run on more than one machine. Agents on loopback share the machine
- * of the others, and a node without an agent makes no lookups.
+ * of the others, and a node without an agent makes no lookups. Yields after each node.
  */
-export function hasSeveralMachines(state: State): boolean {
+export function* hasSeveralMachines(state: State): Generator<typeof filteredOut, boolean> {
   const checks = treeOf(state, checkTable);
   const addresses = new Set<string>();
   let visitedCount = 0;
@@ -24,6 +24,7 @@ export function hasSeveralMachines(state: State): boolean {
     if (hasAgent && !isLoopback(value.address)) addresses.add(value.address);
     visitedCount += 1;
     if (addresses.size > 1 || visitedCount > VISITED_COUNT_MAX) return true;
+    yield filteredOut;
   }
   return false;
 }
@@ -33,9 +34,12 @@ export function hasSeveralMachines(state: State): boolean {
  * these are its proxies, since the instances behind them are meant to listen on loopback.
  */
 export function loopbackInstances(state: State, service: string): Filtered<NodeService> {
-  const isInMesh = treeOf(state, serviceTable, 'connect').count(tableKey(service)) > 0;
-  const prefix = tableKey(service, isInMesh ? 'mesh' : 'plain');
+  const prefix = tableKey(service, isInMesh(state, service) ? 'mesh' : 'plain');
   return filterMap(treeOf(state, serviceTable, 'loopback').entries(prefix), ({ value }) =>
     worstOf(checksBearingOn(state, value)) === 'critical' ? filteredOut : value,
   );
+}
+
+export function isInMesh(state: State, service: string): boolean {
+  return treeOf(state, serviceTable, 'connect').count(tableKey(service)) > 0;
 }

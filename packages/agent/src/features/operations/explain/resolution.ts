@@ -4,12 +4,14 @@ import { filteredOut } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { isTooCostly } from '../../data/catalog/list-filters.js';
+import { isLoopback } from '../../data/catalog/loopback.js';
 import { worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
 import { nodeTable } from '../../data/catalog/table.js';
 import { canonicalContent } from '../../mesh/config-entries/read-entry.js';
 import { type SubsetRule, subsetRule } from '../../mesh/config-entries/subset-rule.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
+import { hasSeveralMachines, isInMesh } from './loopback-instances.js';
 
 const KIND = 'service-resolver';
 
@@ -89,11 +91,16 @@ function* hasWorkingInstance(
   } catch {
     return undefined;
   }
+  let needsOwnAddress: boolean | undefined;
   const instances = instancesOfService(state, { service }, ignoredWatches).value;
   for (const health of withChecks(state, instances)) {
     if (health !== filteredOut && worstOf(health.checks) !== 'critical') {
       if (rule !== undefined && isTooCostly(rule, health)) return undefined;
-      if (rule?.matches(health) !== false) return true;
+      if (rule?.matches(health) !== false) {
+        if (!isLoopback(health.service.address)) return true;
+        needsOwnAddress ??= !isInMesh(state, service) && (yield* hasSeveralMachines(state));
+        if (!needsOwnAddress) return true;
+      }
     }
     yield filteredOut;
   }

@@ -26,7 +26,7 @@ import {
   withEvidence,
 } from './explanation.js';
 import type { Explanation } from './messages.js';
-import { isHiddenFromDns } from './service-verdict.js';
+import { isHiddenFromDns, ONLY_IN_MESH } from './service-verdict.js';
 import { dnsNameOf, subjectOf } from './subject.js';
 
 /**
@@ -109,7 +109,7 @@ async function lookUp(
   const isAway = isElsewhere(explanation);
   const isFollowed =
     lookup.dnsName === undefined
-      ? kinds.includes('service') && !isAway
+      ? kinds.includes('service') && !isAway && verdicts[0]?.state !== ONLY_IN_MESH
       : kinds.includes('service') || kinds.includes('node');
   return hasInstance && isFollowed
     ? await followLookup(inquiry, { ...lookup, isElsewhere: isAway, otherPort })

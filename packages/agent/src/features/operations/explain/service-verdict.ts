@@ -10,6 +10,9 @@ export interface HealthCounts {
   readonly unreachable?: number | undefined;
 }
 
+/** The state of a service that has only proxies, so that plain lookups are meant to find nothing. */
+export const ONLY_IN_MESH = 'works through the service mesh';
+
 /** The counts of an empty group. */
 export const NO_INSTANCES: HealthCounts = { passing: 0, warning: 0, critical: 0 };
 
@@ -130,7 +133,8 @@ function ownVerdict(instances: HealthCounts, mesh: HealthCounts): Verdict {
     ...(mesh.warning > instances.warning ? ['A proxy has a warning.'] : []),
   ];
   const isWell = instances.critical === 0 && details.length === 0;
-  return verdict(isWell ? 'passing' : 'warning', title, ...details);
+  const judged = verdict(isWell ? 'passing' : 'warning', title, ...details);
+  return hasInstances ? judged : { ...judged, state: ONLY_IN_MESH };
 }
 
 function verdict(status: string, title: string, ...details: readonly string[]): Verdict {

@@ -76,7 +76,7 @@ function* countedServices(state: State): Generator<CountedService | typeof filte
     yield filteredOut;
   }
   const byService = treeOf(state, serviceTable, 'service');
-  const isShared = hasSeveralMachines(state);
+  const isShared = yield* hasSeveralMachines(state);
   for (const { key } of treeOf(state, serviceIndexTable).entries()) {
     const [first] = byService.entries(key);
     if (first === undefined) continue;
