@@ -32,6 +32,12 @@ export async function callers(directory, judge) {
   const ask = (name, kind = 'service') => ({ at: server.address, name, kind });
   await judge.expect('a service that listens on loopback', 'listens-on-loopback', ask('shy'));
   await judge.expect('a resolver with a misspelt name', 'resolver-empty', ask('pay'));
+  await server.put('/v1/config', {
+    Kind: 'service-resolver',
+    Name: 'pay',
+    Redirect: { Service: 'shy' },
+  });
+  await judge.expect('a resolver that leads to such a service', 'resolver-empty', ask('pay'));
   await judge.expect('a datacenter with a dead node', 'node-failed', ask('', 'datacenter'));
   listener.close();
   await stop([server, one]);

@@ -256,7 +256,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Intention.Match': refused('intention:read')({ by: 'destination', names: ['x'] }),
   'Internal.EventFire': refused('event:write')({ name: 'x' }),
   'Conditions.List': operatorRead,
-  // Its answer is filtered by the rights to each service and node.
+  // Its answer is filtered by the right to read each service.
   'Conditions.Refusing': anybody,
   'Conditions.Report': refused('node:write')({ node: 'n1', conditions: [] }),
   'Sidecars.List': refused('service:read')({ service: 'web', node: '' }),

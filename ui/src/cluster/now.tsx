@@ -44,7 +44,13 @@ export function Now(): JSX.Element {
       {(mayLook || troubles.length > 0) && (
         <section>
           <h2>Needs attention</h2>
-          {troubles.length === 0 && <Empty>Nothing. No check is critical.</Empty>}
+          {troubles.length === 0 && (
+            <Empty>
+              {value.DownServices.length === 0
+                ? 'Nothing. No check is critical.'
+                : 'No check is critical. The page of each service that is down gives the cause.'}
+            </Empty>
+          )}
           <ol class="causes">
             {troubles.map((trouble) => (
               <OneTrouble key={`${trouble.title}/${trouble.text}`} trouble={trouble} />

@@ -129,7 +129,7 @@ export const linkCauses = {
   },
   'no-answer': {
     text: 'does not answer: it may be down, or packets may be lost on the way',
-    cure: 'Check whether its machine runs, and whether routes and firewalls let TCP pass to its port.',
+    cure: 'Check whether its machine runs, and whether routes and firewalls let TCP pass to its port. If small requests pass, the link may drop large packets: compare the MTU along the way.',
   },
   'one-way': {
     text: 'is reached from here, but cannot connect back',

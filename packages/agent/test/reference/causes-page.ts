@@ -42,7 +42,7 @@ as working while its resolver redirects to an empty one, or while \`only_passing
 The asked agent then follows the path of a caller on its machine. It looks the service up with the code and the token of
 its DNS server, and compares its own instances with the catalogue. So run the command where the caller or the instance
 runs, and give it the caller's name, such as \`v2.web.service.dc2.consul\` or \`near-web.query.consul\`. With \`-dial\`, the
-agent also opens a TCP connection to up to 16 of the addresses; only this finds a wrong port behind a passing check, or
+agent also opens a TCP connection to up to 16 of the addresses, or of the proxies if the service is in the mesh; only this finds a wrong port behind a passing check, or
 a host name that does not resolve. In its own datacenter, the agent also checks the intentions of the service's upstreams,
 and of its own proxies' upstreams to the service. A name that only a prepared query has is explained like that query's DNS name.
 

@@ -82,6 +82,24 @@ test('a service that has only a proxy needs no name in DNS', () =>
     expect([Working, Causes.filter(({ Cause }) => Cause.startsWith('dns'))]).toEqual([true, []]);
   }));
 
+test('a service in the mesh is judged and dialled by the proxies that its callers get', () =>
+  inFederation(ONE, async (scenario) => {
+    const { register, resolver, explain } = toolsOf(scenario);
+    const proxy = (name: string) =>
+      register(`${name}-side`, {
+        Kind: 'connect-proxy',
+        Port: 8500,
+        Proxy: { DestinationServiceName: name },
+      });
+    await Promise.all([register('pay'), register('plain'), proxy('pay')]);
+    expect((await explain('pay?dial')).Working).toBe(true);
+    expect((await explain('pay.service.consul?dial')).Working).toBe(false);
+    await resolver('pay', { Redirect: { Service: 'plain' } });
+    expect((await explain('pay')).Headline).toBe('pay does not work through the service mesh');
+    await proxy('plain');
+    expect((await explain('pay')).Working).toBe(true);
+  }));
+
 test('a name that only a resolver has is judged by its target', () =>
   inFederation(ONE, async (scenario) => {
     const { register, resolver, explain } = toolsOf(scenario);
@@ -116,6 +134,9 @@ test('a service that fails over works by the ways that follow the failover', () 
       Working: false,
       Headline: 'db does not work by DNS',
     });
+    const misspelt = await resolver('db', { Redirect: { Datacenter: 'dc22' } });
+    expect(misspelt.headers['x-konsul-no-effect']).toContain('no datacenter "dc22" is known');
+    expect((await explain('db')).Verdicts?.[0]?.Detail).toContain('to db in dc22');
   }));
 
 test('a loopback address counts only if the datacenter has one machine', async () => {

@@ -1,5 +1,6 @@
 import { forgoRest } from '../../../request/long-answer.js';
 import type { Requester, RequestOptions } from '../../../request/requester.js';
+import { catalogDatacenters } from '../../data/catalog/endpoints.js';
 import { healthServiceNodes } from '../../data/health/endpoints.js';
 import { configGet } from './endpoints.js';
 import { ownDestinationsOf } from './routing-problem.js';
@@ -28,12 +29,34 @@ export async function missingServiceNotice(
       isMissing(service, followsSplitter, requester, options).catch(() => false),
     ),
   );
-  // The notice is sent as a header, which takes only ASCII.
-  const missing = tried
-    .filter((_, at) => outcomes[at])
-    .map((name) => `"${name.slice(0, 100).replace(/[^ -~]/g, '?')}"`);
+  const missing = tried.filter((_, at) => outcomes[at]).map(quoted);
   if (missing.length === 0) return undefined;
   return `this datacenter has no instance of ${missing.join(' or ')}, so callers that are sent there get no address`;
+}
+
+/** Likewise for the datacenters that an entry names. */
+export async function missingDatacenterNotice(
+  entry: EntryDefinition,
+  requester: Requester,
+  options: RequestOptions,
+): Promise<string | undefined> {
+  const named = ownDestinationsOf(entry).flatMap((destination) =>
+    [destination.Datacenter, (destination as { Datacenters?: unknown }).Datacenters]
+      .flat()
+      .filter((name): name is string => typeof name === 'string' && name !== ''),
+  );
+  if (named.length === 0) return undefined;
+  const known = await requester.serve(catalogDatacenters, {}, options).catch(() => undefined);
+  const missing = [...new Set(named)].filter(
+    (name) => known?.includes(name.toLowerCase()) === false,
+  );
+  if (missing.length === 0) return undefined;
+  return `no datacenter ${missing.slice(0, TRIED_COUNT_MAX).map(quoted).join(' or ')} is known here`;
+}
+
+/** The notice is sent as a header, which takes only ASCII. */
+function quoted(name: string): string {
+  return `"${name.slice(0, 100).replace(/[^ -~]/g, '?')}"`;
 }
 
 async function isMissing(

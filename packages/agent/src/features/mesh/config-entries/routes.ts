@@ -11,7 +11,7 @@ import { noEffectNotice } from './effect.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
 import { entryBody } from './entry-body.js';
 import { kindNamed } from './kinds.js';
-import { missingServiceNotice } from './missing-services.js';
+import { missingDatacenterNotice, missingServiceNotice } from './missing-services.js';
 import { missingSubsetNotice } from './missing-subsets.js';
 import { REGION_KIND, regionWrite } from './region-entry.js';
 import { configEntrySchema, entryView } from './view.js';
@@ -33,6 +33,7 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
           const missing = await Promise.all([
             missingSubsetNotice(entry, requester, request.options),
             missingServiceNotice(entry, requester, request.options),
+            missingDatacenterNotice(entry, requester, request.options),
           ]);
           const notice = noEffectNotice(entry, ...missing);
           return json(isDone, notice === undefined ? {} : { 'X-Konsul-No-Effect': notice });

@@ -16,11 +16,11 @@ const stateCauses = {
   },
   'no-tokens': {
     text: 'has no tokens yet, and serves no request that needs one',
-    cure: 'Link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, or restore its backup. The management token of its security file may do that.',
+    cure: 'If it has just been linked, wait some seconds. Otherwise link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, or restore its backup. The management token of its security file may do that.',
   },
   'not-federated': {
     text: 'has yet to join the federation that primary_datacenter names, so its global locks wait and, if it has a link, its global writes are refused',
-    cure: 'Link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, and give the primary the same primary_datacenter. If it is meant to stand alone, remove the setting.',
+    cure: 'If it has just been linked, wait some seconds. Otherwise link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, and give the primary the same primary_datacenter. If it is meant to stand alone, remove the setting.',
   },
   'own-global-data': {
     text: 'does not join the federation that primary_datacenter names, because it has global data of its own',
@@ -84,14 +84,14 @@ const stateCauses = {
   },
   'sidecar-closed': {
     text: "admits nobody, so its agent keeps it out of the mesh's lists",
-    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. A proxy that the agent runs needs that token in its registration. For any other reason, read the log of its agent. The sidecar returns by itself.',
+    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. Register the service again with that token if the old one had registered it, or if the agent runs the proxy. For any other reason, read the log of its agent. The sidecar returns by itself.',
   },
   'proxy-failing': {
     text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',
     cure: 'Start the proxy: konsul connect proxy -sidecar-for SERVICE_ID. If it runs, fix the problem that the output of the check reports.',
   },
   'resolver-empty': {
-    text: 'has a service-resolver that leads DNS and the service mesh to no working instance',
+    text: 'has a service-resolver that leads DNS or the service mesh to no working instance',
     cure: 'Start the instances that the entry leads to, or correct the entry (konsul config write FILE), or delete it (konsul config delete -kind=service-resolver -name=SERVICE).',
   },
   'address-loopback': {

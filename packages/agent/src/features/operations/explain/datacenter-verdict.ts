@@ -25,7 +25,7 @@ const RECOVER: VerdictStep = {
  */
 export function datacenterVerdict(hasLeader: boolean | undefined, group?: RaftGroup): Verdict {
   if (hasLeader === undefined) {
-    return verdict('critical', 'No server answers', 'Nothing can be read or written from here.', [
+    return verdict('critical', 'No server answers', 'Reads and writes from here probably fail.', [
       step('Start the servers, or repair the connection between them and this agent.'),
     ]);
   }

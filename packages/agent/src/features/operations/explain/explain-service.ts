@@ -17,7 +17,7 @@ import type { Diagnosis } from './explain-datacenter.js';
 import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
 import { nearestName } from './nearest-name.js';
 import { otherPortText } from './other-port.js';
-import { placeText, type Resolution, resolutionOf } from './resolution.js';
+import { placeText, type Resolution, resolutionOf, withRefusing } from './resolution.js';
 import { type HealthCounts, serviceVerdict, withUnreachable } from './service-verdict.js';
 import type { Verdict } from './verdict.js';
 
@@ -44,13 +44,13 @@ export interface ServiceDiagnosis extends Diagnosis {
  * stands in for them, or if the caller may not read the service. Instances that the caller may not
  * read do not count.
  *
- * @param refusingCount the instances whose agents report that they listen only on loopback.
+ * @param refusingCount counts a service's instances whose agents report that they listen only on loopback.
  */
 export function explainService(
   state: State,
   service: string,
   may: AclPermissions,
-  refusingCount = 0,
+  refusingCount: (service: string) => number = () => 0,
 ): ServiceDiagnosis | undefined {
   if (!may({ resource: 'service', name: service, access: 'read' })) return undefined;
   let isAnyHidden = false;
@@ -62,7 +62,7 @@ export function explainService(
   };
   const instances = healthOf(instancesOfService);
   const inMesh = healthOf(meshInstancesOf);
-  const resolution = resultOf(resolutionOf(state, service));
+  const resolution = withRefusing(resultOf(resolutionOf(state, service)), refusingCount);
   const isRedirected =
     resolution?.datacenter === '' && foldCase(resolution.service) !== foldCase(service);
   if (instances.length + inMesh.length === 0 && !isAnyHidden && !isRedirected) return undefined;
@@ -77,7 +77,7 @@ export function explainService(
     countsOf(instances),
     countsOf(inMesh),
     onLoopback.length,
-    refusingCount,
+    refusingCount(service),
   );
   const verdict = serviceVerdict(counts.instances, counts.mesh, resolution);
   const ill = instances.filter(isIll);
@@ -124,6 +124,10 @@ function resolverCauses(
   resolution: Resolution | undefined,
   may: AclPermissions,
 ): readonly Cause[] {
+  if (resolution?.lacksProxy) {
+    const evidence = [`it sends callers to ${placeText(resolution)}, which has no working proxy`];
+    return [{ cause: 'resolver-empty', subject: service, evidence }];
+  }
   if (resolution?.outcome !== 'empty') return [];
   const { service: target } = resolution;
   const evidence = [`it sends callers to ${placeText(resolution)}`];

@@ -5,6 +5,7 @@ import { type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { isTooCostly } from '../../data/catalog/list-filters.js';
 import { isLoopback } from '../../data/catalog/loopback.js';
+import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
 import { worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
 import { nodeTable } from '../../data/catalog/table.js';
@@ -14,6 +15,8 @@ import { configTable, entryKey } from '../../mesh/config-entries/table.js';
 import { hasSeveralMachines, isInMesh } from './loopback-instances.js';
 
 const KIND = 'service-resolver';
+/** Bounds the work for a large target. */
+const COUNTED_MAX = 64;
 
 /** The place to which a `service-resolver` sends the callers of DNS and of the mesh. */
 export interface Resolution {
@@ -28,6 +31,10 @@ export interface Resolution {
   readonly subset: string;
   /** Empty for this datacenter. */
   readonly datacenter: string;
+  /** The working instances there, up to a limit. */
+  readonly workingCount: number;
+  /** Whether the service is in the mesh, while that place has no working proxy. */
+  readonly lacksProxy: boolean;
 }
 
 /**
@@ -45,12 +52,15 @@ export function* resolutionOf(
   const isOwn = (target: Target): boolean => foldCase(target.service) === foldCase(service);
   for (const target of targets) {
     if (target.datacenter !== '') return resolved('remote', target);
-    const hasInstance = yield* hasWorkingInstance(state, target);
-    if (hasInstance === undefined || (hasInstance && isOwn(target))) return undefined;
-    if (hasInstance) return resolved('found', target);
+    const workingCount = yield* countWorking(state, target, instancesOfService);
+    if (workingCount === 0) continue;
+    if (workingCount === undefined || isOwn(target)) return undefined;
+    const lacksProxy =
+      isInMesh(state, service) && (yield* countWorking(state, target, meshInstancesOf)) === 0;
+    return { ...resolved('found', target), workingCount, lacksProxy };
   }
   const [first] = targets;
-  if (first === undefined) return { outcome: 'empty', service: '', subset: '', datacenter: '' };
+  if (first === undefined) return resolved('empty', { service: '', subset: '', datacenter: '' });
   return isOwn(first) && first.subset === '' ? undefined : resolved('empty', first);
 }
 
@@ -65,6 +75,17 @@ export function targetsOf(state: State, service: string): readonly Target[] {
   });
 }
 
+/** A place counts as empty if all its instances listen only on loopback. */
+export function withRefusing(
+  resolution: Resolution | undefined,
+  refusingCount: (service: string) => number,
+): Resolution | undefined {
+  if (resolution?.outcome !== 'found' || resolution.subset !== '') return resolution;
+  const { service, workingCount } = resolution;
+  const isEmpty = workingCount < COUNTED_MAX && refusingCount(service) >= workingCount;
+  return isEmpty ? resolved('empty', resolution) : resolution;
+}
+
 /** A resolution's place, in words that follow "to". */
 export function placeText({ service, subset, datacenter }: Resolution): string {
   if (service === '') return 'a peer, namespace or partition that Konsul does not have';
@@ -72,8 +93,11 @@ export function placeText({ service, subset, datacenter }: Resolution): string {
   return datacenter === '' ? named : `${named} in ${datacenter}`;
 }
 
-function resolved(outcome: string, { service, subset, datacenter }: Target): Resolution {
-  return { outcome, service, subset, datacenter };
+function resolved(
+  outcome: string,
+  { service, subset, datacenter }: Omit<Target, 'filter'>,
+): Resolution {
+  return { outcome, service, subset, datacenter, workingCount: 0, lacksProxy: false };
 }
 
 function resolverOf(state: State, service: string): ResolverEntry | undefined {
@@ -81,28 +105,32 @@ function resolverOf(state: State, service: string): ResolverEntry | undefined {
   return entry && (canonicalContent(KIND, entry.content) as ResolverEntry);
 }
 
-function* hasWorkingInstance(
+/** Counts up to {@link COUNTED_MAX}. @returns undefined if a server cannot apply the subset. */
+function* countWorking(
   state: State,
   { service, subset }: Target,
-): Generator<typeof filteredOut, boolean | undefined> {
+  find: typeof instancesOfService,
+): Generator<typeof filteredOut, number | undefined> {
   let rule: SubsetRule | undefined;
   try {
     rule = subset === '' ? undefined : subsetRule(resolverOf(state, service), subset);
   } catch {
     return undefined;
   }
-  let needsOwnAddress: boolean | undefined;
-  const instances = instancesOfService(state, { service }, ignoredWatches).value;
-  for (const health of withChecks(state, instances)) {
-    if (health !== filteredOut && worstOf(health.checks) !== 'critical') {
-      if (rule !== undefined && isTooCostly(rule, health)) return undefined;
-      if (rule?.matches(health) !== false) {
-        if (!isLoopback(health.service.address)) return true;
-        needsOwnAddress ??= !isInMesh(state, service) && (yield* hasSeveralMachines(state));
-        if (!needsOwnAddress) return true;
-      }
-    }
+  const mayBeOnLoopback = find === instancesOfService && isInMesh(state, service);
+  let isShared: boolean | undefined;
+  let count = 0;
+  for (const health of withChecks(state, find(state, { service }, ignoredWatches).value)) {
     yield filteredOut;
+    if (health === filteredOut || worstOf(health.checks) === 'critical') continue;
+    if (rule !== undefined && isTooCostly(rule, health)) return undefined;
+    if (rule?.matches(health) === false) continue;
+    if (isLoopback(health.service.address) && !mayBeOnLoopback) {
+      isShared ??= yield* hasSeveralMachines(state);
+      if (isShared) continue;
+    }
+    count += 1;
+    if (count === COUNTED_MAX) break;
   }
-  return false;
+  return count;
 }

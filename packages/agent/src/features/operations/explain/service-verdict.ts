@@ -39,6 +39,7 @@ export function serviceVerdict(
     return isFoundByHttp ? withoutWay(direct, ways, reason) : withDetail(own, reason);
   }
   if (resolution.outcome === 'remote') return withDetail(own, `${sent}.`);
+  if (resolution.lacksProxy) return withoutMesh(`${sent}, where no proxy works.`);
   if (totalOf(instances) === 0) return verdict('passing', sent);
   return isFoundByHttp ? withDetail(direct, `${sent}.`) : withoutHttp(direct, `${sent}.`);
 }
@@ -46,9 +47,12 @@ export function serviceVerdict(
 /** The verdict on a service with usable instances that its own settings hide from some callers. */
 export function withoutWay(given: Verdict, way: string, reason: string): Verdict {
   if (isHiddenFromDns(given)) return given;
-  const { title } = given;
+  const { title, detail } = given;
   const state = `does not work by ${way}`;
-  return { ...verdict('critical', `Callers get no address by ${way}`, `${title}.`, reason), state };
+  return {
+    ...verdict('critical', `Callers get no address by ${way}`, `${title}.`, detail, reason),
+    state,
+  };
 }
 
 export function isHiddenFromDns({ state = '' }: Verdict): boolean {
@@ -103,6 +107,11 @@ export function usableOf({ passing, warning, unreachable = 0 }: HealthCounts): n
   return passing + warning - unreachable;
 }
 
+function withoutMesh(...details: readonly string[]): Verdict {
+  const failed = verdict('critical', 'Calls through the service mesh fail', ...details);
+  return { ...failed, state: 'does not work through the service mesh' };
+}
+
 function ownVerdict(instances: HealthCounts, mesh: HealthCounts): Verdict {
   const hasInstances = totalOf(instances) > 0;
   if (!hasInstances && totalOf(mesh) === 0)
@@ -115,14 +124,7 @@ function ownVerdict(instances: HealthCounts, mesh: HealthCounts): Verdict {
   if (hasInstances && usableOf(instances) === 0) return verdict('critical', title, ...unreachable);
   if (totalOf(mesh) > 0 && usableOf(mesh) === 0) {
     const proxies = totalOf(mesh) === 1 ? 'its proxy fails' : 'all its proxies fail';
-    const detail = `${title}, but ${proxies}.`;
-    const failed = verdict(
-      'critical',
-      'Calls through the service mesh fail',
-      detail,
-      ...unreachable,
-    );
-    return { ...failed, state: 'does not work through the service mesh' };
+    return withoutMesh(`${title}, but ${proxies}.`, ...unreachable);
   }
   const details = [
     ...unreachable,

@@ -331,7 +331,7 @@ test('the list of services, the page of a service and explain have one verdict',
 
 test('an instance without a proxy that listens on loopback does not count against the proxies', () => {
   const passing = (count: number) => ({ passing: count, warning: 0, critical: 0 });
-  const { verdict } = judgeCounted({ service: 'web', ...passing(2), mesh: passing(1) }, 1);
+  const { verdict } = judgeCounted({ service: 'web', ...passing(2), mesh: passing(1) }, () => 1);
   expect([verdict.status, verdict.title]).toEqual(['warning', '1 of 2 instances works']);
 });
 

@@ -8,7 +8,7 @@ import type { NodeService } from '../../data/catalog/model.js';
 import { checkTable, serviceIndexTable, serviceTable } from '../../data/catalog/table.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
 import { hasSeveralMachines, loopbackInstances } from '../explain/loopback-instances.js';
-import { resolutionOf } from '../explain/resolution.js';
+import { resolutionOf, withRefusing } from '../explain/resolution.js';
 import {
   type HealthCounts,
   NO_INSTANCES,
@@ -34,17 +34,21 @@ export interface JudgedService {
 }
 
 /**
- * @param refusingCount its instances that listen only on loopback.
+ * @param refusingCount counts a service's instances that listen only on loopback.
  * @param dnsObstacle the reason why the asked agent's DNS has no answer for it.
  */
 export function judgeCounted(
   counted: CountedService,
-  refusingCount = 0,
+  refusingCount: (service: string) => number = () => 0,
   dnsObstacle?: string,
 ): JudgedService {
   const { mesh = NO_INSTANCES, loopbackCount = 0, resolution } = counted;
-  const counts = withUnreachable(counted, mesh, loopbackCount, refusingCount);
-  const own = serviceVerdict(counts.instances, counts.mesh, resolution);
+  const counts = withUnreachable(counted, mesh, loopbackCount, refusingCount(counted.service));
+  const own = serviceVerdict(
+    counts.instances,
+    counts.mesh,
+    withRefusing(resolution, refusingCount),
+  );
   const verdict = dnsObstacle === undefined ? own : withoutDns(own, dnsObstacle);
   return { counted, usableCount: usableOf(counts.instances), verdict };
 }

@@ -47,6 +47,8 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
         service: text(2),
         subset: text(3),
         datacenter: text(4),
+        workingCount: count(5),
+        lacksProxy: flag(6),
       }),
     ),
   }),

@@ -54,7 +54,7 @@ class ConditionServer implements ServerModule {
   readonly answers: readonly BoundEndpoint[] = [
     bind(conditionsReport, (report, caller) => this.#take(report, caller)),
     bind(conditionsList, ({ name }, caller) => this.#list(name, caller)),
-    bind(conditionsRefusing, (_, caller) => this.#refusing(caller)),
+    bind(conditionsRefusing, () => this.#refusing()),
   ];
   readonly #server: ServerParts;
   readonly #work: LeaderWork;
@@ -114,7 +114,7 @@ class ConditionServer implements ServerModule {
     };
   }
 
-  async #refusing({ may }: RequestCaller): Promise<readonly RefusingCount[]> {
+  async #refusing(): Promise<readonly RefusingCount[]> {
     const { holder, context } = this.#server;
     const pace = new Pace({ nowMs: () => context.clock.nowMs(), next: () => context.turns.next() });
     const counts = new Map<string, number>();
@@ -122,7 +122,6 @@ class ConditionServer implements ServerModule {
       const { state } = holder;
       for (const { name, node, subject } of this.#conditionsOf(member)) {
         if (name !== 'listens-on-loopback') continue;
-        if (!may({ resource: 'node', name: node, access: 'read' })) continue;
         const instance = treeOf(state, serviceTable).get(tableKey(node, subject));
         if (instance !== undefined && worstOf(checksBearingOn(state, instance)) !== 'critical')
           counts.set(instance.service, (counts.get(instance.service) ?? 0) + 1);

@@ -58,7 +58,12 @@ async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promi
   }
   const trials = await lookUpWithBothTokens(inquiry, host);
   const { instances } = trials.seen;
-  const dialled = isDialling ? await dial(inquiry, instances) : undialled(instances, otherPort);
+  const dialled = isDialling
+    ? await dial(
+        inquiry,
+        dnsName === undefined ? await proxiesOr(inquiry, host, instances) : instances,
+      )
+    : undialled(instances, otherPort);
   if (!hasDns && dnsName === undefined) return dialled;
   const cause = hasDns
     ? dnsCause(inquiry, host, trials, isElsewhere)
@@ -71,6 +76,17 @@ async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promi
   return isDenied && dnsName === undefined
     ? { ...found, revise: (verdict) => withoutDns(verdict, reason) }
     : { ...found, isBroken: true, revise: (verdict) => withoutWay(verdict, 'DNS', reason) };
+}
+
+/** The callers of a service in the mesh connect to its proxies, and its own port may be closed. */
+async function proxiesOr(
+  { context, token, name }: Inquiry,
+  host: string,
+  instances: readonly FoundInstance[],
+): Promise<readonly FoundInstance[]> {
+  const inMesh = `${name}.connect${host.slice(`${name}.service`.length)}`;
+  const proxies = (await context.local.dns.lookUp(inMesh, token)).instances;
+  return proxies.length > 0 ? proxies : instances;
 }
 
 /** Adds to the headline of a working service how little was checked. */

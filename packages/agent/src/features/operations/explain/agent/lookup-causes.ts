@@ -16,7 +16,7 @@ export const lookupCauses = {
   },
   'dns-denied': {
     text: 'has instances that the token of DNS may not read',
-    cure: "Create a token for DNS (konsul acl token create -templated-policy=builtin/dns), set it as acl.tokens.dns in the agent's configuration, and load that (konsul reload). If nobody uses DNS, set ports.dns to -1.",
+    cure: "Create a token for DNS (konsul acl token create -templated-policy=builtin/dns), set it as acl.tokens.dns in the agent's configuration, and load that (konsul reload). If nobody uses DNS, set ports.dns to -1 and restart the agent.",
   },
   'dns-empty': {
     text: 'gives no address, although the service has working instances',

@@ -21,10 +21,12 @@ export async function inquireService(
   asker: RequestCaller,
 ): Promise<ServiceDiagnosis | undefined> {
   const { holder, context, requester } = server;
-  const hasInstances = treeOf(holder.state, serviceTable, 'service').count(tableKey(name)) > 0;
+  const instances = treeOf(holder.state, serviceTable, 'service');
+  const names = [name, ...targetsOf(holder.state, name).map(({ service }) => service)];
+  const hasInstances = names.some((one) => instances.count(tableKey(one)) > 0);
   const parts = { requester: requester(), clock: context.clock };
   const refusing = hasInstances ? await refusingCounts(parts, { token: asker.token }) : undefined;
-  const local = explainService(holder.state, name, asker.may, refusing?.(name));
+  const local = explainService(holder.state, name, asker.may, refusing);
   if (local === undefined) return undefined;
   const diagnosis = await withFailover(server, name, asker, local);
   const isSentAway = local.resolution?.outcome === 'remote' && local.isAllCritical;

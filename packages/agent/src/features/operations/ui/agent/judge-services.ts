@@ -16,6 +16,5 @@ export async function serviceJudge(
     refusingCounts(context, options),
     dnsObstacles(context, options.datacenter || context.config.datacenter),
   ]);
-  return (counted) =>
-    judgeCounted(counted, refusingCount(counted.service), dnsObstacle(counted.service));
+  return (counted) => judgeCounted(counted, refusingCount, dnsObstacle(counted.service));
 }
