@@ -52,6 +52,30 @@ test.each([
   });
 });
 
+test.each(['snapshot', 'backup'])('%s restore -dry-run warns of a foreign backup', async (word) => {
+  const host = new FakeHost({
+    'GET /v1/agent/self': { Config: { Datacenter: 'dc2' } },
+    'GET /v1/snapshot/check': { status: 200, text: '' },
+    'PUT /v1/snapshot/plan': { ...PLAN, ClusterID: 'd' },
+  });
+  host.files = { 'a.tgz': archive };
+  expect(await host.run(word, 'restore', '-dry-run', 'a.tgz')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^The backup is of another cluster\. Its tokens replace/),
+    stderr: 'Warning: a.tgz is of datacenter "dc1", and this one is "dc2".\n',
+  });
+});
+
+test.each([
+  ['snapshot restore -global a.tgz', 'as in -global=all FILE'],
+  ['backup restore -global a.tgz', 'as in -global=all FILE'],
+  ['backup restore -global=acl-polcy/web a.tgz', 'did you mean acl-policy?'],
+  ['backup restore -global=all -stale a.tgz', 'takes no -stale'],
+])('%s is refused with advice', async (line, advice) => {
+  const result = await new FakeHost().run(...line.split(' '));
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining(advice), requests: [] });
+});
+
 test.each([
   [{ status: 404, text: '' }, 'the agent or a server runs a release without plans'],
   [{ status: 400, text: "rpc: can't find method Snapshot.Plan" }, 'a release without plans'],
@@ -66,7 +90,7 @@ test.each([
     return host.run('snapshot', 'restore', ...flags, 'a.tgz');
   };
   const unknown = expect.stringMatching(new RegExp(`^The plan is unknown: .*${reason}`));
-  const requests = ['PUT /v1/snapshot/plan'];
+  const requests = ['PUT /v1/snapshot/plan', 'GET /v1/agent/self'];
   expect(await run('-dry-run')).toMatchObject({ code: 1, stdout: unknown, requests });
   const restored = await run();
   expect(restored).toMatchObject({ code: 0, stdout: 'Restored snapshot\n', stderr: unknown });

@@ -214,12 +214,75 @@ test('the preview names the rights that return', () =>
       await dc1.ok(`DELETE acl/policy/${policy.ID}`);
       const { code, stdout } = await konsul(restore('-global=all -overwrite -yes'));
       expect(code, stdout).toBe(0);
-      expect(stdout).toContain('  acl-policy/web (tokens and roles that link it here: 2)\n');
+      expect(stdout).toContain(
+        '  acl-policy/web (tokens and roles that link it here: 2; tokens that get it through a role: 1)\n',
+      );
       expect(stdout).toContain(`  acl-token/${ACCESSOR} "deploy" (gets acl-role/deploy)\n`);
       expect(stdout).toContain('even if they were taken away on purpose');
     },
     { datacenters: ['dc1'] },
   ));
+
+test('IDs choose policies and roles, and the preview counts the tokens of a role that returns', () =>
+  inPair(
+    async (scene) => {
+      const { deleteAll, policy } = await fill(scene.dc1);
+      const role = await scene.dc1.ok<api.AclRole>('GET acl/role/name/deploy');
+      const konsul = await backUp(scene, scene.dc1);
+      await deleteAll();
+      const flags = `-dry-run -global=acl-policy/${policy.ID}`;
+      const line = '  acl-policy/web (tokens and roles that link it here: 1';
+      expect((await konsul(restore(flags))).stdout).toContain(`${line})\n`);
+      const { stdout } = await konsul(restore(`${flags} -global=acl-role/${role.ID}`));
+      expect(stdout).toContain(`${line}; tokens that get it through a role: 1)\n  acl-role/deploy`);
+    },
+    { datacenters: ['dc1'] },
+  ));
+
+async function refusesWhileCutOff(scene: Elected, at: string): Promise<void> {
+  const other = scene.at(at === 'dc1' ? 'dc2' : 'dc1');
+  await scene.at(at).ok('PUT kv/global/a', 'x');
+  await scene.federation.sleep(2000);
+  const konsul = await backUp(scene, scene.at(at));
+  const heal = scene.cutOff(at);
+  await scene.until(async () => (await other.ask('DELETE kv/global/a')).status === 200);
+  const line = restore('-global=global -yes');
+  const stderr = expect.stringContaining('may be out of date, so nothing was compared');
+  expect(await konsul(line)).toMatchObject({ code: 1, stdout: '', stderr });
+  heal();
+  await scene.until(async () => (await scene.at(at).ask('GET kv/global/a')).status === 404);
+  await scene.federation.sleep(10_000);
+  const stdout = expect.stringContaining('Restored and read back: 1');
+  expect(await konsul(line)).toMatchObject({ code: 0, stdout });
+}
+
+test.each([true, false])('a cut-off secondary compares nothing (access control: %s)', (acl) =>
+  inPair((scene) => refusesWhileCutOff(scene, 'dc2'), { acl }),
+);
+
+test('a cut-off primary with automatic failover compares nothing', () =>
+  withElections({}, (scene) => refusesWhileCutOff(scene, 'dc1')));
+
+test('a secondary that reaches the primary, but lacks its writes, compares nothing', () =>
+  inPair(async (scene) => {
+    await scene.dc2.ok('PUT kv/global/a', 'x');
+    const konsul = await backUp(scene, scene.dc2);
+    let frozen: Awaited<ReturnType<FakeHost['http']>> | undefined;
+    const run = () =>
+      konsul(restore('-global=global -dry-run'), ({ http }) => ({
+        async http(request: Parameters<FakeHost['http']>[0]) {
+          const { pathname, search } = request.url;
+          const answer = await http(request);
+          if (pathname + search !== '/v1/acl/replication') return answer;
+          frozen ??= answer;
+          return frozen;
+        },
+      }));
+    expect((await run()).code).toBe(0);
+    await scene.dc1.ok('DELETE kv/global/a');
+    const stderr = expect.stringContaining('it lacks writes of the primary');
+    expect(await run()).toMatchObject({ code: 1, stderr });
+  }));
 
 test('an entry that cannot come back is named with its reason', () =>
   inPair(async (scene) => {
@@ -244,8 +307,12 @@ test('an entry that cannot come back is named with its reason', () =>
     expect(await failure(`-global=acl-token/${secrets.deleted}`)).toContain('no global token');
     expect(await failure(`-global=${secrets.deleted}`)).toContain('-global takes all');
     expect(await failure('-global=acl-policy/wbe')).toContain('holds no "acl-policy/wbe"');
+    expect(await failure('-global=acl-policy/managrs')).toContain('mean acl-policy/managers?');
+    const mistyped = `-global=acl-token/${REVOKED} -global=acl-token/${ACCESSOR.slice(0, -1)}0`;
+    expect(await failure(mistyped)).toContain(`number 2; did you mean acl-token/${ACCESSOR}?`);
     expect(await failure(`-global=all -token=${secrets.linking}`)).toContain('403');
     const partly = await failure(`-global=global -global=acl-policy -token=${manager.SecretID}`);
+    expect(partly).toContain('with another token');
     expect(partly).toMatch(
       /read back: 1\nNot restored: 1\n {2}global\/app\/motd: Permission denied/,
     );

@@ -137,6 +137,7 @@ test.each([
     expect(text).toContain('Global data is not restored');
     expect(text).toContain('  global keys: 1 deleted, 1 changed, 1 created\n');
     expect(text).toContain('The primary stays dc1.');
+    expect(text).not.toContain('The backup is of another');
   }),
 );
 
@@ -219,12 +220,24 @@ test.each([
     await scene.federation.sleep(2000);
     const plan = await planOf(scene, at, bytes);
     expect(plan.Foreign).toBeGreaterThan(0);
-    expect((await konsul(scene, at, bytes, 'snapshot restore')).code).toBe(0);
+    const { code, stderr: text } = await konsul(scene, at, bytes, 'snapshot restore');
+    expect(code).toBe(0);
+    expect(text).toMatch(
+      datacenters.length > 1
+        ? /^The backup is of another federation/
+        : /^The backup is of another cluster/,
+    );
+    expect(/^.*its tokens.*valid in every datacenter/.test(text)).toBe(plan.ForeignMerged);
+    expect(text.includes('Global data is not restored')).toBe(!plan.ForeignMerged);
+    expect(text).toContain("this federation's do not, yours included");
+    expect(text).toContain('use -global');
+    expect(text).not.toContain('later writes win');
     await settled(scene);
     const keys = [...(plan.ForeignMerged ? ['global/foreign'] : []), 'global/own'];
     for (const name of THREE) expect(await scene.at(name).ok('GET kv/global/?keys')).toEqual(keys);
     const setAside = await scene.at(at).ok<api.SetAsideItem[]>('GET operator/federation/set-aside');
     expect(setAside.some(({ Key }) => Key === 'global/foreign')).toBe(!plan.ForeignMerged);
+    if (!plan.ForeignMerged) expect(setAside).toHaveLength(plan.Foreign);
   };
   await (hasElections ? withElections({}, play) : withoutElections(THREE, play));
 });

@@ -74,6 +74,10 @@ export interface RestoreDifference {
 /** The effects that a restore would have, by the data and the links of this moment. */
 export interface RestorePlan {
   readonly Datacenter: string;
+  /** The ID of the running cluster, to compare with that in the backup. Empty if it is unknown. */
+  readonly ClusterID: string;
+  /** The backup's federation: `same` as the running one, `other`, or `none`. */
+  readonly BackupFederation: string;
   /** The differences that the restore undoes. Kinds without a difference are left out. */
   readonly Replaced: readonly RestoreDifference[];
   /**
@@ -84,7 +88,10 @@ export interface RestorePlan {
   readonly GlobalData: string;
   /** The differences in the global data that the restore does not undo. Empty for `rejoined`. */
   readonly NotRestored: readonly RestoreDifference[];
-  /** The backup's global entries that differ, and come from writes that this datacenter never had. */
+  /**
+   * The backup's global entries that differ, and come from writes that this datacenter never had. For
+   * `merged` without `ForeignMerged`, all of its global entries.
+   */
   readonly Foreign: number;
   /** Whether these entries enter the federation's data. If not, they are set aside. */
   readonly ForeignMerged: boolean;

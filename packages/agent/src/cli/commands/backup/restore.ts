@@ -15,6 +15,7 @@ import {
   restoreFlags,
   restoreImage,
   snapshotRestore,
+  warnOfOtherDatacenter,
 } from '../snapshot/restore.js';
 import { successNote } from '../snapshot/restore-plan.js';
 import { filesOf } from './create.js';
@@ -39,10 +40,10 @@ export const backupRestore: CliCommand = {
     }),
   ],
   async run(context) {
-    const path = onlyFile(filesOf(context));
     const { flags, say } = context;
     const prefix = flags.text('prefix');
     const isGlobal = choosesGlobal(context);
+    const path = onlyFile(filesOf(context));
     if (isGlobal && prefix !== undefined) {
       throw new AgentError('INVALID_USAGE', '-prefix and -global exclude each other');
     }
@@ -51,10 +52,11 @@ export const backupRestore: CliCommand = {
     if (prefix !== undefined) return await restoreKeys(context, read.image, prefixOf(prefix));
     if (isGlobal) return await restoreGlobal(context, read.image);
     await checkRestore(context.client);
-    if (flags.isOn('dry-run')) return await printPlan(context, read);
+    if (flags.isOn('dry-run')) return await printPlan(context, path, read);
     const { plan, lines } = await askPlan(context, read);
+    await warnOfOtherDatacenter(context, path, read);
     if (!(await isConfirmed(context, lines))) return 2;
-    await restoreImage(context, path, read);
+    await restoreImage(context, read);
     const note = successNote(plan);
     if (note !== undefined && flags.text('format') !== 'json') say(note);
     say(RESTORED);

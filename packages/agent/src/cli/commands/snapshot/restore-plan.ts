@@ -4,7 +4,7 @@ import type { ImageOrigin } from '../../../features/operations/snapshots/archive
 /** The sentences of a plan that the servers have computed. */
 export function planLines(
   plan: api.RestorePlan,
-  { datacenter, madeAt }: ImageOrigin,
+  { datacenter, clusterId, madeAt }: ImageOrigin,
   isForced: boolean,
 ): readonly string[] {
   const { Datacenter: own, Replaced: replaced, NeedsForce: needsForce } = plan;
@@ -17,6 +17,7 @@ export function planLines(
     ? 'Global writes stop in all datacenters, until the silent voters are back.'
     : `The restore is refused: ${needsForce}`;
   return [
+    ...originLines(plan, clusterId),
     `${data} of ${own} is replaced by that of ${datacenter} from ${madeAt}.`,
     ...replaced.map((one) => differenceLine(one, ['brought back', 'changed back', 'removed'])),
     ...(replaced.length === 0 ? ['  The compared entries do not differ.'] : []),
@@ -42,7 +43,63 @@ export function unknownPlanLines({ datacenter, madeAt }: ImageOrigin, reason: st
 export function successNote(plan: api.RestorePlan | undefined): string | undefined {
   if (plan === undefined) return 'The servers have taken the backup. Global data was not checked.';
   if (plan.GlobalData === 'replaced') return undefined;
+  if (entersFederation(plan)) {
+    return `The servers of ${plan.Datacenter} have taken the backup, and merge its global data into the federation. That was not checked: "konsul datacenter list" shows its state.`;
+  }
   return `The servers of ${plan.Datacenter} have taken the backup's local data. Global data follows the federation, which was not checked: "konsul datacenter list" shows its state.`;
+}
+
+/** Whether the datacenter stays in a federation that the backup is not of. */
+function isFromOutside({
+  GlobalData: fate,
+  BackupFederation: federation,
+}: api.RestorePlan): boolean {
+  return (fate === 'merged' || fate === 'copied') && federation !== 'same';
+}
+
+function entersFederation(plan: api.RestorePlan): boolean {
+  return isFromOutside(plan) && plan.ForeignMerged;
+}
+
+/** Says so if the backup is of another cluster or federation, whatever the names of the datacenters. */
+function originLines(plan: api.RestorePlan, savedClusterId: string): readonly string[] {
+  const { Datacenter: own, ClusterID: clusterId, BackupFederation: federation } = plan;
+  if (entersFederation(plan)) {
+    return [
+      'The backup is of another federation, and its global data enters this one: its tokens, management tokens included, become valid in every datacenter.',
+    ];
+  }
+  const isOtherCluster = Boolean(clusterId && savedClusterId) && clusterId !== savedClusterId;
+  const isOtherFederation =
+    federation === 'other' && plan.Primary !== '' && plan.GlobalData !== 'rejoined';
+  if (!isOtherCluster && !isOtherFederation) return [];
+  const origin = `The backup is of another ${isOtherFederation ? 'federation' : 'cluster'}.`;
+  const tokens = plan.GlobalData === 'replaced' ? 'tokens' : 'local tokens';
+  return [`${origin} Its ${tokens} replace those of ${own}, so yours may stop working there.`];
+}
+
+/** The fate of the global data of a backup that is of another federation, or of none. */
+function outsideLines(plan: api.RestorePlan): readonly string[] {
+  const { Datacenter: own, Foreign: count } = plan;
+  const pause = `Until it has caught up, usually for some seconds, ${own} serves the backup's global data: the backup's tokens work there, and this federation's do not, yours included, unless the backup has them.`;
+  if (plan.ForeignMerged) {
+    return [
+      `Global entries of the backup that differ from this federation's, and are merged into it: ${count}. Where both have an entry, either value may win, even the older one.`,
+      'To take only chosen entries, use -global instead of a whole restore.',
+      pause,
+    ];
+  }
+  const origin = plan.BackupFederation === 'none' ? 'was made outside a' : 'is of another';
+  const [source, which] =
+    plan.GlobalData === 'merged'
+      ? ['the other datacenters', ", even those that equal the federation's"]
+      : ['the primary', ' because they differ'];
+  return [
+    `Global data is not restored, since the backup ${origin} federation: ${own} copies it from ${source} again.`,
+    `Global entries of the backup that are set aside${which}: ${count}.`,
+    'To bring them into the federation, use -global instead of a whole restore.',
+    pause,
+  ];
 }
 
 function differenceLine(
@@ -64,16 +121,22 @@ function globalLines(plan: api.RestorePlan): readonly string[] {
       `Until ${own} reaches them, it serves the backup's global data, with tokens that were deleted since.`,
     ];
   }
+  const risks = [
+    ...(plan.Primary === own
+      ? ['Global writes that no other datacenter has copied yet are lost.']
+      : []),
+    ...(silent === '' ? [] : [`No answer comes from ${silent}; the data there is unknown.`]),
+  ];
+  if (isFromOutside(plan)) return [...outsideLines(plan), ...risks];
   const source =
     fate === 'merged'
       ? 'merges it with that of the other datacenters, whose later writes win'
       : 'copies it from the primary again';
   const foreignFate = plan.ForeignMerged
     ? 'They enter the whole federation; where it has the same entry, either value may win.'
-    : 'They are set aside, unless the primary has them.';
+    : 'They are set aside, unless the federation has them.';
   const words = ['deleted', 'changed', 'created'] as const;
   const isMissed = differences.some(({ OnlyInBackup, Different }) => OnlyInBackup + Different > 0);
-  const isWriter = plan.Primary === own;
   return [
     `Global data is not restored: ${own} ${source}.`,
     ...(differences.length > 0 ? ['These changes since the backup stay:'] : []),
@@ -83,8 +146,7 @@ function globalLines(plan: api.RestorePlan): readonly string[] {
       ? [`Global entries of the backup that ${own} never had: ${foreign}. ${foreignFate}`]
       : []),
     `Until it has caught up, ${own} serves the backup's global data, with tokens that were deleted since.`,
-    ...(isWriter ? ['Global writes that no other datacenter has copied yet are lost.'] : []),
-    ...(silent === '' ? [] : [`No answer comes from ${silent}; the data there is unknown.`]),
+    ...risks,
   ];
 }
 

@@ -8,6 +8,7 @@ import { printDryRun } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
 import { formatFlag } from '../../json-output.js';
 import { oneLine } from '../../printable.js';
+import { readNames } from './global/choose-entries.js';
 import { restoreGlobal } from './global/restore-global.js';
 import { onlyFile, type ReadImage, readImage, sourceName } from './read-image.js';
 import { planLines, successNote, unknownPlanLines } from './restore-plan.js';
@@ -38,16 +39,17 @@ export const snapshotRestore: CliCommand = {
     }),
   ],
   async run(context) {
-    const path = onlyFile(context.positionals);
     const isGlobal = choosesGlobal(context);
+    const path = onlyFile(context.positionals);
     const read = await readImage(context.host, path);
     await context.client.keepToken();
     if (isGlobal) return await restoreGlobal(context, read.image);
-    if (context.flags.isOn('dry-run')) return await printPlan(context, read);
+    if (context.flags.isOn('dry-run')) return await printPlan(context, path, read);
     const { plan, lines } = await askPlan(context, read);
     // Scripts compare the standard output with the one line that Consul prints.
     context.complain(lines.map(oneLine).join('\n'));
-    await restoreImage(context, path, read);
+    await warnOfOtherDatacenter(context, path, read);
+    await restoreImage(context, read);
     const note = successNote(plan);
     if (note !== undefined) context.complain(note);
     context.say(RESTORED);
@@ -59,12 +61,18 @@ export const RESTORED = 'Restored snapshot';
 
 /** Whether only global entries are to be restored. @throws AgentError for flags that have no effect. */
 export function choosesGlobal({ flags }: CommandContext): boolean {
-  const isGlobal = flags.list('global').length > 0;
+  const isGlobal = readNames(flags.list('global')).length > 0;
   if (!isGlobal && flags.isOn('overwrite')) {
     throw new AgentError('INVALID_USAGE', '-overwrite needs -global');
   }
   if (isGlobal && flags.isOn('force')) {
     throw new AgentError('INVALID_USAGE', '-force is for a whole restore; -global has -overwrite');
+  }
+  if (isGlobal && flags.isOn('stale')) {
+    throw new AgentError(
+      'INVALID_USAGE',
+      '-global compares with current data, so it takes no -stale',
+    );
   }
   return isGlobal;
 }
@@ -94,17 +102,22 @@ export async function askPlan(
 }
 
 /** Prints the plan. @returns the exit code: 1 if it is unknown, or the restore would be refused. */
-export async function printPlan(context: CommandContext, read: ReadImage): Promise<number> {
+export async function printPlan(
+  context: CommandContext,
+  path: string,
+  read: ReadImage,
+): Promise<number> {
   const { plan, lines } = await askPlan(context, read);
+  await warnOfOtherDatacenter(context, path, read);
   printDryRun(context, lines, { Effects: plan ?? null });
   return plan !== undefined && (plan.NeedsForce === '' || context.flags.isOn('force')) ? 0 : 1;
 }
 
-/** Replaces the state of the datacenter. */
-export async function restoreImage(
+/** Warns if the backup is of a datacenter with another name. */
+export async function warnOfOtherDatacenter(
   { client, flags, complain }: CommandContext,
   path: string,
-  { bytes, image }: ReadImage,
+  { image }: ReadImage,
 ): Promise<void> {
   const own = flags.text('datacenter') ?? (await datacenterOf(client));
   const { datacenter } = image.origin;
@@ -113,6 +126,13 @@ export async function restoreImage(
       `Warning: ${sourceName(path)} is of datacenter "${datacenter}", and this one is "${own}".`,
     );
   }
+}
+
+/** Replaces the state of the datacenter. */
+export async function restoreImage(
+  { client, flags }: CommandContext,
+  { bytes }: ReadImage,
+): Promise<void> {
   const query = flags.isOn('force') ? { force: true } : {};
   const call = client.call('PUT /v1/snapshot', { body: bytes, query });
   await attempt('Error restoring snapshot', call);

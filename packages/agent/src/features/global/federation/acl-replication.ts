@@ -21,6 +21,9 @@ export interface AclReplication
   readonly isGuarded: boolean;
 }
 
+/** The header with `heldIndex`. Consul's fields for that index are 0 at the primary. */
+export const HELD_INDEX_HEADER = 'X-Konsul-Held-Index';
+
 /** Answers with {@link AclReplication}. */
 export const aclReplication: ServerEndpoint<NoRequest, AclReplication> = {
   name: 'ACL.ReplicationStatus',

@@ -13,6 +13,8 @@ export interface Difference {
 /** The effects that a restore would have. {@link api.RestorePlan} explains the fields. */
 export interface RestorePlan {
   readonly datacenter: string;
+  readonly clusterId: string;
+  readonly backupFederation: string;
   readonly replaced: readonly Difference[];
   readonly globalData: string;
   readonly notRestored: readonly Difference[];
@@ -51,12 +53,16 @@ export const restorePlanCodec: Codec<RestorePlan> = messageCodec({
   losesVote: flag(12),
   silent: texts(13),
   needsForce: text(14),
+  clusterId: text(15),
+  backupFederation: text(16),
 });
 
 /** The JSON of a plan. */
 export function restorePlanView(plan: RestorePlan): api.RestorePlan {
   return {
     Datacenter: plan.datacenter,
+    ClusterID: plan.clusterId,
+    BackupFederation: plan.backupFederation,
     Replaced: plan.replaced.map(differenceView),
     GlobalData: plan.globalData,
     NotRestored: plan.notRestored.map(differenceView),

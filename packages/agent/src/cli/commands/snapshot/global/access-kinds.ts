@@ -42,14 +42,21 @@ export const policies: EntryKind = {
   *entries(compared) {
     const lookup = policiesOf(compared.present);
     const linkedBy = linksIn(compared.present);
+    let heirs: ReadonlyMap<string, number> | undefined;
     for (const { value: saved } of treeOf(compared.saved, policyTable).entries()) {
       const present = lookup.byId(saved.id);
       const wanted = { ...saved, name: freeName(lookup, saved) };
       yield {
         name: `${POLICY}/${saved.name}`,
+        alias: `${POLICY}/${saved.id}`,
         status: statusOf(present, (one) => isEqual(policyDefinitionCodec, one, wanted)),
         note: renamingNote(saved, wanted),
-        effect: linkedBy(saved),
+        effectAmong(written) {
+          heirs ??= tokensThroughRoles(compared, written);
+          const count = heirs.get(tableKey(saved.id));
+          const parts = [linkedBy(saved), count && `tokens that get it through a role: ${count}`];
+          return parts.filter(Boolean).join('; ') || undefined;
+        },
         async write(client) {
           const [params, body] = [{ id: saved.id }, policyView(wanted)];
           const read = await client.request('GET /v1/acl/policy/*id', { params, accepts: ABSENT });
@@ -77,6 +84,7 @@ export const roles: EntryKind = {
       const wanted = { ...linked(saved), name: freeName(lookup, saved) };
       yield {
         name: `${ROLE}/${saved.name}`,
+        alias: `${ROLE}/${saved.id}`,
         status: statusOf(present, (one) => isEqual(roleDefinitionCodec, linked(one), wanted)),
         note: renamingNote(saved, wanted),
         effect: linkedBy(saved),
@@ -148,6 +156,25 @@ function linksIn(state: State): (target: Named) => string | undefined {
     const total = counts.get(tableKey(id));
     return total === undefined ? undefined : `tokens and roles that link it here: ${total}`;
   };
+}
+
+/** Counts, by policy, the present tokens that have it through a role after these entries are written. */
+function tokensThroughRoles(
+  { saved, present }: Compared,
+  written: ReadonlySet<string>,
+): ReadonlyMap<string, number> {
+  const [savedRoles, presentRoles] = [rolesOf(saved), rolesOf(present)];
+  const policiesOfRole = ({ id }: AclLink): readonly AclLink[] => {
+    const role = savedRoles.byId(id);
+    const isWritten = role !== undefined && written.has(`${ROLE}/${role.name}`);
+    return (isWritten ? role : presentRoles.byId(id))?.policies ?? [];
+  };
+  const counts = new Map<string, number>();
+  for (const { value } of treeOf(present, tokenTable).entries()) {
+    const keys = new Set(value.roles.flatMap(policiesOfRole).map(({ id }) => tableKey(id)));
+    for (const key of keys) counts.set(key, (counts.get(key) ?? 0) + 1);
+  }
+  return counts;
 }
 
 /** Names the policies and roles that a token gets back. */

@@ -1,4 +1,6 @@
+import { suggestion } from '@konsul/runtime';
 import { AgentError } from '../../../../errors.js';
+import { oneLine } from '../../../printable.js';
 import { policies, roles, tokens } from './access-kinds.js';
 import { configEntries, keys, queries, rolloutPrefixes } from './data-kinds.js';
 import type { Compared, EntryKind, SavedEntry } from './saved-entry.js';
@@ -37,8 +39,12 @@ export function readNames(texts: readonly string[]): readonly string[] {
     const name = text.trim();
     if (name === ALL || KINDS.some(({ word }) => word === name.split('/')[0])) return name;
     // The text is not repeated, since it may be the secret of a token.
-    const words = KINDS.map(({ word }) => word).join(', ');
-    throw new AgentError('INVALID_USAGE', `-global takes ${ALL}, or begins with one of ${words}`);
+    const words = KINDS.map(({ word }) => word);
+    const hint =
+      suggestion(name.split('/')[0] ?? '', [ALL, ...words]) ||
+      `. It needs a value before the file, as in -global=${ALL} FILE`;
+    const detail = `-global takes ${ALL}, or begins with one of ${words.join(', ')}${hint}`;
+    throw new AgentError('INVALID_USAGE', detail);
   });
 }
 
@@ -48,14 +54,14 @@ export function chosenEntries(compared: Compared, names: readonly string[]): Sav
   return KINDS.filter(({ word }) =>
     names.some((one) => [ALL, word].includes(one.split('/')[0] ?? '')),
   ).map((kind) =>
-    [...kind.entries(compared)].filter(({ name }) => namesOf(name).some((one) => wanted.has(one))),
+    [...kind.entries(compared)].filter((entry) => namesOf(entry).some((one) => wanted.has(one))),
   );
 }
 
 /** @throws AgentError `INVALID_USAGE` if a name chooses nothing in the backup. */
 export function choose(compared: Compared, names: readonly string[], overwrites: boolean): Choice {
   const chosen = chosenEntries(compared, names);
-  requireMatches(chosen.flat(), names);
+  requireMatches(compared, chosen.flat(), names);
   const named = new Set(names.map(folded));
   const kept: SavedEntry[] = [];
   const unnamed: SavedEntry[] = [];
@@ -75,26 +81,44 @@ export function choose(compared: Compared, names: readonly string[], overwrites:
     else written.add(entry.name);
     return written.has(entry.name);
   };
-  const writes = chosen.map((entries) => entries.filter(isWritten));
+  const writes = chosen
+    .map((entries) => entries.filter(isWritten))
+    .map((entries) =>
+      entries.map((one) => (one.effectAmong ? { ...one, effect: one.effectAmong(written) } : one)),
+    );
   const sameCount = chosen.flat().filter(({ status }) => status === 'same').length;
   return { writes, sameCount, kept, unnamed, blocked };
 }
 
-function requireMatches(entries: readonly SavedEntry[], names: readonly string[]): void {
+function requireMatches(
+  compared: Compared,
+  entries: readonly SavedEntry[],
+  names: readonly string[],
+): void {
   const unmatched = new Set(names.filter((name) => name.includes('/')).map(folded));
-  for (const { name } of entries) for (const one of namesOf(name)) unmatched.delete(one);
+  for (const entry of entries) for (const one of namesOf(entry)) unmatched.delete(one);
   const [name] = unmatched;
   if (name === undefined) return;
-  const isToken = name.startsWith(`${tokens.word}/`);
-  const what = isToken ? 'no global token with one of these accessor IDs' : `no "${name}"`;
-  throw new AgentError('INVALID_USAGE', `The backup holds ${what}`);
+  const kind = name.slice(0, name.indexOf('/'));
+  const withoutKind = (one: string): string => one.slice(kind.length + 1);
+  const known = chosenEntries(compared, [kind]).flat().flatMap(namesOf);
+  const below = new Set(known.filter((one) => one.startsWith(`${kind}/`)).map(withoutKind));
+  below.delete('');
+  const hint = suggestion(withoutKind(name), below, (one) => oneLine(`${kind}/${one}`));
+  // A token is named by its position, since the text may be its secret.
+  const position = names.map(folded).indexOf(name) + 1;
+  const what =
+    kind === tokens.word
+      ? `no global token with the accessor ID in -global number ${position}`
+      : `no "${name}"`;
+  throw new AgentError('INVALID_USAGE', `The backup holds ${what}${hint}`);
 }
 
-/** The names that choose an entry: its own, and each part of it that ends at a slash. */
-function namesOf(name: string): readonly string[] {
+/** The names that choose an entry: its own, each part of it that ends at a slash, and its alias. */
+function namesOf({ name, alias = name }: SavedEntry): readonly string[] {
   const parts = folded(name).split('/');
   const above = parts.slice(1).map((_, at) => parts.slice(0, at + 1).join('/'));
-  return [ALL, folded(name), ...above, ...above.map((one) => `${one}/`)];
+  return [ALL, folded(name), folded(alias), ...above, ...above.map((one) => `${one}/`)];
 }
 
 /** Only the names of keys and their prefixes depend on letter case. */

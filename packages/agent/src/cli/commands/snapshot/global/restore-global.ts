@@ -11,6 +11,7 @@ import { oneLine } from '../../../printable.js';
 import { opened, restorableState } from '../read-image.js';
 import { policies, roles } from './access-kinds.js';
 import { type Choice, choose, chosenEntries, readNames } from './choose-entries.js';
+import { requireCurrentCopy } from './current-copy.js';
 import { EntryWriter } from './entry-writer.js';
 import type { Compared, EntryKind, SavedEntry } from './saved-entry.js';
 
@@ -41,6 +42,7 @@ export async function restoreGlobal(context: CommandContext, image: Image): Prom
     present: await readPresent(context),
     nowMs: host.wallMs(),
   });
+  await requireCurrentCopy(context);
   const compared = await attempt('Error reading the present data', compare());
   const choice = choose(compared, names, flags.isOn('overwrite'));
   const listedMax = isJson || flags.isOn('dry-run') ? Number.POSITIVE_INFINITY : LISTED_MAX;
@@ -77,11 +79,17 @@ export async function restoreGlobal(context: CommandContext, image: Image): Prom
         listedMax,
       ),
       ...(writer.failure === undefined ? [] : [`The writes have stopped: ${writer.failure}`]),
-      ...(failed.length > 0 ? ['Run the command again to see and write the rest.'] : []),
+      ...(failed.length > 0 ? [adviceFor(failed)] : []),
     ];
     say(lines.map(oneLine).join('\n'));
   }
   return missed.length === 0 && writer.failure === undefined ? 0 : 1;
+}
+
+function adviceFor(failed: readonly Miss[]): string {
+  return failed.some(({ Reason }) => Reason.startsWith('Permission denied'))
+    ? 'Run the command again with another token that may write these entries, such as a management token.'
+    : 'Run the command again to see and write the rest.';
 }
 
 /** Leaves out the values that a rollout only tries, and that may have been rolled back since. */
@@ -138,7 +146,7 @@ function previewOf(choice: Choice, { origin }: Image, listedMax: number): readon
     listOf(title, entries.map(entryLine), listedMax);
   const lostCount = unnamed.filter(({ obstacle }) => obstacle !== undefined).length;
   return [
-    `The chosen global entries, compared with ${origin.datacenter} at ${origin.madeAt}:`,
+    `The chosen global entries of the backup (${origin.datacenter}, ${origin.madeAt}), compared with the present data:`,
     ...list(
       'Deleted since, and brought back',
       writes.filter(({ status }) => status === 'deleted'),

@@ -16,11 +16,15 @@ export type EntryWrite = (client: CommandClient) => Promise<boolean>;
 export interface SavedEntry {
   /** The kind and the name, as `konsul history` takes them: `acl-policy/web`. Never a secret. */
   readonly name: string;
+  /** The kind and the ID, as `konsul datacenter set-aside` prints them, if that is another name. */
+  readonly alias?: string;
   readonly status: 'same' | 'deleted' | 'changed';
   /** An explanation for the preview. */
   readonly note?: string | undefined;
   /** The rights that the write gives to others, or to the entry's holder, for the preview. */
   readonly effect?: string | undefined;
+  /** Replaces `effect` where that depends on the names of all entries that are written. */
+  readonly effectAmong?: (written: ReadonlySet<string>) => string | undefined;
   /** The reason why the entry can never come back. */
   readonly obstacle?: string | undefined;
   /** Whether the entry comes back only if the user gives its whole name. */

@@ -9,6 +9,7 @@ import type { Pace } from '@konsul/runtime';
 import { type State, treeOf } from '../../../../store/state.js';
 import { globalItemsOf } from '../../../global/federation/global-items.js';
 import { globalKindsOf } from '../../../global/federation/kinds.js';
+import { isUsersItem } from '../../../global/federation/replace-items.js';
 import { withoutStaged } from '../../../global/federation/staged-items.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
 import { areaTable } from '../../../links/areas/table.js';
@@ -19,6 +20,8 @@ import { restoreBlocker } from './restore-blocker.js';
 
 export interface RestoreFacts {
   readonly datacenter: string;
+  readonly clusterId: string;
+  readonly savedFederationId: string | undefined;
   readonly running: State;
   /** The state that the restore would install: the backup, adapted to the running cluster. */
   readonly restored: State;
@@ -53,14 +56,24 @@ export async function planRestore(facts: RestoreFacts, pace: Pace): Promise<Rest
     else if (isForeign(row)) foreignCount += 1;
     else countIn(notRestored, row);
   }
+  // A merge keeps only the items of runs that the datacenter's history lists. Without a history it
+  // sets all items aside, even those that equal the federation's.
+  if (globalData === 'merged' && line.length === 0) {
+    foreignCount = 0;
+    for (const { key, value } of items.items()) {
+      await pace.spend();
+      if (value !== undefined && isUsersItem(kinds, key)) foreignCount += 1;
+    }
+  }
   const others = record?.members.filter((name) => name !== datacenter) ?? [];
   return {
     datacenter,
+    clusterId: facts.clusterId,
+    backupFederation: backupFederationOf(facts),
     replaced: [...replaced.values()],
     globalData,
     notRestored: [...notRestored.values()],
     foreignCount,
-    // A merge keeps only the items of runs that the datacenter's history lists.
     isForeignMerged: globalData === 'merged' && line.length > 0,
     keptAreaCount: treeOf(running, areaTable).size,
     keptRegionCount: treeOf(running, pinTable).size,
@@ -70,6 +83,11 @@ export async function planRestore(facts: RestoreFacts, pace: Pace): Promise<Rest
     needsForce: restoreBlocker(datacenter, election) ?? '',
     ...primaryAfter(facts, globalData),
   };
+}
+
+function backupFederationOf({ savedFederationId, running }: RestoreFacts): string {
+  if (savedFederationId === undefined) return 'none';
+  return savedFederationId === roleOf(running).record?.id ? 'same' : 'other';
 }
 
 function globalDataOf({ datacenter, running, restored }: RestoreFacts): string {

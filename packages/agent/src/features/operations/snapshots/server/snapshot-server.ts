@@ -44,12 +44,14 @@ export function snapshotServer(server: ServerParts): ServerModule {
     if (reason !== undefined) throw new RequestError('INTERNAL', reason);
   };
   const plan = async (piece: RestorePiece): Promise<readonly RestorePlan[]> => {
-    const restored = await planned.rehearse(piece);
-    if (restored === undefined) return [];
+    const rehearsal = await planned.rehearse(piece);
+    if (rehearsal === undefined) return [];
     const facts = {
       datacenter: context.config.datacenter,
       running: holder.state,
-      restored,
+      clusterId: clusterId() ?? '',
+      restored: rehearsal.state,
+      savedFederationId: rehearsal.savedFederationId,
       election: federation.election,
       silent: federation.status()?.silent ?? [],
     };

@@ -54,6 +54,14 @@ interface AdaptedImage {
   readonly lowered: Readonly<Record<string, unknown>> | undefined;
 }
 
+/** The result of a restore that was only rehearsed. */
+export interface Rehearsal {
+  /** The state that would replace the present one. */
+  readonly state: State;
+  /** The id of the backup's federation, which the adapted state has lost. */
+  readonly savedFederationId: string | undefined;
+}
+
 interface Incoming {
   readonly id: string;
   readonly pieces: Uint8Array[];
@@ -98,9 +106,9 @@ export class StateImages {
   }
 
   /** Like {@link take}, but the last part only returns the state that would replace the present one. */
-  async rehearse(piece: RestorePiece): Promise<State | undefined> {
+  async rehearse(piece: RestorePiece): Promise<Rehearsal | undefined> {
     const pieces = this.#receive(piece);
-    return pieces && (await this.#adapt(pieces, piece.index)).state;
+    return pieces && (await this.#adapt(pieces, piece.index));
   }
 
   /** @returns all parts of the image, once the last one has arrived. */
@@ -159,7 +167,7 @@ export class StateImages {
   async #adapt(
     pieces: Uint8Array[],
     savedAtIndex: number,
-  ): Promise<Pick<AdaptedImage, 'lowered'> & { readonly state: State }> {
+  ): Promise<Pick<AdaptedImage, 'lowered'> & Rehearsal> {
     const { holder, formatBlocker } = this.#options;
     // Lower the indexes while an older server cannot continue above them. A refusal would leave the
     // operator without the data.
@@ -175,7 +183,7 @@ export class StateImages {
       throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
     const lowered =
       highestIndex > indexMax ? { from: highestIndex, to: indexMax, reason } : undefined;
-    return { state, lowered };
+    return { state, lowered, savedFederationId: roleOf(restored.state).record?.id };
   }
 
   async #read(
