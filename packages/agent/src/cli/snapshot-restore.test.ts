@@ -70,7 +70,6 @@ test.each([
   ['snapshot restore -global a.tgz', 'as in -global=all FILE'],
   ['backup restore -global a.tgz', 'as in -global=all FILE'],
   ['backup restore -global=acl-polcy/web a.tgz', 'did you mean acl-policy?'],
-  ['backup restore -global=all -stale a.tgz', 'takes no -stale'],
 ])('%s is refused with advice', async (line, advice) => {
   const result = await new FakeHost().run(...line.split(' '));
   expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining(advice), requests: [] });

@@ -247,7 +247,7 @@ async function refusesWhileCutOff(scene: Elected, at: string): Promise<void> {
   const heal = scene.cutOff(at);
   await scene.until(async () => (await other.ask('DELETE kv/global/a')).status === 200);
   const line = restore('-global=global -yes');
-  const stderr = expect.stringContaining('may be out of date, so nothing was compared');
+  const stderr = expect.stringMatching(/nothing was compared: .*(dc1 cannot be asked|no primary)/);
   expect(await konsul(line)).toMatchObject({ code: 1, stdout: '', stderr });
   heal();
   await scene.until(async () => (await scene.at(at).ask('GET kv/global/a')).status === 404);

@@ -1,6 +1,12 @@
 // Compares the plan of each kind of restore with the effects that the restore then has.
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
+import { restorableState } from '../../src/cli/commands/snapshot/read-image.js';
+import { federationRoleTable, versionTable } from '../../src/features/global/federation/table.js';
+import { openImage, packImage } from '../../src/features/operations/snapshots/archive.js';
+import { stateSchema } from '../../src/features/state-machine.js';
+import { encodeSnapshot } from '../../src/store/snapshot.js';
+import { StateTransaction } from '../../src/store/state-transaction.js';
 import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
 import { withBackup } from './backup-commands.js';
 import { type Elected, electedOf, VOTER, WITNESS, withElections } from './elected-federation.js';
@@ -203,23 +209,35 @@ test('the new servers of a lost datacenter return to the federation', () =>
     expect(await contentsOf(dc3)).toEqual({ ...(await contentsOf(dc1)), keys: saved['keys'] });
   }));
 
+/** Takes the federation out of a backup. Simulated datacenters always have one, even a single one. */
+async function withoutFederation(bytes: Uint8Array): Promise<Uint8Array> {
+  const image = await openImage(bytes);
+  const transaction = new StateTransaction(restorableState(image, 'a'), image.origin.index);
+  transaction.table(federationRoleTable).deletePrefix('');
+  transaction.table(versionTable).deletePrefix('');
+  const state = [...encodeSnapshot(stateSchema, transaction.commit().state)];
+  return await packImage({ origin: image.origin, state });
+}
+
 test.each([
   ['another federation', ['dc1', 'dc2'], 'dc1', false],
   ['another federation', ['dc1', 'dc2'], 'dc2', false],
   ['another federation', ['dc1', 'dc2'], 'dc1', true],
   ['no federation', ['dc1'], 'dc1', false],
   ['no federation', ['dc1'], 'dc1', true],
-])('a backup of %s (%j) at %s, elections %s', async (_, datacenters, at, hasElections) => {
+])('a backup of %s (%j) at %s, elections %s', async (origin, datacenters, at, hasElections) => {
   let bytes: Uint8Array = new Uint8Array(0);
   await inFederation({ seed: 2, datacenters }, async ({ dc1 }) => {
     await dc1.ok('PUT kv/global/foreign', 'x');
     ({ bytes } = await dc1.ask('GET snapshot'));
   });
+  if (origin === 'no federation') bytes = await withoutFederation(bytes);
   const play = async (scene: Elected): Promise<void> => {
     await scene.dc1.ok('PUT kv/global/own', 'x');
     await scene.federation.sleep(2000);
     const plan = await planOf(scene, at, bytes);
     expect(plan.Foreign).toBeGreaterThan(0);
+    expect(plan.BackupFederation).toBe(origin === 'no federation' ? 'none' : 'other');
     const { code, stderr: text } = await konsul(scene, at, bytes, 'snapshot restore');
     expect(code).toBe(0);
     expect(text).toMatch(

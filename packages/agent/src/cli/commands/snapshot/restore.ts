@@ -68,12 +68,6 @@ export function choosesGlobal({ flags }: CommandContext): boolean {
   if (isGlobal && flags.isOn('force')) {
     throw new AgentError('INVALID_USAGE', '-force is for a whole restore; -global has -overwrite');
   }
-  if (isGlobal && flags.isOn('stale')) {
-    throw new AgentError(
-      'INVALID_USAGE',
-      '-global compares with current data, so it takes no -stale',
-    );
-  }
   return isGlobal;
 }
 
