@@ -7,7 +7,7 @@ import { createClient } from '../src/index.js';
 import { CallQueue } from '../src/node/call-queue.js';
 
 /** Answers the calls of locks, and counts connections as an agent does. */
-async function startAgent() {
+async function startAgent({ isRenewing = true } = {}) {
   const holders = new Map<string, string>();
   const seen = { open: 0, peak: 0, sessionCount: 0, renewed: new Set<string>(), hangingCount: 0 };
   const answer = (response: ServerResponse, body: unknown, status = 200) =>
@@ -17,8 +17,9 @@ async function startAgent() {
     if (path === '/v1/session/create') return answer(response, { ID: `s${++seen.sessionCount}` });
     if (path.startsWith('/v1/session/renew/')) {
       seen.renewed.add(path);
-      return answer(response, [{}]);
+      return isRenewing ? answer(response, [{}]) : undefined;
     }
+    if (path.startsWith('/v1/global/')) return answer(response, null, 404);
     if (query.has('acquire') && path.includes('/hanging/')) return void seen.hangingCount++;
     if (query.has('acquire')) holders.set(path, query.get('acquire') ?? '');
     if (method === 'PUT') return answer(response, true);
@@ -52,7 +53,16 @@ test('220 locks are taken, renewed and released within the connections of one ad
   await expect.poll(() => seen.renewed.size).toBeGreaterThanOrEqual(220);
   expect(locks.filter(({ signal }) => signal.aborted)).toEqual([]);
   expect(await Promise.all(locks.map((lock) => lock.release()))).not.toContain(false);
-  expect(seen.peak).toBeLessThanOrEqual(100 + 32 + 16 + 12);
+  expect(seen.peak).toBeLessThanOrEqual(100 + 12 + 12 + 8);
+});
+
+test('renewals that hang leave the connections for 32 calls of the program', async () => {
+  const { client, seen } = await startAgent({ isRenewing: false });
+  const locks = await Promise.all(
+    Array.from({ length: 220 }, (_, at) => client.lock(`global/${at}`, { ttl: '4s' })),
+  );
+  await Promise.all(locks.map(({ signal }) => signal.aborted || once(signal, 'abort')));
+  expect(seen.peak).toBeLessThan(200 - 32);
 });
 
 test('a lock is renewed while the requests for other locks hang', async () => {
@@ -61,7 +71,7 @@ test('a lock is renewed while the requests for other locks hang', async () => {
   for (let at = 0; at < 40; at++) {
     client.lock(`hanging/${at}`, { ttl: '60s' }).catch(String);
   }
-  await expect.poll(() => seen.hangingCount).toBeGreaterThanOrEqual(12);
+  await expect.poll(() => seen.hangingCount).toBeGreaterThanOrEqual(8);
   for (const _ of [1, 2]) {
     seen.renewed.clear();
     await expect.poll(() => [...seen.renewed]).toContain(`/v1/session/renew/${lock.sessionId}`);
@@ -102,7 +112,7 @@ test('a client warns once of a high rate of renewals, and refuses no lock', asyn
   expect(warn.mock.calls).toMatchObject([[expect.any(String), { renewalsPerSecond: 1006 }]]);
 });
 
-test('a queue that moves too slowly lets renewals pass, but no releases', async () => {
+test('a queue that moves too slowly lends spare connections to renewals, but not to releases', async () => {
   vi.useFakeTimers();
   vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now());
   vi.spyOn(systemClock, 'schedule').mockImplementation((atMs, callback) => {
@@ -113,24 +123,31 @@ test('a queue that moves too slowly lets renewals pass, but no releases', async 
     vi.restoreAllMocks();
     vi.useRealTimers();
   });
-  const sent = async (kind: string) => {
-    const queue = new CallQueue(1);
+  const sent = async (kind: string, { spareCount = 20, afterMs = 790 } = {}) => {
+    const queue = new CallQueue(1, () => {
+      if (spareCount === 0) return undefined;
+      spareCount -= 1;
+      return () => spareCount++;
+    });
     const withinLimit: boolean[] = [];
     for (let at = 0; at < 20; at++) {
       void queue.run({ queue: { kind }, timeoutMs: 3000 } as never, (isWithinLimit) => {
         withinLimit.push(isWithinLimit);
-        return new Promise((resolve) => setTimeout(resolve, 100));
+        return new Promise((resolve) => setTimeout(resolve, isWithinLimit ? 100 : 50));
       });
     }
-    await vi.advanceTimersByTimeAsync(790);
+    await vi.advanceTimersByTimeAsync(afterMs);
     return withinLimit;
   };
   expect(await sent('renewal')).toEqual([...Array(8).fill(true), ...Array(12).fill(false)]);
+  const borrowedCount = async (afterMs: number) =>
+    (await sent('renewal', { spareCount: 3, afterMs })).filter((isWithin) => !isWithin).length;
+  expect([await borrowedCount(790), await borrowedCount(890)]).toEqual([3, 6]);
   expect(await sent('release')).toEqual(Array(8).fill(true));
 });
 
 test('releases go first, and a call that waits ends with its signal or its time limit', async () => {
-  const queue = new CallQueue(1);
+  const queue = new CallQueue(1, () => undefined);
   const order: string[] = [];
   const run = (name: string, request = {}) =>
     queue.run(request as never, async () => order.push(name));
@@ -142,6 +159,8 @@ test('releases go first, and a call that waits ends with its signal or its time 
   ending.abort('no need');
   await expect(aborted).rejects.toBe('no need');
   await expect(run('late', { timeoutMs: 1 })).rejects.toMatchObject({ code: 'UNREACHABLE' });
+  const release = { queue: { kind: 'release' }, timeoutMs: 1 };
+  await expect(run('without a spare', release)).rejects.toMatchObject({ code: 'UNREACHABLE' });
   finish();
   await Promise.all([hanging, ...calls]);
   await run('last');

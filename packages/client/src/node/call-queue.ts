@@ -8,22 +8,29 @@ const YIELD_MS_MAX = 10_000;
 const LOOK_MS = 500;
 /** The share of its time limit after which a renewal or a release may leave the queue. */
 const WAIT_SHARE = 0.25;
+/** The pause before such a call asks again for a spare connection. */
+const BORROW_MS = 100;
+
+/** Gives a borrowed connection back. */
+type GiveBack = () => void;
 
 /**
  * Lets a limited number of calls run at a time. Releases go first, the others in their order.
  *
- * The limit must not cost a lock. So a renewal that has waited too long is sent beyond the limit,
- * and so is a release while the calls before it hang.
+ * A renewal that has waited too long borrows a spare connection, if there is one, and so does a
+ * release while the calls before it hang.
  */
 export class CallQueue {
   readonly #countMax: number;
+  readonly #borrow: () => GiveBack | undefined;
   readonly #releases = new Set<() => void>();
   readonly #others = new Set<() => void>();
   #runningCount = 0;
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(countMax: number) {
+  constructor(countMax: number, borrow: () => GiveBack | undefined) {
     this.#countMax = countMax;
+    this.#borrow = borrow;
   }
 
   /**
@@ -36,7 +43,10 @@ export class CallQueue {
     send: (isWithinLimit: boolean) => Promise<Result>,
   ): Promise<Result> {
     if (this.#runningCount < this.#countMax) this.#runningCount += 1;
-    else if (!(await this.#untilTurn(request))) return await send(false);
+    else {
+      const giveBack = await this.#untilTurn(request);
+      if (giveBack !== undefined) return await send(false).finally(giveBack);
+    }
     try {
       const result = await send(true);
       this.#answeredAtMs = systemClock.nowMs();
@@ -56,8 +66,8 @@ export class CallQueue {
     }
   }
 
-  /** @returns true if the call takes the place of one that has ended, false if it must go without. */
-  #untilTurn({ queue, signal, timeoutMs }: HttpRequest): Promise<boolean> {
+  /** @returns undefined if the call takes the place of one that has ended, and borrows nothing. */
+  #untilTurn({ queue, signal, timeoutMs }: HttpRequest): Promise<GiveBack | undefined> {
     const kind = queue?.kind;
     const waiting = kind === 'release' ? this.#releases : this.#others;
     return new Promise((resolve, reject) => {
@@ -70,31 +80,35 @@ export class CallQueue {
       };
       const begin = (): void => {
         leave();
-        resolve(true);
+        resolve(undefined);
       };
       const fail = (error: unknown): void => {
         leave();
         reject(error);
       };
       const onAbort = (): void => fail(signal?.reason);
-      const limitFrom = (sinceMs: number): void => {
-        if (!timeoutMs) return;
-        const waitMs = kind === undefined ? timeoutMs : timeoutMs * WAIT_SHARE;
-        cancel = systemClock.schedule(sinceMs + waitMs, () => {
-          if (kind !== 'renewal' && this.#answeredAtMs > sinceMs) {
-            limitFrom(this.#answeredAtMs);
-          } else if (kind === undefined) {
-            const detail = `the call was not sent: the agent has answered none of the calls before it for ${timeoutMs} ms`;
-            fail(new ApiError('UNREACHABLE', detail));
-          } else {
-            leave();
-            resolve(false);
-          }
-        });
+      const queuedAtMs = systemClock.nowMs();
+      const look = (limitMs: number): void => {
+        const nowMs = systemClock.nowMs();
+        const movedAtMs = Math.max(queuedAtMs, this.#answeredAtMs);
+        const failAtMs = movedAtMs + limitMs;
+        const sinceMs = kind === 'renewal' ? queuedAtMs : movedAtMs;
+        const borrowAtMs = kind === undefined ? Infinity : sinceMs + limitMs * WAIT_SHARE;
+        const giveBack = nowMs >= borrowAtMs ? this.#borrow() : undefined;
+        if (giveBack !== undefined) {
+          leave();
+          resolve(giveBack);
+        } else if (nowMs >= failAtMs) {
+          const detail = `the call was not sent: the agent has answered none of the calls before it for ${limitMs} ms`;
+          fail(new ApiError('UNREACHABLE', detail));
+        } else {
+          const atMs = Math.min(failAtMs, nowMs < borrowAtMs ? borrowAtMs : nowMs + BORROW_MS);
+          cancel = systemClock.schedule(atMs, () => look(limitMs));
+        }
       };
-      limitFrom(systemClock.nowMs());
       signal?.addEventListener('abort', onAbort);
       waiting.add(begin);
+      if (timeoutMs) look(timeoutMs);
     });
   }
 }

@@ -12,7 +12,7 @@ import {
   connectionSettings,
   type TlsMaterial,
 } from './connection-settings.js';
-import { watchSlotsOf } from './watch-slots.js';
+import { type WatchSlots, watchSlotsOf } from './watch-slots.js';
 
 /** Sends requests to one agent over TCP, TLS or a Unix socket. */
 export interface HttpTransport {
@@ -38,14 +38,16 @@ const IDLE_MS_MAX = 4000;
 const KEEP_ALIVE_MS = 1000;
 const ANSWER_BYTES_MAX: number = 256 * 1024 * 1024;
 const WATCH_CONNECTION_COUNT_MAX = 100;
+/** For the first reads and the polls of watches in the agent's datacenter, which answers quickly. */
+const SHORT_READ_COUNT_MAX = 12;
 /**
- * The connections of locks and registrations. Those to the agent and the servers fit into the 200
- * beside those of watches and other calls. The primary may be far away, and its locks need no watch.
+ * The connections of locks and registrations. With those of calls, watches and short reads they are
+ * 194, and must stay below the agent's 200. Idle ones count too, since the agent sees no difference.
  */
 const QUEUED_COUNTS_MAX = {
-  agent: { renewals: 4, others: 4 },
-  servers: { renewals: 16, others: 12 },
-  primary: { renewals: 32, others: 32 },
+  agent: { renewals: 2, others: 4 },
+  servers: { renewals: 12, others: 8 },
+  primary: { renewals: 16, others: 8 },
 } as const;
 const BLOCKING = /[?&](index|hash)=/;
 const DATACENTER = /[?&]dc=([^&]*)/;
@@ -66,12 +68,14 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
   const shortReads = new Map<string, http.Agent>();
   const shortReadsOf = (target: string): http.Agent => {
     const datacenter = DATACENTER.exec(target)?.[1] ?? '';
-    const pool = shortReads.get(datacenter) ?? createPool({ maxSockets: CONNECTION_COUNT_MAX });
+    const maxSockets = datacenter === '' ? SHORT_READ_COUNT_MAX : CONNECTION_COUNT_MAX;
+    const pool = shortReads.get(datacenter) ?? createPool({ maxSockets });
     shortReads.set(datacenter, pool);
     return pool;
   };
   // Blocking queries would fill a limited pool, and background calls must not wait for a bulk write.
   const unlimited = createPool({ maxFreeSockets: CONNECTION_COUNT_MAX });
+  const slots = (): WatchSlots => watchSlotsOf(JSON.stringify(settings.place));
   // Hundreds of locks renew at the same moment. With pools of their own, no watch takes their connections.
   const queues = new Map<string, { calls: CallQueue; pool: http.Agent }>();
   const sendQueued = ({ to, kind }: QueuePlace, request: HttpRequest): Promise<HttpResponse> => {
@@ -80,7 +84,7 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
     const maxSockets = QUEUED_COUNTS_MAX[to][group];
     const name = `${to} ${group}`;
     const queue = queues.get(name) ?? {
-      calls: new CallQueue(maxSockets),
+      calls: new CallQueue(maxSockets, () => slots().tryTake(watchConnectionCountMax)),
       pool: createPool({ maxSockets }),
     };
     queues.set(name, queue);
@@ -115,8 +119,7 @@ export function openPools(options: HttpTransportOptions): HttpTransport {
     if (request.isWatch !== true)
       return await sendBy(isBackground || isBlocking ? unlimited : limited, request);
     if (!isBlocking) return await sendBy(shortReadsOf(target), request);
-    const slots = watchSlotsOf(JSON.stringify(settings.place));
-    const release = await slots.take(watchConnectionCountMax, request.signal);
+    const release = await slots().take(watchConnectionCountMax, request.signal);
     if (release !== undefined) return await sendBy(unlimited, request).finally(release);
     // On a busy machine, the polls of hundreds of locks would take the time that their renewals need.
     await queues.get('servers renewals')?.calls.untilCalm(request.signal);

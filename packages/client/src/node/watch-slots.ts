@@ -10,7 +10,10 @@ const POLL_MS_PER_WATCH = 5;
 /** By the place of the agent. The agent counts the connections of all clients of a machine together. */
 const inUse = new Map<string, WatchSlots>();
 
-/** Counts the blocking queries that watches hold open at one agent, each on its own connection. */
+/**
+ * Counts the blocking queries that watches hold open at one agent, each on its own connection.
+ * Overdue calls of locks borrow the slots that are left.
+ */
 export class WatchSlots {
   readonly #onUnused: () => void;
   #heldCount = 0;
@@ -20,15 +23,22 @@ export class WatchSlots {
     this.#onUnused = onUnused;
   }
 
+  /** @returns a function that frees the slot, or undefined if none is left. */
+  tryTake(countMax: number): (() => void) | undefined {
+    if (this.#heldCount >= countMax) {
+      this.#endIfUnused();
+      return undefined;
+    }
+    this.#heldCount += 1;
+    return () => {
+      this.#heldCount -= 1;
+      this.#endIfUnused();
+    };
+  }
+
   /** @returns a function that frees the slot, or undefined after a pause: the watch must then poll. */
   async take(countMax: number, signal: AbortSignal | undefined): Promise<(() => void) | undefined> {
-    if (this.#heldCount < countMax) {
-      this.#heldCount += 1;
-      return () => {
-        this.#heldCount -= 1;
-        this.#endIfUnused();
-      };
-    }
+    if (this.#heldCount < countMax) return this.tryTake(countMax);
     this.#pausingCount += 1;
     const pauseMs = Math.min(POLL_MS_MIN + this.#pausingCount * POLL_MS_PER_WATCH, POLL_MS_MAX);
     const atMs = systemClock.nowMs() + pauseMs;
@@ -43,7 +53,7 @@ export class WatchSlots {
   }
 }
 
-/** The slots of this process at an agent. Call `take` at once, since unused slots are forgotten. */
+/** The slots of this process at an agent. Take one at once, since unused slots are forgotten. */
 export function watchSlotsOf(place: string): WatchSlots {
   const slots = inUse.get(place) ?? new WatchSlots(() => inUse.delete(place));
   inUse.set(place, slots);
