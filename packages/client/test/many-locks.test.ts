@@ -7,7 +7,8 @@ import { createClient } from '../src/index.js';
 import { CallQueue } from '../src/node/call-queue.js';
 
 /** Answers the calls of locks, and counts connections as an agent does. */
-async function startAgent({ isRenewing = true } = {}) {
+async function startAgent() {
+  const agent = { isRenewing: true };
   const holders = new Map<string, string>();
   const seen = { open: 0, peak: 0, sessionCount: 0, renewed: new Set<string>(), hangingCount: 0 };
   const answer = (response: ServerResponse, body: unknown, status = 200) =>
@@ -17,7 +18,7 @@ async function startAgent({ isRenewing = true } = {}) {
     if (path === '/v1/session/create') return answer(response, { ID: `s${++seen.sessionCount}` });
     if (path.startsWith('/v1/session/renew/')) {
       seen.renewed.add(path);
-      return isRenewing ? answer(response, [{}]) : undefined;
+      return agent.isRenewing ? answer(response, [{}]) : undefined;
     }
     if (path.startsWith('/v1/global/')) return answer(response, null, 404);
     if (query.has('acquire') && path.includes('/hanging/')) return void seen.hangingCount++;
@@ -42,7 +43,7 @@ async function startAgent({ isRenewing = true } = {}) {
     await client.close();
     server.close().closeAllConnections();
   });
-  return { client, seen };
+  return { client, seen, agent };
 }
 
 test('220 locks are taken, renewed and released within the connections of one address', async () => {
@@ -57,10 +58,11 @@ test('220 locks are taken, renewed and released within the connections of one ad
 });
 
 test('renewals that hang leave the connections for 32 calls of the program', async () => {
-  const { client, seen } = await startAgent({ isRenewing: false });
+  const { client, seen, agent } = await startAgent();
   const locks = await Promise.all(
-    Array.from({ length: 220 }, (_, at) => client.lock(`global/${at}`, { ttl: '4s' })),
+    Array.from({ length: 220 }, (_, at) => client.lock(`global/${at}`)),
   );
+  agent.isRenewing = false;
   await Promise.all(locks.map(({ signal }) => signal.aborted || once(signal, 'abort')));
   expect(seen.peak).toBeLessThan(200 - 32);
 });
