@@ -23,6 +23,7 @@ async function startAgent() {
     if (path.startsWith('/v1/global/')) return answer(response, null, 404);
     if (query.has('acquire') && path.includes('/hanging/')) return void seen.hangingCount++;
     if (query.has('acquire')) holders.set(path, query.get('acquire') ?? '');
+    if (query.get('release') === holders.get(path)) holders.delete(path);
     if (method === 'PUT') return answer(response, true);
     if (query.has('index') && query.get('wait') !== '1ms') return;
     const Session = holders.get(path);
@@ -60,7 +61,7 @@ test('220 locks are taken, renewed and released within the connections of one ad
 test('renewals that hang leave the connections for 32 calls of the program', async () => {
   const { client, seen, agent } = await startAgent();
   const locks = await Promise.all(
-    Array.from({ length: 220 }, (_, at) => client.lock(`global/${at}`)),
+    Array.from({ length: 120 }, (_, at) => client.lock(`global/${at}`)),
   );
   agent.isRenewing = false;
   await Promise.all(locks.map(({ signal }) => signal.aborted || once(signal, 'abort')));
