@@ -80,6 +80,11 @@ test('a service that has only a proxy needs no name in DNS', () =>
     await register('side', { Kind: 'connect-proxy', Proxy: { DestinationServiceName: 'api' } });
     const { Working, Causes } = await explain('api');
     expect([Working, Causes.filter(({ Cause }) => Cause.startsWith('dns'))]).toEqual([true, []]);
+    expect(await explain('api?dial')).toMatchObject({
+      Working: false,
+      Headline: 'api does not work',
+      Causes: [{ Cause: 'instance-unreachable' }],
+    });
   }));
 
 test('a service in the mesh is judged and dialled by the proxies that its callers get', () =>
@@ -96,8 +101,20 @@ test('a service in the mesh is judged and dialled by the proxies that its caller
     expect((await explain('pay.service.consul?dial')).Working).toBe(false);
     await resolver('pay', { Redirect: { Service: 'plain' } });
     expect((await explain('pay')).Headline).toBe('pay does not work through the service mesh');
+    await Promise.all([register('spare'), proxy('spare')]);
+    await resolver('plain', { Failover: { '*': { Service: 'spare' } } });
+    expect((await explain('pay')).Working).toBe(true);
+    await resolver('plain', { ConnectTimeout: '5s' });
     await proxy('plain');
     expect((await explain('pay')).Working).toBe(true);
+  }));
+
+test('healthy instances with a loopback address cause no failover', () =>
+  inFederation(ONE, async (scenario) => {
+    const { register, resolver, outcome } = toolsOf(scenario);
+    await Promise.all([register('db', { Address: '127.0.0.1' }), register('spare')]);
+    await resolver('db', { Failover: { '*': { Service: 'spare' } } });
+    expect(await outcome('db')).toEqual(['db does not work', 'critical', 'address-loopback']);
   }));
 
 test('a name that only a resolver has is judged by its target', () =>

@@ -22,7 +22,7 @@ const COUNTED_MAX = 64;
 export interface Resolution {
   /**
    * - `found`: the place has a working instance.
-   * - `empty`: neither it nor any failover target has one.
+   * - `empty`: it has none, and no failover leads to one.
    * - `remote`: it lies in another datacenter, whose instances this one does not know.
    */
   readonly outcome: string;
@@ -33,7 +33,7 @@ export interface Resolution {
   readonly datacenter: string;
   /** The working instances there, up to a limit. */
   readonly workingCount: number;
-  /** Whether the service is in the mesh, while that place has no working proxy. */
+  /** Whether the service is in the mesh, while none of its targets has a working proxy. */
   readonly lacksProxy: boolean;
 }
 
@@ -52,11 +52,14 @@ export function* resolutionOf(
   const isOwn = (target: Target): boolean => foldCase(target.service) === foldCase(service);
   for (const target of targets) {
     if (target.datacenter !== '') return resolved('remote', target);
-    const workingCount = yield* countWorking(state, target, instancesOfService);
-    if (workingCount === 0) continue;
-    if (workingCount === undefined || isOwn(target)) return undefined;
-    const lacksProxy =
-      isInMesh(state, service) && (yield* countWorking(state, target, meshInstancesOf)) === 0;
+    const counted = yield* countWorking(state, target, instancesOfService);
+    if (counted === undefined) return undefined;
+    // DNS does not fail over from healthy instances, even if all have a loopback address.
+    if (!counted.isAnyHealthy) continue;
+    const { workingCount } = counted;
+    if (isOwn(target) && (workingCount > 0 || target.subset === '')) return undefined;
+    if (workingCount === 0) return resolved('empty', target);
+    const lacksProxy = isInMesh(state, service) && !(yield* mayHaveProxy(state, targets));
     return { ...resolved('found', target), workingCount, lacksProxy };
   }
   const [first] = targets;
@@ -105,12 +108,25 @@ function resolverOf(state: State, service: string): ResolverEntry | undefined {
   return entry && (canonicalContent(KIND, entry.content) as ResolverEntry);
 }
 
+/** The mesh fails over on its own, so its callers may get another target than those of DNS. */
+function* mayHaveProxy(
+  state: State,
+  targets: readonly Target[],
+): Generator<typeof filteredOut, boolean> {
+  for (const target of targets) {
+    if (target.datacenter !== '') return true;
+    const counted = yield* countWorking(state, target, meshInstancesOf);
+    if (counted === undefined || counted.isAnyHealthy) return counted?.workingCount !== 0;
+  }
+  return false;
+}
+
 /** Counts up to {@link COUNTED_MAX}. @returns undefined if a server cannot apply the subset. */
 function* countWorking(
   state: State,
   { service, subset }: Target,
   find: typeof instancesOfService,
-): Generator<typeof filteredOut, number | undefined> {
+): Generator<typeof filteredOut, { workingCount: number; isAnyHealthy: boolean } | undefined> {
   let rule: SubsetRule | undefined;
   try {
     rule = subset === '' ? undefined : subsetRule(resolverOf(state, service), subset);
@@ -119,12 +135,14 @@ function* countWorking(
   }
   const mayBeOnLoopback = find === instancesOfService && isInMesh(state, service);
   let isShared: boolean | undefined;
+  let isAnyHealthy = false;
   let count = 0;
   for (const health of withChecks(state, find(state, { service }, ignoredWatches).value)) {
     yield filteredOut;
     if (health === filteredOut || worstOf(health.checks) === 'critical') continue;
     if (rule !== undefined && isTooCostly(rule, health)) return undefined;
     if (rule?.matches(health) === false) continue;
+    isAnyHealthy = true;
     if (isLoopback(health.service.address) && !mayBeOnLoopback) {
       isShared ??= yield* hasSeveralMachines(state);
       if (isShared) continue;
@@ -132,5 +150,5 @@ function* countWorking(
     count += 1;
     if (count === COUNTED_MAX) break;
   }
-  return count;
+  return { workingCount: count, isAnyHealthy };
 }

@@ -107,12 +107,13 @@ async function lookUp(
   const { kinds, isWorking, otherPort, verdicts } = explanation;
   const hasInstance = isWorking || verdicts.some(isHiddenFromDns);
   const isAway = isElsewhere(explanation);
+  const isOnlyInMesh = verdicts[0]?.state === ONLY_IN_MESH;
   const isFollowed =
     lookup.dnsName === undefined
-      ? kinds.includes('service') && !isAway && verdicts[0]?.state !== ONLY_IN_MESH
+      ? kinds.includes('service') && !isAway && (lookup.isDialling || !isOnlyInMesh)
       : kinds.includes('service') || kinds.includes('node');
   return hasInstance && isFollowed
-    ? await followLookup(inquiry, { ...lookup, isElsewhere: isAway, otherPort })
+    ? await followLookup(inquiry, { ...lookup, isElsewhere: isAway, isOnlyInMesh, otherPort })
     : {};
 }
 

@@ -20,6 +20,8 @@ export interface Lookup {
   readonly isDialling: boolean;
   /** Whether only other datacenters have the service. */
   readonly isElsewhere: boolean;
+  /** Whether the service has only proxies, so that its plain name is meant to have no answer. */
+  readonly isOnlyInMesh: boolean;
   /** The servers' note about a port that no check probes. */
   readonly otherPort: string | undefined;
 }
@@ -45,7 +47,7 @@ export async function followLookup(inquiry: Inquiry, lookup: Lookup): Promise<Ev
 }
 
 async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promise<Evidence> {
-  const { dnsName, isDialling, isElsewhere, otherPort } = lookup;
+  const { dnsName, isDialling, isElsewhere, isOnlyInMesh, otherPort } = lookup;
   const { context, name } = inquiry;
   const { config, local } = context;
   const hasDns = local.dns.isOn;
@@ -64,7 +66,7 @@ async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promi
         dnsName === undefined ? await proxiesOr(inquiry, host, instances) : instances,
       )
     : undialled(instances, otherPort);
-  if (!hasDns && dnsName === undefined) return dialled;
+  if ((!hasDns || isOnlyInMesh) && dnsName === undefined) return dialled;
   const cause = hasDns
     ? dnsCause(inquiry, host, trials, isElsewhere)
     : lookupCause('dns-off', config.nodeName, 'ports.dns is turned off');
