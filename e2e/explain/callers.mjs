@@ -25,7 +25,8 @@ export async function callers(directory, judge) {
   await server.put('/v1/config', { Kind: 'service-resolver', Name: 'pay', Redirect });
   await gone.stop('SIGKILL');
   const isDown = async () => {
-    assert.equal((await server.get('/v1/internal/explain/shy')).Headline, 'shy does not work');
+    const { Working, Causes } = await server.get('/v1/internal/explain/shy');
+    assert.deepEqual([Working, Causes[0]?.Cause], [false, 'listens-on-loopback']);
     assert.equal((await server.get('/v1/health/state/critical')).length, 1);
   };
   await eventually('the loopback listener and the dead node are noticed', isDown, LOOK_MS);

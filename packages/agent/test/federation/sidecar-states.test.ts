@@ -7,7 +7,9 @@ const PROXY = 'web-sidecar-proxy';
 const HEARTBEAT = `PUT agent/sidecar/${PROXY}`;
 const passing = (CheckID: string) => ({ CheckID, Name: CheckID, TTL: '24h', Status: 'passing' });
 const WEB = {
-  ...{ Name: 'web', Port: 80, Check: passing('web') },
+  Name: 'web',
+  Port: 80,
+  Check: passing('web'),
   Connect: { SidecarService: { Check: passing('proxy') } },
 };
 
@@ -17,7 +19,8 @@ async function prepare({ federation, dc1 }: Scenario) {
     const token = await dc1.ok<{ AccessorID: string; SecretID: string }>('PUT acl/token', body);
     const calls = dc1.as(token.SecretID);
     return {
-      ...{ calls, secret: token.SecretID },
+      calls,
+      secret: token.SecretID,
       end: () => dc1.ok(`DELETE acl/token/${token.AccessorID}`),
       /** Calls as a built-in proxy does, for longer than the agent remembers a token. */
       async run(durationMs = 40_000) {
@@ -39,7 +42,13 @@ async function prepare({ federation, dc1 }: Scenario) {
   const atServer = async <Answer>(path: string) =>
     (await server.request('GET', `/v1/${path}`)).json() as Answer;
   return {
-    ...{ federation, dc1, agent, first, newToken, atServer, server },
+    federation,
+    dc1,
+    agent,
+    first,
+    newToken,
+    atServer,
+    server,
     state: async () => (await atServer<api.InstanceSidecar[]>('internal/sidecars/web'))[0],
     /** The lengths of the lists of the mesh and of the service, by HTTP and by DNS. */
     lists: async () => [

@@ -45,7 +45,9 @@ export function resourceOf<Type extends ResourceType>(
 export function responseFrame({ type, nonce, resources }: Delivery, mark = ''): Buffer {
   const typeUrl = urlOf(type);
   const response: Message<'Response'> = {
-    ...{ versionInfo: nonce + mark, typeUrl, nonce },
+    versionInfo: nonce + mark,
+    typeUrl,
+    nonce,
     resources: resources.map(({ bytes }) => ({ typeUrl, value: bytes })),
   };
   const body = encode('Response', response);
