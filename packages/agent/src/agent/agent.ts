@@ -166,7 +166,12 @@ class RunningAgent implements AgentRun {
     const sidecars = new SidecarStates({ local, clock, logger, dataDirectory });
     const wan = member instanceof Server ? member.wan : undefined;
     const shown = createLocalAgent(this.#context, this.#options, {
-      ...{ member, router, local, requester, servedLeaves, sidecars },
+      member,
+      router,
+      local,
+      requester,
+      servedLeaves,
+      sidecars,
       prober: new Prober({ ...transport, context: this.#context, lan: member.lan, wan }),
       leave: () => this.#leaveOnRequest(member),
       reload: (options) => this.#reloadAnew(options),
