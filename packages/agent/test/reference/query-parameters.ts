@@ -75,7 +75,8 @@ export const ownParameters: Readonly<Record<string, string>> = {
   renew: 'Start the TTL of a global lock again, if this holder has it.',
   'replace-existing-checks': 'Remove checks of the service that are missing in the body.',
   role: 'Only tokens with the role of this id.',
-  search: 'Only keys that contain this text, or instances that match this search of the web interface, in any letter case.',
+  search:
+    'Only keys that contain this text, or instances that match this search of the web interface, in any letter case.',
   segment: 'Only this network segment.',
   separator:
     'Cut each key after the first occurrence of this text that follows the prefix, and list equal results once.',
