@@ -49,8 +49,7 @@ class Caller {
     sent.end(typeof body === 'object' && !Buffer.isBuffer(body) ? JSON.stringify(body) : body);
     const [response] = await once(sent, 'response');
     const isStream = path.startsWith('agent/monitor');
-    const bytes = isStream ? (await once(response, 'data'))[0] : await buffer(response);
-    if (isStream) response.destroy();
+    const bytes = isStream ? await startOfLog(response) : await buffer(response);
     const { statusCode: status, headers } = response;
     const text = String(bytes);
     const contentType = headers['content-type'];
@@ -268,4 +267,14 @@ export class Fleet {
     this.connections?.destroy();
     await Promise.all(this.agents.map((agent) => agent.stop('SIGKILL')));
   }
+}
+
+/** Reads a stream of the log up to its first INFO line, which a warning of the start may precede. */
+async function startOfLog(response) {
+  const chunks = [];
+  for await (const chunk of response) {
+    chunks.push(chunk);
+    if (Buffer.concat(chunks).includes('[INFO]')) break;
+  }
+  return Buffer.concat(chunks);
 }
