@@ -3,42 +3,20 @@ on:
   push: { branches: [main] }
   pull_request:
   workflow_call:
+    inputs:
+      nodes: { description: "The versions of Node, as a list in JSON.", type: string, required: true }
+permissions: { contents: read }
 jobs:
   check:
     runs-on: ubuntu-latest
+    timeout-minutes: 90
     strategy:
       fail-fast: false
-      matrix: { node: [20, 22, 24, 26] }
+      matrix:
+        node: ${{ fromJSON(inputs.nodes || '[20, 22, 24, 26]') }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with: { node-version: "${{ matrix.node }}", cache: npm }
-      - run: .ci/run
-  macos:
-    runs-on: macos-latest
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with: { node-version: 24, cache: npm }
-      - run: npm start -- -once
-      - run: npm test
-      - run: npm run e2e -- slow
-      - run: npm run e2e -- federations
-  windows:
-    runs-on: windows-latest
-    timeout-minutes: 30
-    # PowerShell would take the `--` away from npm.
-    defaults: { run: { shell: cmd } }
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with: { node-version: 24, cache: npm }
-      - run: npm start -- -once
-      # The tests of the other packages need `sh`, Unix sockets or the modes of files.
-      - run: >-
-          npm test -- packages/swim packages/rpc packages/raft packages/replicator
-          packages/federation-router packages/area-transport packages/cluster packages/discovery
-      - run: >-
-          npm run e2e -- slow packages/swim packages/rpc packages/raft packages/replicator
-          packages/federation-router packages/area-transport packages/cluster packages/discovery
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/linux
+        with: { node: "${{ matrix.node }}" }
+      # Root installs the real peers, and runs the tests of containers and of the owners of files.
+      - run: sudo --preserve-env=PATH .ci/without-skips .ci/run

@@ -2,87 +2,86 @@ name: nightly
 on:
   schedule: [{ cron: "17 2 * * *" }]
   workflow_dispatch:
+permissions: { contents: read }
 jobs:
+  # Each test is a job of its own, so that one failure hides no other. A matrix has 256 jobs at most.
   long:
     runs-on: ubuntu-latest
-    timeout-minutes: 350
+    timeout-minutes: 120
     strategy:
       fail-fast: false
-      # The oldest version that Konsul supports, and the two newest with long-term support.
-      matrix: { node: [20, 24, 26] }
+      matrix:
+        # The oldest version that Konsul supports, and the two newest with long-term support.
+        node: [20, 24, 26]
+        test:
+          - PROPERTY_SEED=random READY_RUNS=2000 npx vitest run .property.test
+          - KILL_COUNT=20 npm run e2e -- processes test/cluster/durability
+          - CLOSING=1 npm run e2e -- processes test/cluster/closing
+          - ROTATIONS=4 npm run e2e -- processes test/cluster/rotations
+          - npm run sim
+          - npm run sim:deep -w packages/raft
+          - npm run sim:federation -- --seeds 300
+          - npm run sim:federation -- --seeds 30 --shape large
+          - npm run sim:federation -- --seeds 300 --shape elections
+          - npm run sim:federation -- --seeds 200 --shape discovery
+          - npm run sim:federation -- --mistakes
+          - npm run fuzz
+          - npm run raft-kv:faults
+          - npm run e2e -- soak
+          - npm run e2e -- upgrade
+          - npm run e2e -- upgrade --from 3eae0e35
+          - npm run e2e -- upgrade --from fb859ea
+          - npm run e2e -- traffic-upgrade
+          - npm run e2e -- cut-off
+          - npm run e2e -- ipv6
+          - npm run e2e -- cluster
+          - npm run e2e -- serving
+          - npm run e2e -- election
+          - npm run e2e -- envoy
+          - npm run e2e -- fleet
+          - npm run e2e -- failover
+          - npm run e2e -- failover --witness
+          - npm run e2e -- failover --calm
+          - npm run e2e -- roots
+          - npm run e2e -- failover-upgrade
+          - npm run e2e -- global-lock
+          - npm run e2e -- global-lock --mixed
+          - ALL_TRIES=1 npx vitest run test/rollouts/thirteen
+          - npm run e2e -- rollout
+          - npm run e2e -- rollout-upgrade
+          - npm run e2e -- mixed-federation
+          - npm run e2e -- mixed-federation --from 3eae0e35
+          - npm run e2e -- mixed-federation --from 5c0f5d65
+          - npm run e2e -- mixed-lists
+          - npm run e2e -- explain
+          - npm run e2e -- gateway
+          - npm run e2e -- topology
+          - npm run e2e -- restore
+          - npm run e2e -- restore-global
+          - npm run e2e -- zones
+          - npm run e2e -- authorities
+          - npm run e2e -- history
+          - npm run e2e -- large-values
+          - npm run e2e -- catalogue
+          - npm run e2e -- churn
+          - npm run e2e -- demo
+          - npm run e2e -- full-heap
+          - npm run e2e -- generated-clients
+          - npm run e2e -- long-life
+          - npm run e2e -- publish
+          - sudo --preserve-env=PATH npm run e2e -- runtimes
+          - sudo --preserve-env=PATH npm run peers-test
+          - sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
+          - sudo --preserve-env=PATH node interop/consul-dashboard.mjs
+          - sudo --preserve-env=PATH npm run e2e -- move-from-consul
+          - sudo --preserve-env=PATH npm run e2e -- move-federation
+          - sudo --preserve-env=PATH npm run e2e -- move-link
+          - sudo --preserve-env=PATH npm run e2e -- backup-store
+          - sudo --preserve-env=PATH bash interop/run-debian.sh --tools
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
-      - uses: actions/setup-node@v4
-        with: { node-version: "${{ matrix.node }}", cache: npm }
+      - uses: ./.github/actions/linux
+        with: { node: "${{ matrix.node }}" }
       - run: node tools/prepare-tests.mjs
-      - run: npx vitest run .property.test
-        env: { PROPERTY_SEED: random, READY_RUNS: 2000 }
-      - run: npm run e2e -- processes test/cluster/durability
-        env: { KILL_COUNT: 20 }
-      - run: npm run e2e -- processes test/cluster/closing
-        env: { CLOSING: 1 }
-      - run: npm run e2e -- processes test/cluster/rotations
-        env: { ROTATIONS: 4 }
-      - run: npm run sim
-      - run: npm run sim:deep -w packages/raft
-      - run: npm run sim:federation -- --seeds 300
-      - run: npm run sim:federation -- --seeds 30 --shape large
-      - run: npm run sim:federation -- --seeds 300 --shape elections
-      - run: npm run sim:federation -- --seeds 200 --shape discovery
-      - run: npm run sim:federation -- --mistakes
-      - run: npm run fuzz
-      - run: npm run raft-kv:faults
-      - run: npm run e2e -- soak
-      - run: npm run e2e -- upgrade
-      - run: npm run e2e -- upgrade --from 3eae0e35
-      - run: npm run e2e -- upgrade --from fb859ea
-      - run: npm run e2e -- traffic-upgrade
-      - run: npm run e2e -- cut-off
-      - run: npm run e2e -- ipv6
-      - run: npm run e2e -- cluster
-      - run: npm run e2e -- serving
-      - run: npm run e2e -- election
-      - run: sudo apt-get install -y nftables && npm run e2e -- envoy
-      - run: npm run e2e -- fleet
-      - run: npm run e2e -- failover
-      - run: npm run e2e -- failover --witness
-      - run: npm run e2e -- failover --calm
-      - run: npm run e2e -- roots
-      - run: npm run e2e -- failover-upgrade
-      - run: npm run e2e -- global-lock
-      - run: npm run e2e -- global-lock --mixed
-      - run: npx vitest run test/rollouts/thirteen
-        env: { ALL_TRIES: 1 }
-      - run: npm run e2e -- rollout
-      - run: npm run e2e -- rollout-upgrade
-      - run: npm run e2e -- mixed-federation
-      - run: npm run e2e -- mixed-federation --from 3eae0e35
-      - run: npm run e2e -- mixed-federation --from 5c0f5d65
-      - run: npm run e2e -- mixed-lists
-      - run: npm run e2e -- explain
-      - run: sudo apt-get install -y nftables && npm run e2e -- gateway
-      - run: npm run e2e -- topology
-      - run: npm run e2e -- restore
-      - run: npm run e2e -- restore-global
-      - run: npm run e2e -- zones
-      - run: npm run e2e -- authorities
-      - run: npm run e2e -- history
-      - run: npm run e2e -- large-values
-      - run: npm run e2e -- catalogue
-      - run: npm run e2e -- churn
-      - run: npm run e2e -- demo
-      - run: npm run e2e -- full-heap
-      - run: npm run e2e -- generated-clients
-      - run: npm run e2e -- long-life
-      - run: npm run e2e -- publish
-      - run: sudo --preserve-env=PATH npm run e2e -- runtimes
-      - run: sudo apt-get install -y containernetworking-plugins iptables
-      - run: sudo --preserve-env=PATH npm run peers-test
-      - run: sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
-      - run: sudo --preserve-env=PATH node interop/consul-dashboard.mjs
-      - run: sudo --preserve-env=PATH npm run e2e -- move-from-consul
-      - run: sudo --preserve-env=PATH npm run e2e -- move-federation
-      - run: sudo --preserve-env=PATH npm run e2e -- move-link
-      - run: sudo --preserve-env=PATH npm run e2e -- backup-store
-      - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools
+      - run: .ci/without-skips env ${{ matrix.test }}

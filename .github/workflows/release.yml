@@ -1,4 +1,4 @@
-# Publishes the @konsul/* packages when a tag such as v1.2.3 is pushed. See CONTRIBUTING.md.
+# Publishes the @konsul/* packages when a tag such as v1.2.3 is pushed. See docs/releasing.md.
 name: release
 on:
   push: { tags: ["v*"] }
@@ -7,6 +7,7 @@ concurrency: release
 jobs:
   check:
     uses: ./.github/workflows/ci.yml
+    with: { nodes: "[24]" }
   publish:
     needs: check
     runs-on: ubuntu-latest
@@ -14,9 +15,9 @@ jobs:
     # The registry trusts this file's identity token, which also signs the provenance.
     permissions: { contents: read, id-token: write }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         # Trusted publishing needs npm 11.5.1, which the first releases of Node 24 lack.
         with: { node-version: 24, check-latest: true }
       - name: The tag names the version

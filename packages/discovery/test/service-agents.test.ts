@@ -93,12 +93,14 @@ describe.each(Object.entries(CALLERS))('%s', (name, create) => {
   });
 
   // got ends its request without the signal's reason.
-  test.skipIf(name === 'got')('a signal that times out is a failure', async () => {
-    list(hanging.port, a.port);
-    await using caller = create(options());
-    const sent = () => abortOnArrival(new DOMException('too late', 'TimeoutError'));
-    expect(await askOften(caller, 6, sent)).toEqual([...Array(5).fill('error'), 'a']);
-  });
+  if (name !== 'got') {
+    test('a signal that times out is a failure', async () => {
+      list(hanging.port, a.port);
+      await using caller = create(options());
+      const sent = () => abortOnArrival(new DOMException('too late', 'TimeoutError'));
+      expect(await askOften(caller, 6, sent)).toEqual([...Array(5).fill('error'), 'a']);
+    });
+  }
 
   test('TLS checks the name of the service, and a silent handshake is passed over', async () => {
     const { certificatePem: cert, privateKeyPem: key } = issued;
