@@ -69,7 +69,7 @@ function refuseNewPackages(npm) {
   if (missing.length === 0) return;
   throw new Error(
     `The registry lacks ${missing.join(', ')}, and trusted publishing cannot create a package. ` +
-      'Nothing was published. See "The first release of a package" in CONTRIBUTING.md.',
+      'Nothing was published. See "The first release of a package" in docs/releasing.md.',
   );
 }
 
