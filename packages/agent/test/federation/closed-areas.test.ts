@@ -10,13 +10,18 @@ beforeEach(needsMoreAddresses);
 stopAgentsAfterEach();
 
 const JOIN_TOKEN = '0e6f3c1a-7d55-4b8e-8a31-6c2f9d4b7e02';
+const FIRST_TOKEN = '3c9a7e52-1b64-4f0d-b7a8-52e0d6c1f943';
 const [OLD_KEY, NEW_KEY] = ['a', 'b'].map((fill) => Buffer.alloc(32, fill).toString('base64'));
 
 /** Starts the only server of dc1, dc2 and so on, with access control and encrypted gossip. */
-async function closedServer(number: number, more = 'primary_datacenter = "dc1"'): Promise<Caller> {
+async function closedServer(
+  number: number,
+  more = 'primary_datacenter = "dc1"',
+  first = ROOT,
+): Promise<Caller> {
   const hcl = `encrypt = "${OLD_KEY}"
     acl { enabled = true, default_policy = "deny" }
-    acl { tokens { initial_management = "${ROOT}", replication = "${ROOT}", agent = "${ROOT}" } }
+    acl { tokens { initial_management = "${first}", replication = "${ROOT}", agent = "${ROOT}" } }
     ${more}`;
   return new Caller(await start({ host: `127.0.36.${number}`, datacenter: `dc${number}`, hcl }));
 }
@@ -48,7 +53,11 @@ async function federate(primary: Caller, ...secondaries: Caller[]): Promise<void
 }
 
 test('a secondary without tokens is linked by its management token, and by no other', async () => {
-  const [dc1, dc2] = [await closedServer(1), await closedServer(2)];
+  // The primary has a first token of its own, since its leader would create a deleted one again.
+  const [dc1, dc2] = [await closedServer(1, undefined, FIRST_TOKEN), await closedServer(2)];
+  const manager = new Caller(dc1.agent, FIRST_TOKEN);
+  const root = { SecretID: ROOT, Policies: [{ Name: 'global-management' }] };
+  await eventually(() => manager.ok('PUT acl/token', root));
   const notReady = { status: 500, text: expect.stringContaining('yet to set up access control') };
   await eventually(() => dc2.ok('GET operator/area'));
   expect(await dc2.ask('GET snapshot/check')).toMatchObject({ status: 200 });
@@ -82,8 +91,7 @@ test('a secondary without tokens is linked by its management token, and by no ot
 
   // The secret in the server's file is worth nothing once the primary has deleted its token.
   const { AccessorID } = await dc1.ok<{ AccessorID: string }>('GET acl/token/self');
-  const { SecretID } = await dc1.tokenWith('managers', 'acl = "write"');
-  await new Caller(dc1.agent, SecretID).ok(`DELETE acl/token/${AccessorID}`);
+  await manager.ok(`DELETE acl/token/${AccessorID}`);
   await eventually(async () => expect((await dc2.ask('GET operator/area')).status).toBe(403));
 });
 
