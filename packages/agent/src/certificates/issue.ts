@@ -17,6 +17,8 @@ export interface AlternativeNames {
 export interface CertificateForm {
   /** The common name of the subject. */
   readonly commonName: string;
+  /** The organisational unit of the subject. Default: none. */
+  readonly unit?: string;
   readonly names?: AlternativeNames;
   /** The serial number in hexadecimal. Default: a random number. */
   readonly serial?: string;
@@ -29,6 +31,8 @@ export interface CertificateForm {
   readonly use: 'authority' | 'peer' | 'none';
   /** For an authority: the DNS domains that its certificates may name. Default: all. */
   readonly permittedDomains?: readonly string[];
+  /** For an authority: how many authorities may be below it. Default: any number. */
+  readonly pathLength?: number;
 }
 
 /** The key and certificate that sign another certificate. */
@@ -49,7 +53,8 @@ export async function issueCertificate(
   publicKeyPem: string,
   signer: Signer,
 ): Promise<string> {
-  const subject = [{ CN: [form.commonName] }];
+  const unit = form.unit === undefined ? [] : [{ OU: [form.unit] }];
+  const subject = [...unit, { CN: [form.commonName] }];
   const keyId = await x509.SubjectKeyIdentifierExtension.create(new x509.PublicKey(publicKeyPem));
   return await sign({ form, subject, publicKeyPem, signer, further: [keyId] });
 }
@@ -143,6 +148,7 @@ function extensionsOf({
   use,
   names = {},
   permittedDomains = [],
+  pathLength,
 }: CertificateForm): x509.Extension[] {
   const { dns = [], ips = [], uris = [] } = names;
   const all = [
@@ -154,7 +160,7 @@ function extensionsOf({
   return [
     ...(all.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(all)]),
     ...(permittedDomains.length === 0 ? [] : [permitDomains(permittedDomains)]),
-    new x509.BasicConstraintsExtension(use === 'authority', undefined, true),
+    new x509.BasicConstraintsExtension(use === 'authority', pathLength, true),
     new x509.KeyUsagesExtension(
       digitalSignature | (use === 'authority' ? keyCertSign | cRLSign : keyEncipherment),
       true,

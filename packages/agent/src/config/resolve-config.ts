@@ -12,6 +12,7 @@ import { dottedNameProblem } from './dns-name.js';
 import type { Findings } from './findings.js';
 import { type ResolvedAddresses, resolveAddresses } from './resolve-addresses.js';
 import { resolveTls } from './resolve-tls.js';
+import { checkPlace } from './security-file.js';
 import type { SecurityFile } from './security-file-fields.js';
 import type { PerformanceSettings } from './server-settings.js';
 import type { AgentSettings } from './settings.js';
@@ -34,6 +35,7 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
   const { host, names, findings, security } = options;
   crossCheck(settings, findings);
   checkDataDirectory(settings, findings);
+  checkPlace(settings, security, findings);
   const nodeName = settings.nodeName ?? host.hostname();
   const dnsProblem = dottedNameProblem(nodeName);
   if (dnsProblem !== undefined) {

@@ -41,7 +41,7 @@ const keyProblem =
 describe('a damaged field is reported in one line, with the reason', () => {
   const cut = (pem: string): string => pem.replace(/\n[^\n]+\n(?=-----END)/, '\n');
   test.each<[string, (file: SecurityFile) => object, string]>([
-    ['format', () => ({ format: 2 }), 'format must be 1, the only format that this version reads'],
+    ['format', () => ({ format: 3 }), 'format must be 1 or 2, the formats that this version reads'],
     ['role', () => ({ role: 'agent' }), 'role must be "server" or "client"'],
     [
       'gossip key',

@@ -1,5 +1,7 @@
 import { AgentError } from '../errors.js';
+import type { AclTokenSettings } from './access-settings.js';
 import type { ConfigHost } from './config-host.js';
+import type { Findings } from './findings.js';
 import { parseJsonDocument } from './json-document.js';
 import type { Fragment } from './schema/section.js';
 import { readFields, type SecurityFile } from './security-file-fields.js';
@@ -86,7 +88,7 @@ export function misplaced(
 
 /** The settings that follow from a security file. Other files and flags may override them. */
 export function securedSettings(
-  { role, gossip_key, join_token, management_token }: SecurityFile,
+  file: SecurityFile,
   dataDirectory: string,
 ): Fragment<AgentSettings> {
   const directory = `${dataDirectory}/${CERTIFICATE_DIRECTORY}`;
@@ -95,9 +97,10 @@ export function securedSettings(
     certFile: `${directory}/${CERTIFICATE_FILE}`,
     keyFile: `${directory}/${CERTIFICATE_FILE}`,
   };
-  const isServer = role === 'server';
+  const { datacenter, domain, primary_datacenter: primaryDatacenter } = file;
   return {
-    encryptKey: gossip_key,
+    ...definedOf({ datacenter, domain, primaryDatacenter }),
+    encryptKey: file.gossip_key,
     ports: { https: HTTPS_PORT },
     tls: {
       internalRpc: {
@@ -111,14 +114,43 @@ export function securedSettings(
     acl: {
       isEnabled: true,
       defaultPolicy: 'deny',
-      tokens: {
-        agent: join_token,
-        ...(isServer ? { initialAgent: join_token } : {}),
-        ...(isServer && management_token !== undefined
-          ? // The replication token lets a datacenter join the federation of another one with the same file.
-            { initialManagement: management_token, replication: management_token }
-          : {}),
-      },
+      tokens: definedOf(tokensOf(file)),
     },
   };
+}
+
+function tokensOf(file: SecurityFile): Partial<AclTokenSettings> {
+  // The leader may not have created `server_token` yet while a cluster moves from format 1.
+  const agent = file.join_token || file.server_token;
+  if (file.role === 'client') return { agent };
+  // Servers send the replication token to the primary, so a datacenter that is no member has none.
+  const mayJoin = file.format === 1 || file.primary_datacenter !== undefined;
+  return {
+    agent,
+    initialAgent: agent,
+    initialManagement: file.management_token,
+    replication: mayJoin ? file.management_token : undefined,
+    dns: file.dns_token,
+  };
+}
+
+function definedOf<Name extends string>(
+  values: Partial<Record<Name, string | undefined>>,
+): Partial<Record<Name, string>> {
+  const entries = Object.entries(values).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as Partial<Record<Name, string>>;
+}
+
+/** Refuses a datacenter or a domain for which the authority of the security file cannot sign. */
+export function checkPlace(
+  settings: Pick<AgentSettings, 'datacenter' | 'domain' | 'securityFile'>,
+  file: SecurityFile | undefined,
+  findings: Findings,
+): void {
+  for (const key of ['datacenter', 'domain'] as const) {
+    const own = file?.[key];
+    if (own === undefined || own === settings[key].toLowerCase().replace(/\.$/, '')) continue;
+    const name = nameOf(settings.securityFile ?? '');
+    findings.problem(key, key, `is "${settings[key]}", but ${name} was written for "${own}"`);
+  }
 }

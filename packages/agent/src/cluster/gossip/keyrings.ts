@@ -25,7 +25,8 @@ export interface Keyrings {
 }
 
 export interface KeyringOptions {
-  readonly config: Pick<AgentConfig, 'encryptKey' | 'disableKeyringFile' | 'isServer'>;
+  readonly config: Pick<AgentConfig, 'encryptKey' | 'disableKeyringFile' | 'isServer'> &
+    Partial<Pick<AgentConfig, 'security'>>;
   /** The data directory. Without one, changed keys are lost when the agent stops. */
   readonly dataDirectory: { readonly path: string; readonly disk: Disk } | undefined;
   readonly logger: Logger;
@@ -56,7 +57,10 @@ async function openKeyring(
   { config, dataDirectory, logger }: KeyringOptions,
   pool: keyof typeof FILES,
 ): Promise<PersistedKeyring> {
-  const { encryptKey, disableKeyringFile } = config;
+  const { disableKeyringFile, security } = config;
+  // An explicit `encrypt` takes precedence over both keys of the security file.
+  const hasWanKey = pool === 'wan' && config.encryptKey === security?.gossip_key;
+  const encryptKey = (hasWanKey ? security?.wan_gossip_key : undefined) ?? config.encryptKey;
   const configured = encryptKey === undefined ? undefined : Buffer.from(encryptKey, 'base64');
   if (disableKeyringFile || dataDirectory === undefined) {
     return unkept(configured === undefined ? undefined : new Keyring([configured]));

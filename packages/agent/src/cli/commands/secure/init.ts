@@ -1,4 +1,5 @@
-import { valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
 import { refuseMore } from '../../attempt.js';
 import type { CliCommand } from '../../command.js';
 import { readDays, readDomain } from '../tls/days.js';
@@ -13,13 +14,29 @@ const CLIENT_FILE = 'konsul-client-security.json';
  */
 export const secureInit: CliCommand = {
   usage: '[options]',
-  help: 'Writes two security files for a new cluster into the current folder: one for its servers and one for its clients. An agent that names its file in security_file runs with gossip encryption, TLS between agents and access control from its first start.',
-  flags: valueFlags({
-    days: 'Days for which the certificate authority of the agents is valid. Default 3650.',
-    domain: 'DNS domain of the cluster. Default consul.',
-  }),
-  async run({ host, flags, positionals, say }) {
+  help: "Writes security files into the current folder. An agent that names its file in security_file runs with gossip encryption, TLS between agents and access control from its first start. With -datacenter, each datacenter gets a file for its servers and one for its clients, with keys of its own and an authority that can sign only its names. The root's key is in konsul-root.json, which is made if it is missing, and which no agent needs. Without -datacenter, two files serve any number of datacenters, which then share all keys. No file is ever overwritten.",
+  flags: [
+    ...listFlags({
+      datacenter: 'Datacenters to write files for, separated by commas. May be repeated.',
+      services:
+        'Services that every machine may register on its own node, separated by commas. May be repeated. Default none.',
+    }),
+    ...valueFlags({
+      primary:
+        'Makes the datacenters members of the federation of this one, whose tokens they share. Name it in -datacenter, too, or keep its server file in the current folder. Without this flag, the datacenters share no secret.',
+      days: "Days for which the certificate authority of the agents is valid. Default 3650, and 1095 for a datacenter's.",
+      domain: 'DNS domain of the cluster. Default: that of konsul-root.json, or consul.',
+    }),
+    ...booleanFlags({ 'no-dns': 'Makes no token for DNS, which then finds no name.' }),
+  ],
+  async run(context) {
+    const { host, flags, positionals, say } = context;
     refuseMore(positionals, 0);
+    if (flags.list('datacenter').length > 0) {
+      return await (await import('./init-datacenters.js')).initDatacenters(context);
+    }
+    const stray = ['services', 'primary', 'no-dns'].find((name) => flags.all().has(name));
+    if (stray !== undefined) throw new AgentError('INVALID_USAGE', `-${stray} needs -datacenter`);
     const { createClientFile, createServerFile, textOf } = await import('./security-files.js');
     const terms = { domain: readDomain(flags), nowMs: host.wallMs(), days: readDays(flags, 3650) };
     const server = await createServerFile(terms, host.rng);

@@ -50,6 +50,7 @@ export async function createClientFile(
   return { format, gossip_key, roots, bridges, join_token, role: 'client', certificate, key };
 }
 
-export function textOf(file: SecurityFile): string {
-  return `${JSON.stringify(file, undefined, 2)}\n`;
+/** The text of a file, without its empty fields. */
+export function textOf(file: object): string {
+  return `${JSON.stringify(file, (_name, value: unknown) => (value === '' ? undefined : value), 2)}\n`;
 }

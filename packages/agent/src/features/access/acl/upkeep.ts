@@ -39,6 +39,20 @@ export function agentToken(
   };
 }
 
+/** The token for DNS queries, whose secret the security file names. */
+export function dnsToken(
+  secretId: string,
+  ids: Pick<TokenDefinition, 'accessorId' | 'createTimeMs'>,
+): TokenDefinition {
+  return {
+    ...emptyToken,
+    ...ids,
+    secretId,
+    description: 'Initial DNS Token',
+    templatedPolicies: [{ templateName: 'builtin/dns', name: '', datacenters: [] }],
+  };
+}
+
 /**
  * The built-in policies and tokens that are missing or outdated, or undefined if all are up to
  * date.

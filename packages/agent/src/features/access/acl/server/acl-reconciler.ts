@@ -1,6 +1,7 @@
 import { type Clock, type Logger, type Rng, randomUuid } from '@konsul/runtime';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
 import type { AclSettings, AclTokenSettings } from '../../../../config/access-settings.js';
+import type { SecurityFile } from '../../../../config/security-file-fields.js';
 import { entryOf } from '../../../../store/command-set.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
@@ -11,9 +12,10 @@ import {
   writeEverywhere,
 } from '../../../global/federation/server/write-everywhere.js';
 import { roleOf } from '../../../global/federation/table.js';
+import type { TokenDefinition } from '../model.js';
 import { builtInsWrite, reapingWrite } from '../own-writes.js';
 import { reapTokens } from '../token-commands.js';
-import { agentToken, expiredTokens, initialToken, missingBuiltIns } from '../upkeep.js';
+import { agentToken, dnsToken, expiredTokens, initialToken, missingBuiltIns } from '../upkeep.js';
 
 const INTERVAL_MS = 10_000;
 /** The most expired tokens that one log entry deletes. */
@@ -23,6 +25,7 @@ export interface AclReconcilerOptions extends GlobalLog {
   readonly config: {
     readonly datacenter: string;
     readonly settings: { readonly primaryDatacenter?: string | undefined };
+    readonly security?: Pick<SecurityFile, 'server_token' | 'dns_token'> | undefined;
     readonly acl: Pick<AclSettings, 'isEnabled'> & {
       readonly tokens: Pick<AclTokenSettings, 'initialManagement'> &
         Partial<Pick<AclTokenSettings, 'initialAgent'>>;
@@ -90,28 +93,34 @@ export class AclReconciler {
   }
 
   async #ensureBuiltIns(): Promise<void> {
-    const { config, holder, clock, rng, logger } = this.#options;
+    const { config, holder, logger } = this.#options;
     // In a secondary datacenter, do nothing: the primary writes the built-in policies and tokens,
     // and they are replicated here.
     if (this.#primary !== undefined && this.#primary !== config.datacenter) return;
     // An election must not turn the secrets in another datacenter's files into global tokens.
     const isHome = otherHome(holder.state, config.datacenter) === undefined;
-    const { initialManagement, initialAgent } = isHome ? config.acl.tokens : {};
-    const createTimeMs = clock.wallMs();
-    const configured = [
-      ...(initialManagement
-        ? [initialToken(initialManagement, { accessorId: randomUuid(rng), createTimeMs })]
-        : []),
-      ...(initialAgent
-        ? [agentToken(initialAgent, { accessorId: randomUuid(rng), createTimeMs })]
-        : []),
-    ];
+    const configured = isHome ? this.#configuredTokens() : [];
     const missing = missingBuiltIns(holder.state, configured);
     if (missing === undefined) return;
     await writeEverywhere(this.#options, builtInsWrite, missing);
     const policies = missing.policies.map(({ name }) => name);
     const accessorIds = missing.tokens.map(({ accessorId }) => accessorId);
     logger.info('built-in policies and tokens written', { policies, accessorIds });
+  }
+
+  #configuredTokens(): readonly TokenDefinition[] {
+    const { config, clock, rng } = this.#options;
+    const { acl, security } = config;
+    // A file of format 2 is read here directly, so that a reload brings its tokens.
+    const named = [
+      [initialToken, acl.tokens.initialManagement],
+      [agentToken, security?.server_token ?? acl.tokens.initialAgent],
+      [dnsToken, security?.dns_token],
+    ] as const;
+    const createTimeMs = clock.wallMs();
+    return named.flatMap(([tokenOf, secret]) =>
+      secret ? [tokenOf(secret, { accessorId: randomUuid(rng), createTimeMs })] : [],
+    );
   }
 
   async #reap(): Promise<void> {
