@@ -218,7 +218,10 @@ async function run(directory, kind, heapMib) {
     await writer.stop();
 
     await konsul(directory, 'snapshot', 'restore', `-http-addr=${client.address}`, 'full.snap');
-    await client.get('/v1/kv/fill/1?keys');
+    const firstKey = kind === 'keys' ? 'fill/1/0' : 'fill/1';
+    await until('each server has restored the backup', () =>
+      Promise.all(servers.map((server) => server.get(`/v1/kv/${firstKey}?stale`))),
+    );
     await healthy();
     // A reading taken during the restore includes the backup's bytes and the former state.
     await until('each heap is measured after the restore', async () => {
