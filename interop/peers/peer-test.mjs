@@ -29,14 +29,28 @@ export async function callApi(method, url, { body, headers } = {}) {
 }
 
 /**
- * Runs a test, unless the program cannot be had.
+ * Runs a test with a closed cluster, as {@link programTest} does.
  *
- * @param test - gets the `cluster`, a `directory`, `isFull`, the `program`'s path, its environment
- * `env`, and `run`, which runs the program and returns its output.
+ * @param test - also gets the `cluster`.
  * @param config - further settings of all agents.
  */
-export async function peerTest(name, test, config = {}) {
-  const program = findPrograms(name)?.[name];
+export function peerTest(name, test, config = {}) {
+  return programTest(name, name, async (given) => {
+    const cluster = new ClosedCluster(given.directory, config);
+    await step('a closed cluster starts', () => cluster.start());
+    await test({ ...given, cluster });
+    await cluster.stop();
+  });
+}
+
+/**
+ * Runs a test, unless the program cannot be had.
+ *
+ * @param test - gets a `directory`, `isFull`, the `program`'s path, its environment `env`, and `run`,
+ * which runs the program and returns its output.
+ */
+export async function programTest(name, programName, test) {
+  const program = findPrograms(programName)?.[programName];
   if (program === undefined || !isInOwnNetwork()) return;
   ip('link set lo up');
   const directory = await mkdtemp(join(tmpdir(), `konsul-${name}-`));
@@ -50,11 +64,8 @@ export async function peerTest(name, test, config = {}) {
         else reject(new Error(`${error.message}${stdout.slice(-2000)}`));
       });
     });
-  const cluster = new ClosedCluster(directory, config);
   try {
-    await step('a closed cluster starts', () => cluster.start());
-    await test({ cluster, directory, program, env, run, isFull: process.argv.includes('--full') });
-    await cluster.stop();
+    await test({ directory, program, env, run, isFull: process.argv.includes('--full') });
   } catch (error) {
     console.error(error);
     console.log(`FAILED: ${name}. The logs are in ${directory}`);
