@@ -177,6 +177,34 @@ async function certificates(directory) {
   await stop(agents);
 }
 
+/** The authority of dc1 ends in ten days. That of dc2 has ended, after its server had started. */
+async function authorities(cwd) {
+  await mkdir(cwd, { recursive: true });
+  const entry = shiftedClock(-100 * DAY_MS);
+  const specs = [];
+  for (const [name, days] of Object.entries({ dc1: 110, dc2: 99 })) {
+    await konsul(`konsul secure init -datacenter=${name} -days=${days}`, { cwd, entry });
+    const tokens = { initial_management: TOKEN };
+    const config = { security_file: join(cwd, `konsul-${name}-server.json`), acl: { tokens } };
+    const host = `127.0.31.${specs.length + 1}`;
+    specs.push({ name, host, flags: serverOf(name), config, token: TOKEN });
+  }
+  await stop(await start(cwd, [{ ...specs[1], entry: shiftedClock(-2 * DAY_MS) }]));
+  const agents = await start(cwd, specs);
+  const command = 'konsul secure renew FILE';
+  const faults = [
+    { cause: 'authority-expiring', at: agents[0], command },
+    { cause: 'authority-expired', at: agents[1], command },
+  ];
+  await cure(agents, faults, async () => {
+    for (const at of agents) {
+      await konsul(command.replace('FILE', `konsul-${at.name}-server.json`), { cwd });
+      await konsul('konsul reload', { at });
+    }
+  });
+  await stop(agents);
+}
+
 async function gateway(directory) {
   const issue = await authorityIn(directory);
   const address = '127.0.31.9:8443';
@@ -209,7 +237,8 @@ if (isInOwnNetwork()) {
   openLoopback();
   const directory = await mkdtemp(join(tmpdir(), 'konsul-cures-'));
   console.log(`logs are in ${directory} until the test has passed`);
-  for (const [name, run] of Object.entries({ files, proxy, waitForImport, certificates, gateway }))
+  const cases = { files, proxy, waitForImport, certificates, authorities, gateway };
+  for (const [name, run] of Object.entries(cases))
     if (only === undefined || only === name) await run(join(directory, name));
   await rm(directory, { recursive: true });
   process.exit(0);

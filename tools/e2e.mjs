@@ -66,6 +66,13 @@ const TESTS = [
   ['rollout-upgrade', 1, 'rollouts while a federation is upgraded server by server'],
   ['roots', 14, 'twenty elections below a supplied root, and an upgrade with long chains'],
   ['runtimes', 6, 'the packed libraries on Node, Bun, Deno, Jest and esbuild; npm 11 and 12'],
+  [
+    'secure-federation',
+    1,
+    'the guide from nothing to a secured federation with failover, as printed',
+  ],
+  ['secure-later', 1, 'secured datacenters that have run alone form a federation by the guide'],
+  ['secure-move', 3, 'a federation of release 0.3 moves to new security files under writes'],
   ['serving', 3, 'one of three servers is cut off or its disk stalls, and its callers move'],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],

@@ -67,6 +67,9 @@ jobs:
       - run: npm run e2e -- restore-global
       - run: npm run e2e -- zones
       - run: npm run e2e -- authorities
+      - run: npm run e2e -- secure-federation
+      - run: npm run e2e -- secure-later
+      - run: npm run e2e -- secure-move
       - run: npm run e2e -- history
       - run: npm run e2e -- large-values
       - run: npm run e2e -- catalogue

@@ -8,6 +8,8 @@ import { problemOfAnswer } from '../../test-support/openapi-check.mjs';
 import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
 
 const NEEDS_CONSUL = 'It reads a real Consul; `npm run e2e -- move-from-consul` runs it.';
+const NEEDS_OWN_FILES =
+  'It works with the files of each datacenter; `npm run e2e -- secure-move` and `secure-later` run these.';
 /** Commands that have no case here, each with the reason. */
 const EXEMPT = {
   'connect envoy':
@@ -17,6 +19,9 @@ const EXEMPT = {
   'migrate record': NEEDS_CONSUL,
   'migrate start-empty': 'It needs a new datacenter that waits; `import-wait.test.ts` runs it.',
   'migrate verify': NEEDS_CONSUL,
+  'secure federate': NEEDS_OWN_FILES,
+  'secure move': NEEDS_OWN_FILES,
+  'secure renew': NEEDS_OWN_FILES,
 };
 
 const SOURCE = `

@@ -81,7 +81,7 @@ export const examples: readonly string[] = [
   'konsul rollout show -wait new-currency',
   'konsul rollout abort new-currency',
   'konsul rtt node-1 node-2',
-  'konsul secure init',
+  'konsul secure init -datacenter=dc1',
   'konsul service get web',
   'konsul service get -all-datacenters -passing web',
   'konsul services register -name=web -port=8080 -tag=v1',

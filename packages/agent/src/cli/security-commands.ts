@@ -100,6 +100,10 @@ export const intention: AgentCommands = {
 };
 
 export const secure: AgentCommands = {
+  federate: {
+    synopsis: 'Makes the security files of datacenters those of a federation',
+    load: async () => (await import('./commands/secure/federate.js')).secureFederate,
+  },
   init: {
     synopsis: 'Writes the security files for a new cluster',
     load: async () => (await import('./commands/secure/init.js')).secureInit,
@@ -107,6 +111,14 @@ export const secure: AgentCommands = {
   kubernetes: {
     synopsis: 'Creates the Secrets and tokens of an installation on Kubernetes',
     load: async () => (await import('./commands/secure/kubernetes.js')).secureKubernetes,
+  },
+  move: {
+    synopsis: 'Moves a running cluster to security files for each datacenter',
+    load: async () => (await import('./commands/secure/move.js')).secureMove,
+  },
+  renew: {
+    synopsis: 'Renews the certificate authorities in the security files of datacenters',
+    load: async () => (await import('./commands/secure/renew.js')).secureRenew,
   },
   update: {
     synopsis: 'Writes the gossip key in use into security files',

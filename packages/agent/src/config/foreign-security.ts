@@ -6,9 +6,9 @@ import { CERTIFICATE_DIRECTORY, CERTIFICATE_FILE } from './security-file.js';
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 
 /**
- * Checks whether the configured security file belongs to another cluster. Returns an error text if
- * none of its roots has signed the certificate in this agent's data directory. Returns undefined if
- * one has, or if there is no valid certificate to compare with.
+ * Checks the configured security file against the certificate in this agent's data directory. Returns
+ * an error text if the file is for another datacenter, or if none of its roots has signed that
+ * certificate. Returns undefined if it fits, or if there is no valid certificate to compare with.
  */
 export function foreignSecurity(
   { securityFile, security, dataDirectory }: AgentConfig,
@@ -20,11 +20,17 @@ export function foreignSecurity(
   const shown = certificatesIn(path, host);
   const [own] = shown;
   if (own === undefined || nowMs >= Date.parse(own.validTo)) return undefined;
+  const name = `security_file ${JSON.stringify(securityFile)}`;
+  // All datacenters of an operator have the same root, so that alone does not show a mix-up.
+  const place = /^CN=(?:server|client)\.([^.]+)\./m.exec(own.subject)?.[1];
+  const { datacenter = place } = security;
+  if (place !== undefined && place !== 'joining' && place !== datacenter) {
+    return `${name} is for ${datacenter}, but the certificate of this agent, ${path}, is of ${place}`;
+  }
   const roots = security.roots.map((root) => new X509Certificate(root));
   // Check all certificates in the file: those after the agent's own are intermediates and
   // cross-signed certificates, which link it to other roots.
   if (shown.some((one) => roots.some((root) => one.verify(root.publicKey)))) return undefined;
-  const name = `security_file ${JSON.stringify(securityFile)}`;
   return `${name} is of another cluster: none of its roots vouches for the certificate of this agent, ${path}`;
 }
 

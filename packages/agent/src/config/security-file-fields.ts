@@ -26,10 +26,7 @@ export interface SecurityFile {
    * certificates under the new root.
    */
   readonly bridges: readonly string[];
-  /**
-   * The token with which all agents register their nodes. Empty in format 2, except on servers that
-   * are moving from format 1.
-   */
+  /** The token with which all agents register their nodes. Empty in format 2. */
   readonly join_token: string;
   readonly management_token?: string | undefined;
   /** In lower case. */
@@ -106,7 +103,6 @@ const ofMachines = { ...common, datacenter, domain, enrolment_secret: secret };
 const ofServers = {
   ...ofMachines,
   ...signing,
-  join_token: secret.optional(),
   management_token: secret.optional(),
   server_token: secret,
   dns_token: secret.optional(),

@@ -97,7 +97,8 @@ export function securedSettings(
     certFile: `${directory}/${CERTIFICATE_FILE}`,
     keyFile: `${directory}/${CERTIFICATE_FILE}`,
   };
-  const { datacenter, domain, primary_datacenter: primaryDatacenter } = file;
+  const { datacenter, primary_datacenter: primaryDatacenter } = file;
+  const domain = file.domain && `${file.domain}.`;
   return {
     ...definedOf({ datacenter, domain, primaryDatacenter }),
     encryptKey: file.gossip_key,
@@ -119,15 +120,19 @@ export function securedSettings(
   };
 }
 
+/** The token of the agent's own requests. Undefined for a client of format 2, which enrols for one. */
+export function agentTokenIn({ join_token, server_token }: SecurityFile): string | undefined {
+  return join_token || server_token;
+}
+
 function tokensOf(file: SecurityFile): Partial<AclTokenSettings> {
-  // The leader may not have created `server_token` yet while a cluster moves from format 1.
-  const agent = file.join_token || file.server_token;
+  const agent = agentTokenIn(file);
   if (file.role === 'client') return { agent };
   // Servers send the replication token to the primary, so a datacenter that is no member has none.
   const mayJoin = file.format === 1 || file.primary_datacenter !== undefined;
   return {
     agent,
-    initialAgent: agent,
+    initialAgent: file.join_token || undefined,
     initialManagement: file.management_token,
     replication: mayJoin ? file.management_token : undefined,
     dns: file.dns_token,

@@ -3,6 +3,7 @@ import type { Clock, Logger } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { ConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
+import { agentTokenIn } from '../config/security-file.js';
 import { AgentError } from '../errors.js';
 import { tokenRights } from '../features/access/acl/token-rights.js';
 import { RequestError } from '../request/request-error.js';
@@ -35,18 +36,25 @@ export async function refuseForeignSecurity(
   const { security, securityFile } = next;
   if (running === undefined || security === undefined) return;
   if (isDeepStrictEqual(running, security)) return;
+  const name = `security_file ${JSON.stringify(securityFile)}`;
   const refuse = (reason: string): never => {
     const text = `${reason}. The former one stays in force; to take this one all the same, run: konsul reload -force`;
     throw new AgentError('INVALID_CONFIG', text);
   };
+  if (security.datacenter !== undefined && security.datacenter !== agent.config.datacenter) {
+    const text = `${name} is for ${security.datacenter}, but this agent runs in ${agent.config.datacenter}`;
+    throw new AgentError('INVALID_CONFIG', text);
+  }
   const foreign = foreignSecurity(next, host, clock.wallMs());
   if (foreign !== undefined) refuse(foreign);
-  if (running.join_token === security.join_token || agent.requester === undefined) return;
-  const answer = await askForToken(security.join_token, agent.config.datacenter, agent.requester);
-  const name = `security_file ${JSON.stringify(securityFile)}`;
-  if (answer === 'unknown') refuse(`${name} has a join_token that the servers do not know`);
+  const token = agentTokenIn(security);
+  if (token === undefined || token === agentTokenIn(running) || agent.requester === undefined)
+    return;
+  const field = security.format === 1 ? 'join_token' : 'server_token';
+  const answer = await askForToken(token, agent.config.datacenter, agent.requester);
+  if (answer === 'unknown') refuse(`${name} has a ${field} that the servers do not know`);
   if (answer === 'silence') {
-    logger.warn('no server says whether it knows the join_token of the new security file');
+    logger.warn(`no server says whether it knows the ${field} of the new security file`);
   }
 }
 

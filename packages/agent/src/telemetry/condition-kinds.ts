@@ -32,7 +32,7 @@ export interface ConditionKind {
 }
 
 const NEW_AUTHORITY =
-  'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. Update ca_file and cert_file, or the security files, and reload the agents. Remove an authority that is not in use.';
+  'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. With the security files of one datacenter, run "konsul secure renew FILE" beside konsul-root.json, with -new-root if the root ends. Otherwise update ca_file and cert_file, or the security files. Then reload the agents. Remove an authority that is not in use.';
 const NEW_CERTIFICATE = 'Issue a new certificate (konsul tls cert create) and reload the agent.';
 const MORE_HEAP =
   'Delete keys, services or tokens that are not needed, or restart the servers one by one with more memory or a higher --max-old-space-size in NODE_OPTIONS.';

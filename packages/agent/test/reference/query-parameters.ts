@@ -66,6 +66,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   passing: 'Only instances whose checks all pass.',
   peer: 'A peered cluster to ask. Konsul has no cluster peering, so the answer is empty.',
   policy: 'Only objects with the policy of this id.',
+  pool: 'Only this pool of the local datacenter: `lan` with its segments, or `wan`.',
   prune: 'Remove the member from the list at once.',
   raw: 'Return only the value, unencoded.',
   reason: 'A text that is shown with the maintenance.',

@@ -190,6 +190,8 @@ export interface KeyringRequest {
 export interface KeyringQuery {
   /** Members also send their answers through this many others: 0 to 5. */
   readonly 'relay-factor'?: number;
+  /** Only the LAN pool of the agent's datacenter with its segments, or only its WAN pool. */
+  readonly pool?: 'lan' | 'wan';
 }
 
 /** The routes of the Raft group, autopilot and gossip keys. */

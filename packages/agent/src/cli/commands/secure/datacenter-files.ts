@@ -1,10 +1,15 @@
-import { randomUUID } from 'node:crypto';
+import { randomUUID, X509Certificate } from 'node:crypto';
 import type { Rng } from '@konsul/runtime';
 import { randomKey } from '@konsul/runtime/command-line';
 import { createAgentAuthority, type Days } from '../../../certificates/agent-certificates.js';
+import { lifeOf } from '../../../certificates/certificate-chain.js';
 import { createDatacenterAuthority } from '../../../certificates/datacenter-authority.js';
+import { crossSign, pathLengthOf } from '../../../certificates/issue.js';
 import type { SecurityFile } from '../../../config/security-file-fields.js';
+import { refuse } from './file-options.js';
 import type { CertificateTerms } from './security-files.js';
+
+const ROOT_DAYS = 3650;
 
 /** The content of `konsul-root.json`, which stays with the operator. */
 export interface RootFile {
@@ -30,9 +35,11 @@ export interface DatacenterForm extends Days {
   readonly primary?: string | undefined;
 }
 
+/** Makes a root for ten years, or for the given days if those are more. */
 export async function createRootFile(terms: CertificateTerms): Promise<RootFile> {
   const commonName = `Konsul Agent Root CA ${randomUUID().slice(0, 8)}`;
-  const root = await createAgentAuthority({ ...terms, commonName, permittedDomains: [] });
+  const days = Math.max(terms.days, ROOT_DAYS);
+  const root = await createAgentAuthority({ ...terms, days, commonName, permittedDomains: [] });
   const { certificatePem: certificate, privateKeyPem: key } = root;
   return { format: 2, role: 'root', domain: terms.domain, certificate, key };
 }
@@ -47,12 +54,51 @@ export function createSecrets(rng: Rng, { hasDns = true } = {}): SharedSecrets {
   };
 }
 
+/** The secrets that a further member takes from the primary's file. */
+export function secretsOf(primary: SecurityFile, { hasDns = true } = {}): SharedSecrets {
+  const { wan_gossip_key, management_token, server_token, dns_token } = primary;
+  return {
+    wan_gossip_key,
+    management_token,
+    server_token,
+    dns_token: hasDns ? dns_token : undefined,
+  };
+}
+
+/**
+ * The fields by which a file trusts a new root beside its own. The former authority cross-signs the
+ * new root, so that agents with either file accept each other, and one round of reloads is enough.
+ */
+export async function bridgedTrust(
+  root: RootFile,
+  former: { readonly file: SecurityFile; readonly signer: Pick<RootFile, 'certificate' | 'key'> },
+  nowMs: number,
+): Promise<Pick<SecurityFile, 'roots' | 'bridges'>> {
+  const { file, signer } = former;
+  const roots = [root.certificate, ...file.roots];
+  const { notAfterMs } = lifeOf(new X509Certificate(signer.certificate));
+  if (notAfterMs <= nowMs) return { roots, bridges: [] };
+  if (pathLengthOf(signer.certificate) < 2) {
+    refuse('The present authority cannot vouch for a new root, because its pathlen is below 2');
+  }
+  const { notBeforeMs } = lifeOf(new X509Certificate(root.certificate));
+  const by = { certificatePem: signer.certificate, privateKeyPem: signer.key };
+  const bridge = await crossSign(root.certificate, by, { notBeforeMs, notAfterMs });
+  const isRoot = file.roots.some((one) => one.trim() === signer.certificate.trim());
+  return { roots, bridges: [bridge, ...(isRoot ? [] : [signer.certificate]), ...file.bridges] };
+}
+
 /** Makes a new intermediate, as the fields of a server's file. */
 export async function createSigningFields(
   root: RootFile,
   datacenter: string,
   life: Days,
 ): Promise<Pick<SecurityFile, 'certificate' | 'key'>> {
+  const { notAfterMs } = lifeOf(new X509Certificate(root.certificate));
+  if (notAfterMs <= life.nowMs) {
+    const end = new Date(notAfterMs).toISOString();
+    refuse(`The root has expired on ${end}; "konsul secure renew -new-root" replaces it`);
+  }
   const signer = { certificatePem: root.certificate, privateKeyPem: root.key };
   const made = await createDatacenterAuthority({ datacenter, domain: root.domain }, signer, life);
   return { certificate: made.certificatePem, key: made.privateKeyPem };

@@ -1,99 +1,56 @@
-import type { FlagValues } from '@konsul/runtime/command-line';
 import type { SecurityFile } from '../../../config/security-file-fields.js';
-import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
-import { readDays, readDomain } from '../tls/days.js';
-import { isFile, type NewFile, writeNewFiles } from '../tls/new-file.js';
+import { readDomain } from '../tls/days.js';
+import { writeNewFiles } from '../tls/new-file.js';
+import { createDatacenterFile, createSecrets, secretsOf } from './datacenter-files.js';
+import { readDatacenters, readLife, readPrimary, readServices, refuse } from './file-options.js';
+import { sayFiles } from './file-report.js';
 import {
-  clientFileOf,
-  createDatacenterFile,
-  createRootFile,
-  createSecrets,
-  type RootFile,
-  type SharedSecrets,
-} from './datacenter-files.js';
-import { fileNameOf, openFile, ROOT_FILE, readRootFile, trusts } from './operator-files.js';
-import { textOf } from './security-files.js';
-
-export const INTERMEDIATE_DAYS = 1095;
-const ROOT_DAYS = 3650;
-
-/** A label of a DNS name, since it becomes one in certificates. */
-const DATACENTER = /^[a-z0-9_][a-z0-9_-]{0,62}$/i;
-/** The name of one service; `*` would suggest a pattern. */
-const SERVICE = /^[^\s"*/\\\p{Cc}]{1,255}$/u;
+  findOrCreateRoot,
+  newFilesOf,
+  openPrimaryFile,
+  ROOT_FILE,
+  trusts,
+} from './operator-files.js';
 
 /** `secure init -datacenter`. */
 export async function initDatacenters(context: CommandContext): Promise<number> {
-  const { host, flags } = context;
-  const datacenters = [...new Set(namesOf(flags, 'datacenter').map(datacenterOf))];
-  const services = [...new Set(namesOf(flags, 'services').map(serviceOf))];
-  const primaryText = flags.text('primary');
-  const primary = primaryText === undefined ? undefined : datacenterOf(primaryText);
-  const life = { nowMs: host.wallMs(), days: readDays(flags, INTERMEDIATE_DAYS) };
-  const domain = readDomain(flags).toLowerCase();
-  const found = await readRootFile(host);
-  if (found !== undefined && flags.all().has('domain') && found.domain !== domain) {
-    refuse(`-domain is "${domain}", but ${ROOT_FILE} was written for "${found.domain}"`);
-  }
-  const root =
-    found ?? (await createRootFile({ ...life, domain, days: Math.max(life.days, ROOT_DAYS) }));
+  const { host, flags, say } = context;
+  const datacenters = readDatacenters(flags);
+  const services = readServices(flags);
+  const primary = readPrimary(flags);
+  const life = readLife(context);
   const hasDns = !flags.isOn('no-dns');
-  const shared =
-    primary === undefined || datacenters.includes(primary)
-      ? undefined
-      : await secretsOfPrimary(context, primary, root);
-  const ofFederation = shared ?? createSecrets(host.rng, { hasDns });
+  const domain = flags.all().has('domain') ? readDomain(flags).toLowerCase() : undefined;
+  const chosen = await findOrCreateRoot(host, { ...life, domain });
+  const isLater = primary !== undefined && !datacenters.includes(primary);
+  const former = isLater ? await openPrimaryFile(host, primary) : undefined;
+  if (former !== undefined && !trusts(former.file, chosen.root)) {
+    refuse(`${former.path} was written with another ${ROOT_FILE}; put that one into this folder`);
+  }
+  const shared = former ? secretsOf(former.file, { hasDns }) : createSecrets(host.rng, { hasDns });
   const servers: SecurityFile[] = [];
   for (const datacenter of datacenters) {
-    const secrets = primary === undefined ? createSecrets(host.rng, { hasDns }) : ofFederation;
+    const secrets = primary === undefined ? createSecrets(host.rng, { hasDns }) : shared;
     const form = { ...life, datacenter, services, primary, secrets };
-    servers.push(await createDatacenterFile(root, form, host.rng));
+    servers.push(await createDatacenterFile(chosen.root, form, host.rng));
   }
-  const files = servers.flatMap((server) => [server, clientFileOf(server)]);
-  await writeNewFiles(host, [
-    ...(found === undefined ? [secretFile(ROOT_FILE, root)] : []),
-    ...files.map((file) => secretFile(fileNameOf(file.datacenter ?? '', file.role), file)),
-  ]);
-  for (const server of servers)
-    context.say(`    export CONSUL_HTTP_TOKEN=${server.management_token}`);
+  await writeNewFiles(host, newFilesOf(chosen, servers));
+  sayFiles(say, chosen, servers);
+  if (former !== undefined && former.file.primary_datacenter === undefined) {
+    const command = `konsul secure federate -primary=${primary} ${former.path}`;
+    say(`${former.path} names no federation yet. To found one in ${primary}, run: ${command}`);
+  }
+  sayTokens(say, servers);
   return 0;
 }
 
-async function secretsOfPrimary(
-  { host, flags }: CommandContext,
-  primary: string,
-  root: RootFile,
-): Promise<SharedSecrets> {
-  const path = fileNameOf(primary, 'server');
-  if (!(await isFile(host, path))) refuse(`${path} is missing`);
-  const { file } = openFile(host, path);
-  if (!trusts(file, root)) refuse(`${path} is of another root`);
-  const { wan_gossip_key, management_token, server_token } = file;
-  const dns_token = flags.isOn('no-dns') ? undefined : file.dns_token;
-  return { wan_gossip_key, management_token, server_token, dns_token };
-}
-
-function secretFile(path: string, content: object): NewFile {
-  return { path, content: textOf(content), isSecret: true };
-}
-
-function namesOf(flags: FlagValues, flag: string): readonly string[] {
-  return flags.list(flag).flatMap((text) => text.split(',').map((name) => name.trim()));
-}
-
-function datacenterOf(name: string): string {
-  if (DATACENTER.test(name)) return name.toLowerCase();
-  return refuse(
-    `The name of a datacenter has 1 to 63 letters, digits, - and _, and begins with no -; got ${JSON.stringify(name)}`,
-  );
-}
-
-function serviceOf(name: string): string {
-  if (SERVICE.test(name)) return name;
-  return refuse(`-services takes whole names of services, got ${JSON.stringify(name)}`);
-}
-
-function refuse(detail: string): never {
-  throw new AgentError('INVALID_USAGE', detail);
+function sayTokens(say: CommandContext['say'], servers: readonly SecurityFile[]): void {
+  const isShared = servers[0]?.primary_datacenter !== undefined;
+  for (const { datacenter, management_token: token } of isShared ? servers.slice(0, 1) : servers) {
+    if (token === undefined) continue;
+    const place = isShared ? 'the federation' : datacenter;
+    say(`The first token of ${place}, which may do everything there:`);
+    say(`    export CONSUL_HTTP_TOKEN=${token}`);
+  }
 }

@@ -1,55 +1,63 @@
-import { inspectSecurityFile } from '../../../config/security-file.js';
-import { AgentError } from '../../../errors.js';
-import { attempt } from '../../attempt.js';
+import { listFlags } from '@konsul/runtime/command-line';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
+import { refuse } from './file-options.js';
+import { keyInUse, ownPools, type Pool, removeOtherKeys, useNewKey } from './gossip-keys.js';
+import { type OpenedFile, openFiles } from './operator-files.js';
 
 /** `secure update`: updates a security file. Not a command of Consul, which has no such files. */
 export const secureUpdate: CliCommand = {
   usage: '[options] FILE...',
-  help: 'Asks the cluster which gossip key its members encrypt with, and writes that key into the given security files. Run it after you have changed the key with "konsul keyring", because new agents cannot join with the former key.',
-  flags: clientFlags,
-  async run({ client, host, positionals, say }) {
-    if (positionals.length === 0) {
-      throw new AgentError('INVALID_USAGE', 'Name the security files, of servers and of clients');
+  help: 'Asks the cluster which gossip key its members encrypt with, and writes that key into the given security files. Run it after you have changed the key with "konsul keyring", because new agents cannot join with the former key. The files of one datacenter need an agent of that datacenter; its server file also gets the key of the WAN pool.',
+  flags: [
+    ...clientFlags,
+    ...listFlags({
+      'new-key':
+        'For the files of one datacenter: gives a pool a new key first, and removes all its other keys afterwards. "lan" is the LAN pool of this datacenter with its segments, "wan" the WAN pool of its servers. May be repeated.',
+    }),
+  ],
+  async run(context) {
+    const { client, host, say } = context;
+    const files = openFiles(host, context.positionals);
+    const renewed = poolsToRenew(context, files);
+    let pools = await ownPools(client);
+    const own = pools[0]?.Datacenter;
+    for (const { path, file } of files) {
+      if (file.datacenter === undefined || file.datacenter === own) continue;
+      refuse(`${path} is for ${file.datacenter}, but the agent is in ${own}; nothing was written`);
     }
-    const files = positionals.map((path) => {
-      const { file } = inspectSecurityFile(path, host.configHost);
-      // Keep unknown fields, which a later version may have written.
-      const document = JSON.parse(host.configHost.readText(path)) as Readonly<
-        Record<string, unknown>
-      >;
-      return { path, document, key: file.gossip_key };
-    });
-    const key = await keyInUse(client);
-    for (const { path, document, key: former } of files) {
-      if (former === key) {
+    for (const pool of renewed) await useNewKey(context, pool);
+    if (renewed.length > 0) pools = await ownPools(client);
+    const key = keyInUse(pools);
+    const hasWanKey = files.some(({ file }) => file.wan_gossip_key !== undefined);
+    const wanPools = hasWanKey ? await ownPools(client, 'wan') : [];
+    const wanKey = wanPools.length === 0 ? undefined : keyInUse(wanPools);
+    for (const { path, file, change } of files) {
+      const wan_gossip_key = file.wan_gossip_key && (wanKey ?? file.wan_gossip_key);
+      if (file.gossip_key === key && file.wan_gossip_key === wan_gossip_key) {
         say(`==> ${path} has the gossip key in use`);
         continue;
       }
-      const content = `${JSON.stringify({ ...document, gossip_key: key }, undefined, 2)}\n`;
-      await host.writeSecret(path, content, { hasFolder: true });
+      await change({ gossip_key: key, ...(wan_gossip_key && { wan_gossip_key }) });
       say(`==> Saved ${path} with the gossip key in use`);
     }
+    for (const pool of renewed) await removeOtherKeys(context, pool);
     return 0;
   },
 };
 
-/**
- * The gossip key that all members of the datacenter use. @throws AgentError if they use different
- * ones.
- */
-async function keyInUse(client: CommandContext['client']): Promise<string> {
-  const call = client.call('GET /v1/operator/keyring', { query: { 'local-only': true } });
-  const pools = await attempt('Error asking for the gossip key', call);
-  const keys = new Set(
-    pools.filter((pool) => !pool.WAN).flatMap((pool) => Object.keys(pool.PrimaryKeys ?? {})),
+function poolsToRenew({ flags }: CommandContext, files: readonly OpenedFile[]): readonly Pool[] {
+  const pools = [...new Set(flags.list('new-key'))].map((name) =>
+    name === 'lan' || name === 'wan'
+      ? name
+      : refuse(`-new-key must be lan or wan, got ${JSON.stringify(name)}`),
   );
-  const [key] = keys;
-  if (key !== undefined && keys.size === 1) return key;
-  const detail =
-    keys.size === 0
-      ? 'No member says which gossip key it uses; nothing was written'
-      : 'The members use different gossip keys; end the change with "konsul keyring -use" first';
-  throw new AgentError('UNEXPECTED_RESPONSE', detail);
+  const shared = files.find(({ file }) => file.format === 1);
+  if (pools.length > 0 && shared !== undefined) {
+    refuse(`${shared.path} has one key for all pools; change that with "konsul keyring"`);
+  }
+  if (pools.includes('wan') && files.every(({ file }) => file.role !== 'server')) {
+    refuse('-new-key=wan needs the server file, which holds that key');
+  }
+  return pools;
 }

@@ -20,15 +20,20 @@ export async function isFile(host: CliHost, path: string): Promise<boolean> {
   );
 }
 
+/** @throws AgentError `INVALID_USAGE` if one of the files exists already. */
+export async function refuseExisting(host: CliHost, files: readonly NewFile[]): Promise<void> {
+  for (const { path } of files) {
+    if (await isFile(host, path)) throw new AgentError('INVALID_USAGE', `${path} already exists.`);
+  }
+}
+
 /**
  * Writes files that must not exist yet.
  * @throws AgentError `INVALID_USAGE` if a file cannot be written, or if one exists already; in the
  * latter case none is written.
  */
 export async function writeNewFiles(host: CliHost, files: readonly NewFile[]): Promise<void> {
-  for (const { path } of files) {
-    if (await isFile(host, path)) throw new AgentError('INVALID_USAGE', `${path} already exists.`);
-  }
+  await refuseExisting(host, files);
   for (const { path, content, isSecret } of files) {
     const mode = isSecret ? SECRET_MODE : PUBLIC_MODE;
     await host.writeFile(path, content, { mode, flag: 'wx' }).catch((error: unknown) => {

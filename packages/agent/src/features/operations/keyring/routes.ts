@@ -73,7 +73,8 @@ async function operate(
     }
   };
   const { datacenter: own } = config;
-  const isLocal = request.isOn('local-only');
+  const pool = poolOf(request);
+  const isLocal = request.isOn('local-only') || pool !== undefined;
   const datacenters = isLocal ? [own] : await requester.serve(catalogDatacenters, {}, options);
   const askWanPools = async (): Promise<readonly KeyringResult[]> => {
     const first = await ask(own, true);
@@ -81,7 +82,7 @@ async function operate(
     const rest = datacenters.filter((name) => !covered.has(name)).map((name) => ask(name, true));
     return oncePerPool([...first, ...(await Promise.all(rest)).flat()]);
   };
-  const pools = datacenters.map((datacenter) => ask(datacenter, false));
+  const pools = datacenters.map((datacenter) => ask(datacenter, pool === 'wan'));
   const results = (await Promise.all(isLocal ? pools : [askWanPools(), ...pools])).flat();
   const failures = results.flatMap((result) => failureLines(result, own));
   if (failures.length === 0) return results;
@@ -94,6 +95,14 @@ async function operate(
 function oncePerPool(results: readonly KeyringResult[]): readonly KeyringResult[] {
   const pools = results.map(({ datacenter, datacenters }) => String(datacenters) || datacenter);
   return results.filter(({ error }, at) => error !== '' || pools.indexOf(pools[at] ?? '') === at);
+}
+
+/** The one pool of this datacenter that the request is limited to. */
+function poolOf(request: ApiRequest): 'lan' | 'wan' | undefined {
+  const given = request.text('pool');
+  if (given === '') return undefined;
+  if (given === 'lan' || given === 'wan') return given;
+  throw new HttpError(400, `pool must be lan or wan, got ${JSON.stringify(given)}`);
 }
 
 function relayFactorOf(request: ApiRequest): number {

@@ -45,6 +45,7 @@ export function filesInUse(config: AgentConfig): readonly UsedCertificate[] {
   const own = [
     ...presented('tls.internal_rpc', internalRpc, config),
     ...trusted('tls.internal_rpc', internalRpc),
+    ...signing(config),
   ];
   if (config.listeners.https.length === 0) return own;
   const isShared = https.caFile === internalRpc.caFile && https.caPath === internalRpc.caPath;
@@ -53,6 +54,16 @@ export function filesInUse(config: AgentConfig): readonly UsedCertificate[] {
     ...presented('tls.https', https, config),
     ...(https.verifyIncoming && !isShared ? trusted('tls.https', https) : []),
   ];
+}
+
+/**
+ * The authority of the datacenter in a server's security file. The chain of the server's own
+ * certificate would show its end only when that short-lived certificate reaches it.
+ */
+function signing({ security }: AgentConfig): readonly UsedCertificate[] {
+  if (security?.format !== 2 || security.role !== 'server') return [];
+  const certificate = new X509Certificate(security.certificate);
+  return [{ ...inFile('security_file', certificate), kind: 'authority' }];
 }
 
 /** A listener's certificate, and the authority above it if that ends no later. */

@@ -1,0 +1,31 @@
+import { valueFlags } from '@konsul/runtime/command-line';
+import type { CliCommand } from '../../command.js';
+import { secretsOf } from './datacenter-files.js';
+import { readPrimary, refuse } from './file-options.js';
+import { openDatacenterFiles, openPrimaryFile } from './operator-files.js';
+
+/** `secure federate`. Not a command of Consul, which has no such files. */
+export const secureFederate: CliCommand = {
+  usage: '-primary=DATACENTER FILE...',
+  help: "Changes the server files of datacenters that were written without -primary into those of members of a federation. Each gets the name of the primary, and the tokens and the WAN key of its server file, which must be in the current folder. They replace its own. Members can read and change each other's data, so never name the file of a tenant. The command calls no agent.",
+  flags: valueFlags({ primary: 'The primary datacenter of the federation.' }),
+  async run({ host, flags, positionals, say }) {
+    const primary = readPrimary(flags) ?? refuse('-primary is missing');
+    const files = openDatacenterFiles(host, positionals);
+    const source = await openPrimaryFile(host, primary);
+    for (const { path, file } of files) {
+      if (file.role !== 'server')
+        refuse(`${path} is for client agents, whose files stay as they are`);
+      if (!file.roots.some((root) => source.file.roots.includes(root))) {
+        refuse(`${path} and ${source.path} have no root in common`);
+      }
+    }
+    for (const { path, file, change } of files) {
+      const secrets = secretsOf(source.file, { hasDns: file.dns_token !== undefined });
+      await change({ ...secrets, primary_datacenter: source.file.primary_datacenter ?? primary });
+      say(`==> Saved ${path} for a member of the federation of ${primary}`);
+    }
+    say('Copy the files to their servers, and restart these one by one.');
+    return 0;
+  },
+};

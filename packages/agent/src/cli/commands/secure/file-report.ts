@@ -1,0 +1,39 @@
+import type { SecurityFile } from '../../../config/security-file-fields.js';
+import type { CommandContext } from '../../command.js';
+import { type ChosenRoot, fileNameOf, ROOT_FILE } from './operator-files.js';
+
+/** Says where each new file belongs, and what the files allow. They differ only in their datacenters. */
+export function sayFiles(
+  say: CommandContext['say'],
+  { isNew }: ChosenRoot,
+  servers: readonly SecurityFile[],
+): void {
+  say(
+    isNew
+      ? `==> Saved ${ROOT_FILE}: for no agent. It signs for every datacenter; keep it safe, for renewals and further datacenters`
+      : `==> Using ${ROOT_FILE}`,
+  );
+  for (const { datacenter = '' } of servers) {
+    say(`==> Saved ${fileNameOf(datacenter, 'server')}: only for the servers of ${datacenter}`);
+    say(`==> Saved ${fileNameOf(datacenter, 'client')}: for the client agents of ${datacenter}`);
+  }
+  const [first] = servers;
+  if (first === undefined) return;
+  const { datacenter = '', primary_datacenter: primary, services = [], dns_token } = first;
+  const example = `security_file = "/etc/konsul/${fileNameOf(datacenter, 'server')}"`;
+  say(`Name the file of each agent in its configuration, for example: ${example}`);
+  if (primary !== undefined) {
+    say(`The servers share the tokens and the WAN key of the federation of ${primary}.`);
+  }
+  const place = primary === undefined ? 'its datacenter' : 'the federation';
+  say(
+    dns_token === undefined
+      ? 'DNS is closed: it finds no name until you set acl.tokens.dns.'
+      : `DNS is open: everybody who reaches the DNS port of an agent, or has a client file, can read the nodes, services and prepared queries of ${place}. -no-dns leaves it closed.`,
+  );
+  say(
+    services.length === 0
+      ? 'Machines need a further token to register a service; -services lists those that need none.'
+      : `Every machine may register these services on its own node: ${services.join(', ')}.`,
+  );
+}

@@ -1,0 +1,45 @@
+import type { SecurityFile } from '../../../config/security-file-fields.js';
+import { apiErrorOf, attempt } from '../../attempt.js';
+import type { CommandContext } from '../../command.js';
+import { dropFormerRoots } from './former-roots.js';
+import { fileNameOf, openDatacenterFiles } from './operator-files.js';
+
+/** `secure move -finish`. It may be repeated. */
+export async function finishMove(
+  context: CommandContext,
+  former: SecurityFile,
+  datacenters: readonly string[],
+): Promise<number> {
+  const { host, say } = context;
+  const paths = datacenters.flatMap((name) => [
+    fileNameOf(name, 'server'),
+    fileNameOf(name, 'client'),
+  ]);
+  const files = openDatacenterFiles(host, paths);
+  await dropFormerRoots(context, files);
+  await deleteJoinToken(context, former.join_token);
+  say('Copy the files to their agents and reload each. The old root is trusted until then.');
+  say('The old files still hold the gossip key. To replace it, see: konsul secure update -help');
+  return 0;
+}
+
+async function deleteJoinToken({ client, say }: CommandContext, secret: string): Promise<void> {
+  const found = client.call('GET /v1/acl/token/self', {
+    token: secret,
+    query: { consistent: true },
+  });
+  const token = await attempt('Error looking for the join token', found).catch((error: unknown) => {
+    if (apiErrorOf(error)?.status === 403) return undefined;
+    throw error;
+  });
+  if (token === undefined) {
+    say('==> The cluster does not know the join token');
+    return;
+  }
+  const params = { accessor: token.AccessorID };
+  await attempt(
+    'Error deleting the join token',
+    client.call('DELETE /v1/acl/token/*accessor', { params }),
+  );
+  say('==> Deleted the join token');
+}

@@ -1,0 +1,71 @@
+// Reads and replaces the gossip keys of the pools of the agent's own datacenter.
+import type * as api from '@konsul/client/api';
+import { randomKey } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
+import type { CommandContext } from '../../command.js';
+
+export type Pool = 'lan' | 'wan';
+
+/** The LAN pool with its segments, or the WAN pool, if the datacenter has one. */
+export async function ownPools(
+  client: CommandContext['client'],
+  pool: Pool = 'lan',
+): Promise<readonly api.KeyringResponse[]> {
+  const query = pool === 'lan' ? { 'local-only': true } : { pool };
+  const call = client.call('GET /v1/operator/keyring', { query });
+  const pools = await attempt('Error asking for the gossip key', call);
+  if (pool === 'lan') return pools.filter(({ WAN }) => !WAN);
+  if (pools.every(({ WAN }) => WAN)) return pools;
+  // Release 0.3 ignores `pool`, and would change the keys of all pools.
+  throw new AgentError(
+    'UNEXPECTED_RESPONSE',
+    'The agent is too old to tell pools apart; upgrade it',
+  );
+}
+
+/** The key that all members of the pools use. @throws AgentError if they use different ones. */
+export function keyInUse(pools: readonly api.KeyringResponse[]): string {
+  const keys = new Set(pools.flatMap((pool) => Object.keys(pool.PrimaryKeys ?? {})));
+  const [key] = keys;
+  if (key !== undefined && keys.size === 1) return key;
+  const detail =
+    keys.size === 0
+      ? 'No member says which gossip key it uses; nothing was written'
+      : 'The members use different gossip keys; end the change with "konsul keyring -use" first';
+  throw new AgentError('UNEXPECTED_RESPONSE', detail);
+}
+
+/** Makes all members of a pool encrypt with a new key. They still accept the former ones. */
+export async function useNewKey(context: CommandContext, pool: Pool): Promise<void> {
+  const { client, host, say } = context;
+  const wanPools = await ownPools(client, 'wan');
+  if (pool === 'wan' && wanPools.length === 0) {
+    throw new AgentError('INVALID_USAGE', 'The servers of this datacenter have no WAN pool');
+  }
+  const key = randomKey(host.rng);
+  await change(context, 'POST', { pool, key });
+  await change(context, 'PUT', { pool, key });
+  say(`==> The ${pool.toUpperCase()} pool encrypts with a new key`);
+}
+
+/** Removes every key that is not in use, also those that an interrupted change has left. */
+export async function removeOtherKeys(context: CommandContext, pool: Pool): Promise<void> {
+  const pools = await ownPools(context.client, pool);
+  const keys = new Set(pools.flatMap(({ Keys }) => Object.keys(Keys ?? {})));
+  keys.delete(keyInUse(pools));
+  for (const key of keys) await change(context, 'DELETE', { pool, key });
+  context.say(`==> The ${pool.toUpperCase()} pool accepts no other key`);
+}
+
+async function change(
+  { client }: CommandContext,
+  method: 'POST' | 'PUT' | 'DELETE',
+  { pool, key }: { readonly pool: Pool; readonly key: string },
+): Promise<void> {
+  const call = client.request(`${method} /v1/operator/keyring`, {
+    query: { pool },
+    body: { Key: key },
+  });
+  await attempt('Error changing the gossip key; the command may be repeated', call);
+}

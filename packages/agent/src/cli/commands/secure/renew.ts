@@ -1,0 +1,101 @@
+import { X509Certificate } from 'node:crypto';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import type { Days } from '../../../certificates/agent-certificates.js';
+import { lifeOf } from '../../../certificates/certificate-chain.js';
+import type { SecurityFile } from '../../../config/security-file-fields.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { writeNewFiles } from '../tls/new-file.js';
+import {
+  bridgedTrust,
+  createRootFile,
+  createSigningFields,
+  type RootFile,
+} from './datacenter-files.js';
+import { readLife, refuse } from './file-options.js';
+import { dropFormerRoots } from './former-roots.js';
+import {
+  neededRoot,
+  type OpenedFile,
+  openDatacenterFiles,
+  ROOT_FILE,
+  readRootFile,
+  trusts,
+} from './operator-files.js';
+import { textOf } from './security-files.js';
+
+const FORMER_ROOT_FILE = 'konsul-former-root.json';
+
+/** `secure renew`. Not a command of Consul, which has no such files. */
+export const secureRenew: CliCommand = {
+  usage: '[options] FILE...',
+  help: `Writes a new certificate authority into the server files of datacenters, signed by ${ROOT_FILE} in the current folder. All other fields stay. A server takes the new authority at a reload. The command calls no agent.`,
+  flags: [
+    ...valueFlags({ days: 'Days for which the new authority is valid. Default 1095.' }),
+    ...booleanFlags({
+      'new-root': `Replaces the root, too, and keeps the old one in ${FORMER_ROOT_FILE}. Name the server and client files of all datacenters; they then trust both roots.`,
+      finish:
+        'Once all agents have certificates below the new root: takes the old root out of the files, and renews nothing.',
+    }),
+  ],
+  async run(context) {
+    const { host, flags, positionals, say } = context;
+    const files = openDatacenterFiles(host, positionals);
+    if (flags.isOn('finish')) {
+      if (flags.isOn('new-root')) refuse('-finish comes some days after -new-root, not with it');
+      await dropFormerRoots(context, files);
+    } else await renew(context, files);
+    say('Copy the changed files to their agents, and run "konsul reload" at each.');
+    return 0;
+  },
+};
+
+async function renew(context: CommandContext, files: readonly OpenedFile[]): Promise<void> {
+  const { host, flags, say } = context;
+  const life = readLife(context);
+  const present = await neededRoot(host);
+  const isReplacing = flags.isOn('new-root');
+  const root = isReplacing ? await createRootFile({ ...life, domain: present.domain }) : present;
+  // Files that an earlier -new-root has not named get the new root at their next renewal.
+  const former = isReplacing ? present : await readRootFile(host, FORMER_ROOT_FILE);
+  const changes = [];
+  for (const opened of files) {
+    changes.push({ opened, fields: await renewedFields(opened, { root, former }, life) });
+  }
+  if (isReplacing) {
+    await writeNewFiles(host, [
+      { path: FORMER_ROOT_FILE, content: textOf(present), isSecret: true },
+    ]);
+    await host.writeSecret(ROOT_FILE, textOf(root), { hasFolder: true });
+    say(`==> Saved a new root in ${ROOT_FILE}, and the old one in ${FORMER_ROOT_FILE}`);
+  }
+  for (const { opened, fields } of changes) {
+    if (Object.keys(fields).length === 0) {
+      say(`==> ${opened.path} holds no authority, and stays as it is`);
+      continue;
+    }
+    await opened.change(fields);
+    say(`==> Saved ${opened.path} with ${newsOf(fields, root)}`);
+  }
+}
+
+async function renewedFields(
+  { path, file }: OpenedFile,
+  { root, former }: { readonly root: RootFile; readonly former: RootFile | undefined },
+  life: Days,
+): Promise<Partial<SecurityFile>> {
+  const signing =
+    file.role === 'server' ? await createSigningFields(root, file.datacenter ?? '', life) : {};
+  if (trusts(file, root)) return signing;
+  if (former === undefined || !trusts(file, former)) {
+    return refuse(`${path} was written with another ${ROOT_FILE}; nothing was written`);
+  }
+  return { ...signing, ...(await bridgedTrust(root, { file, signer: former }, life.nowMs)) };
+}
+
+function newsOf({ certificate }: Partial<SecurityFile>, root: RootFile): string {
+  if (certificate === undefined) return 'both roots';
+  const endOf = (pem: string): number => lifeOf(new X509Certificate(pem)).notAfterMs;
+  const text = `an authority that is valid until ${new Date(endOf(certificate)).toISOString()}`;
+  const isCut = endOf(certificate) >= endOf(root.certificate);
+  return isCut ? `${text}. The root ends then; -new-root replaces it` : text;
+}
