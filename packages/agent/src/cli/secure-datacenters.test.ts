@@ -1,0 +1,192 @@
+import { X509Certificate } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { createAgentCertificate } from '../certificates/agent-certificates.js';
+import { pathLengthOf } from '../certificates/issue.js';
+import type { AgentConfig } from '../config/agent-config.js';
+import { changedKeys } from '../config/changed-keys.js';
+import { loadConfig } from '../config/load-config.js';
+import type { SecurityFile } from '../config/security-file-fields.js';
+import { FakeHost } from './testing/fake-host.js';
+
+const ROOT = 'konsul-root.json';
+const SERVER = 'konsul-dc1-server.json';
+const CLIENT = 'konsul-dc1-client.json';
+const OTHER = 'konsul-dc2-server.json';
+
+async function secured(...flags: string[]): Promise<FakeHost> {
+  const host = new FakeHost();
+  expect(await host.run('secure', 'init', ...flags)).toMatchObject({ code: 0 });
+  return host;
+}
+
+const fileOf = (host: FakeHost, name: string): SecurityFile => JSON.parse(String(host.files[name]));
+
+function load(host: FakeHost, name: string, more = 'server = true'): Promise<AgentConfig> {
+  const hcl = [`security_file = "${name}" data_dir = "/data" ${more}`];
+  return loadConfig({ hcl }, { host: host.configHost });
+}
+
+function sharedFields(one: SecurityFile, other: SecurityFile): string[] {
+  const values = Object.values(other).filter((value) => typeof value === 'string');
+  return Object.entries(one).flatMap(([name, value]) => (values.includes(value) ? [name] : []));
+}
+
+function issue(host: FakeHost, name: string, datacenter: string) {
+  const { certificate: certificatePem, key: privateKeyPem } = fileOf(host, name);
+  return createAgentCertificate(
+    { role: 'server', datacenter, domain: 'consul' },
+    { certificatePem, privateKeyPem },
+    { nowMs: host.wallMs(), days: 1 },
+  );
+}
+
+const isSignedBy = (pem: string, issuer: string): boolean =>
+  new X509Certificate(pem).verify(new X509Certificate(issuer).publicKey);
+
+describe('secure init -datacenter', () => {
+  it('datacenters share no secret, and each can sign only its own names', async () => {
+    const host = await secured('-datacenter=DC1, dc2', '-datacenter=dc1');
+    expect(Object.keys(host.files)).toHaveLength(5);
+    const server = fileOf(host, SERVER);
+    expect(sharedFields(server, fileOf(host, OTHER))).toEqual(['role', 'domain']);
+    expect(sharedFields(server, fileOf(host, CLIENT))).toEqual([
+      'datacenter',
+      'domain',
+      'gossip_key',
+      'enrolment_secret',
+    ]);
+    expect(sharedFields(server, fileOf(host, ROOT))).toEqual(['domain']);
+    expect(new X509Certificate(server.certificate).subject).toContain('OU=Konsul datacenter dc1\n');
+    expect(pathLengthOf(server.certificate)).toBe(0);
+    await issue(host, SERVER, 'dc1');
+    await expect(issue(host, SERVER, 'dc2')).rejects.toThrow('name constraints');
+    const { tokens } = (await load(host, SERVER)).acl;
+    expect(tokens).toMatchObject({ agent: server.server_token, dns: server.dns_token });
+    expect(tokens.replication).toBeUndefined();
+    expect(host.out).toContain('DNS is open');
+  });
+
+  it('a member that is added later gets the tokens of the federation, and keys of its own', async () => {
+    const host = await secured(
+      '-datacenter=dc1',
+      '-primary=DC1',
+      '-services=web,db',
+      '-domain=Acme.',
+    );
+    await host.run('secure', 'init', '-datacenter=dc2', '-primary=dc1');
+    const first = fileOf(host, SERVER);
+    expect(first.services).toEqual(['web', 'db']);
+    expect(sharedFields(fileOf(host, OTHER), first).join(' ')).toBe(
+      'role domain primary_datacenter wan_gossip_key management_token server_token dns_token',
+    );
+    expect(await load(host, OTHER)).toMatchObject({
+      datacenter: 'dc2',
+      primaryDatacenter: 'dc1',
+      domain: 'acme.',
+      acl: { tokens: { replication: first.management_token } },
+      security: { roots: first.roots },
+    });
+  });
+
+  it('-no-dns makes no token for DNS', async () => {
+    const host = await secured('-datacenter=dc1', '-no-dns');
+    expect((await load(host, SERVER)).acl.tokens.dns).toBeUndefined();
+    expect(host.out).toContain('DNS is closed');
+  });
+
+  it.each([
+    ['init -datacenter=dc2,Dc1', `${SERVER} already exists`],
+    ['init -datacenter=../x', '-datacenter takes names of'],
+    ['init -datacenter=dc2,', '-datacenter takes names of'],
+    ['init -datacenter=', '-datacenter takes names of'],
+    ['init -datacenter=dc2 -services=*', 'whole names of services'],
+    ['init -datacenter=dc2 -primary=dc3', '-primary needs konsul-dc3-server.json'],
+    ['init -datacenter=dc2 -domain=acme', 'was written for the domain "consul"'],
+    ['init -no-dns', '-no-dns needs -datacenter'],
+    [`renew ${SERVER} ${ROOT}`, 'is the root file'],
+    [`federate -primary=dc1 ${SERVER} ${CLIENT}`, 'is for client agents'],
+    [`move ${SERVER}`, "is not the servers' file"],
+  ])('secure %s writes nothing', async (line, reason) => {
+    const host = await secured('-datacenter=dc1');
+    const before = { ...host.files };
+    const stderr = expect.stringContaining(reason);
+    expect(await host.run('secure', ...line.split(' '))).toMatchObject({ code: 1, stderr });
+    expect(host.files).toEqual(before);
+  });
+
+  it('a file in the wrong place is refused, or leads to a warning', async () => {
+    const host = await secured('-datacenter=dc1,dc2');
+    await expect(load(host, ROOT)).rejects.toThrow('is the root file');
+    await expect(load(host, CLIENT)).rejects.toThrow('is for client agents');
+    await expect(load(host, CLIENT, 'datacenter = "dc2"')).rejects.toThrow('was written for "dc1"');
+    await expect(load(host, CLIENT, 'domain = "acme"')).rejects.toThrow('was written for "consul"');
+    expect((await load(host, CLIENT, 'datacenter = "DC1"')).warnings).toEqual([]);
+    expect((await load(host, SERVER, '')).warnings[0]).toContain("holds the authority's key");
+    const { certificatePem } = await issue(host, OTHER, 'dc2');
+    host.files['/data/certificates/agent.pem'] = certificatePem + fileOf(host, OTHER).certificate;
+    host.files['k.hcl'] = `security_file = "${SERVER}" data_dir = "/data" server = true`;
+    expect(await host.run('validate', 'k.hcl')).toMatchObject({ code: 1 });
+    expect(host.err).toContain('is for dc1, but the certificate of this agent');
+  });
+});
+
+describe('secure renew', () => {
+  it('replaces the authority, and nothing else', async () => {
+    const host = await secured('-datacenter=dc1');
+    const before = { ...fileOf(host, SERVER), later: 1 };
+    host.files[SERVER] = JSON.stringify(before);
+    const running = await load(host, SERVER);
+    expect(await host.run('secure', 'renew', SERVER, CLIENT)).toMatchObject({ code: 0 });
+    const { certificate, key } = fileOf(host, SERVER);
+    expect(fileOf(host, SERVER)).toEqual({ ...before, certificate, key });
+    expect(key).not.toBe(before.key);
+    expect(isSignedBy(certificate, fileOf(host, ROOT).certificate)).toBe(true);
+    expect(changedKeys(running.settings, (await load(host, SERVER)).settings).needRestart).toEqual(
+      [],
+    );
+  });
+
+  it('refuses the root of another cluster', async () => {
+    const host = await secured('-datacenter=dc1');
+    host.files[ROOT] = (await secured('-datacenter=dc1')).files[ROOT] ?? '';
+    const before = { ...host.files };
+    for (const flags of [[], ['-new-root'], ['-finish']]) {
+      expect(await host.run('secure', 'renew', ...flags, SERVER)).toMatchObject({ code: 1 });
+    }
+    expect(host.files).toEqual(before);
+  });
+
+  it('the old root vouches for a new one until -finish, also in files that are named later', async () => {
+    const host = await secured('-datacenter=dc1,dc2');
+    const old = fileOf(host, ROOT).certificate;
+    await host.run('secure', 'renew', '-new-root', SERVER, CLIENT);
+    await host.run('secure', 'renew', OTHER);
+    const root = fileOf(host, ROOT).certificate;
+    for (const name of [SERVER, OTHER]) {
+      const {
+        roots,
+        bridges: [bridge = ''],
+        certificate,
+      } = fileOf(host, name);
+      expect(roots).toEqual([root, old]);
+      expect([isSignedBy(certificate, bridge), isSignedBy(bridge, old)]).toEqual([true, true]);
+    }
+    expect(await host.run('secure', 'renew', '-new-root', SERVER)).toMatchObject({ code: 1 });
+    await host.run('secure', 'renew', '-finish', CLIENT);
+    expect(fileOf(host, CLIENT)).toMatchObject({ roots: [root], bridges: [] });
+  });
+});
+
+it("secure update writes the keys of the agent's own datacenter only", async () => {
+  const made = await secured('-datacenter=dc1,dc2');
+  const host = new FakeHost({
+    'GET /v1/operator/keyring?local-only=true': [{ Datacenter: 'dc1', PrimaryKeys: { lan: 1 } }],
+    'GET /v1/operator/keyring?pool=wan': [{ WAN: true, PrimaryKeys: { wan: 1 } }],
+  });
+  host.files = { ...made.files };
+  expect(await host.run('secure', 'update', SERVER, OTHER)).toMatchObject({ code: 1 });
+  expect(host.files).toEqual(made.files);
+  expect(await host.run('secure', 'update', SERVER, CLIENT)).toMatchObject({ code: 0 });
+  expect(fileOf(host, SERVER)).toMatchObject({ gossip_key: 'lan', wan_gossip_key: 'wan' });
+  expect(fileOf(host, CLIENT)).toEqual({ ...fileOf(made, CLIENT), gossip_key: 'lan' });
+});
