@@ -1,7 +1,7 @@
 import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentPhase } from '../control/service-manager.js';
 import type { AgentHost, Host } from '../host.js';
-import type { ClientCertificate } from '../own-certificate/client-certificate.js';
+import type { ClientIdentity } from '../own-certificate/client-certificate.js';
 import type { Requester } from '../request/requester.js';
 import type { AgentLogger } from '../telemetry/agent-logger.js';
 import type { AgentConditions } from '../telemetry/conditions.js';
@@ -43,7 +43,7 @@ export interface RunOptions extends AgentOptions {
    * Manages the TLS certificate that the servers issue to this client agent; undefined if the agent
    * does not get its certificate from them.
    */
-  readonly certificate: ClientCertificate | undefined;
+  readonly certificate: ClientIdentity | undefined;
 }
 
 /** The options of a reload. */

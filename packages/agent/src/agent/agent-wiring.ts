@@ -11,11 +11,6 @@ import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
 import { dialsWithTls } from '../config/tls-material.js';
-import { withRecovery } from '../control/agent-recovery.js';
-import { awaitingSetup, awaitSetup } from '../control/await-access-setup.js';
-import { RemoteAuthorizer } from '../control/remote-authorizer.js';
-import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authorizer.js';
-import { rightsTtlMs } from '../features/access/acl/known-tokens.js';
 import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
@@ -29,18 +24,17 @@ import { consulLinkServer } from '../features/operations/consul-links/server/lin
 import { adviceFor } from '../features/operations/explain/server/advice.js';
 import { linkFailure } from '../features/operations/explain/server/link-cause.js';
 import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
+import { machineServer } from '../features/operations/machines/server/machine-server.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
 import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
 import { allEndpoints, features } from '../features/registry.js';
 import { stateRules } from '../features/state-machine.js';
-import { isSameSecret } from '../kit/same-secret.js';
 import { createCoordinateSender } from '../machine/coordinate-sender.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { createMachineTrust } from '../outgoing/machine-trust.js';
 import type { Admission } from '../request/admission.js';
-import { type AgentAuthorizer, type Authorizer, openAuthorizer } from '../request/authorizer.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { Endpoint } from '../request/endpoint.js';
 import { linkedCalls } from '../request/linked-calls.js';
@@ -51,45 +45,7 @@ import { createInnerClient, innerTransport } from '../surfaces/http/inner-client
 import { measureConditions } from '../telemetry/condition-metrics.js';
 import { conditionOf } from '../telemetry/conditions.js';
 import { createWatches, type Watches } from '../watch/watches.js';
-
-/**
- * Makes the object that decides what callers may do on an agent. A server decides by its own state;
- * a client asks the servers.
- */
-export function createAgentAuthorizer(
-  context: AgentContext,
-  { member, requester }: { readonly member: Server | Client; readonly requester: Requester },
-): AgentAuthorizer {
-  const { config } = context;
-  if (config.acl.isEnabled !== true) return openAuthorizer;
-  const authorizer =
-    member instanceof Server
-      ? awaitingSetup(serverAuthorizer(context, member))
-      : remoteAuthorizer(context, requester);
-  return withRecovery(authorizer, {
-    nodeName: config.nodeName,
-    token: () => config.acl.tokens.agentRecovery ?? '',
-  });
-}
-
-function remoteAuthorizer(
-  { config, clock, logger, metrics }: AgentContext,
-  requester: Requester,
-): AgentAuthorizer {
-  const { datacenter, primaryDatacenter } = config;
-  return new RemoteAuthorizer({
-    requester,
-    datacenter,
-    primaryDatacenter,
-    settings: () => {
-      const { downPolicy, defaultPolicy } = config.acl;
-      return { downPolicy, defaultPolicy, ttlMs: rightsTtlMs(config.acl) };
-    },
-    clock,
-    logger,
-    metrics,
-  });
-}
+import { serverAuthorizer } from './agent-authorizers.js';
 
 /**
  * A keep-alive ping is sent on a connection to a server after this much silence. A call on a dead
@@ -199,44 +155,6 @@ export function createRequestPath(
   });
 }
 
-/**
- * Creates a server's authorizer, which decides what callers may do based on the replicated state.
- */
-export function serverAuthorizer(
-  { config, clock, metrics }: AgentContext,
-  server: Server,
-): Authorizer {
-  const { acl, datacenter } = config;
-  if (acl.isEnabled !== true) return openAuthorizer;
-  const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
-  const blocker = (): string | undefined => server.use(federationServer).federation.blocker;
-  const isUnderWay = (): boolean =>
-    isAwaitingTokens(server.role.state, datacenter) &&
-    server.role.isLeaderKnown &&
-    blocker() === undefined;
-  const setup = { clock, holdTimeoutMs: config.performance.rpcHoldTimeoutMs, isUnderWay };
-  const authorizer = aclAuthorizer({
-    datacenter,
-    isSetupSecret: (secret) =>
-      primary !== datacenter && isSameSecret(secret, acl.tokens.initialManagement ?? ''),
-    defaultPolicy: acl.defaultPolicy,
-    isListingGuarded: acl.enableKeyListPolicy,
-    state: () => server.role.state,
-    wallMs: () => clock.wallMs(),
-    blocker,
-  });
-  return {
-    ...authorizer,
-    awaitSetup: (error) => awaitSetup(error, setup),
-    permissionsOf(secretId) {
-      const startedAtMs = clock.nowMs();
-      const may = authorizer.permissionsOf(secretId);
-      metrics.sample('acl.ResolveToken', clock.nowMs() - startedAtMs);
-      return may;
-    },
-  };
-}
-
 function limitOf(context: AgentContext, { role }: Server): (endpoint: Endpoint) => void {
   return createRequestLimits({
     ...context,
@@ -263,6 +181,7 @@ export function createServer(
       requireData: use(importWait).requireData,
       withinBounds: use(boundsServer).withinBounds,
       strangerObjection: use(authorityServer).strangerObjection,
+      callerGuard: use(machineServer).callerGuard,
     }),
   });
 }

@@ -9,6 +9,7 @@ import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
 import { Server } from '../cluster/server.js';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { GivenTokens } from '../config/own-tokens.js';
 import { dialsWithTls, loadServerCredentials } from '../config/tls-material.js';
 import { PersistedTokens } from '../control/agent-tokens.js';
 import { createLiveConfig } from '../control/live-config.js';
@@ -61,7 +62,8 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
   for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
   const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
   const live = createLiveConfig(config);
-  const tokens = new PersistedTokens({ config: live, dataDirectory, logger });
+  const given = (): GivenTokens | undefined => options.certificate?.tokens;
+  const tokens = new PersistedTokens({ config: live, dataDirectory, logger, given });
   await tokens.load();
   const keyrings = await openKeyrings({ config, dataDirectory, logger }).catch(async (error) => {
     await dataDirectory?.release();
@@ -152,6 +154,7 @@ class RunningAgent implements AgentRun {
       config,
       nodeId: this.nodeId,
       requester,
+      machineToken: () => certificate?.tokens?.machine ?? '',
       probeNetwork: this.#options.host.probeNetwork,
       clusterSize: () => member.datacenterSize,
       turns: this.#context.turns,
@@ -195,6 +198,7 @@ class RunningAgent implements AgentRun {
       reportSidecars(this.#context, { member, requester, sidecars }),
     );
     syncAtEvents(member.lan, local);
+    certificate?.onRightsChanged?.(() => local.doubtSync());
     if (member instanceof Server) await member.group.replayed();
     await http.start();
     await this.#startServing({ requester, shown, local }, sidecars);
@@ -246,7 +250,7 @@ class RunningAgent implements AgentRun {
     for (const cancel of this.#cancellations) cancel();
     this.#parts.local?.stopSyncing();
     // The leave of a clone would be taken for that of the original, and remove its node.
-    if (this.#parts.local?.isNodeTaken()) return;
+    if (this.#parts.local?.isNodeTaken() || this.#options.certificate?.isNameRefused) return;
     await leaveInTime(() => member.leave(), this.#context);
     if (!(member instanceof Server) || this.#stopping !== undefined) return;
     const { clock, config, logger } = this.#context;

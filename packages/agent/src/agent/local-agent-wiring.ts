@@ -20,8 +20,8 @@ import { createSyncedServices } from '../machine/synced-services.js';
 import type { Requester } from '../request/requester.js';
 import { createDnsTrial } from '../surfaces/dns/dns-trial.js';
 import type { Telemetry } from '../telemetry/start-telemetry.js';
+import { createAgentAuthorizer } from './agent-authorizers.js';
 import type { ReloadOptions, RunOptions } from './agent-options.js';
-import { createAgentAuthorizer } from './agent-wiring.js';
 
 /** The parts of an agent that its HTTP API shows and controls. */
 export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {

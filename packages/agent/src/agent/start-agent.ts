@@ -4,7 +4,7 @@ import { changedKeys } from '../config/changed-keys.js';
 import { nodeConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
 import { resolveHost } from '../host.js';
-import type { ClientCertificate } from '../own-certificate/client-certificate.js';
+import type { ClientIdentity } from '../own-certificate/client-certificate.js';
 import type { CertifiedAgent } from '../own-certificate/closed-cluster-certificate.js';
 import { systemCertificates } from '../own-certificate/system-certificates.js';
 import { createAgentLogger } from '../telemetry/agent-logger.js';
@@ -63,7 +63,7 @@ class LastingAgent implements Agent {
   #current: AgentRun | undefined;
   readonly #certificates: ReturnType<typeof systemCertificates>;
   #recovering: Promise<void> | undefined;
-  #certificate: ClientCertificate | undefined;
+  #certificate: ClientIdentity | undefined;
   #stopRenewing: () => void = () => undefined;
   #stopWatchingFiles: () => void = () => undefined;
   #reloaded: AgentConfig | undefined;
@@ -89,8 +89,10 @@ class LastingAgent implements Agent {
     this.#certificate = await this.#certificates.ofClient(config);
     await this.run(config);
     const renewed = this.#renewed();
-    this.#stopRenewing =
-      this.#certificate?.renew(renewed) ?? (await this.#certificates.renew(renewed));
+    const stops = [this.#certificate?.renew(renewed), await this.#certificates.renew(renewed)];
+    this.#stopRenewing = () => {
+      for (const stop of stops) stop?.();
+    };
     const { host, conditions, loadChangedConfig } = this.#options;
     if (loadChangedConfig === undefined) return;
     this.#stopWatchingFiles = watchUnloadedChanges({
@@ -174,7 +176,9 @@ class LastingAgent implements Agent {
     await this.#recovering;
     if (!isForced) await this.#certificates.refuseForeign(config, this.#running);
     await this.#certificates.prepare(config);
+    await this.#certificate?.prepare?.(config);
     await this.#running.reload(config);
+    this.#certificate?.reloaded?.();
     // The settings in force say nothing about the files.
     if (config === this.config) return;
     this.#reloaded = config;

@@ -14,6 +14,7 @@ import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { HeapGuard } from './heap/heap-guard.js';
 import type { RaftGroup } from './raft-group.js';
+import type { CallerGuard } from './server-port.js';
 import type { Serving } from './serving.js';
 
 /** The parts of a server that its features use. */
@@ -127,6 +128,7 @@ export interface FeatureServices
    * refuse the caller, or undefined to accept it.
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
+  readonly callerGuard: CallerGuard;
 }
 
 /** Creates the server module of a feature. */

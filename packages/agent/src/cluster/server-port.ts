@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import {
   type AcceptedConnection,
   createPortListener,
@@ -40,7 +41,7 @@ export function createServerPort(
     // some, since the trusted authorities are enough for that.
     tls: config.tls.internalRpc.certFile === undefined ? undefined : tls,
     isTlsRequired: config.tls.internalRpc.verifyIncoming,
-    areStrangersHeard: config.autoEncrypt.isIssuing,
+    areStrangersHeard: config.autoEncrypt.isIssuing || config.security?.format === 2,
     handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
     connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient || CONNECTION_COUNT_MAX,
     connectionCountMax: CONNECTION_COUNT_MAX,
@@ -52,6 +53,14 @@ export function createServerPort(
   });
 }
 
+/** Judges the callers whose certificates come from a configured authority. */
+export interface CallerGuard {
+  /** Returns the reason to refuse a caller, or undefined to accept it. */
+  objection(certificate: X509Certificate): string | undefined;
+  /** Gets every accepted connection, and may close it at any time. */
+  accepted(connection: AcceptedConnection): void;
+}
+
 /** The hooks through which features handle callers and calls on the server port. */
 export interface CallTakers {
   /**
@@ -59,6 +68,7 @@ export interface CallTakers {
    * refuse the caller, or undefined to accept it.
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
+  readonly callerGuard: CallerGuard;
   /** RPC methods that are served directly, without a request's checks, limits and forwarding. */
   readonly methods: readonly (readonly [name: string, handler: RpcHandler])[];
 }
@@ -68,7 +78,7 @@ export function answerCalls(
   listener: PortListener,
   requests: RequestPath,
   context: AgentContext,
-  { strangerObjection, methods }: CallTakers,
+  { strangerObjection, callerGuard, methods }: CallTakers,
 ): RpcServer {
   const { config, clock, logger, metrics } = context;
   const server = createRpcServer({
@@ -92,9 +102,15 @@ export function answerCalls(
     logger,
     metrics,
   });
-  const accept = (connection: AcceptedConnection): void => server.accept(connection);
+  const accept = (connection: AcceptedConnection): void => {
+    server.accept(connection);
+    callerGuard.accepted(connection);
+  };
+  const certificateObjection = (shown: X509Certificate): string | undefined =>
+    callerGuard.objection(shown);
   const { isIssuing } = config.autoEncrypt;
-  listener.handle({ protocol: 'rpc', ...(isIssuing ? { strangerObjection } : {}) }, accept);
+  const strangers = isIssuing ? { strangerObjection } : {};
+  listener.handle({ protocol: 'rpc', certificateObjection, ...strangers }, accept);
   return server;
 }
 

@@ -256,6 +256,7 @@ export class Server {
     this.#requests = requests;
     this.#calls = answerCalls(this.#listener, requests, context, {
       strangerObjection: this.#services.strangerObjection,
+      callerGuard: this.#services.callerGuard,
       methods: [...modules, this.#heaps].flatMap((module) => module?.methods ?? []),
     });
     for (const module of modules) module.connect?.(requests);

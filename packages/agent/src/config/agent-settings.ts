@@ -239,6 +239,11 @@ export const serverFields = {
     'Lifetime of the certificates that servers issue to agents when `security_file` is set.',
     { default: '72h', min: '1m' },
   ],
+  nameReleaseTimeoutMs: [
+    'duration',
+    'On servers whose machines enrol: the time after which another machine may take the name of one that has failed or left.',
+    { default: '1m', min: '1s', isReloaded: true },
+  ],
   discoveryMaxStaleMs: [
     'duration',
     'Lets any server answer HTTP reads for service discovery if its data is at most this old; with 0, they are default reads. Applies only to requests that name no consistency mode.',

@@ -1,4 +1,5 @@
 import type { AclTokenSettings } from './access-settings.js';
+import type { SecurityFile } from './security-file-fields.js';
 
 /**
  * A part of the configuration that contains the agent's tokens. Tokens change at run time, so read them
@@ -16,4 +17,21 @@ export function agentTokenOf({ acl: { tokens } }: TokenHolder<'agent' | 'default
 /** Secret for requests and registrations without a token; empty: none. */
 export function defaultTokenOf({ acl: { tokens } }: TokenHolder<'default'>): string {
   return tokens.default ?? '';
+}
+
+/** The secrets that a client agent has from its enrolment; empty: none. Settings take precedence. */
+export interface GivenTokens {
+  readonly agent: string;
+  readonly dns: string;
+  /** The machine's own token, which also registers the services in configuration files. */
+  readonly machine: string;
+}
+
+/** Whether an agent is a client that gets its token and certificate by enrolment. */
+export function isEnrolling({
+  security,
+}: {
+  readonly security?: SecurityFile | undefined;
+}): boolean {
+  return security?.format === 2 && security.role === 'client';
 }

@@ -1,6 +1,7 @@
 import { type Disk, type Logger, writeFileAtomically } from '@konsul/runtime';
 import type { AclTokenSettings } from '../config/access-settings.js';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { GivenTokens } from '../config/own-tokens.js';
 import type { AgentTokenName, AgentTokens } from '../features/operations/agent/local-agent.js';
 import { RequestError } from '../request/request-error.js';
 import type { LiveConfig } from './live-config.js';
@@ -31,6 +32,8 @@ export interface PersistedTokensOptions {
    * `acl.enable_token_persistence` is on; otherwise they are lost when the process ends.
    */
   readonly dataDirectory: { readonly path: string; readonly disk: Disk } | undefined;
+  /** The tokens of the agent's enrolment, which count where no other is set. */
+  readonly given?: () => GivenTokens | undefined;
 }
 
 /**
@@ -51,6 +54,7 @@ export class PersistedTokens implements AgentTokens {
   /** Loads the tokens that were set before a restart. */
   async load(): Promise<void> {
     const { config, logger, dataDirectory } = this.#options;
+    if (this.#options.given?.() !== undefined) config.take(this.#withTokens(config.view));
     if (dataDirectory === undefined || !config.view.acl.enableTokenPersistence) return;
     const { path, disk } = dataDirectory;
     try {
@@ -73,7 +77,7 @@ export class PersistedTokens implements AgentTokens {
   async set(name: AgentTokenName, secret: string): Promise<void> {
     const { config } = this.#options;
     this.#set = { ...this.#set, [name]: secret };
-    config.take(withTokens(config.view, this.#set));
+    config.take(this.#withTokens(config.view));
     this.#onChanged(name);
     try {
       await this.#save();
@@ -103,7 +107,14 @@ export class PersistedTokens implements AgentTokens {
       logger.warn('a token that the API has set goes before the configured one', { token: name });
     }
     this.#set = Object.fromEntries(kept.map((name) => [name, this.#set[name]]));
-    return withTokens(next, this.#set);
+    return this.#withTokens(next);
+  }
+
+  #withTokens(config: AgentConfig): AgentConfig {
+    const given = this.#options.given?.();
+    if (given === undefined) return withTokens(config, this.#set);
+    const { agent, dns } = { ...config.settings.acl.tokens, ...this.#set };
+    return withTokens(config, { ...this.#set, agent: agent || given.agent, dns: dns || given.dns });
   }
 
   async #save(): Promise<void> {

@@ -34,6 +34,8 @@ export interface CatalogSenderOptions {
   readonly agentToken: () => string;
   /** The secret for services and their checks if they have no token of their own; empty: none. */
   readonly defaultToken: () => string;
+  /** The secret for the services of configuration files that have no token; empty: none. */
+  readonly machineToken?: () => string;
   /** Aborts when the agent stops. */
   readonly signal: AbortSignal;
 }
@@ -68,7 +70,7 @@ export class CatalogSender {
    * well.
    */
   async send(operation: SyncOperation): Promise<Refusal | undefined> {
-    const error = await this.#sendAsAny(this.#tokensFor(operation), operation);
+    const error = await this.#sendWithOwnTokens(operation);
     if (error === undefined) return undefined;
     if (operation.type === 'register') return { error, ...(await this.#sendTrusted(operation)) };
     if (operation.type !== 'register-node') {
@@ -173,6 +175,26 @@ export class CatalogSender {
     return { health: differing.length === 0 ? 'current' : 'limited' };
   }
 
+  /** Prefers the refusal of the machine's token, which says how to list the service. */
+  async #sendWithOwnTokens(operation: SyncOperation): Promise<RequestError | undefined> {
+    const tokens = this.#tokensFor(operation);
+    const machineToken = this.#machineTokenFor(operation);
+    if (machineToken === '' || tokens[0] !== machineToken)
+      return await this.#sendAsAny(tokens, operation);
+    const error = await this.#sendAsAny([machineToken], operation);
+    if (error?.code !== 'DENIED') return error;
+    return (await this.#sendAsAny(tokens.slice(1), operation)) && error;
+  }
+
+  /** Empty unless all of the operation comes from files, so that no caller of the API gets its rights. */
+  #machineTokenFor(operation: SyncOperation): string {
+    if (operation.type !== 'register' || operation.token !== '') return '';
+    const isOfFiles = [operation.service, ...operation.checks].every(
+      (record) => record?.origin === 'file',
+    );
+    return isOfFiles ? (this.#options.machineToken?.() ?? '') : '';
+  }
+
   #sendAsAny(
     tokens: readonly string[],
     operation: SyncOperation,
@@ -205,7 +227,10 @@ export class CatalogSender {
       if (token !== '') return [token];
       if (service === undefined) return [agentToken()];
       const isOwn = AGENT_SERVICES.includes(service.service.service);
-      return isOwn ? [agentToken(), defaultToken()] : [defaultToken()];
+      if (isOwn) return [agentToken(), defaultToken()];
+      const machineToken = this.#machineTokenFor(operation);
+      if (machineToken === '') return [defaultToken()];
+      return defaultToken() === '' ? [machineToken, ''] : [defaultToken(), machineToken];
     }
     return operation.token === ''
       ? [agentToken(), defaultToken()]

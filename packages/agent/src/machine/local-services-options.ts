@@ -42,6 +42,8 @@ export interface LocalServicesOptions {
    * separate limit for the local services.
    */
   readonly turns?: Turns;
+  /** The token of an enrolled machine; empty or absent: there is none. */
+  readonly machineToken?: () => string;
   /** Carries HTTP and TCP probes without TLS. Default: the real machine's network. */
   readonly probeNetwork?: Network | undefined;
   readonly clock: Clock;

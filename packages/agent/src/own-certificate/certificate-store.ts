@@ -34,6 +34,12 @@ export class CertificateStore {
     await this.writeBytes(new TextEncoder().encode(text), name);
   }
 
+  /** Writes a file that only the agent's user may read. */
+  async writeSecret(text: string, name: string): Promise<void> {
+    const bytes = new TextEncoder().encode(text);
+    await writeFileAtomically(this.#disk, this.#directory, name, bytes, { isSecret: true });
+  }
+
   async writeBytes(bytes: Uint8Array, name: string): Promise<void> {
     const isSecret = name === CERTIFICATE_FILE;
     await writeFileAtomically(this.#disk, this.#directory, name, bytes, { isSecret });

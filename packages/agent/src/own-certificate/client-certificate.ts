@@ -9,6 +9,7 @@ import type { AgentContext } from '../cluster/agent-context.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../cluster/repeater.js';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { GivenTokens } from '../config/own-tokens.js';
 import { fetchCertificate } from '../features/mesh/authority/server/fetch-certificate.js';
 import { Admission } from '../request/admission.js';
 import type { Requester } from '../request/requester.js';
@@ -45,12 +46,29 @@ export interface KnownCluster {
   readonly lan: Serf;
 }
 
+/** The part of a client agent that gets its certificate, and perhaps tokens, from the servers. */
+export interface ClientIdentity {
+  readonly admission: Admission;
+  readonly tokens?: GivenTokens | undefined;
+  /** Whether the servers say that this agent's name or node id is not its own. */
+  readonly isNameRefused?: boolean;
+  /** Takes the configuration of a reload, before the agent uses it. */
+  prepare?(config: AgentConfig): Promise<void>;
+  reloaded?(): void;
+  /** @returns the requester for the rest of the agent. */
+  connect(cluster: KnownCluster, requester: Requester): Requester;
+  /** Sets the function to call when the catalogue may accept what it has refused. */
+  onRightsChanged?(listener: () => void): void;
+  /** Begins to ask the servers. @returns a function that stops this. */
+  renew(agent: CertifiedAgent): () => void;
+}
+
 /**
  * Manages the certificate of a client agent that gets it from the servers (`auto_encrypt.tls`).
  * Until the first certificate arrives, the agent runs, but its calls wait. The certificate is
  * stored in the data directory, and renewed after half of its lifetime.
  */
-export class ClientCertificate {
+export class ClientCertificate implements ClientIdentity {
   readonly admission: Admission = new Admission();
   readonly #world: ClientCertificateWorld;
   readonly #store: CertificateStore;
@@ -70,7 +88,7 @@ export class ClientCertificate {
    * Loads the stored roots before the agent starts. If no usable certificate from the servers is
    * stored, makes calls wait for one, and stores a self-signed one so that the HTTPS API can start.
    */
-  async prepare(config: AgentConfig): Promise<void> {
+  async begin(config: AgentConfig): Promise<void> {
     await this.#roots.load();
     const nowMs = this.#world.clock.wallMs();
     if (isCertificateUsable(await this.#store.read(), config, nowMs)) return;
@@ -165,7 +183,7 @@ export class ClientCertificate {
 /**
  * Makes a self-signed certificate. It proves nothing, but TLS connections need some certificate.
  */
-async function ownCertificate(nodeName: string, nowMs: number): Promise<string> {
+export async function ownCertificate(nodeName: string, nowMs: number): Promise<string> {
   const privateKeyPem = await createKey();
   const certificatePem = await issueCertificate(
     {

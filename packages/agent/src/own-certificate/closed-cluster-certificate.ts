@@ -8,6 +8,7 @@ import { createRepeater } from '../cluster/repeater.js';
 import { configuredAddresses, reachedAddresses } from '../config/agent-addresses.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { nodeConfigHost } from '../config/config-host.js';
+import { isEnrolling } from '../config/own-tokens.js';
 import type { SecurityFile } from '../config/security-file-fields.js';
 import { agentCertify } from '../features/mesh/authority/endpoints.js';
 import { issueOwnCertificate } from '../features/mesh/authority/server/agent-signer.js';
@@ -46,6 +47,7 @@ export async function prepareCertificates(
   if (file === undefined || dataDirectory === undefined) return;
   const store = new CertificateStore(dataDirectory, world.disk);
   await store.trust(file.roots);
+  if (isEnrolling(config)) return;
   const current = await store.read();
   const nowMs = world.clock.wallMs();
   if (file.role === 'server') {
@@ -74,7 +76,7 @@ export function renewCertificates(agent: CertifiedAgent, world: CertificateWorld
     async task() {
       await renewIfDue(agent, world, isNameDue);
       isNameDue = false;
-      world.conditions.clear('certificate-renewal-failing');
+      if (!isEnrolling(agent.config)) world.conditions.clear('certificate-renewal-failing');
     },
     onError: (evidence) => world.conditions.raise('certificate-renewal-failing', { evidence }),
   });
@@ -89,7 +91,7 @@ async function renewIfDue(
 ): Promise<void> {
   const { config, requester } = agent;
   const { security: file, dataDirectory } = config;
-  if (file === undefined || dataDirectory === undefined) return;
+  if (file === undefined || dataDirectory === undefined || isEnrolling(config)) return;
   const store = new CertificateStore(dataDirectory, world.disk);
   const current = await store.read();
   const isOther = isBorrowed(current, file, config) || (isNameDue && !isNamed(current, config));
@@ -126,12 +128,12 @@ export function isDue(current: string | undefined, file: SecurityFile, nowMs: nu
   if (current === undefined) return true;
   try {
     const certificate = new X509Certificate(current);
-    const signer = new X509Certificate(file.certificate);
     // Servers sign their own certificates, so renew a server's certificate if the signing key in
     // its security file has changed. Also renew it if its authority key identifier is wrong. An
     // older release issued such certificates, and other programs refuse them.
-    const isSigned = certificate.checkIssued(signer) && certificate.verify(signer.publicKey);
-    if (file.role === 'server' && !isSigned) return true;
+    const signer = file.role === 'server' ? new X509Certificate(file.certificate) : undefined;
+    if (signer && !(certificate.checkIssued(signer) && certificate.verify(signer.publicKey)))
+      return true;
     // Renew the certificate if it was issued for the other role. This happens when a client's data
     // directory is reused for a server, or the reverse.
     const isServers = certificate.subjectAltName?.includes('DNS:server.') === true;
@@ -157,7 +159,7 @@ export function isNamed(
   );
 }
 
-function isValid(current: string | undefined, nowMs: number): boolean {
+export function isValid(current: string | undefined, nowMs: number): boolean {
   try {
     return current !== undefined && nowMs < Date.parse(new X509Certificate(current).validTo);
   } catch {

@@ -4,7 +4,7 @@ import { fetchedCertificate } from '../config/auto-encrypt.js';
 import { nodeConfigHost } from '../config/config-host.js';
 import type { Host } from '../host.js';
 import type { Conditions } from '../telemetry/conditions.js';
-import type { ClientCertificate } from './client-certificate.js';
+import type { ClientIdentity } from './client-certificate.js';
 import type { CertifiedAgent } from './closed-cluster-certificate.js';
 import type { ReloadedAgent } from './refuse-foreign-security.js';
 
@@ -36,7 +36,7 @@ export function systemCertificates(
    * Prepares the certificate of a client that gets it from the servers, before the client starts;
    * undefined for all other agents.
    */
-  ofClient(config: AgentConfig): Promise<ClientCertificate | undefined>;
+  ofClient(config: AgentConfig): Promise<ClientIdentity | undefined>;
 } {
   const world = { clock, rng, logger, conditions };
   const load = (): Promise<typeof import('./closed-cluster-certificate.js')> =>
@@ -57,10 +57,17 @@ export function systemCertificates(
     },
     async ofClient(config) {
       const { dataDirectory } = config;
-      if (fetchedCertificate(config) === undefined || dataDirectory === undefined) return undefined;
+      if (dataDirectory === undefined) return undefined;
+      if (config.security !== undefined && !config.isServer) {
+        const { Enrolment } = await import('./enrolment.js');
+        const enrolment = new Enrolment(dataDirectory, world);
+        await enrolment.begin(config);
+        return enrolment;
+      }
+      if (fetchedCertificate(config) === undefined) return undefined;
       const { ClientCertificate } = await import('./client-certificate.js');
       const certificate = new ClientCertificate(dataDirectory, world);
-      await certificate.prepare(config);
+      await certificate.begin(config);
       return certificate;
     },
   };

@@ -33,6 +33,11 @@ export interface AclDemand {
   readonly isAny?: boolean;
   /** The right guards global data or a filtered answer, so regions do not take it from outsiders. */
   readonly ignoresRegions?: boolean;
+  /**
+   * Set if the right on a service is needed only to change one plain instance or sidecar in the
+   * catalogue: the node of that instance.
+   */
+  readonly onNode?: string;
 }
 
 /** A right without the name of its object, as refusals show it: `node:read`. */
@@ -53,6 +58,8 @@ export interface AclPermissions {
   (demand: AclDemand): boolean;
   /** The identity of the caller. Absent while access control is off. */
   readonly bearer?: AclBearer;
+  /** The name of the enrolled machine whose token this is. */
+  readonly machine?: string;
   /** The rules that decide, apart from `withheld`. They never change. Absent if no rules decide. */
   readonly rules?: { describe(): string } | undefined;
   /** The decision if no rule matches. */

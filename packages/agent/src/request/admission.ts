@@ -4,6 +4,8 @@
  * reason.
  */
 export class Admission {
+  /** False while nothing would get another certificate. Calls then go out as without this object. */
+  isManaged = true;
   readonly #listeners = new Set<() => void>();
   #refusal: string | undefined;
 

@@ -127,7 +127,7 @@ export class Forwarder {
 
   async #onceAdmitted(call: Call): Promise<Answer> {
     const { admission } = this.#options;
-    if (admission === undefined) return await this.#retrying(call, () => this.#toOwnServers(call));
+    if (!admission?.isManaged) return await this.#retrying(call, () => this.#toOwnServers(call));
     const news = new RetryNews(admission.onChanged);
     const attempt = async (): Promise<Answer> => {
       news.forget();
@@ -152,7 +152,7 @@ export class Forwarder {
       if (outcomeOf(error) === 'not-run') this.#unreachableBecause = fromRpcError(error).detail;
       const answer = await this.#byDetour(call, error);
       if (answer !== undefined) return answer;
-      if (admission !== undefined && isCertificateRefused(error)) {
+      if (admission?.isManaged && isCertificateRefused(error)) {
         admission.deny('the servers refuse the certificate of this agent, which asks for another');
         throw new RequestError('NOT_READY', admission.refusal ?? '', { cause: error });
       }

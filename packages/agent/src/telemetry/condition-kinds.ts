@@ -49,6 +49,17 @@ export const conditionKinds = {
     afterMs: 10_000,
     lifetimeMs: 300_000,
   },
+  'not-enrolled': {
+    text: 'has no token and certificate of its own, because it cannot enrol',
+    cure: 'The agent keeps trying. "konsul machine list" shows the machines that the servers refuse, each with the reason.',
+    afterMs: 10_000,
+  },
+  'machine-refused': {
+    text: 'is a machine that the leader does not let enrol',
+    cure: 'A rebuilt machine gets in by itself once its name is free. For any other, follow the evidence; "konsul machine list" shows all of them.',
+    lifetimeMs: 30_000,
+    isRoutine: true,
+  },
   'authority-expired': {
     text: 'depends on a certificate authority that has expired',
     cure: NEW_AUTHORITY as string,

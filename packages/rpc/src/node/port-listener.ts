@@ -29,6 +29,7 @@ import { type AcceptRejectReason, encodeFrame, type PeerIdentity } from '../core
 import { RpcError, refuseOption } from '../errors.js';
 import { type IdentityOptions, identityRule, resolveIdentity } from '../identity.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
+import { acceptedConnectionOf } from './accepted-connection.js';
 import { Arrival, accept, type Greeting, refuse } from './arrival.js';
 import type { DialledConnection } from './dialer.js';
 import { HandshakeGate } from './handshake-gate.js';
@@ -36,7 +37,7 @@ import { watchIdle } from './idle-socket.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
 import { RefusalLog } from './refusal-log.js';
 import { type Refusal, refusalOf, routeKey, unknownProtocol } from './route-rule.js';
-import { listening, prepareSocket, remoteOf, socketKey, socketOf, streamOf } from './sockets.js';
+import { listening, prepareSocket, remoteOf, socketKey, socketOf } from './sockets.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
 
 export interface PortListenerOptions {
@@ -110,6 +111,8 @@ export interface PortListener extends AsyncDisposable {
    * ends before that.
    */
   adopt(connection: DialledConnection, onEnd: (isUsed: boolean) => void): void;
+  /** Turns `areStrangersHeard` on while the port listens. This package always sets it. */
+  hearStrangers?(): void;
   /** If set, it gets the datacenter of each peer that is refused for lack of a handler. */
   onUnserved?: ((datacenter: string) => void) | undefined;
   /** The number of open connections, including those whose hello has not arrived. */
@@ -171,11 +174,13 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   #tlsServer: TlsServer | undefined;
   #stopReloading: (() => void) | undefined;
   #areStrangersHeard = false;
+  #areStrangersWanted: boolean;
   #port: ServerPort | undefined;
   #endpoint: Endpoint | undefined;
 
   constructor(options: PortListenerOptions) {
     this.#options = options;
+    this.#areStrangersWanted = options.areStrangersHeard === true;
     this.#identity = resolveIdentity(options.identity);
     this.#clock = options.clock ?? systemClock;
     const { logger, metrics } = hostOutputs(options);
@@ -260,6 +265,15 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     this.#refusals.close();
   }
 
+  hearStrangers(): void {
+    const { tls } = this.#options;
+    if (this.#areStrangersWanted) return;
+    this.#areStrangersWanted = true;
+    if (tls === undefined || this.#port === undefined) return;
+    this.#stopReloading?.();
+    this.#prepareTls(tls);
+  }
+
   #prepareTls(tls: TlsCredentials): void {
     // The TLS server below never listens on a port. It is handed the sockets whose first byte
     // selects TLS.
@@ -267,7 +281,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     // If certificates are not verified, every peer is accepted and none counts as a stranger (a
     // peer without a trusted certificate).
     const isProofWanted = options.rejectUnauthorized !== false;
-    this.#areStrangersHeard = this.#options.areStrangersHeard === true && isProofWanted;
+    this.#areStrangersHeard = this.#areStrangersWanted && isProofWanted;
     const rejectUnauthorized = isProofWanted && !this.#areStrangersHeard;
     const server = createTlsServer({ ...options, rejectUnauthorized, allowHalfOpen: true });
     server.on('secureConnection', (socket) => {
@@ -349,7 +363,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   }
 
   #onGreeting(greeting: Greeting, remote: Endpoint, uncount: () => void): void {
-    const { socket, hello, version, isEncrypted } = greeting;
+    const { socket, hello } = greeting;
     const { protocol } = hello;
     const route = this.#routes.get(routeKey(hello));
     const refusal = refusalOf(greeting, route, {
@@ -367,7 +381,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     if (route.isCountedBySource === false) uncount();
     accept(greeting, this.#identity);
     try {
-      route.handler({ stream: streamOf(socket, remote), hello, remote, version, isEncrypted });
+      route.handler(acceptedConnectionOf(greeting, remote));
     } catch (error) {
       this.#logger.error('connection handler threw', { protocol, error });
       socket.destroy();

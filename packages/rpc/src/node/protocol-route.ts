@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import type { ByteStream, Endpoint } from '@konsul/runtime';
 import type { Hello, ProtocolName } from '../core/index.js';
 
@@ -10,6 +11,10 @@ export interface AcceptedConnection {
   /** The version of the port's own messages for this connection. */
   readonly version: number;
   readonly isEncrypted: boolean;
+  /** The peer's own certificate, if it has shown one from a trusted authority. */
+  readonly peerCertificate?: X509Certificate | undefined;
+  /** Resolves when the connection has closed. A listener always sets it. */
+  readonly closed?: Promise<void>;
 }
 
 /** The connections that a handler serves. */
@@ -37,6 +42,11 @@ export interface ProtocolRoute {
    * strangers are refused.
    */
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
+  /**
+   * Checks a certificate from a trusted authority, for example against a list of revoked ones.
+   * Return a reason to refuse the peer like a stranger, or undefined to accept it.
+   */
+  readonly certificateObjection?: (certificate: X509Certificate) => string | undefined;
   /**
    * A final check of a peer that all other rules accept. Return a reason to refuse it, which is
    * sent to the peer, or undefined to accept it. Default: every such peer is accepted.

@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import { TLSSocket } from 'node:tls';
 import {
   type AcceptRejectReason,
@@ -7,7 +8,11 @@ import {
 } from '../core/index.js';
 import type { Greeting } from './arrival.js';
 import type { TlsCredentials } from './tls-options.js';
-import { certificatesOf, isUnauthenticated } from './unauthenticated-peers.js';
+import {
+  certificatesOf,
+  isUnauthenticated,
+  trustedCertificateOf,
+} from './unauthenticated-peers.js';
 
 /**
  * The refusal of a well-formed hello: the reason to count in metrics, and the answer for the peer.
@@ -25,6 +30,7 @@ interface RouteRule {
   readonly fromDatacenters?: readonly string[];
   readonly isEncrypted?: boolean;
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
+  readonly certificateObjection?: (certificate: X509Certificate) => string | undefined;
   readonly peerObjection?: (hello: Hello) => string | undefined;
 }
 
@@ -88,6 +94,9 @@ export function refusalOf(
     secured === undefined ? undefined : certificateProblem(secured, datacenter, route, own);
   if (wrongCertificate !== undefined)
     return refusal('wrong-certificate', 'WRONG_CERTIFICATE', wrongCertificate);
+  const shown = route.certificateObjection && trustedCertificateOf(socket);
+  const ended = shown && judged(() => route.certificateObjection?.(shown), UNREADABLE);
+  if (ended !== undefined) return refusal('no-certificate', 'CERTIFICATE_REQUIRED', ended);
   const reason = judged(() => route.peerObjection?.(hello), 'the peer cannot be judged');
   return reason === undefined ? undefined : refusal('unexpected-peer', 'UNEXPECTED_PEER', reason);
 }

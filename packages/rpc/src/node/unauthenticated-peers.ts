@@ -1,4 +1,6 @@
-import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
+import { X509Certificate } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { type DetailedPeerCertificate, TLSSocket } from 'node:tls';
 
 /** The most certificates that are read from a peer; no real chain is longer. */
 const CERTIFICATE_COUNT_MAX = 8;
@@ -10,6 +12,13 @@ const CERTIFICATE_COUNT_MAX = 8;
  */
 export function isUnauthenticated(socket: TLSSocket): boolean {
   return !socket.authorized || socket.getPeerX509Certificate() === undefined;
+}
+
+/** The peer's own certificate; undefined unless one of the listener's authorities vouches for it. */
+export function trustedCertificateOf(socket: Socket): X509Certificate | undefined {
+  const isTrusted = socket instanceof TLSSocket && socket.authorized;
+  const raw: Buffer | undefined = isTrusted ? socket.getPeerCertificate()?.raw : undefined;
+  return raw && new X509Certificate(raw);
 }
 
 /** The peer's certificate and the ones that it sent after it, in DER. */

@@ -1,4 +1,5 @@
 import type { AgentConfig } from '../../config/agent-config.js';
+import { isEnrolling } from '../../config/own-tokens.js';
 import { LOG_FORMAT, VERSION } from '../../version.js';
 import {
   BEHIND_GATEWAY_TAGS,
@@ -15,6 +16,9 @@ const RAFT_PROTOCOL_VERSION = 3;
 /** Marks a client agent that reports its conditions, so that its silence means that it has none. */
 export const REPORTS_TAG = 'reports';
 
+/** Marks a client agent that enrols. The leader registers its node only once it has. */
+export const ENROLS_TAG = 'enrols';
+
 /** The tags by which this agent describes itself in its LAN pool. */
 export function lanTags(
   { config, nodeId }: { readonly config: AgentConfig; readonly nodeId: string },
@@ -29,7 +33,7 @@ export function lanTags(
       hasAcls: config.acl.isEnabled === true,
       segment: config.segment,
     });
-    return { ...tags, [REPORTS_TAG]: '1' };
+    return { ...tags, [REPORTS_TAG]: '1', ...(isEnrolling(config) && { [ENROLS_TAG]: '1' }) };
   }
   return {
     ...encodeServerTags({ ...serverTags(config, nodeId), wanJoinPort: wanPort, clusterId }),

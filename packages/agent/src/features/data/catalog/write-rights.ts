@@ -2,7 +2,7 @@ import type { AclDemand } from '../../../request/access-rule.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { isSame } from '../../../store/structural-equality.js';
-import { connectNameOf } from './mesh.js';
+import { CONNECT_PROXY, connectNameOf } from './mesh.js';
 import type {
   CatalogNode,
   Deregistration,
@@ -20,6 +20,11 @@ function write(resource: 'node' | 'service', names: readonly (string | undefined
   return names
     .filter((name, at): name is string => name !== undefined && names.indexOf(name) === at)
     .map((name) => ({ resource, name, access: 'write' }));
+}
+
+/** The right to write the instances of the named services on one node. */
+function writeOn(onNode: string, names: readonly (string | undefined)[]): AclDemand[] {
+  return write('service', names).map((demand) => ({ onNode, ...demand }));
 }
 
 /**
@@ -45,7 +50,10 @@ export function serviceWriteDemands(
 ): readonly AclDemand[] {
   const id = service.id || service.service;
   const known = treeOf(state, serviceTable).get(tableKey(node, id));
-  return write('service', [service.service, known?.service, connectNameOf(service)]);
+  const names = [service.service, known?.service, connectNameOf(service)];
+  // A gateway carries the traffic of other services, whatever its own name is.
+  const isGateway = service.kind !== '' && service.kind !== CONNECT_PROXY;
+  return isGateway ? write('service', names) : writeOn(node, names);
 }
 
 /**
@@ -68,7 +76,7 @@ export function checkWriteDemands(
   const isOfNode = wanted === undefined || known?.serviceName === '';
   return [
     ...(isOfNode ? nodeWriteDemands(state, { node, id: '' }) : []),
-    ...write('service', [wanted, known?.serviceName || undefined]),
+    ...writeOn(node, [wanted, known?.serviceName || undefined]),
   ];
 }
 
@@ -112,5 +120,5 @@ export function deregistrationDemands(
       ? treeOf(state, checkTable).get(tableKey(node, checkId))?.serviceName
       : treeOf(state, serviceTable).get(tableKey(node, serviceId))?.service;
   const known = treeOf(state, nodeTable).get(tableKey(node))?.node ?? node;
-  return [...write('service', [name || undefined]), ...write('node', [known])];
+  return [...writeOn(node, [name || undefined]), ...write('node', [known])];
 }

@@ -132,6 +132,19 @@ export const caSignWithRoot: ServerEndpoint<RootSigningCall, string> = {
   isRepeatable: true,
 };
 
+const onNode = demandAll<{ readonly name: string }>(({ name }) => [
+  { resource: 'node', name, access: 'write' },
+]);
+
+/** Refuses the token of a machine, because such a certificate would outlast its revocation. */
+const certifying: typeof onNode = {
+  ...onNode,
+  authorise: (request, state, may) =>
+    may.machine === undefined
+      ? onNode.authorise(request, state, may)
+      : 'Permission denied: a machine gets its certificate only by enrolment',
+};
+
 /**
  * Issues a certificate to a client agent of a cluster that is secured by security files. It is
  * signed with the key in the server's `security_file`.
@@ -139,7 +152,7 @@ export const caSignWithRoot: ServerEndpoint<RootSigningCall, string> = {
 export const agentCertify: ServerEndpoint<SigningRequest, string> = {
   name: 'Agent.Certify',
   kind: 'server',
-  rule: demandAll(({ name }) => [{ resource: 'node', name, access: 'write' }]),
+  rule: certifying,
   request: signingRequestCodec,
   response: textCodec,
   isLeaderOnly: false,
@@ -153,7 +166,7 @@ export const agentCertify: ServerEndpoint<SigningRequest, string> = {
 export const autoEncryptSign: ServerEndpoint<ClientSigningRequest, SignedClientCertificate> = {
   name: 'AutoEncrypt.Sign',
   kind: 'server',
-  rule: demandAll(({ name }) => [{ resource: 'node', name, access: 'write' }]),
+  rule: certifying,
   request: clientSigningRequestCodec,
   response: clientCertificateCodec,
   isLeaderOnly: false,

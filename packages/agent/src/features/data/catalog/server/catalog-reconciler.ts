@@ -124,7 +124,7 @@ export class CatalogReconciler {
     this.#work.trigger();
   }
 
-  clientsChanged(clients: readonly PoolMember[]): void {
+  clientsChanged(clients: readonly Pick<PoolMember, 'name'>[]): void {
     if (!this.#work.isLeading) return;
     for (const { name } of clients) this.#changedNames.add(name);
     this.#work.trigger();

@@ -10,13 +10,24 @@ import { RESTORED_EVENT } from '../reserved-names.js';
 import { CatalogReconciler, catalogViewOf } from './catalog-reconciler.js';
 import { isAt } from './clone-filter.js';
 
+/** Returns a member as the catalogue may follow it; undefined: not at all. */
+export type MemberRule = (member: PoolMember) => PoolMember | undefined;
+
+export interface CatalogServer extends ServerModule {
+  /** Sets the rule that every member passes before it is compared with the catalogue. */
+  follow(rule: MemberRule): void;
+  /** Compares these members again, because the rule has another result for them. */
+  compare(names: readonly string[]): void;
+}
+
 /**
  * The part of the catalogue that runs only on servers: registers and removes nodes as gossip
  * reports them.
  */
-export function catalogServer(server: ServerParts): ServerModule {
+export function catalogServer(server: ServerParts): CatalogServer {
   const { datacenters, mayLearn } = server.use(reachServer);
   const pools = [server.lan, ...server.segments.values()];
+  let followed: MemberRule = (member) => member;
   // Gossip does not notice a name that lives in two segments. The registered machine keeps it.
   const isRegistered = (member: PoolMember): boolean =>
     isAt(member, catalogViewOf(server.holder.state, member.name)?.node);
@@ -24,8 +35,9 @@ export function catalogServer(server: ServerParts): ServerModule {
     const byName = new Map<string, PoolMember>();
     // List all pools at one moment, or a client that changes its segment could seem to have left.
     for (const members of pools.map((pool) => pool.members())) {
-      for (const member of members) {
-        mergeInto(byName, member, isRegistered);
+      for (const listed of members) {
+        const member = followed(listed);
+        if (member !== undefined) mergeInto(byName, member, isRegistered);
         await pace.spend();
       }
     }
@@ -34,8 +46,11 @@ export function catalogServer(server: ServerParts): ServerModule {
   const reconciler = new CatalogReconciler({
     ...server,
     lanMembers,
-    lanMember: (name) =>
-      withoutFormerSegments([pools.flatMap((pool) => pool.member(name) ?? [])], isRegistered)[0],
+    lanMember(name) {
+      const listed = pools.flatMap((pool) => pool.member(name) ?? []);
+      const members = listed.flatMap((member) => followed(member) ?? []);
+      return withoutFormerSegments([members], isRegistered)[0];
+    },
     backupCount: () => server.group.replicated.backupCount,
     async announceRestore() {
       await allDone(pools.map((pool) => pool.userEvent(RESTORED_EVENT, new Uint8Array(0))));
@@ -50,6 +65,10 @@ export function catalogServer(server: ServerParts): ServerModule {
           : datacenters().filter((datacenter) => mayLearn(neighbour, datacenter)),
       ),
     ],
+    follow(rule) {
+      followed = rule;
+    },
+    compare: (names) => reconciler.clientsChanged(names.map((name) => ({ name }))),
     begin: () => reconciler.begin(),
     end: () => reconciler.end(),
     membersChanged: () => reconciler.membersChanged(),

@@ -10,6 +10,7 @@ import type { AgentConfig } from '../../../../config/agent-config.js';
 import { nodeConfigHost } from '../../../../config/config-host.js';
 import type { SecurityFile } from '../../../../config/security-file-fields.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { clientLabelOf } from '../client-label.js';
 import type { SigningRequest } from '../messages.js';
 
 const DAY_MS = 86_400_000;
@@ -55,6 +56,8 @@ export interface ClientSigning {
    * could impersonate the member.
    */
   readonly isOfAnother: (address: string) => boolean;
+  /** DNS names that the certificate gets besides those of every client. */
+  readonly furtherNames?: readonly string[];
   readonly nowMs: number;
 }
 
@@ -75,7 +78,7 @@ export function addressesOfOthers(
 /** Issues the certificate of a client agent. Any server with a `security_file` for servers can do so. */
 export async function certifyClient(
   { name, requestPem }: SigningRequest,
-  { config, isOfAnother, nowMs }: ClientSigning,
+  { config, isOfAnother, furtherNames = [], nowMs }: ClientSigning,
 ): Promise<string> {
   const { security: file } = config;
   if (file === undefined) {
@@ -93,13 +96,14 @@ export async function certifyClient(
   });
   const { datacenter, domain } = placeOf(config);
   // From the request, use only the key, and those addresses that no other member has.
-  const names = /^[a-z0-9-]{1,63}$/i.test(name) ? [`${name}.client.${datacenter}.${domain}`] : [];
+  const label = clientLabelOf(name);
+  const names = label === undefined ? [] : [`${label}.client.${datacenter}.${domain}`];
   const certificatePem = await issueAgentCertificate(
     {
       role: 'client',
       datacenter,
       domain,
-      dnsNames: names,
+      dnsNames: [...names, ...furtherNames],
       ips: ips.filter((ip) => !isOfAnother(ip)),
     },
     {

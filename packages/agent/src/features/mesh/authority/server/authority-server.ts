@@ -18,7 +18,7 @@ import type { SigningRequest } from '../messages.js';
 import { rootTable } from '../table.js';
 import { rootPemsOf } from '../trusted-roots.js';
 import { Authority } from './authority.js';
-import { serveCertificateRequests } from './certificate-handler.js';
+import { AUTO_ENCRYPT, serveStrangers } from './certificate-handler.js';
 
 /**
  * The part of the certificate authority that runs only on servers. It also gives certificates to
@@ -51,7 +51,7 @@ export function authorityServer(
       bind(agentCertify, (request) => certifyClient(server, request)),
     ],
     connect(requests) {
-      if (config.autoEncrypt.isIssuing) serveCertificateRequests(listener, requests, context);
+      if (config.autoEncrypt.isIssuing) serveStrangers(AUTO_ENCRYPT, listener, requests, context);
     },
     strangerObjection(shown) {
       const rootPems = rootPemsOf(holder.state);
@@ -72,9 +72,10 @@ export function authorityServer(
  * Signs the certificate of a client agent. Addresses of other members are left out, even if the
  * request asks for them.
  */
-async function certifyClient(
+export async function certifyClient(
   { context, lan, wan, segments, members, lanServers }: ServerParts,
   request: SigningRequest,
+  furtherNames: readonly string[] = [],
 ): Promise<string> {
   const { addressesOfOthers, certifyClient: certify } = await withLibrary(
     () => import('./agent-signer.js'),
@@ -87,6 +88,7 @@ async function certifyClient(
     [...members.namesWith(hostOf, address)].flatMap((name) => members.get(name) ?? []);
   return await certify(request, {
     config: context.config,
+    furtherNames,
     isOfAnother: (address) =>
       addressesOfOthers([...servers, ...at(address)], request.name).includes(address),
     nowMs: context.clock.wallMs(),

@@ -19,6 +19,17 @@ import { autoEncryptSign } from '../endpoints.js';
  */
 export const CERTIFICATE_PROTOCOL = 'certificate';
 
+/** A protocol of the server port that needs no certificate, and the one endpoint that it serves. */
+export interface StrangerOffer {
+  readonly protocol: string;
+  readonly endpoint: string;
+}
+
+export const AUTO_ENCRYPT: StrangerOffer = {
+  protocol: CERTIFICATE_PROTOCOL,
+  endpoint: autoEncryptSign.name,
+};
+
 /** The size limit of a request; far more than a certificate request needs. */
 const REQUEST_BYTES_MAX = 65_536;
 /** The time limit for the client to send its request. The same limit then applies to the answer. */
@@ -28,19 +39,21 @@ const TIMEOUT_MS = 10_000;
  * Gives certificates to client agents that have none yet. Any client may connect and ask for a
  * certificate, once on each connection. Every other request is refused.
  */
-export function serveCertificateRequests(
+export function serveStrangers(
+  { protocol, endpoint }: StrangerOffer,
   listener: PortListener,
   requests: Pick<RequestPath, 'answerEnvelope'>,
   context: Pick<AgentContext, 'config' | 'clock' | 'logger'>,
 ): void {
-  const route = { protocol: CERTIFICATE_PROTOCOL, strangerObjection: () => undefined };
-  listener.handle(route, (connection) => serveOnce(connection, requests, context));
+  const route = { protocol, strangerObjection: () => undefined };
+  listener.handle(route, (connection) => serveOnce(connection, endpoint, requests, context));
 }
 
 function serveOnce(
   connection: AcceptedConnection,
+  endpoint: string,
   requests: Pick<RequestPath, 'answerEnvelope'>,
-  { config, clock, logger }: Parameters<typeof serveCertificateRequests>[2],
+  { config, clock, logger }: Parameters<typeof serveStrangers>[3],
 ): void {
   const close = (): void => {
     cancel();
@@ -49,7 +62,7 @@ function serveOnce(
   const answer: RpcHandler = async (caller, body) => {
     // Close the connection once this call is answered, so that it accepts no second call.
     clock.defer(close);
-    const refusal = unauthenticatedRefusal(caller.method, body, config);
+    const refusal = unauthenticatedRefusal(caller.method, body, config, endpoint);
     if (refusal !== undefined) throw toMethodError(new RequestError('DENIED', refusal));
     try {
       return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
@@ -96,12 +109,13 @@ export function unauthenticatedRefusal(
   method: string,
   body: Uint8Array,
   { datacenter }: Pick<AgentConfig, 'datacenter'>,
+  endpoint: string = autoEncryptSign.name,
 ): string | undefined {
   const envelope = requestEnvelopeCodec.decode(body);
   const isAsking =
     method === REQUEST_METHOD &&
     !isMalformed(envelope) &&
-    envelope.endpoint === autoEncryptSign.name &&
+    envelope.endpoint === endpoint &&
     ['', datacenter].includes(envelope.datacenter);
   return isAsking ? undefined : 'without a certificate nothing but a certificate can be asked for';
 }

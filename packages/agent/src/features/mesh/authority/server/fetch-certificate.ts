@@ -4,9 +4,10 @@ import { type Endpoint, formatEndpoint } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { agentTokenOf } from '../../../../config/own-tokens.js';
 import { loadTrust } from '../../../../config/tls-material.js';
+import type { ServerEndpoint } from '../../../../request/endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../../../request/forwarder.js';
-import { isMalformed } from '../../../../store/codec.js';
+import { type Codec, isMalformed } from '../../../../store/codec.js';
 import { autoEncryptSign } from '../endpoints.js';
 import type { SignedClientCertificate } from '../messages.js';
 import { CERTIFICATE_PROTOCOL } from './certificate-handler.js';
@@ -25,18 +26,41 @@ const REMEDY =
  * Asks the servers, one after the other, for the certificate of this client. If all fail, rejects
  * with the error of the last one.
  */
-export async function fetchCertificate(
-  { config, clock, rng, logger, metrics, nodeId }: AgentContext,
+export function fetchCertificate(
+  context: AgentContext,
   { requestPem, signal }: { readonly requestPem: string; readonly signal: AbortSignal },
   servers: readonly RouterServer[],
 ): Promise<SignedClientCertificate> {
+  const { datacenter, nodeName: name } = context.config;
+  const token = agentTokenOf(context.config);
+  const way = { protocol: CERTIFICATE_PROTOCOL, token, servers, signal, causeOf };
+  return askAsStranger(context, autoEncryptSign, { requestPem, name, datacenter }, way);
+}
+
+/** The way of a request that is sent without a certificate. */
+export interface StrangerWay {
+  readonly protocol: string;
+  readonly token: string;
+  readonly servers: readonly RouterServer[];
+  readonly signal: AbortSignal;
+  readonly causeOf: (error: unknown, server: Endpoint) => string;
+}
+
+/** Asks the servers one after the other. If all fail, rejects with the cause of the last one. */
+export async function askAsStranger<Request, Response>(
+  { config, clock, rng, logger, metrics, nodeId }: AgentContext,
+  asked: ServerEndpoint<Request, Response>,
+  request: Request,
+  way: StrangerWay,
+): Promise<Response> {
   const { datacenter, nodeName } = config;
+  const { protocol, token, servers, signal } = way;
   const connections = createConnectionPool({
     identity: { datacenter, nodeName, nodeId },
     localHost: config.bindAddress,
     // Send no client certificate: ours may have expired or come from another authority.
     tls: loadTrust(config),
-    callProtocol: CERTIFICATE_PROTOCOL,
+    callProtocol: protocol,
     areDialFaultsLogged: false,
     clock,
     rng,
@@ -44,14 +68,14 @@ export async function fetchCertificate(
     metrics,
   });
   const envelope = requestEnvelopeCodec.encode({
-    endpoint: autoEncryptSign.name,
+    endpoint: asked.name,
     datacenter: '',
-    token: agentTokenOf(config),
+    token,
     consistency: 'default',
     minIndex: 0,
     waitMs: 0,
     maxStaleMs: 0,
-    body: autoEncryptSign.request.encode({ requestPem, name: nodeName, datacenter }),
+    body: asked.request.encode(request),
   });
   let failure = new Error('there is no server to ask');
   try {
@@ -59,9 +83,10 @@ export async function fetchCertificate(
       const peer = { host: endpoint.host, port: endpoint.port, datacenter };
       try {
         const options = { deadlineMs: TIMEOUT_MS, signal };
-        return certificateOf(await connections.call(peer, REQUEST_METHOD, envelope, options));
+        const bytes = await connections.call(peer, REQUEST_METHOD, envelope, options);
+        return responseOf(bytes, asked.response);
       } catch (error) {
-        failure = new Error(causeOf(error, endpoint), { cause: error });
+        failure = new Error(way.causeOf(error, endpoint), { cause: error });
       }
     }
     throw failure;
@@ -70,11 +95,11 @@ export async function fetchCertificate(
   }
 }
 
-function certificateOf(bytes: Uint8Array): SignedClientCertificate {
+function responseOf<Response>(bytes: Uint8Array, codec: Codec<Response>): Response {
   const answer = answerEnvelopeCodec.decode(bytes);
-  const certificate = isMalformed(answer) ? answer : autoEncryptSign.response.decode(answer.body);
-  if (isMalformed(certificate)) throw new Error(`malformed answer: ${certificate.reason}`);
-  return certificate;
+  const response = isMalformed(answer) ? answer : codec.decode(answer.body);
+  if (isMalformed(response)) throw new Error(`malformed answer: ${response.reason}`);
+  return response;
 }
 
 /** Converts an error into a text that tells the operator what to do. */

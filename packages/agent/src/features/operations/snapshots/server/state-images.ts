@@ -19,6 +19,7 @@ import { StateTransaction } from '../../../../store/state-transaction.js';
 import { globalKindsOf } from '../../../global/federation/kinds.js';
 import { reduceFederation } from '../../../global/federation/reduce.js';
 import { roleOf } from '../../../global/federation/table.js';
+import { keepMachines } from '../../machines/keep-machines.js';
 import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
 import { dropForeignRuns, keepAreas, keepRegions, moveNodes } from './adapt-backup.js';
 
@@ -239,6 +240,7 @@ export class StateImages {
     const states = { backup: restored, running: holder.state };
     keepAreas(transaction, states, datacenter);
     keepRegions(transaction, states);
+    keepMachines(transaction, states, datacenter);
     dropForeignRuns(transaction, states, datacenter);
     if (record === undefined && roleOf(restored).record === undefined) {
       return transaction.commit().state;

@@ -1,0 +1,70 @@
+import {
+  bind,
+  type FeatureServices,
+  type ServerModule,
+  type ServerParts,
+} from '../../../../cluster/server-module.js';
+import { fromByteString } from '../../../../store/byte-string.js';
+import { catalogServer } from '../../../data/catalog/server/catalog-server.js';
+import { serveStrangers } from '../../../mesh/authority/server/certificate-handler.js';
+import { ENROLMENT_PROTOCOL, machineEnrol } from '../endpoints.js';
+import { enrolmentTable, machineNamed, machineTable } from '../table.js';
+import { ConnectionGuard } from './connection-guard.js';
+import { Enroller } from './enroller.js';
+import { enrollingFile } from './machine-log.js';
+import { followedMember } from './member-rule.js';
+import { NameKeeper } from './name-keeper.js';
+import { operatorAnswers } from './operator-answers.js';
+import { RefusedMachines } from './refused-machines.js';
+
+/** Enrols machines, keeps their names, and shuts out those that have lost their record. */
+export function machineServer(
+  server: ServerParts,
+): ServerModule & Pick<FeatureServices, 'callerGuard'> {
+  const { context, holder, listener } = server;
+  const names = new NameKeeper(server);
+  const enroller = new Enroller(server, names);
+  const refused = new RefusedMachines(context);
+  const callerGuard = new ConnectionGuard(() => holder.state, context.config);
+  const catalog = server.use(catalogServer);
+  catalog.follow((member) => followedMember(member, holder.state, server.isBelieved));
+  const stopListening = holder.onChanged((touched) => {
+    if (touched === undefined) names.startOver();
+    if (touched?.some(({ table }) => table === enrolmentTable.name) ?? true)
+      callerGuard.changed(undefined);
+    const keys = touched?.find(({ table }) => table === machineTable.name)?.keys;
+    if (keys === undefined) return;
+    callerGuard.changed(keys);
+    // Gossip has no news about a member that waited for its enrolment, so nothing else registers it.
+    const changed = keys.map((key) => fromByteString(key).replace(/\0$/, ''));
+    catalog.compare(changed.map((name) => machineNamed(holder.state, name)?.name ?? name));
+  });
+  return {
+    callerGuard,
+    answers: [
+      bind(machineEnrol, async (request, caller) => {
+        const answer = await enroller.answer(request, caller);
+        refused.note(request, answer);
+        return answer;
+      }),
+      ...operatorAnswers(server, names, refused),
+    ],
+    connect(requests) {
+      const offer = { protocol: ENROLMENT_PROTOCOL, endpoint: machineEnrol.name };
+      if (context.config.security !== undefined) serveStrangers(offer, listener, requests, context);
+    },
+    reloaded() {
+      if (enrollingFile(server) === undefined) return;
+      listener.hearStrangers?.();
+      names.membersChanged([]);
+    },
+    begin: () => names.begin(),
+    end: () => names.end(),
+    membersChanged: () => names.membersChanged([]),
+    clientsChanged: (clients) => names.membersChanged(clients),
+    stop() {
+      stopListening();
+      names.stop();
+    },
+  };
+}

@@ -1,0 +1,104 @@
+import { formatGoDuration } from '@konsul/runtime';
+import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/server-module.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import { treeOf } from '../../../../store/state.js';
+import { barName, liftBar, listServices } from '../commands.js';
+import {
+  machineAllow,
+  machineList,
+  machineListServices,
+  machineReplaceSecret,
+  machineRevoke,
+  machineServices,
+} from '../endpoints.js';
+import type { ListedMachine } from '../messages.js';
+import { isReserved, listedServices } from '../rights.js';
+import { type Machine, machineNamed, machineTable } from '../table.js';
+import { hashOfSecret, NODE_NAME } from './enroller.js';
+import { requireFile, write, writeEnrolment } from './machine-log.js';
+import type { NameKeeper } from './name-keeper.js';
+import type { RefusedMachines } from './refused-machines.js';
+
+const SECRET_LENGTH_MIN = 32;
+/** The name of one service; `*` would suggest a pattern. */
+const SERVICE_NAME = /^[^\s"*/\\\p{Cc}]{1,255}$/u;
+
+/** Answers the commands `machine ...` on the leader. */
+export function operatorAnswers(
+  server: ServerParts,
+  names: NameKeeper,
+  refused: RefusedMachines,
+): readonly BoundEndpoint[] {
+  const { holder, context } = server;
+  return [
+    bind(machineList, () => {
+      requireFile(server);
+      const rows = treeOf(holder.state, machineTable).entries();
+      return [...Array.from(rows, ({ value }) => rowOf(value, names)), ...refused.list()];
+    }),
+    bind(machineRevoke, ({ name }) => revoke(server, names, name)),
+    bind(machineAllow, ({ name }) => allow(server, name)),
+    bind(machineReplaceSecret, async (secret) => {
+      requireFile(server);
+      if (secret.trim().length < SECRET_LENGTH_MIN)
+        invalid(`an enrolment secret has at least ${SECRET_LENGTH_MIN} characters`);
+      await writeEnrolment(server, hashOfSecret(secret));
+      context.logger.info('the enrolment secret was replaced');
+      return {};
+    }),
+    bind(machineServices, () =>
+      listedServices({ state: holder.state, inFile: requireFile(server).services ?? [] }),
+    ),
+    bind(machineListServices, async (change) => {
+      requireFile(server);
+      for (const name of change.names) {
+        if (!SERVICE_NAME.test(name)) invalid(`${JSON.stringify(name)} is no whole service name`);
+        if (isReserved(name)) invalid(`only servers register the service "${name}"`);
+      }
+      await writeEnrolment(server);
+      await write(server, listServices, change);
+      return {};
+    }),
+  ];
+}
+
+async function revoke(server: ServerParts, names: NameKeeper, name: string): Promise<boolean> {
+  const { clock, logger } = server.context;
+  requireFile(server);
+  if (!NODE_NAME.test(name)) invalid(`${JSON.stringify(name)} is no name of a machine`);
+  if (names.isServers(name))
+    invalid(`"${name}" is a server, which has the key of the authority and cannot be revoked`);
+  const known = machineNamed(server.holder.state, name);
+  await writeEnrolment(server);
+  const bar = { name: known?.name ?? name, kind: 'revoked', nowMs: clock.wallMs() };
+  await write(server, barName, bar);
+  logger.warn('a machine was revoked', { node: bar.name });
+  return known?.kind === 'enrolled';
+}
+
+async function allow(server: ServerParts, name: string): Promise<boolean> {
+  requireFile(server);
+  if (server.lanServers().some((member) => tableKey(member.name) === tableKey(name))) {
+    invalid(
+      `gossip lists "${name}" as a server; if it is gone for good, first run "konsul force-leave -prune" with its name`,
+    );
+  }
+  const known = machineNamed(server.holder.state, name);
+  if (known === undefined || known.kind === 'enrolled') return false;
+  await write(server, liftBar, { name, seenIndex: known.modifyIndex });
+  return true;
+}
+
+function rowOf(machine: Machine, names: NameKeeper): ListedMachine {
+  const { name, kind, nodeId, address, accessorId, sinceMs, askedAtMs } = machine;
+  const row = { name, status: kind, nodeId, address, accessorId, sinceMs, reason: '' };
+  if (askedAtMs === 0) return row;
+  const remainingMs = Math.ceil(names.remainingMs(machine) / 1000) * 1000;
+  const when = remainingMs === 0 ? '' : ` in ${formatGoDuration(remainingMs)}`;
+  return { ...row, status: 'silent', sinceMs: askedAtMs, reason: `its name is free${when}` };
+}
+
+function invalid(text: string): never {
+  throw new RequestError('INVALID', text);
+}
