@@ -5,7 +5,7 @@ import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../cluster/repeater.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { type GivenTokens, isEnrolling } from '../config/own-tokens.js';
-import { markOf } from '../features/operations/machines/certificate-mark.js';
+import { markOf } from '../features/operations/machines/server/certificate-mark.js';
 import type { EnrolmentAnswer } from '../features/operations/machines/messages.js';
 import { Admission } from '../request/admission.js';
 import type { Requester } from '../request/requester.js';

@@ -10,7 +10,7 @@ import { type State, treeOf } from '../../../../store/state.js';
 import { tokensOf } from '../../../access/acl/lookup.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { certifyClient } from '../../../mesh/authority/server/authority-server.js';
-import { digestOfName, markName } from '../certificate-mark.js';
+import { digestOfName, markName } from './certificate-mark.js';
 import { confirmMachine, enrolMachine } from '../commands.js';
 import type { EnrolmentAnswer, EnrolmentRequest, RefusalKind } from '../messages.js';
 import {

@@ -1,5 +1,5 @@
 import { createHash, type X509Certificate } from 'node:crypto';
-import { foldCase } from '../../../store/byte-string.js';
+import { foldCase } from '../../../../store/byte-string.js';
 
 /** The facts by which a server finds the record of a machine's certificate. */
 export interface CertificateMark {
