@@ -5,6 +5,7 @@ import { globalCommands } from './commands/global/tree.js';
 import { migrateCommands } from './commands/migrate/tree.js';
 import { rolloutCommands } from './commands/rollout/tree.js';
 import { syncCommands } from './commands/sync/tree.js';
+import { machine } from './commands/machine/tree.js';
 import { config, connect, intention, secure, tls } from './security-commands.js';
 
 type AgentCommands = CommandTree<CommandContext>;
@@ -300,6 +301,7 @@ export const commandTree: AgentCommands = {
     synopsis: 'Deletes a token that was created by a login',
     load: async () => (await import('./commands/logout.js')).logout,
   },
+  machine: { synopsis: 'Works with the machines that have enrolled', children: machine },
   maint: {
     synopsis: 'Turns maintenance mode of a node or service on or off',
     load: async () => (await import('./commands/maint.js')).maint,

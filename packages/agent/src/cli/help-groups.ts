@@ -21,7 +21,7 @@ export const helpGroups: readonly HelpGroup[] = [
   { title: 'Keys, locks and events', page: 'keys', commands: ['kv', 'lock', 'watch', 'event'] },
   { title: 'Federation', page: 'federation', commands: ['datacenter', 'global', 'rollout'] },
   { title: 'Service mesh', page: 'mesh', commands: ['intention', 'config', 'connect', 'gateway'] },
-  { title: 'Access control', page: 'access-control', commands: ['acl'] },
+  { title: 'Access control', page: 'access-control', commands: ['acl', 'machine'] },
   {
     title: 'Logins',
     page: 'logins',

@@ -18,7 +18,7 @@ test('a client agent that knows no server to ask for its certificate has a condi
     logger,
     conditions,
   });
-  await certificate.prepare(config);
+  await certificate.begin(config);
   onTestFinished(
     certificate.renew({ config, requester: undefined, reload: async () => undefined }),
   );

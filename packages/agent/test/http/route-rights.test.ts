@@ -126,6 +126,7 @@ function samples(): Readonly<Record<string, Sample>> {
       path: '/v1/operator/federation/set-aside?up-to=1',
     },
     'DELETE /v1/operator/raft/peer': { path: '/v1/operator/raft/peer?id=x' },
+    'PUT /v1/operator/machines/secret': { body: { Secret: 'x' } },
     'POST /v1/operator/keyring': { body: { Key: 'x' } },
     'PUT /v1/operator/keyring': { body: { Key: 'x' } },
     'DELETE /v1/operator/keyring': { body: { Key: 'x' } },

@@ -21,6 +21,7 @@ export type * from './intentions.js';
 export type * from './internal.js';
 export type * from './kv.js';
 export type * from './kv.js';
+export type * from './machines.js';
 export type * from './operator.js';
 export type * from './query.js';
 export type * from './rollouts.js';

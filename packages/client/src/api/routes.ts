@@ -14,6 +14,7 @@ import type { HealthRoutes } from './health.js';
 import type { IntentionRoutes } from './intentions.js';
 import type { InternalRoutes } from './internal.js';
 import type { KvRoutes } from './kv.js';
+import type { MachineRoutes } from './machines.js';
 import type { OperatorRoutes } from './operator.js';
 import type { PreparedQueryRoutes } from './query.js';
 import type { RolloutRoutes } from './rollouts.js';
@@ -48,6 +49,7 @@ export type ApiRoutes = AclRoutes &
   IntentionRoutes &
   InternalRoutes &
   KvRoutes &
+  MachineRoutes &
   OperatorRoutes &
   PreparedQueryRoutes &
   RolloutRoutes &

@@ -19,6 +19,7 @@ import {
   machineServices,
   machineStanding,
 } from './endpoints.js';
+import { machineRoutes } from './routes.js';
 import { machineServer } from './server/machine-server.js';
 import { enrolmentTable, listingTable, machineTable } from './table.js';
 
@@ -45,5 +46,6 @@ export const machines: Feature = defineFeature({
     machineServices,
     machineListServices,
   ],
+  routes: machineRoutes,
   server: machineServer,
 });

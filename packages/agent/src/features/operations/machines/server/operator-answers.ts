@@ -16,7 +16,7 @@ import type { ListedMachine } from '../messages.js';
 import { isReserved, listedServices } from '../rights.js';
 import { type Machine, machineNamed, machineTable } from '../table.js';
 import { hashOfSecret, NODE_NAME } from './enroller.js';
-import { requireFile, write, writeEnrolment } from './machine-log.js';
+import { enrollingFile, requireFile, write, writeEnrolment } from './machine-log.js';
 import type { NameKeeper } from './name-keeper.js';
 import type { RefusedMachines } from './refused-machines.js';
 
@@ -33,7 +33,6 @@ export function operatorAnswers(
   const { holder, context } = server;
   return [
     bind(machineList, () => {
-      requireFile(server);
       const rows = treeOf(holder.state, machineTable).entries();
       return [...Array.from(rows, ({ value }) => rowOf(value, names)), ...refused.list()];
     }),
@@ -48,7 +47,7 @@ export function operatorAnswers(
       return {};
     }),
     bind(machineServices, () =>
-      listedServices({ state: holder.state, inFile: requireFile(server).services ?? [] }),
+      listedServices({ state: holder.state, inFile: enrollingFile(server)?.services ?? [] }),
     ),
     bind(machineListServices, async (change) => {
       requireFile(server);

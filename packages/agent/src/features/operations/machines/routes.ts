@@ -1,0 +1,94 @@
+import type * as api from '@konsul/client/api';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, json } from '../../../kit/http/api-response.js';
+import { record, text } from '../../../kit/http/json-decode.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import type { RouteContext } from '../../route-context.js';
+import {
+  machineAllow,
+  machineList,
+  machineListServices,
+  machineReplaceSecret,
+  machineRevoke,
+  machineServices,
+} from './endpoints.js';
+import type { ListedMachine } from './messages.js';
+
+const secretBody = record({ Secret: text });
+
+export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[] {
+  const list =
+    (isListed: boolean) =>
+    async (request: ApiRequest): Promise<ApiResponse<never>> => {
+      const names = [request.requiredTail('Missing service name')];
+      await requester.serve(machineListServices, { names, isListed }, request.options);
+      return done();
+    };
+  return [
+    {
+      path: '/v1/operator/machines',
+      summary: 'Lists the enrolled machines, the barred names, and the machines that are refused.',
+      methods: {
+        GET: async ({ options }) =>
+          json((await requester.serve(machineList, {}, options)).map(machineView)),
+      },
+    },
+    {
+      path: '/v1/operator/machines/revoke/*',
+      summary: 'Ends the token and the certificate of a machine, removes its node, and bars its name.',
+      methods: {
+        async PUT(request) {
+          const name = request.requiredTail('Missing machine name');
+          const wasEnrolled = await requester.serve(machineRevoke, { name }, request.options);
+          return json({ WasEnrolled: wasEnrolled });
+        },
+      },
+    },
+    {
+      path: '/v1/operator/machines/allow/*',
+      summary: 'Lets a machine enrol under a name that was revoked, or was that of a server.',
+      methods: {
+        async PUT(request) {
+          const name = request.requiredTail('Missing machine name');
+          const wasBarred = await requester.serve(machineAllow, { name }, request.options);
+          return json({ WasBarred: wasBarred });
+        },
+      },
+    },
+    {
+      path: '/v1/operator/machines/secret',
+      summary: 'Replaces the secret with which machines enrol. Enrolled machines are not affected.',
+      methods: {
+        async PUT(request) {
+          const { Secret: secret } = await request.json(secretBody);
+          await requester.serve(machineReplaceSecret, secret, request.options);
+          return done();
+        },
+      },
+    },
+    {
+      path: '/v1/operator/machines/services',
+      summary: 'Lists the services that a machine may register with its own token.',
+      methods: {
+        GET: async ({ options }) => json(await requester.serve(machineServices, {}, options)),
+      },
+    },
+    {
+      path: '/v1/operator/machines/service/*',
+      summary: 'PUT lets machines register a service with their own tokens; DELETE ends that.',
+      methods: { PUT: list(true), DELETE: list(false) },
+    },
+  ];
+}
+
+function machineView(machine: ListedMachine): api.Machine {
+  return {
+    Name: machine.name,
+    Status: machine.status,
+    NodeID: machine.nodeId,
+    Address: machine.address,
+    AccessorID: machine.accessorId,
+    Since: new Date(machine.sinceMs).toISOString(),
+    Reason: machine.reason,
+  };
+}

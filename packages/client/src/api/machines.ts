@@ -1,0 +1,31 @@
+/** The holder of a node name, or a machine that asks for one. */
+export interface Machine {
+  readonly Name: string;
+  /**
+   * `enrolled`; `silent`: enrolled, and has not answered the leader's question for a sign of life;
+   * `refused`: asks to enrol, and does not get in; `revoked` or `server`: the name is barred.
+   */
+  readonly Status: string;
+  /** Empty for a barred name, like `Address`. */
+  readonly NodeID: string;
+  readonly Address: string;
+  /** The id of the machine's token; empty if it has none. */
+  readonly AccessorID: string;
+  /** When it got this status, in the form of RFC 3339. */
+  readonly Since: string;
+  /** Why a machine is refused, or when the name of a silent one is free; otherwise empty. */
+  readonly Reason: string;
+}
+
+/** The routes of the machines that enrol with the security files of a datacenter. */
+export interface MachineRoutes {
+  'GET /v1/operator/machines': { response: readonly Machine[] };
+  /** `WasEnrolled` is false if no machine had the name, which is barred all the same. */
+  'PUT /v1/operator/machines/revoke/*name': { response: { readonly WasEnrolled: boolean } };
+  'PUT /v1/operator/machines/allow/*name': { response: { readonly WasBarred: boolean } };
+  /** The secret has at least 32 characters. */
+  'PUT /v1/operator/machines/secret': { body: { readonly Secret: string } };
+  'GET /v1/operator/machines/services': { response: readonly string[] };
+  'PUT /v1/operator/machines/service/*name': Record<never, never>;
+  'DELETE /v1/operator/machines/service/*name': Record<never, never>;
+}
