@@ -56,7 +56,7 @@ async function run(directory) {
     host: '127.0.70.4',
     directory,
     config,
-    token: tokenOf('dc2'),
+    readyPath: '/v1/status/leader',
   });
   await client.start();
 
@@ -74,7 +74,7 @@ async function run(directory) {
   assert.equal(await type('konsul kv get own', client), 'kept\n');
   await findsPrimary(second);
   await client.stop();
-  await client.start().catch(() => undefined);
+  await client.start();
   await findsPrimary(client);
 
   await type('konsul secure init -datacenter=dc3 -primary=dc1');

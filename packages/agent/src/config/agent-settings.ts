@@ -232,7 +232,7 @@ export const serverFields = {
   ],
   securityFile: [
     'text',
-    'A file from `konsul secure init`, which turns on encryption and access control. There is one file for servers and one for clients.',
+    'A file from `konsul secure init`, which turns on encryption and access control. There is one file for servers and one for clients. The file of one datacenter also sets `datacenter`, `domain` and, for members of a federation, `primary_datacenter`.',
   ],
   certificateTtlMs: [
     'duration',

@@ -16,7 +16,7 @@ import { findOrCreateRoot, newFilesOf, openFile } from './operator-files.js';
 /** `secure move`. Not a command of Consul, which has no such files. */
 export const secureMove: CliCommand = {
   usage: '[options] FILE',
-  help: "Moves a running cluster from the security files that all datacenters share to files for each datacenter. FILE is the servers' present file, konsul-server-security.json. The command writes new files into the current folder, for the agent's datacenter and all members of its federation, and creates their tokens. The new files keep the gossip key and the first token, and trust both the old and the new root, so that agents can take them one by one. Needs acl:write and operator:read.",
+  help: "Moves a running cluster from the security files that all datacenters share to files for each datacenter. FILE is the servers' present file, konsul-server-security.json. The command writes new files into the current folder, for the agent's datacenter and all members of its federation, and creates their tokens. The new files keep the gossip key and the first token, and trust both the old and the new root, so that agents can take them one by one. Use the first token.",
   flags: [
     ...clientFlags,
     ...listFlags({
