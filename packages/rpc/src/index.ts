@@ -34,8 +34,9 @@ export type { GatewayFinder, Gateways } from './node/peer-paths.js';
 export type { ConnectionOptions, ConnectionPool, TypedConnectionPool } from './node/pool.js';
 export type { PoolOptions } from './node/pool-options.js';
 export type { PooledStream } from './node/pooled-stream.js';
-export type { PortListener, PortListenerOptions } from './node/port-listener.js';
+export type { PortListener } from './node/port-listener.js';
 export { createPortListener } from './node/port-listener.js';
+export type { PortListenerOptions } from './node/port-options.js';
 export type {
   AcceptedConnection,
   ConnectionHandler,

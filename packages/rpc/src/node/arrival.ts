@@ -10,6 +10,7 @@ import {
   type PeerIdentity,
 } from '../core/index.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
+import { certifiedDatacenterOf } from './certified-datacenter.js';
 import type { HandshakeGate, WaitingDial } from './handshake-gate.js';
 import { stopReading } from './sockets.js';
 
@@ -24,6 +25,7 @@ export interface Greeting {
   readonly hello: Hello;
   readonly version: number;
   readonly isEncrypted: boolean;
+  readonly certifiedDatacenter: string | undefined;
 }
 
 export interface ArrivalOptions {
@@ -175,7 +177,8 @@ export class Arrival implements WaitingDial {
     const isEncrypted = this.#phase === 'secured';
     this.#finish();
     const { hello, version } = outcome;
-    this.#options.onGreeting({ socket, hello, version, isEncrypted });
+    const certifiedDatacenter = certifiedDatacenterOf(socket);
+    this.#options.onGreeting({ socket, hello, version, isEncrypted, certifiedDatacenter });
   }
 
   #finish(): void {

@@ -27,6 +27,8 @@ export interface CallContext {
   readonly peer: Hello;
   readonly remote: Endpoint;
   readonly isEncrypted: boolean;
+  /** Set if the caller's certificate is below the intermediate authority of one datacenter. */
+  readonly certifiedDatacenter?: string | undefined;
   readonly method: string;
   /**
    * The option `metadata` of the call; empty if it had none. Nothing checks that its texts are true.
@@ -48,6 +50,7 @@ export class RunningCallContext implements CallContext {
   readonly peer: Hello;
   readonly remote: Endpoint;
   readonly isEncrypted: boolean;
+  readonly certifiedDatacenter: string | undefined;
   readonly method: string;
   readonly metadata: CallMetadata;
   readonly deadlineMs: number;
@@ -63,6 +66,7 @@ export class RunningCallContext implements CallContext {
     this.peer = connection.hello;
     this.remote = connection.remote;
     this.isEncrypted = connection.isEncrypted;
+    this.certifiedDatacenter = connection.certifiedDatacenter;
     this.method = method;
     this.metadata = metadata;
     this.deadlineMs = deadlineMs;

@@ -21,6 +21,7 @@ import {
 } from '../core/index.js';
 import { RpcError } from '../errors.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
+import { certifiedDatacenterOf, foreignCertificateProblem } from './certified-datacenter.js';
 import {
   busyRefusal,
   type DialPhase,
@@ -263,11 +264,14 @@ class Dial {
     // certificate. A peer that we call must have one, so check it here.
     if (!isOwnHandshake && isUnauthenticated(this.#socket))
       return 'a certificate of our authorities is required';
+    const claimed = ack.datacenter || identity.datacenter;
+    const foreign = foreignCertificateProblem(certifiedDatacenterOf(this.#socket), claimed);
+    if (foreign !== undefined) return foreign;
     // If we made the TLS handshake and a datacenter was requested, the handshake has already
     // checked the certificate against that datacenter. Otherwise check the certificate against the
     // datacenter that the peer names, or against ours if it names none.
     if (isOwnHandshake && datacenter) return undefined;
-    return tls?.serverObjection?.(this.#socket, ack.datacenter || identity.datacenter);
+    return tls?.serverObjection?.(this.#socket, claimed);
   }
 
   #closedError(): RpcError {

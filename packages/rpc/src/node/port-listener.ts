@@ -10,10 +10,7 @@ import {
   hostOutputs,
   type Logger,
   type Metrics,
-  type Network,
   type OccasionalLog,
-  type OptionRules,
-  option,
   type ServerPort,
   SourceLimits,
   serverPort,
@@ -27,58 +24,25 @@ import {
 } from '../config.js';
 import { type AcceptRejectReason, encodeFrame, type PeerIdentity } from '../core/index.js';
 import { RpcError, refuseOption } from '../errors.js';
-import { type IdentityOptions, identityRule, resolveIdentity } from '../identity.js';
+import { resolveIdentity } from '../identity.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { Arrival, accept, type Greeting, refuse } from './arrival.js';
+import { DatacenterLimits } from './datacenter-limits.js';
 import type { DialledConnection } from './dialer.js';
 import { HandshakeGate } from './handshake-gate.js';
 import { watchIdle } from './idle-socket.js';
+import { PORT_RULES, type PortListenerOptions } from './port-options.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
 import { RefusalLog } from './refusal-log.js';
-import { type Refusal, refusalOf, routeKey, unknownProtocol } from './route-rule.js';
+import {
+  type Refusal,
+  refusalOf,
+  routeKey,
+  tooManyConnections,
+  unknownProtocol,
+} from './route-rule.js';
 import { listening, prepareSocket, remoteOf, socketKey, socketOf, streamOf } from './sockets.js';
-import { type TlsCredentials, tlsRule } from './tls-options.js';
-
-export interface PortListenerOptions {
-  /** The address to bind, for example `127.0.0.1`. */
-  readonly host: string;
-  /** The port; 0 lets the system choose. */
-  readonly port: number;
-  /**
-   * Keeps a fixed port to this process, so that a second worker of `node:cluster` gets EADDRINUSE. Set
-   * it if the port carries gossip or Raft. Default false: the workers share the port, and each
-   * connection goes to one of them. Port 0 is never shared.
-   */
-  readonly isExclusive?: boolean;
-  /** The identity that this process shows to its peers. */
-  readonly identity: IdentityOptions;
-  /** Certificates for TLS. Default none. */
-  readonly tls?: TlsCredentials | undefined;
-  /** Refuses connections without TLS. Default true when `tls` is given. */
-  readonly isTlsRequired?: boolean;
-  /**
-   * If true, the listener also reads the hello of a stranger: a peer without a certificate from one
-   * of the authorities in `tls`. Each route then decides which strangers it accepts, see {@link
-   * ProtocolRoute}. Default false: the connections of strangers fail in the TLS handshake.
-   */
-  readonly areStrangersHeard?: boolean;
-  /** The time limit from accepting a connection to the end of its hello. Default 5 s. */
-  readonly handshakeTimeoutMs?: number;
-  /** The most open connections from one address. Default 100. */
-  readonly connectionCountPerSourceMax?: number;
-  /** The most open connections. Default 4096. */
-  readonly connectionCountMax?: number;
-  /**
-   * Whether the TLS handshakes from an address go before others when many peers dial at once. It
-   * must be quick. Default: no address is preferred.
-   */
-  readonly isPreferred?: (address: string) => boolean;
-  /** The network to listen on, such as a simulated one. Default: the machine's TCP. */
-  readonly network?: Network | undefined;
-  readonly clock?: Clock;
-  readonly logger?: Logger;
-  readonly metrics?: Metrics;
-}
+import type { TlsCredentials } from './tls-options.js';
 
 interface ServedRoute extends ProtocolRoute {
   readonly handler: ConnectionHandler;
@@ -118,24 +82,6 @@ export interface PortListener extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-const RULES: OptionRules<PortListenerOptions> = {
-  required: { host: option.text, port: option.integer(0, 65_535), identity: identityRule },
-  optional: {
-    isExclusive: option.flag,
-    tls: tlsRule,
-    isTlsRequired: option.flag,
-    areStrangersHeard: option.flag,
-    handshakeTimeoutMs: option.anything,
-    connectionCountPerSourceMax: option.anything,
-    connectionCountMax: option.anything,
-    isPreferred: option.callback,
-    network: option.network,
-    clock: option.clock,
-    logger: option.logger,
-    metrics: option.metrics,
-  },
-};
-
 const DEFAULT_CONNECTION_COUNT_PER_SOURCE_MAX = 100;
 const DEFAULT_CONNECTION_COUNT_MAX = 4096;
 
@@ -147,7 +93,7 @@ const DEFAULT_CONNECTION_COUNT_MAX = 4096;
  * @throws RpcError `INVALID_CONFIG`.
  */
 export function createPortListener(options: PortListenerOptions): PortListener {
-  checkOptions(options, RULES, refuseOption);
+  checkOptions(options, PORT_RULES, refuseOption);
   return disposable(new Listener(options));
 }
 
@@ -163,6 +109,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   readonly #handshakeTimeoutMs: number;
   readonly #connectionCountMax: number;
   readonly #sources: SourceLimits;
+  readonly #datacenters: DatacenterLimits;
   readonly #gate: HandshakeGate;
   readonly #routes = new Map<string, ServedRoute>();
   readonly #sockets = new Set<Socket>();
@@ -183,6 +130,10 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     this.#occasionalLog = createOccasionalLog({ logger, clock: this.#clock });
     this.#refusals = new RefusalLog({ logger, clock: this.#clock });
     this.#metrics = metrics;
+    this.#datacenters = new DatacenterLimits(
+      this.#identity.datacenter,
+      options.connectionCountMaxOf,
+    );
     this.#gate = new HandshakeGate(this.#clock, metrics);
     const { handshakeTimeoutMs, connectionCountPerSourceMax, connectionCountMax } = options;
     this.#handshakeTimeoutMs = boundedOption(
@@ -349,7 +300,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   }
 
   #onGreeting(greeting: Greeting, remote: Endpoint, uncount: () => void): void {
-    const { socket, hello, version, isEncrypted } = greeting;
+    const { socket, hello, version, isEncrypted, certifiedDatacenter } = greeting;
     const { protocol } = hello;
     const route = this.#routes.get(routeKey(hello));
     const refusal = refusalOf(greeting, route, {
@@ -362,12 +313,17 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
       if (refusal === undefined) this.onUnserved?.(hello.datacenter);
       return;
     }
+    if (!this.#datacenters.take(greeting)) {
+      this.#refuse(greeting, tooManyConnections(hello), remote);
+      return;
+    }
     this.#metrics.increment('rpc.port.accepted', 1, { protocol });
     this.#refusals.onAccepted(remote.host);
     if (route.isCountedBySource === false) uncount();
     accept(greeting, this.#identity);
     try {
-      route.handler({ stream: streamOf(socket, remote), hello, remote, version, isEncrypted });
+      const stream = streamOf(socket, remote);
+      route.handler({ stream, hello, remote, version, isEncrypted, certifiedDatacenter });
     } catch (error) {
       this.#logger.error('connection handler threw', { protocol, error });
       socket.destroy();

@@ -10,6 +10,11 @@ export interface AcceptedConnection {
   /** The version of the port's own messages for this connection. */
   readonly version: number;
   readonly isEncrypted: boolean;
+  /**
+   * Set if the peer's certificate is below the intermediate authority of one datacenter. The hello then
+   * names that datacenter, or none if it is ours.
+   */
+  readonly certifiedDatacenter?: string | undefined;
 }
 
 /** The connections that a handler serves. */
@@ -39,9 +44,10 @@ export interface ProtocolRoute {
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
   /**
    * A final check of a peer that all other rules accept. Return a reason to refuse it, which is
-   * sent to the peer, or undefined to accept it. Default: every such peer is accepted.
+   * sent to the peer, or undefined to accept it. Default: every such peer is accepted. The second
+   * argument is that of {@link AcceptedConnection}.
    */
-  readonly peerObjection?: (hello: Hello) => string | undefined;
+  readonly peerObjection?: (hello: Hello, certifiedDatacenter?: string) => string | undefined;
   /**
    * If false, a connection stops counting towards `connectionCountPerSourceMax` once its hello is
    * accepted, and the handler must limit such connections itself. Default true.

@@ -6,6 +6,8 @@ import {
   TLS_REFUSAL,
 } from '../core/index.js';
 import type { Greeting } from './arrival.js';
+import { foreignCertificateProblem } from './certified-datacenter.js';
+import type { ProtocolRoute } from './protocol-route.js';
 import type { TlsCredentials } from './tls-options.js';
 import { certificatesOf, isUnauthenticated } from './unauthenticated-peers.js';
 
@@ -25,7 +27,7 @@ interface RouteRule {
   readonly fromDatacenters?: readonly string[];
   readonly isEncrypted?: boolean;
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
-  readonly peerObjection?: (hello: Hello) => string | undefined;
+  readonly peerObjection?: ProtocolRoute['peerObjection'];
 }
 
 /** The identity and the settings of the listener. */
@@ -50,16 +52,22 @@ export function unknownProtocol(hello: Hello): Refusal {
   return refusal('unknown-protocol', 'UNKNOWN_PROTOCOL', message);
 }
 
+export function tooManyConnections({ datacenter }: Hello): Refusal {
+  const message = `datacenter "${datacenter}" has as many connections to this server as it may have`;
+  return refusal('too-many-connections', 'BUSY', message);
+}
+
 /**
  * Decides whether a route accepts a peer. The datacenter named in the hello is only a claim, and a
  * trusted certificate alone does not prove it, since one authority may serve all datacenters. So a
  * server with a certificate must present one for the datacenter that it names. A client of this
- * datacenter may have a certificate with any name, except that of another datacenter's server.
+ * datacenter may have a certificate with any name, except that of another datacenter's server. A
+ * certificate that belongs to a datacenter passes for no other, whatever its names.
  *
  * @returns the refusal; undefined when the peer is accepted.
  */
 export function refusalOf(
-  { hello, socket }: Greeting,
+  { hello, socket, certifiedDatacenter }: Greeting,
   route: RouteRule | undefined,
   own: OwnSide,
 ): Refusal | undefined {
@@ -68,9 +76,11 @@ export function refusalOf(
     const refusal = strangerObjection(secured, route);
     if (refusal !== undefined) return refusal;
   }
+  const { datacenter } = hello;
+  const foreign = foreignCertificateProblem(certifiedDatacenter, datacenter || own.datacenter);
+  if (foreign !== undefined) return refusal('wrong-certificate', 'WRONG_CERTIFICATE', foreign);
   if (route === undefined) return undefined;
   const { fromDatacenters, isEncrypted } = route;
-  const { datacenter } = hello;
   if (isEncrypted === true && secured === undefined)
     return { reason: 'plaintext-refused', ack: TLS_REFUSAL };
   if (isEncrypted === false && secured !== undefined) {
@@ -88,7 +98,10 @@ export function refusalOf(
     secured === undefined ? undefined : certificateProblem(secured, datacenter, route, own);
   if (wrongCertificate !== undefined)
     return refusal('wrong-certificate', 'WRONG_CERTIFICATE', wrongCertificate);
-  const reason = judged(() => route.peerObjection?.(hello), 'the peer cannot be judged');
+  const reason = judged(
+    () => route.peerObjection?.(hello, certifiedDatacenter),
+    'the peer cannot be judged',
+  );
   return reason === undefined ? undefined : refusal('unexpected-peer', 'UNEXPECTED_PEER', reason);
 }
 

@@ -1,3 +1,4 @@
+import { constants } from 'node:crypto';
 import {
   type ConnectionOptions,
   checkServerIdentity,
@@ -120,6 +121,12 @@ const RULES: OptionRules<TlsTrust & TlsChecks> = {
   },
 };
 
+/**
+ * A renegotiation of TLS 1.2 could replace the peer's certificate by an untrusted one, while Node still
+ * reports the connection as authorized.
+ */
+const secureOptions = constants.SSL_OP_NO_RENEGOTIATION;
+
 const NAME_ADVICE =
   'isServerNameVerified: false in createTlsCredentials accepts every certificate of the authority';
 
@@ -164,7 +171,7 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
       if (loaded.pem.cert === undefined)
         throw new RpcError('INVALID_TLS', 'to be served TLS needs a certificate of its own');
       const rejectUnauthorized = isDiallerVerified;
-      return { ...loaded.pem, minVersion, requestCert: true, rejectUnauthorized };
+      return { ...loaded.pem, minVersion, secureOptions, requestCert: true, rejectUnauthorized };
     },
     dialOptions(datacenter = '') {
       const base = { secureContext: loaded.context, rejectUnauthorized: true };
@@ -212,7 +219,7 @@ function load(material: TlsTrust, minVersion: SecureVersion): LoadedMaterial {
   const ca = trustAnchors(authorityPem);
   const pem = cert === undefined || key === undefined ? { ca } : { ca, cert, key };
   try {
-    return { pem, context: createSecureContext({ ...pem, minVersion }) };
+    return { pem, context: createSecureContext({ ...pem, minVersion, secureOptions }) };
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new RpcError('INVALID_TLS', `certificates cannot be used: ${reason}`, { cause });

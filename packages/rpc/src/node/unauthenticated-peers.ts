@@ -6,10 +6,11 @@ const CERTIFICATE_COUNT_MAX = 8;
 /**
  * True when the certificate of a peer comes from none of the listener's authorities, or when the
  * peer has none. TLS reports a resumed session as authorized even if it never had a certificate, so
- * check for that, too.
+ * check for that, too. `getPeerX509Certificate` would not do: on a dialled socket, it takes the
+ * certificate out of the chain that later checks read.
  */
 export function isUnauthenticated(socket: TLSSocket): boolean {
-  return !socket.authorized || socket.getPeerX509Certificate() === undefined;
+  return !socket.authorized || socket.getPeerCertificate()?.raw === undefined;
 }
 
 /** The peer's certificate and the ones that it sent after it, in DER. */
