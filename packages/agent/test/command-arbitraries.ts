@@ -177,6 +177,22 @@ const areaCommand: fc.Arbitrary<Command> = fc.oneof(
     retryJoin: fc.subarray(['10.1.2.3', '10.1.2.4:8300']),
     ...relayTo,
   }),
+  fc.record({
+    type: fc.constant('area-create-with-trust' as const),
+    id: areaId,
+    datacenter: fc.constant('dc1'),
+    peerDatacenter: fc.constantFrom('dc2', 'dc3'),
+    retryJoin: fc.subarray(['10.1.2.3']),
+    useTls: fc.boolean(),
+    isTenant: fc.constant(true),
+  }),
+  fc.record({
+    type: fc.constant('area-change-with-trust' as const),
+    id: areaId,
+    useTls: fc.boolean(),
+    retryJoin: fc.subarray(['10.1.2.3']),
+    hasTokenInOverviews: fc.constant(true),
+  }),
   fc.record({ type: fc.constant('area-delete' as const), id: areaId }),
 );
 

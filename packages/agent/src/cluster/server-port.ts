@@ -104,6 +104,8 @@ export function serverFacts({ tls, sessionTtlMinMs, datacenter }: AgentConfig): 
   return {
     hasTls: Boolean(certFile && (caFile || caPath)),
     isTlsRequired: verifyIncoming,
+    isTlsVerified: verifyIncoming && config.tls.internalRpc.verifyServerHostname,
+    isDenyingByDefault: config.acl.isEnabled && config.acl.defaultPolicy === 'deny',
     sessionTtlMinMs,
     datacenter,
   };

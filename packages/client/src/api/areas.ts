@@ -9,6 +9,10 @@ export interface Area {
   readonly UseTLS: boolean;
   /** The datacenters to which the peer's calls are relayed. */
   readonly RelayTo?: readonly string[];
+  /** The peer is a tenant, which this datacenter does not trust. Absent means false. */
+  readonly Tenant?: boolean;
+  /** Overviews send the caller's token over this area, also outside of the federation. Absent means false. */
+  readonly TokenInOverviews?: boolean;
 }
 
 /** The result of joining one address. */
@@ -59,6 +63,11 @@ export interface ReachedDatacenter {
 export interface AreaRoutes {
   'GET /v1/operator/area': { query: ReadQuery; response: readonly Area[] };
   'POST /v1/operator/area': {
+    body: Pick<Area, 'PeerDatacenter'> & Partial<Area>;
+    response: { readonly ID: string };
+  };
+  /** Like `POST /v1/operator/area` with `Tenant`, which an agent before 0.4 would ignore. */
+  'POST /v1/operator/tenant-area': {
     body: Pick<Area, 'PeerDatacenter'> & Partial<Area>;
     response: { readonly ID: string };
   };

@@ -1,5 +1,5 @@
+import { membersHook } from '../../../request/tenants.js';
 import { defineFeature, type Feature } from '../../feature.js';
-import { membersHook } from '../../links/reach/endpoints.js';
 import { aclReplication } from './acl-replication.js';
 import { dateSetAsideCommand, federationCommand, forgetSetAsideCommand } from './commands.js';
 import {

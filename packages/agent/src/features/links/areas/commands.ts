@@ -1,8 +1,11 @@
+import type { AreaTrust } from '../../../request/tenants.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
-import { commandFailure } from '../../../store/command-failure.js';
+import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import type { Indexed } from '../../../store/indexed.js';
 import { count, flag, messageCodec, nested, text } from '../../../store/message.js';
+import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import { type Area, areaTable } from './table.js';
 
@@ -24,7 +27,12 @@ export interface AreaDefinition {
 
 /** A change to the network areas. */
 export type AreaCommand = Tagged<
-  typeof createArea | typeof updateArea | typeof changeArea | typeof deleteArea
+  | typeof createArea
+  | typeof createAreaWithTrust
+  | typeof changeAreaWithTrust
+  | typeof updateArea
+  | typeof changeArea
+  | typeof deleteArea
 >;
 
 /** The common form of all area commands in the log: an operation number and one message. */
@@ -44,7 +52,7 @@ const areaBody: Codec<AreaBody> = messageCodec({
 
 function bodyOf<Input extends Partial<AreaDefinition>>(
   operation: number,
-  inputOf: (definition: AreaDefinition) => Input,
+  inputOf: (definition: AreaDefinition & AreaTrust) => Input,
 ): Codec<Input> {
   const empty = { id: '', peerDatacenter: '', retryJoin: [], useTls: false };
   return {
@@ -74,49 +82,109 @@ function formatOf({ relayTo = [] }: Pick<Area, 'relayTo'>, otherwise: number): n
   return relayTo.length === 0 ? otherwise : 3;
 }
 
+/** Returns the settings of trust that are on, for spreading into an area. */
+function trustOf({ isTenant, hasTokenInOverviews }: AreaTrust): AreaTrust {
+  return {
+    ...(isTenant === true ? { isTenant } : {}),
+    ...(hasTokenInOverviews === true ? { hasTokenInOverviews } : {}),
+  };
+}
+
+function definitionOf(definition: AreaDefinition): AreaDefinition {
+  const { id, datacenter, peerDatacenter, retryJoin, useTls, isTlsByDefault } = definition;
+  return {
+    id,
+    datacenter,
+    peerDatacenter,
+    retryJoin,
+    useTls,
+    ...relaysOf(definition),
+    ...(isTlsByDefault === undefined ? {} : { isTlsByDefault }),
+  };
+}
+
+/** Refuses the settings that would give a tenant more than a tenant gets. */
+function tenantProblem(area: Omit<Area, keyof Indexed>): CommandFailure | undefined {
+  if (area.isTenant !== true) return undefined;
+  const refuse = (why: string): CommandFailure =>
+    commandFailure('AREA_INVALID', `The area of the tenant "${area.peerDatacenter}" ${why}`);
+  if (!area.useTls) return refuse('needs UseTLS: only a certificate tells a tenant from others');
+  if (area.relayTo !== undefined) {
+    return refuse('cannot have RelayTo: a tenant reaches no datacenter but this one');
+  }
+  if (area.hasTokenInOverviews !== true) return undefined;
+  return refuse('cannot have TokenInOverviews: a tenant gets only tokens of requests that name it');
+}
+
+function addArea(
+  transaction: StateTransaction,
+  definition: AreaDefinition & AreaTrust,
+): CommandFailure | undefined {
+  const { id, datacenter, peerDatacenter, retryJoin, useTls } = definition;
+  if (id === '') return commandFailure('AREA_INVALID', 'Must provide area ID');
+  if (peerDatacenter === '') {
+    return commandFailure('AREA_INVALID', 'Must provide peer datacenter');
+  }
+  if (tableKey(peerDatacenter) === tableKey(datacenter)) {
+    const text = `Cannot create an area with own datacenter "${datacenter}"`;
+    return commandFailure('AREA_INVALID', text);
+  }
+  const areas = transaction.table(areaTable);
+  const other = areas.find('peer', tableKey(peerDatacenter));
+  if (other !== undefined) {
+    const text = `Area "${other.id}" already exists with peer datacenter "${peerDatacenter}"`;
+    return commandFailure('AREA_CONFLICT', text);
+  }
+  if (areas.get(tableKey(id)) !== undefined) {
+    return commandFailure('AREA_CONFLICT', `Area "${id}" already exists`);
+  }
+  const optional = { ...relaysOf(definition), ...trustOf(definition) };
+  const area = { id, peerDatacenter, retryJoin, useTls, ...optional };
+  const problem = tenantProblem(area);
+  if (problem !== undefined) return problem;
+  areas.put({ ...area, createIndex: transaction.index, modifyIndex: transaction.index });
+  return undefined;
+}
+
+function editArea(
+  transaction: StateTransaction,
+  id: string,
+  edit: (existing: Area) => Area,
+): CommandFailure | undefined {
+  const areas = transaction.table(areaTable);
+  const existing = areas.get(tableKey(id));
+  if (existing === undefined) return areaMissing(id);
+  const changed = edit(existing);
+  if (isSame(changed, existing)) return undefined;
+  const problem = tenantProblem(changed);
+  if (problem !== undefined) return problem;
+  areas.put({ ...changed, modifyIndex: transaction.index });
+  return undefined;
+}
+
 /** Creates an area. Each peer datacenter can have one area at most. */
 export const createArea: Command<'area-create', AreaDefinition> = defineCommand({
   type: 'area-create',
   number: NUMBER,
   operation: 1,
   format: (input) => formatOf(input, 1),
-  body: bodyOf(1, (definition) => {
-    const { id, datacenter, peerDatacenter, retryJoin, useTls, isTlsByDefault } = definition;
-    return {
-      id,
-      datacenter,
-      peerDatacenter,
-      retryJoin,
-      useTls,
-      ...relaysOf(definition),
-      ...(isTlsByDefault === undefined ? {} : { isTlsByDefault }),
-    };
-  }),
-  reduce(transaction, definition) {
-    const { id, datacenter, peerDatacenter, retryJoin, useTls } = definition;
-    if (id === '') return commandFailure('AREA_INVALID', 'Must provide area ID');
-    if (peerDatacenter === '') {
-      return commandFailure('AREA_INVALID', 'Must provide peer datacenter');
-    }
-    if (tableKey(peerDatacenter) === tableKey(datacenter)) {
-      const text = `Cannot create an area with own datacenter "${datacenter}"`;
-      return commandFailure('AREA_INVALID', text);
-    }
-    const areas = transaction.table(areaTable);
-    const other = areas.find('peer', tableKey(peerDatacenter));
-    if (other !== undefined) {
-      const text = `Area "${other.id}" already exists with peer datacenter "${peerDatacenter}"`;
-      return commandFailure('AREA_CONFLICT', text);
-    }
-    if (areas.get(tableKey(id)) !== undefined) {
-      return commandFailure('AREA_CONFLICT', `Area "${id}" already exists`);
-    }
-    const { index } = transaction;
-    const indexes = { createIndex: index, modifyIndex: index };
-    areas.put({ id, peerDatacenter, retryJoin, useTls, ...relaysOf(definition), ...indexes });
-    return undefined;
-  },
+  body: bodyOf(1, definitionOf),
+  reduce: addArea,
 });
+
+/**
+ * Creates an area with settings of trust. It has its own operation, so that an older leader refuses
+ * the request instead of dropping the settings.
+ */
+export const createAreaWithTrust: Command<'area-create-with-trust', AreaDefinition & AreaTrust> =
+  defineCommand({
+    type: 'area-create-with-trust',
+    number: NUMBER,
+    operation: 5,
+    format: () => 6,
+    body: bodyOf(5, (definition) => ({ ...definitionOf(definition), ...trustOf(definition) })),
+    reduce: addArea,
+  });
 
 /** Changes only an area's use of TLS. Every release can read this command. */
 export const updateArea: Command<'area-update', Pick<Area, 'id' | 'useTls'>> = defineCommand({
@@ -126,21 +194,23 @@ export const updateArea: Command<'area-update', Pick<Area, 'id' | 'useTls'>> = d
   growth: 'reserve',
   format: () => 1,
   body: bodyOf(2, ({ id, useTls }) => ({ id, useTls })),
-  reduce(transaction, { id, useTls }) {
-    const areas = transaction.table(areaTable);
-    const existing = areas.get(tableKey(id));
-    if (existing === undefined) return areaMissing(id);
-    if (existing.useTls === useTls) return undefined;
-    areas.put({ ...existing, useTls, modifyIndex: transaction.index });
-    return undefined;
-  },
+  reduce: (transaction, { id, useTls }) =>
+    editArea(transaction, id, (existing) => ({ ...existing, useTls })),
 });
 
+type AreaChange = Pick<Area, 'id' | 'useTls' | 'retryJoin' | 'relayTo'>;
+
+function changeOf(area: AreaChange): AreaChange {
+  const { id, useTls, retryJoin } = area;
+  return { id, useTls, retryJoin, ...relaysOf(area) };
+}
+
+function withChange({ relayTo: _, ...kept }: Area, change: AreaChange): Area {
+  return { ...kept, useTls: change.useTls, retryJoin: change.retryJoin, ...relaysOf(change) };
+}
+
 /** Replaces an area's `useTls`, `retryJoin` and `relayTo`. */
-export const changeArea: Command<
-  'area-change',
-  Pick<Area, 'id' | 'useTls' | 'retryJoin' | 'relayTo'>
-> = defineCommand({
+export const changeArea: Command<'area-change', AreaChange> = defineCommand({
   type: 'area-change',
   number: NUMBER,
   operation: 4,
@@ -148,21 +218,26 @@ export const changeArea: Command<
   // This operation needs at least log format 2: a server of the first release does not know it, and
   // would stop on reading it.
   format: (input) => formatOf(input, 2),
-  body: bodyOf(4, (area) => {
-    const { id, useTls, retryJoin } = area;
-    return { id, useTls, retryJoin, ...relaysOf(area) };
-  }),
-  reduce(transaction, { id, useTls, retryJoin, ...given }) {
-    const areas = transaction.table(areaTable);
-    const existing = areas.get(tableKey(id));
-    if (existing === undefined) return areaMissing(id);
-    const { relayTo: _, ...kept } = existing;
-    const changed = { ...kept, useTls, retryJoin, ...relaysOf(given) };
-    if (isSame(changed, existing)) return undefined;
-    areas.put({ ...changed, modifyIndex: transaction.index });
-    return undefined;
-  },
+  body: bodyOf(4, changeOf),
+  reduce: (transaction, change) =>
+    editArea(transaction, change.id, (existing) => withChange(existing, change)),
 });
+
+/** Like {@link changeArea}, and replaces the settings of trust. No other command changes them. */
+export const changeAreaWithTrust: Command<'area-change-with-trust', AreaChange & AreaTrust> =
+  defineCommand({
+    type: 'area-change-with-trust',
+    number: NUMBER,
+    operation: 6,
+    growth: 'reserve',
+    format: () => 6,
+    body: bodyOf(6, (area) => ({ ...changeOf(area), ...trustOf(area) })),
+    reduce: (transaction, change) =>
+      editArea(transaction, change.id, ({ isTenant, hasTokenInOverviews, ...kept }) => ({
+        ...withChange(kept, change),
+        ...trustOf(change),
+      })),
+  });
 
 /** Deletes an area. */
 export const deleteArea: Command<'area-delete', Pick<Area, 'id'>> = defineCommand({

@@ -22,7 +22,15 @@ import { type CommandFailure, commandFailure } from '../../../store/command-fail
 import { entryCodec } from '../../../store/command-set.js';
 import { listCodec } from '../../../store/message.js';
 import { listValue, readValues } from '../../../store/read-table.js';
-import { type AreaCommand, changeArea, createArea, deleteArea, updateArea } from './commands.js';
+import {
+  type AreaCommand,
+  changeArea,
+  changeAreaWithTrust,
+  createArea,
+  createAreaWithTrust,
+  deleteArea,
+  updateArea,
+} from './commands.js';
 import {
   type AreaJoinRequest,
   type AreaJoinResult,
@@ -34,6 +42,7 @@ import {
   areaMembersRequestCodec,
 } from './messages.js';
 import { type Area, areaTable } from './table.js';
+import { tenantRefusal } from './tenant-refusal.js';
 
 const operatorRead: AclDemand = { resource: 'operator', name: '', access: 'read' };
 const operatorWrite: AclDemand = { resource: 'operator', name: '', access: 'write' };
@@ -42,6 +51,8 @@ const areaCommandCodec: Codec<AreaCommand> = entryCodec(
   updateArea,
   changeArea,
   deleteArea,
+  createAreaWithTrust,
+  changeAreaWithTrust,
 );
 
 /** Lists all network areas, sorted by id. The request's fields are ignored. */
@@ -74,9 +85,10 @@ export const areaApply: WriteEndpoint<AreaCommand, boolean> = {
   rule: demandAll(() => [operatorWrite]),
   request: areaCommandCodec,
   response: outcomeCodec,
-  command(asked, port) {
+  command(asked, port, state) {
     const command = withTlsChosen(asked, port);
-    const problem = tlsProblem(command, port) ?? areaProblem(command);
+    const problem =
+      tenantRefusal(command, port, state) ?? tlsProblem(command, port) ?? areaProblem(command);
     return problem ?? areaCommandCodec.encode(command);
   },
   answer: outcomeOf,
@@ -112,7 +124,7 @@ export const areaMembers: ServerEndpoint<AreaMembersRequest, readonly AreaMember
  * certificates.
  */
 function withTlsChosen(command: AreaCommand, port: ServerFacts | undefined): AreaCommand {
-  if (command.type !== 'area-create') return command;
+  if (!('peerDatacenter' in command)) return command;
   const { isTlsByDefault = false, ...definition } = command;
   return isTlsByDefault ? { ...definition, useTls: port?.hasTls === true } : definition;
 }
@@ -142,9 +154,9 @@ function tlsProblem(
  * its own message.
  */
 function areaProblem(command: AreaCommand): CommandFailure | undefined {
-  if (command.type !== 'area-create' && command.type !== 'area-change') return undefined;
+  if (!('retryJoin' in command)) return undefined;
   const { retryJoin, relayTo = [] } = command;
-  const peerDatacenter = command.type === 'area-create' ? command.peerDatacenter : '';
+  const peerDatacenter = 'peerDatacenter' in command ? command.peerDatacenter : '';
   if (peerDatacenter !== '' && !DATACENTER_NAME.test(peerDatacenter)) {
     const text = `PeerDatacenter must be ${DATACENTER_NAME_WORDS}, got ${JSON.stringify(peerDatacenter)}`;
     return commandFailure('AREA_INVALID', text);

@@ -1,14 +1,30 @@
+import { areaWithHook } from '../../../request/tenants.js';
 import { defineFeature, type Feature } from '../../feature.js';
-import { changeArea, createArea, deleteArea, updateArea } from './commands.js';
+import {
+  changeArea,
+  changeAreaWithTrust,
+  createArea,
+  createAreaWithTrust,
+  deleteArea,
+  updateArea,
+} from './commands.js';
 import { areaApply, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
 import { areaRoutes } from './routes.js';
 import { areaServer } from './server/area-server.js';
-import { areaTable } from './table.js';
+import { areaTable, areaWith } from './table.js';
 
 /** Network areas. */
 export const areas: Feature = defineFeature({
   tables: [areaTable],
-  commands: [createArea, updateArea, changeArea, deleteArea],
+  commands: [
+    createArea,
+    updateArea,
+    changeArea,
+    deleteArea,
+    createAreaWithTrust,
+    changeAreaWithTrust,
+  ],
+  hooks: [areaWithHook.handle(areaWith)],
   endpoints: [areaApply, areaGet, areaList, areaJoin, areaMembers],
   routes: areaRoutes,
   server: areaServer,

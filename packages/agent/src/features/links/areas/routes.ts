@@ -23,6 +23,8 @@ const areaBody = record({
   RetryJoin: optional(list(textField)),
   UseTLS: optional(flag),
   RelayTo: optional(list(datacenterName)),
+  Tenant: optional(flag),
+  TokenInOverviews: optional(flag),
 } satisfies ReadersOf<api.Area>);
 
 const joinBody = list(textField);
@@ -42,6 +44,12 @@ export function areaRoutes(context: RouteContext): readonly TypedRoute[] {
             answer: (areas) => json(areas.map(areaView)),
           }),
       },
+    },
+    {
+      path: '/v1/operator/tenant-area',
+      summary:
+        'Creates the network area of a tenant. An agent before 0.4 refuses this route, whereas it would ignore the field Tenant.',
+      methods: { POST: (request) => createArea(context, request, true) },
     },
     {
       path: '/v1/operator/area/:id',
@@ -76,23 +84,26 @@ export function areaRoutes(context: RouteContext): readonly TypedRoute[] {
 async function createArea(
   { requester, config, rng }: RouteContext,
   request: ApiRequest,
+  isForTenant = false,
 ): Promise<AnswerTo<'POST /v1/operator/area'>> {
   const body = await request.json(areaBody);
   const id = randomUuid(rng);
-  await requester.write(
-    areaApply,
-    {
-      type: 'area-create',
-      id,
-      datacenter: request.datacenter || config.datacenter,
-      peerDatacenter: body.PeerDatacenter,
-      retryJoin: body.RetryJoin ?? [],
-      useTls: body.UseTLS ?? false,
-      relayTo: body.RelayTo ?? [],
-      ...(body.UseTLS === undefined ? { isTlsByDefault: true } : {}),
-    },
-    request.options,
-  );
+  const isTenant = isForTenant || body.Tenant === true;
+  const { TokenInOverviews: hasTokenInOverviews = false } = body;
+  const definition = {
+    id,
+    datacenter: request.datacenter || config.datacenter,
+    peerDatacenter: body.PeerDatacenter,
+    retryJoin: body.RetryJoin ?? [],
+    useTls: body.UseTLS ?? false,
+    relayTo: body.RelayTo ?? [],
+    ...(body.UseTLS === undefined ? { isTlsByDefault: true } : {}),
+  };
+  const command =
+    isTenant || hasTokenInOverviews
+      ? ({ type: 'area-create-with-trust', ...definition, isTenant, hasTokenInOverviews } as const)
+      : ({ type: 'area-create', ...definition } as const);
+  await requester.write(areaApply, command, request.options);
   return json({ ID: id });
 }
 
@@ -119,6 +130,17 @@ async function updateArea(
   const { UseTLS: useTls = existing.useTls } = body;
   const { RetryJoin: retryJoin = existing.retryJoin } = body;
   const { RelayTo: relayTo = existing.relayTo ?? [] } = body;
+  const { isTenant: wasTenant = false, hasTokenInOverviews: hadToken = false } = existing;
+  const { Tenant: isTenant = wasTenant, TokenInOverviews: hasTokenInOverviews = hadToken } = body;
+  if (isTenant !== wasTenant || hasTokenInOverviews !== hadToken) {
+    const change = { id, useTls, retryJoin, relayTo, isTenant, hasTokenInOverviews };
+    await requester.write(
+      areaApply,
+      { type: 'area-change-with-trust', ...change },
+      request.options,
+    );
+    return json({ ID: id });
+  }
   const command =
     body.RetryJoin === undefined && body.RelayTo === undefined
       ? ({ type: 'area-update', id, useTls } as const)

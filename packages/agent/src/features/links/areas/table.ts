@@ -1,10 +1,12 @@
+import type { AreaTrust } from '../../../request/tenants.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { count, flag, maybe, messageCodec, text, texts } from '../../../store/message.js';
+import { type State, treeOf } from '../../../store/state.js';
 import { defineTable, type Table } from '../../../store/table.js';
 
 /** A network area: a gossip pool of the servers of two datacenters. */
-export interface Area extends Indexed {
+export interface Area extends Indexed, AreaTrust {
   /** A UUID. Each of the two datacenters has its own id for the area. */
   readonly id: string;
   readonly peerDatacenter: string;
@@ -29,9 +31,16 @@ export const areaTable: Table<Area, 'peer'> = defineTable({
     retryJoin: texts(3),
     useTls: flag(4),
     relayTo: maybe(texts(5)),
+    isTenant: maybe(flag(6)),
+    hasTokenInOverviews: maybe(flag(7)),
     createIndex: count(14),
     modifyIndex: count(15),
   }),
   key: ({ id }) => tableKey(id),
   keys: { peer: ({ peerDatacenter }) => tableKey(peerDatacenter) },
 });
+
+/** The area with a peer datacenter, in any letter case. */
+export function areaWith(state: State, datacenter: string): Area | undefined {
+  return treeOf(state, areaTable, 'peer').get(tableKey(datacenter));
+}

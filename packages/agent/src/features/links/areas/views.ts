@@ -10,6 +10,10 @@ export function areaView(area: Area): api.Area {
     RetryJoin: area.retryJoin,
     UseTLS: area.useTls,
     RelayTo: area.relayTo ?? [],
+    ...(area.isTenant === true ? ({ Tenant: true } satisfies Partial<api.Area>) : {}),
+    ...(area.hasTokenInOverviews === true
+      ? ({ TokenInOverviews: true } satisfies Partial<api.Area>)
+      : {}),
   };
 }
 

@@ -1,8 +1,6 @@
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
 import { demandAll } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
-import { defineHook, type Hook } from '../../../store/hooks.js';
-import type { State } from '../../../store/state.js';
 import { type ReachedDatacenter, reachedDatacentersCodec } from './messages.js';
 
 /** The other datacenters that the answering server knows, and how it reaches them. */
@@ -15,6 +13,3 @@ export const reachList: ServerEndpoint<NoRequest, readonly ReachedDatacenter[]> 
   isLeaderOnly: false,
   isRepeatable: true,
 };
-
-/** Names the members of this datacenter's federation, which may all learn of each other. */
-export const membersHook: Hook<(state: State) => readonly string[]> = defineHook('members');

@@ -4,6 +4,7 @@ import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 import { namesOf } from './names-of.js';
+import { confirmTrust, trustFlags, trustOf } from './trust.js';
 
 /** `operator area create`. Source: Consul's command of that name. */
 export const areaCreate: CliCommand = {
@@ -18,21 +19,29 @@ export const areaCreate: CliCommand = {
         'Datacenter that the other one may reach through this one; * for all. Default: none.',
     }),
     ...booleanFlags({ 'use-tls': 'Use TLS in this area. Default: on if the servers have TLS.' }),
+    ...trustFlags,
   ],
-  async run({ client, flags, positionals, say }) {
+  async run(context) {
+    const { client, flags, positionals, say } = context;
     refuseMore(positionals, 0);
     const peer = flags.text('peer-datacenter') ?? '';
     if (peer === '') throw new AgentError('INVALID_USAGE', 'Must specify -peer-datacenter');
-    const call = client.call('POST /v1/operator/area', {
+    const trust = trustOf(context);
+    const route =
+      trust.Tenant === true ? 'POST /v1/operator/tenant-area' : 'POST /v1/operator/area';
+    const call = client.call(route, {
       body: {
         PeerDatacenter: peer,
         RetryJoin: flags.list('retry-join'),
         RelayTo: namesOf(flags.list('relay-to')),
         UseTLS: flags.text('use-tls') === undefined ? undefined : flags.isOn('use-tls'),
+        ...trust,
       },
     });
     const answer = await attempt('Error creating area', call);
-    say(`Created area "${answer.ID}" with peer datacenter "${peer}"!`);
+    await confirmTrust(context, answer.ID);
+    const role = trust.Tenant === true ? 'tenant' : 'peer datacenter';
+    say(`Created area "${answer.ID}" with ${role} "${peer}"!`);
     return 0;
   },
 };

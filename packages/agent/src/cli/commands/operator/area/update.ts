@@ -5,11 +5,12 @@ import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 import { areaFlags, areaId } from './area-id.js';
 import { namesOf } from './names-of.js';
+import { confirmTrust, trustFlags, trustOf } from './trust.js';
 
 /** `operator area update`. Source: Consul's command of that name. */
 export const areaUpdate: CliCommand = {
   usage: '[options]',
-  help: 'Changes a network area: whether it uses TLS, the addresses to join, or the datacenters to which this datacenter relays calls from the other one. Settings without a flag stay as they are.',
+  help: 'Changes a network area: whether it uses TLS, the addresses to join, the datacenters to which this datacenter relays calls from the other one, or how far it trusts the other one. Settings without a flag stay as they are.',
   flags: [
     ...serverFlags,
     ...areaFlags,
@@ -19,6 +20,7 @@ export const areaUpdate: CliCommand = {
       'relay-to':
         'Datacenter that the other one may reach through this one; * for all, empty for none. Replaces the existing list.',
     }),
+    ...trustFlags,
   ],
   async run(context) {
     refuseMore(context.positionals, 0);
@@ -26,8 +28,11 @@ export const areaUpdate: CliCommand = {
     const useTls = flags.text('use-tls') === undefined ? undefined : flags.isOn('use-tls');
     const addresses = flags.list('retry-join');
     const relayTo = namesOf(flags.list('relay-to'));
-    if (useTls === undefined && addresses.length === 0 && relayTo === undefined) {
-      const text = 'Must specify -use-tls=true or -use-tls=false, -retry-join or -relay-to';
+    const trust = trustOf(context);
+    const hasTrust = trust.Tenant !== undefined || trust.TokenInOverviews !== undefined;
+    if (!hasTrust && useTls === undefined && addresses.length === 0 && relayTo === undefined) {
+      const text =
+        'Must specify -use-tls=true or -use-tls=false, -retry-join, -relay-to, -tenant or -token-in-overviews';
       throw new AgentError('INVALID_USAGE', text);
     }
     const id = await areaId(context);
@@ -37,9 +42,11 @@ export const areaUpdate: CliCommand = {
         UseTLS: useTls,
         RetryJoin: addresses.length === 0 ? undefined : addresses,
         RelayTo: relayTo,
+        ...trust,
       },
     });
     await attempt('Error updating area', call);
+    await confirmTrust(context, id);
     say(`Updated area "${id}"`);
     return 0;
   },

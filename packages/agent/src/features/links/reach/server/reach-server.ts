@@ -2,13 +2,14 @@ import { REACH_METHOD } from '@konsul/federation-router';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
+import { membersOf } from '../../../../request/tenants.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { readValues } from '../../../../store/read-table.js';
 import { treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { areaServer } from '../../areas/server/area-server.js';
 import { areaTable } from '../../areas/table.js';
-import { membersHook, reachList } from '../endpoints.js';
+import { reachList } from '../endpoints.js';
 import type { ReachedDatacenter } from '../messages.js';
 import { HopsGauge } from './hops-gauge.js';
 import { areLinked } from './linked-datacenters.js';
@@ -76,7 +77,7 @@ export function reachServer({
     answers: [
       bind(reachList, (_, { neighbour }) => {
         // The members of a federation know of each other, also where they may not call each other.
-        const members = holder.state.hooks.only(membersHook)?.(holder.state) ?? [];
+        const members = membersOf(holder.state);
         const known = members.includes(neighbour ?? own) ? members : [];
         return list().filter(
           ({ datacenter }) => known.includes(datacenter) || mayLearn(neighbour, datacenter),
