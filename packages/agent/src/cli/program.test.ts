@@ -545,7 +545,7 @@ describe('operator', () => {
     [['area', 'delete'], 'Exactly one of -id and -peer-datacenter must be specified'],
     [
       ['area', 'update', '-id=a1'],
-      'Must specify -use-tls=true or -use-tls=false, -retry-join or -relay-to',
+      'Must specify -use-tls=true or -use-tls=false, -retry-join, -relay-to, -tenant or -token-in-overviews',
     ],
     [
       ['area', 'delete', '-peer-datacenter=dc9'],

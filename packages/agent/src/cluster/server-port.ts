@@ -99,13 +99,13 @@ export function answerCalls(
 }
 
 /** Facts about the server that callers need to know before they ask for something. */
-export function serverFacts({ tls, sessionTtlMinMs, datacenter }: AgentConfig): ServerFacts {
+export function serverFacts({ tls, acl, sessionTtlMinMs, datacenter }: AgentConfig): ServerFacts {
   const { certFile, caFile, caPath, verifyIncoming } = tls.internalRpc;
   return {
     hasTls: Boolean(certFile && (caFile || caPath)),
     isTlsRequired: verifyIncoming,
-    isTlsVerified: verifyIncoming && config.tls.internalRpc.verifyServerHostname,
-    isDenyingByDefault: config.acl.isEnabled && config.acl.defaultPolicy === 'deny',
+    isTlsVerified: verifyIncoming && tls.internalRpc.verifyServerHostname,
+    isDenyingByDefault: acl.isEnabled === true && acl.defaultPolicy === 'deny',
     sessionTtlMinMs,
     datacenter,
   };
