@@ -6,7 +6,7 @@ import { trustedCertificateOf } from './unauthenticated-peers.js';
 
 /** The connection that the handler of a route gets. */
 export function acceptedConnectionOf(
-  { socket, hello, version, isEncrypted }: Greeting,
+  { socket, hello, version, isEncrypted, certifiedDatacenter }: Greeting,
   remote: Endpoint,
 ): AcceptedConnection {
   return {
@@ -15,6 +15,7 @@ export function acceptedConnectionOf(
     remote,
     version,
     isEncrypted,
+    certifiedDatacenter,
     // A getter, so that open connections hold no parsed certificates.
     get peerCertificate() {
       return trustedCertificateOf(socket);

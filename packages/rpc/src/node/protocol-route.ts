@@ -15,6 +15,11 @@ export interface AcceptedConnection {
   readonly peerCertificate?: X509Certificate | undefined;
   /** Resolves when the connection has closed. A listener always sets it. */
   readonly closed?: Promise<void>;
+  /**
+   * Set if the peer's certificate is below the intermediate authority of one datacenter. The hello then
+   * names that datacenter, or none if it is ours.
+   */
+  readonly certifiedDatacenter?: string | undefined;
 }
 
 /** The connections that a handler serves. */
@@ -49,9 +54,10 @@ export interface ProtocolRoute {
   readonly certificateObjection?: (certificate: X509Certificate) => string | undefined;
   /**
    * A final check of a peer that all other rules accept. Return a reason to refuse it, which is
-   * sent to the peer, or undefined to accept it. Default: every such peer is accepted.
+   * sent to the peer, or undefined to accept it. Default: every such peer is accepted. The second
+   * argument is that of {@link AcceptedConnection}.
    */
-  readonly peerObjection?: (hello: Hello) => string | undefined;
+  readonly peerObjection?: (hello: Hello, certifiedDatacenter?: string) => string | undefined;
   /**
    * If false, a connection stops counting towards `connectionCountPerSourceMax` once its hello is
    * accepted, and the handler must limit such connections itself. Default true.
