@@ -7,6 +7,8 @@ import {
   TLS_REFUSAL,
 } from '../core/index.js';
 import type { Greeting } from './arrival.js';
+import { foreignCertificateProblem } from './certified-datacenter.js';
+import type { ProtocolRoute } from './protocol-route.js';
 import type { TlsCredentials } from './tls-options.js';
 import {
   certificatesOf,
@@ -31,7 +33,7 @@ interface RouteRule {
   readonly isEncrypted?: boolean;
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
   readonly certificateObjection?: (certificate: X509Certificate) => string | undefined;
-  readonly peerObjection?: (hello: Hello) => string | undefined;
+  readonly peerObjection?: ProtocolRoute['peerObjection'];
 }
 
 /** The identity and the settings of the listener. */
@@ -56,16 +58,22 @@ export function unknownProtocol(hello: Hello): Refusal {
   return refusal('unknown-protocol', 'UNKNOWN_PROTOCOL', message);
 }
 
+export function tooManyConnections({ datacenter }: Hello): Refusal {
+  const message = `datacenter "${datacenter}" has as many connections to this server as it may have`;
+  return refusal('too-many-connections', 'BUSY', message);
+}
+
 /**
  * Decides whether a route accepts a peer. The datacenter named in the hello is only a claim, and a
  * trusted certificate alone does not prove it, since one authority may serve all datacenters. So a
  * server with a certificate must present one for the datacenter that it names. A client of this
- * datacenter may have a certificate with any name, except that of another datacenter's server.
+ * datacenter may have a certificate with any name, except that of another datacenter's server. A
+ * certificate that belongs to a datacenter passes for no other, whatever its names.
  *
  * @returns the refusal; undefined when the peer is accepted.
  */
 export function refusalOf(
-  { hello, socket }: Greeting,
+  { hello, socket, certifiedDatacenter }: Greeting,
   route: RouteRule | undefined,
   own: OwnSide,
 ): Refusal | undefined {
@@ -74,9 +82,11 @@ export function refusalOf(
     const refusal = strangerObjection(secured, route);
     if (refusal !== undefined) return refusal;
   }
+  const { datacenter } = hello;
+  const foreign = foreignCertificateProblem(certifiedDatacenter, datacenter || own.datacenter);
+  if (foreign !== undefined) return refusal('wrong-certificate', 'WRONG_CERTIFICATE', foreign);
   if (route === undefined) return undefined;
   const { fromDatacenters, isEncrypted } = route;
-  const { datacenter } = hello;
   if (isEncrypted === true && secured === undefined)
     return { reason: 'plaintext-refused', ack: TLS_REFUSAL };
   if (isEncrypted === false && secured !== undefined) {
@@ -97,7 +107,10 @@ export function refusalOf(
   const shown = route.certificateObjection && trustedCertificateOf(socket);
   const ended = shown && judged(() => route.certificateObjection?.(shown), UNREADABLE);
   if (ended !== undefined) return refusal('no-certificate', 'CERTIFICATE_REQUIRED', ended);
-  const reason = judged(() => route.peerObjection?.(hello), 'the peer cannot be judged');
+  const reason = judged(
+    () => route.peerObjection?.(hello, certifiedDatacenter),
+    'the peer cannot be judged',
+  );
   return reason === undefined ? undefined : refusal('unexpected-peer', 'UNEXPECTED_PEER', reason);
 }
 
