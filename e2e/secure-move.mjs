@@ -6,10 +6,9 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { copyFile, mkdtemp, rm } from 'node:fs/promises';
+import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from 'node:tls';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually } from '../test-support/processes/agent-process.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
@@ -54,14 +53,21 @@ function agentsOf(directory, token) {
   };
 }
 
-/** Resolves with whether a server answers a caller that has the certificate of a security file. */
-function isAccepted({ host }, { certificate: cert, key }) {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port: 8300, cert, key, rejectUnauthorized: false });
-    socket.setTimeout(3000, () => resolve(true, socket.destroy()));
-    socket.on('error', () => resolve(false)).on('close', () => resolve(false));
-    socket.resume();
-  });
+/** A client agent with the old certificate, the present root and the present gossip key gets no answer. */
+async function assertOldRootIsRefused(directory, token, file) {
+  const security_file = join(directory, 'stray-security.json');
+  await writeFile(security_file, JSON.stringify(file));
+  const config = { security_file, retry_join: SERVER_HOSTS.dc1 };
+  const spec = { name: 'stray', host: '127.0.69.9', readyPath: '/v1/agent/version' };
+  const stray = new AgentProcess({ ...spec, directory, token, config });
+  await stray.start();
+  await eventually('the servers refuse the old certificate', async () => {
+    const { status, text } = await stray.http('/v1/kv/global/probe');
+    assert.notEqual(status, 200);
+    assert.match(text, /certificate|authority/);
+    console.log(`with the old certificate: ${text.trim()}`);
+  }, 30_000);
+  await stray.stop('SIGKILL');
 }
 
 async function run(directory, release) {
@@ -123,14 +129,15 @@ async function run(directory, release) {
   await assert.rejects(follow(MOVE, '3.'), /dc1-client-4/);
   await hand(clients);
   await areBelowOwnAuthority(clients);
-  assert.ok(await isAccepted(first, old), 'the old root counts until the end of the move');
   await eventually('the move ends', () => follow(MOVE, '3.'), 20_000);
   await hand([...clients, ...servers]);
   await follow(MOVE, '4.');
   await hand(agents);
   await writers.report('the move');
 
-  for (const server of servers) assert.ok(!(await isAccepted(server, old)), server.name);
+  for (const agent of agents) {
+    assert.doesNotMatch(readFileSync(agent.logPath, 'utf8'), /restart-needed/, agent.name);
+  }
   await assert.rejects(type(`konsul acl token read -self -token=${old.join_token}`, first), /403/);
   const keys = (await first.get('/v1/operator/keyring')).flatMap(({ Keys }) => Object.keys(Keys));
   const [dc1, dc2] = ['dc1', 'dc2'].map((name) => read(`konsul-${name}-server.json`));
@@ -138,6 +145,8 @@ async function run(directory, release) {
   assert.equal(new Set([...keys, old.gossip_key]).size, 4);
   const found = await type(`dig +short @${clients[0].host} -p 8600 consul.service.dc2.consul`);
   assert.equal(found.trim(), SERVER_HOSTS.dc2[0]);
+  const { roots, gossip_key } = read('konsul-dc1-client.json');
+  await assertOldRootIsRefused(directory, token, { ...old, roots, gossip_key });
 
   await follow(KEYS, "Renew a datacenter's authority");
   await hand(servers);

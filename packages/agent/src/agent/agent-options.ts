@@ -1,3 +1,4 @@
+import type { Keyring } from '@konsul/swim';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentPhase } from '../control/service-manager.js';
 import type { AgentHost, Host } from '../host.js';
@@ -98,4 +99,6 @@ export interface Agent extends AsyncDisposable {
 /** One run of an agent. An {@link Agent} outlives its runs, since a recovery starts a new one. */
 export type AgentRun = Omit<Agent, 'gateway' | 'reload' | keyof AsyncDisposable> & {
   reload(config: AgentConfig): Promise<void>;
+  /** The keys of the LAN pool. */
+  readonly keyring: Keyring | undefined;
 };

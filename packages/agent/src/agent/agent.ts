@@ -102,6 +102,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
 class RunningAgent implements AgentRun {
   readonly nodeId: string;
   readonly isGossipEncrypted: boolean;
+  readonly keyring: AgentRun['keyring'];
   readonly config: AgentConfig;
   readonly stopped: Promise<number>;
   readonly #context: AgentContext;
@@ -124,7 +125,8 @@ class RunningAgent implements AgentRun {
     this.#options = options;
     this.config = context.config;
     this.nodeId = context.nodeId;
-    this.isGossipEncrypted = context.keyrings.lan.keyring !== undefined;
+    this.keyring = context.keyrings.lan.keyring;
+    this.isGossipEncrypted = this.keyring !== undefined;
     this.stopped = new Promise((resolve) => {
       this.#finish = resolve;
     });
@@ -276,7 +278,8 @@ class RunningAgent implements AgentRun {
     const report = this.#isReady ? onPhase : () => undefined;
     report('reloading');
     try {
-      const parts = { config: live, logger, local, http, xds, watches, tls: this.#tls };
+      const { keyring } = this;
+      const parts = { config: live, logger, local, http, xds, watches, keyring, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
       if (this.#parts.member instanceof Server) this.#parts.member.reloaded();

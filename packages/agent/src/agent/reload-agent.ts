@@ -1,4 +1,5 @@
 import type { TlsCredentials } from '@konsul/rpc';
+import type { Keyring } from '@konsul/swim';
 import type { AgentConfig } from '../config/agent-config.js';
 import { backupServices } from '../config/backup-service.js';
 import { changedKeys } from '../config/changed-keys.js';
@@ -19,6 +20,7 @@ export interface ReloadedParts {
   readonly http: HttpListeners | undefined;
   readonly xds: XdsListeners | undefined;
   readonly watches: Watches | undefined;
+  readonly keyring: Keyring | undefined;
   /** The TLS credentials of the server port. */
   readonly tls: TlsCredentials | undefined;
 }
@@ -36,7 +38,7 @@ export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Pr
   const services = [...wanted.settings.services, ...backupServices(config.view)];
   const tls = reloadedTls(wanted, config.view);
   const next = { ...wanted, services, tls };
-  const { reloaded, needRestart } = changedKeys(config.view.settings, next.settings);
+  const { reloaded, needRestart } = changedKeys(config.view.settings, next.settings, parts.keyring);
   // Run every step that can fail before the first change. `local.reload` is the last such step: it
   // checks all services and checks before it changes any.
   const material = readReloadedMaterial(next, config.view);

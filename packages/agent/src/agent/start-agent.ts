@@ -183,7 +183,8 @@ class LastingAgent implements Agent {
     if (config === this.config) return;
     this.#reloaded = config;
     const { conditions } = this.#options;
-    const evidence = changedKeys(this.config.settings, config.settings).needRestart.join(', ');
+    const changed = changedKeys(this.config.settings, config.settings, this.#running.keyring);
+    const evidence = changed.needRestart.join(', ');
     conditions.replace('restart-needed', evidence === '' ? [] : [{ evidence }]);
     conditions.replace('reload-needed', []);
   }

@@ -113,7 +113,7 @@ export const aclTokenFields = {
   initialAgent: [
     'text',
     'Secret of a token by which agents register their nodes. The leader creates the token.',
-    { rule: 'secret' },
+    { rule: 'secret', isReloaded: true },
   ],
   agentRecovery: [
     'text',

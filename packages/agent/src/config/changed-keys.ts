@@ -12,8 +12,20 @@ export interface ChangedKeys {
   readonly needRestart: readonly string[];
 }
 
-/** Compares the settings of two configurations. */
-export function changedKeys(before: AgentSettings, after: AgentSettings): ChangedKeys {
+/**
+ * Compares the settings of two configurations.
+ *
+ * @param keyring - the keys of the running agent. A gossip key that it encrypts with is no change.
+ */
+export function changedKeys(
+  former: AgentSettings,
+  after: AgentSettings,
+  keyring?: { list(): readonly Uint8Array[] },
+): ChangedKeys {
+  const [used] = keyring?.list() ?? [];
+  const { encryptKey } = after;
+  const isUsed = used !== undefined && Buffer.from(encryptKey ?? '', 'base64').equals(used);
+  const before = isUsed ? { ...former, encryptKey } : former;
   const changes = settingKeys(agentKeys).filter(
     ({ path }) => !isDeepStrictEqual(valueAt(before, path), valueAt(after, path)),
   );

@@ -132,7 +132,7 @@ function tokensOf(file: SecurityFile): Partial<AclTokenSettings> {
   const mayJoin = file.format === 1 || file.primary_datacenter !== undefined;
   return {
     agent,
-    initialAgent: file.join_token || undefined,
+    initialAgent: agent,
     initialManagement: file.management_token,
     replication: mayJoin ? file.management_token : undefined,
     dns: file.dns_token,

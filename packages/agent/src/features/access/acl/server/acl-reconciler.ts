@@ -25,7 +25,7 @@ export interface AclReconcilerOptions extends GlobalLog {
   readonly config: {
     readonly datacenter: string;
     readonly settings: { readonly primaryDatacenter?: string | undefined };
-    readonly security?: Pick<SecurityFile, 'server_token' | 'dns_token'> | undefined;
+    readonly security?: Pick<SecurityFile, 'dns_token'> | undefined;
     readonly acl: Pick<AclSettings, 'isEnabled'> & {
       readonly tokens: Pick<AclTokenSettings, 'initialManagement'> &
         Partial<Pick<AclTokenSettings, 'initialAgent'>>;
@@ -111,10 +111,10 @@ export class AclReconciler {
   #configuredTokens(): readonly TokenDefinition[] {
     const { config, clock, rng } = this.#options;
     const { acl, security } = config;
-    // A file of format 2 is read here directly, so that a reload brings its tokens.
+    // Only the file's DNS token is created: `acl.tokens.dns` names one that an operator has made.
     const named = [
       [initialToken, acl.tokens.initialManagement],
-      [agentToken, security?.server_token ?? acl.tokens.initialAgent],
+      [agentToken, acl.tokens.initialAgent],
       [dnsToken, security?.dns_token],
     ] as const;
     const createTimeMs = clock.wallMs();
