@@ -60,7 +60,7 @@ async function run(directory) {
   });
   await client.start();
 
-  const [changeFiles, federate] = commandsOf('security', 'Federate later');
+  const [changeFiles, federate, ...shareWanKey] = commandsOf('security', 'Federate later');
   await type(changeFiles);
   for (const server of [first, second]) {
     await server.stop();
@@ -76,6 +76,10 @@ async function run(directory) {
   await client.stop();
   await client.start();
   await findsPrimary(client);
+
+  env.KEY = JSON.parse(readFileSync(pathOf('dc1', 'server'), 'utf8')).wan_gossip_key;
+  for (const line of shareWanKey) await type(line, second);
+  await type(`konsul join -wan ${first.host}`, second);
 
   await type('konsul secure init -datacenter=dc3 -primary=dc1');
   const third = serverOf('dc3', '127.0.70.3');

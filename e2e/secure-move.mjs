@@ -61,12 +61,16 @@ async function assertOldRootIsRefused(directory, token, file) {
   const spec = { name: 'stray', host: '127.0.69.9', readyPath: '/v1/agent/version' };
   const stray = new AgentProcess({ ...spec, directory, token, config });
   await stray.start();
-  await eventually('the servers refuse the old certificate', async () => {
-    const { status, text } = await stray.http('/v1/kv/global/probe');
-    assert.notEqual(status, 200);
-    assert.match(text, /certificate|authority/);
-    console.log(`with the old certificate: ${text.trim()}`);
-  }, 30_000);
+  await eventually(
+    'the servers refuse the old certificate',
+    async () => {
+      const { status, text } = await stray.http('/v1/kv/global/probe');
+      assert.notEqual(status, 200);
+      assert.match(text, /certificate|authority/);
+      console.log(`with the old certificate: ${text.trim()}`);
+    },
+    30_000,
+  );
   await stray.stop('SIGKILL');
 }
 

@@ -4,6 +4,7 @@
  */
 export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/cli/commands/migrate/migrate.test.ts',
+  'packages/agent/src/cli/secure-datacenters.test.ts',
   'packages/agent/src/cluster/replicated-state.test.ts',
   'packages/agent/src/config/hcl.property.test.ts',
   'packages/agent/src/features/data/catalog/large-node.test.ts',

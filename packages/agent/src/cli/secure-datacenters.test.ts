@@ -177,6 +177,15 @@ describe('secure renew', () => {
   });
 });
 
+it('a gossip key needs a restart only if the agent does not encrypt with it', async () => {
+  const { settings } = await load(await secured('-datacenter=dc1'), SERVER);
+  const key = Buffer.alloc(32, 1);
+  const next = { ...settings, encryptKey: key.toString('base64') };
+  const keysFor = (...held: Buffer[]) => changedKeys(settings, next, { list: () => held });
+  expect(keysFor(key).needRestart).toEqual([]);
+  expect(keysFor(Buffer.alloc(32), key).needRestart).toEqual(['encrypt']);
+});
+
 it("secure update writes the keys of the agent's own datacenter only", async () => {
   const made = await secured('-datacenter=dc1,dc2');
   const host = new FakeHost({

@@ -7,6 +7,7 @@ import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import { formatFlag, sayJson, wantsJson } from '../json-output.js';
 import { sortedEntries } from '../sorted-entries.js';
+import { ownPools } from './secure/gossip-keys.js';
 
 const WORDS = 'error';
 
@@ -33,6 +34,7 @@ export const keyring: CliCommand = {
       install: 'Install a key on all members, which can then decrypt with it.',
       use: 'Encrypt with an installed key.',
       remove: 'Remove a key that is not in use.',
+      pool: 'Only one pool of this datacenter: "lan" with its segments, or "wan".',
       'relay-factor':
         'Number of other members that also relay each answer, in case packets are lost: 0 to 5.',
     }),
@@ -46,6 +48,8 @@ export const keyring: CliCommand = {
       const detail = 'One of -list, -list-primary, -install, -use and -remove must be given';
       throw new AgentError('INVALID_USAGE', detail);
     }
+    // This fails at an agent that would ignore -pool.
+    if (flags.text('pool') !== undefined) await ownPools(client, 'wan');
     const [change] = changes;
     if (change === undefined)
       return await list(context, lists[0] === 'list' ? 'Keys' : 'PrimaryKeys');
@@ -82,6 +86,7 @@ function queryOf({ flags }: CommandContext): CallOptions<'GET /v1/operator/keyri
   return {
     'relay-factor': unchecked(flags.text('relay-factor')),
     'local-only': flags.isOn('local-only'),
+    pool: unchecked(flags.text('pool')),
   };
 }
 

@@ -7,7 +7,7 @@ import { openDatacenterFiles, openPrimaryFile } from './operator-files.js';
 /** `secure federate`. Not a command of Consul, which has no such files. */
 export const secureFederate: CliCommand = {
   usage: '-primary=DATACENTER FILE...',
-  help: "Changes the server files of datacenters that were written without -primary into those of members of a federation. Each gets the name of the primary, and the tokens and the WAN key of its server file, which must be in the current folder. They replace its own. Members can read and change each other's data, so never name the file of a tenant. The command calls no agent.",
+  help: "Changes the server files of datacenters that were written without -primary into those of members of a federation. Each gets the name of the primary, and the tokens of its server file, which must be in the current folder. They replace its own. Members can read and change each other's data, so never name the file of a tenant. The command calls no agent.",
   flags: valueFlags({ primary: 'The primary datacenter of the federation.' }),
   async run({ host, flags, positionals, say }) {
     const primary = readPrimary(flags) ?? refuse('-primary is missing');
@@ -22,7 +22,9 @@ export const secureFederate: CliCommand = {
     }
     for (const { path, file, change } of files) {
       const secrets = secretsOf(source.file, { hasDns: file.dns_token !== undefined });
-      await change({ ...secrets, primary_datacenter: source.file.primary_datacenter ?? primary });
+      // The running servers have stored their WAN key, and a further one must find them with it.
+      const { wan_gossip_key } = file;
+      await change({ ...secrets, wan_gossip_key, primary_datacenter: primary });
       say(`==> Saved ${path} for a member of the federation of ${primary}`);
     }
     say('Copy the files to their servers, and restart these one by one.');

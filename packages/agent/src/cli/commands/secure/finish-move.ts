@@ -22,7 +22,10 @@ export async function finishMove(
   for (const datacenter of datacenters) await refuseUnenrolled(context, datacenter);
   await dropFormerRoots(context, files);
   await deleteJoinToken(context, former.join_token);
-  say('Copy the files to their agents and reload each. The old root is trusted until then.');
+  say('All living client agents have enrolled. The files of the servers were not checked.');
+  say(
+    'Copy the files to their agents and reload each, client agents first. The old root is trusted until then.',
+  );
   say('The old files still hold the gossip key. To replace it, see: konsul secure update -help');
   return 0;
 }
