@@ -154,12 +154,12 @@ async function run(directory, release) {
 
   await follow(KEYS, "Renew a datacenter's authority");
   await hand(servers);
-  await areBelowOwnAuthority(servers.filter(({ datacenter }) => datacenter === 'dc1'));
+  // The client would renew its certificate within 36 hours.
+  await rm(join(clients[0].dataDirectory, 'certificates/agent.pem'));
+  await areBelowOwnAuthority(agents);
   const [replace, finish] = commandsOf(KEYS, 'Replace the root');
   await type(replace);
   await hand(agents);
-  // Clients would renew their certificates within 36 hours.
-  for (const { dataDirectory } of clients) await rm(join(dataDirectory, 'certificates/agent.pem'));
   await areBelowOwnAuthority(agents);
   await type(finish);
   await hand([...clients, ...servers]);

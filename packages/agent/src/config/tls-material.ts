@@ -22,7 +22,9 @@ export function loadServerCredentials(config: AgentConfig): TlsCredentials | und
  * @throws AgentError INVALID_CONFIG naming the key and the file that cannot be used.
  */
 export function loadTrust(config: AgentConfig): TlsCredentials | undefined {
-  const { ca } = readListenerPem('tls.internal_rpc', config.tls.internalRpc);
+  // An operator may have deleted the agent's certificate, to make it ask for a new one.
+  const trust = { ...config.tls.internalRpc, certFile: undefined, keyFile: undefined };
+  const { ca } = readListenerPem('tls.internal_rpc', trust);
   return ca === undefined ? undefined : credentialsOf({ authorityPem: ca }, config);
 }
 

@@ -41,10 +41,11 @@ export const secureRenew: CliCommand = {
     const { host, flags, positionals, say } = context;
     const files = openDatacenterFiles(host, positionals);
     if (flags.isOn('finish')) {
-      if (flags.isOn('new-root')) refuse('-finish comes some days after -new-root, not with it');
+      if (flags.isOn('new-root')) refuse('-finish comes once all agents have the files of -new-root, not with it');
       await dropFormerRoots(context, files);
     } else await renew(context, files);
-    say('Copy the changed files to their agents, and run "konsul reload" at each.');
+    const order = flags.isOn('finish') ? 'client agents first' : 'servers first';
+    say(`Copy the changed files to their agents, and run "konsul reload" at each, ${order}.`);
     return 0;
   },
 };
