@@ -71,6 +71,7 @@ const TESTS = [
     1,
     'the guide from nothing to a secured federation with failover, as printed',
   ],
+  ['machines', 3, 'a machine speaks only for itself, is revoked, and twenty are rebuilt'],
   ['secure-later', 1, 'secured datacenters that have run alone form a federation by the guide'],
   ['secure-move', 3, 'a federation of release 0.3 moves to new security files under writes'],
   ['serving', 3, 'one of three servers is cut off or its disk stalls, and its callers move'],

@@ -71,6 +71,7 @@ jobs:
       - run: npm run e2e -- secure-later
       - run: npm run e2e -- secure-move
       - run: npm run e2e -- history
+      - run: npm run e2e -- machines
       - run: npm run e2e -- large-values
       - run: npm run e2e -- catalogue
       - run: npm run e2e -- churn

@@ -203,7 +203,7 @@ export function sizeLearner(
  */
 export function compareClocks(
   context: AgentContext,
-  { connections, router, member, usesTls }: RequestPathParts,
+  { connections, router, member, usesTls, admission }: RequestPathParts,
 ): () => void {
   const { config, clock } = context;
   const onSize = sizeLearner(config, () => member);
@@ -211,7 +211,11 @@ export function compareClocks(
     ...context,
     lan: member.lan,
     servers: () => router.servers(LAN_AREA_ID, config.datacenter),
-    askAheadMs: (server) => askAheadMs(connections, server, { usesTls, clock, onSize }),
+    async askAheadMs(server) {
+      // The servers would refuse an agent that has no certificate yet, and warn of it.
+      if (admission?.refusal !== undefined) throw new Error(admission.refusal);
+      return await askAheadMs(connections, server, { usesTls, clock, onSize });
+    },
   });
 }
 

@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import { createOccasionalLog } from '@konsul/runtime';
+import { type Cancel, createOccasionalLog } from '@konsul/runtime';
 import { createKey } from '../certificates/keys.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../cluster/repeater.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { type GivenTokens, isEnrolling } from '../config/own-tokens.js';
-import { markOf } from '../features/operations/machines/server/certificate-mark.js';
 import type { EnrolmentAnswer } from '../features/operations/machines/messages.js';
+import { markOf } from '../features/operations/machines/server/certificate-mark.js';
 import { Admission } from '../request/admission.js';
 import type { Requester } from '../request/requester.js';
 import { askToEnrol } from './ask-to-enrol.js';
@@ -22,8 +22,10 @@ import { type MachineFile, newSeed, readMachineFile, writeMachineFile } from './
 import { watchStanding } from './standing-watch.js';
 
 const LOOK_INTERVAL_MS = 10_000;
-/** The least time between two requests, even if the servers refuse what they have just given. */
+/** The least time between two requests. */
 const PAUSE_MS = 1000;
+/** The same if the servers refuse a certificate. They would refuse one that they have just issued again. */
+const REFUSAL_PAUSE_MS = 5000;
 const WAITING = 'this agent has not enrolled';
 
 /**
@@ -57,7 +59,6 @@ export class Enrolment implements ClientIdentity {
   constructor(dataDirectory: string, world: ClientCertificateWorld) {
     this.#world = world;
     this.#store = new CertificateStore(dataDirectory, world.disk);
-    this.admission.isManaged = false;
   }
 
   get tokens(): GivenTokens | undefined {
@@ -69,6 +70,7 @@ export class Enrolment implements ClientIdentity {
   /** Reads the stored token before the agent starts. Without one, calls wait for the enrolment. */
   async begin(config: AgentConfig): Promise<void> {
     await this.prepare(config);
+    this.admission.isManaged = this.#isEnrolling;
     if (!this.#isEnrolling) return;
     const current = await this.#store.read();
     const isGood = isValid(current, this.#world.clock.wallMs()) && !isSelfSigned(current);
@@ -95,11 +97,11 @@ export class Enrolment implements ClientIdentity {
       this.#isAskDue = true;
     }
     this.#isEnrolling = isEnrolling(config);
-    this.admission.isManaged = this.#isEnrolling;
   }
 
   /** Asks at once if that is due, since the new file may have the right secret. */
   reloaded(): void {
+    this.admission.isManaged = this.#isEnrolling;
     this.#repeater?.trigger();
   }
 
@@ -139,15 +141,20 @@ export class Enrolment implements ClientIdentity {
       },
     });
     this.#repeater = repeater;
-    const askSoon = (): void => {
+    let cancelAsk: Cancel | undefined;
+    const askSoon = (pauseMs: number): void => {
       if (this.#isAskDue) return;
       this.#isAskDue = true;
-      clock.schedule(Math.max(clock.nowMs(), this.#askedAtMs + PAUSE_MS), repeater.trigger);
+      cancelAsk?.();
+      cancelAsk = clock.schedule(
+        Math.max(clock.nowMs(), this.#askedAtMs + pauseMs),
+        repeater.trigger,
+      );
     };
     const stopListening = this.admission.onChanged(() => {
       if (this.admission.refusal === undefined) return;
       this.#isCertificateStale = true;
-      askSoon();
+      askSoon(REFUSAL_PAUSE_MS);
     });
     const requester = this.#cluster?.requester;
     this.#watch =
@@ -158,13 +165,14 @@ export class Enrolment implements ClientIdentity {
         requester,
         token: () => (this.#isRefused ? '' : (this.tokens?.machine ?? '')),
         signal: this.#ending.signal,
-        onRenewalDue: askSoon,
+        onRenewalDue: () => askSoon(PAUSE_MS),
         onListingChanged: () => this.#onRightsChanged(),
       });
     repeater.trigger();
     return () => {
       this.#ending.abort();
       stopListening();
+      cancelAsk?.();
       repeater.stop();
       this.#watch?.stop();
     };

@@ -55,7 +55,7 @@ export const conditionKinds = {
     afterMs: 10_000,
   },
   'machine-refused': {
-    text: 'is a machine that the leader does not let enrol',
+    text: 'is refused',
     cure: 'A rebuilt machine gets in by itself once its name is free. For any other, follow the evidence; "konsul machine list" shows all of them.',
     lifetimeMs: 30_000,
     isRoutine: true,

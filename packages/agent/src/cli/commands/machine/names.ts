@@ -17,7 +17,9 @@ export const machineList: CliCommand = {
     const machines = await attempt('Error listing machines', call);
     if (isJson) return sayJson(say, machines);
     if (machines.length === 0) {
-      say('No machine has enrolled. Machines do so with the files of: konsul secure init -datacenter');
+      say(
+        'No machine has enrolled. Machines do so with the files of: konsul secure init -datacenter',
+      );
       return 0;
     }
     const rows = machines.map(({ Name, Status, Address, Since, Reason }) =>
@@ -41,7 +43,9 @@ export const machineRevoke: CliCommand = {
         ? `Revoked "${name}": its token and certificate have ended, its node is removed, and its name is barred.`
         : `No machine was enrolled as "${name}", so no token or certificate has ended. The name is barred, and has no node.`,
     );
-    say('Its security file can still enrol a machine under another name. Replace the enrolment secret:');
+    say(
+      'Its security file can still enrol a machine under another name. Replace the enrolment secret:',
+    );
     say('    konsul machine replace-secret CLIENT_FILE SERVER_FILE');
     say('It also has the gossip key. To replace that, see: konsul secure update -help');
     return 0;

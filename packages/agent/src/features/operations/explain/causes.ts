@@ -58,6 +58,10 @@ const stateCauses = {
     text: 'changes its leader often',
     cure: 'Give the servers more processor time or faster disks, or raise performance.raft_multiplier.',
   },
+  'node-not-enrolled': {
+    text: 'is the name of an agent that has not enrolled',
+    cure: 'A rebuilt machine gets in by itself once its name is free. Otherwise follow the reason that "konsul machine list" gives.',
+  },
   'node-awaited': {
     text: 'was imported from Consul, and its agent has not joined since',
     cure: 'Stop Consul there without a leave, and start Konsul with the same data directory.',

@@ -20,6 +20,10 @@ export interface NodeFindings {
    * probed.
    */
   readonly failure?: LinkFailure | undefined;
+  /** Whether the agent that gossip lists has not enrolled under this name. */
+  readonly isShutOut?: boolean;
+  /** Why the leader refuses the agents that ask for this name. */
+  readonly refusals?: readonly string[];
   /** The checks of the node itself. */
   readonly checks: readonly HealthCheck[];
 }
@@ -30,6 +34,20 @@ export function explainNode(findings: NodeFindings): Diagnosis {
   const causes: Cause[] = [...checkCauses(name, checks)];
   const note = (cause: Cause['cause'], evidence: string): void =>
     void causes.push({ cause, subject: name, evidence: [evidence] });
+  const { isShutOut = false, refusals = [] } = findings;
+  if (isShutOut || refusals.length > 0) {
+    const evidence = refusals.length > 0 ? refusals : ['gossip lists it, but no record does'];
+    causes.push({ cause: 'node-not-enrolled', subject: name, evidence });
+  }
+  if (
+    isShutOut &&
+    !checks.some((one) => one.checkId === SERF_CHECK_ID && one.status === 'passing')
+  ) {
+    const title = 'This agent has not enrolled';
+    const detail = 'It can neither register services nor call the servers.';
+    const verdict: Verdict = { kind: 'node', status: 'critical', title, detail, steps: [] };
+    return { isWorking: false, causes, verdict };
+  }
   if (isDiskFull) note('disk-full', 'its agent has announced it');
   if (failure !== undefined) note(failure.cause, failure.detail);
   if (status === 'left') note('node-left', 'its agent has said so');

@@ -35,7 +35,8 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
     },
     {
       path: '/v1/operator/machines/revoke/*',
-      summary: 'Ends the token and the certificate of a machine, removes its node, and bars its name.',
+      summary:
+        'Ends the token and the certificate of a machine, removes its node, and bars its name.',
       methods: {
         async PUT(request) {
           const name = request.requiredTail('Missing machine name');

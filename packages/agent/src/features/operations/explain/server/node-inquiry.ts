@@ -11,6 +11,7 @@ import { awaitedNode } from '../../../data/catalog/awaited-nodes.js';
 import { checksOfNode } from '../../../data/catalog/checks.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { machineServer } from '../../machines/server/machine-server.js';
 import { causesOfServer, type Diagnosis } from '../explain-datacenter.js';
 import { explainNode, nodeVerdict } from '../explain-node.js';
 import { leftServers } from './left-servers.js';
@@ -44,8 +45,11 @@ export class NodeInquiry {
       return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
     const checks = allOf(checksOfNode(state, name, ignoredWatches).value);
     const awaited = awaitedNode(state, ownName);
+    const machines = this.#server.use(machineServer);
     return explainNode({
       name: ownName,
+      isShutOut: member !== undefined && machines.isShutOut(member),
+      refusals: machines.refusalsOf(ownName),
       status: member?.status,
       awaitedMs: awaited && awaited.untilMs - this.#server.context.clock.wallMs(),
       isDiskFull: member?.tags[DISK_TAG] === DISK_IS_FULL,

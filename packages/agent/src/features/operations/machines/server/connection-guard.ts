@@ -3,8 +3,8 @@ import type { AcceptedConnection } from '@konsul/rpc';
 import type { CallerGuard } from '../../../../cluster/server-port.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { type State, tablesIndex } from '../../../../store/state.js';
-import { type CertificateMark, type MarkPlace, markOf } from './certificate-mark.js';
 import { enrolmentOf, machineTable, machineWithToken } from '../table.js';
+import { type CertificateMark, type MarkPlace, markOf } from './certificate-mark.js';
 
 const ENDED = 'the certificate is that of a machine which these servers have removed or forgotten';
 

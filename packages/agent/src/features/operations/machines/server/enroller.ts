@@ -10,7 +10,6 @@ import { type State, treeOf } from '../../../../store/state.js';
 import { tokensOf } from '../../../access/acl/lookup.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { certifyClient } from '../../../mesh/authority/server/authority-server.js';
-import { digestOfName, markName } from './certificate-mark.js';
 import { confirmMachine, enrolMachine } from '../commands.js';
 import type { EnrolmentAnswer, EnrolmentRequest, RefusalKind } from '../messages.js';
 import {
@@ -20,6 +19,7 @@ import {
   machineWithId,
   machineWithToken,
 } from '../table.js';
+import { digestOfName, markName } from './certificate-mark.js';
 import { type FormerCertificate, formerCertificateOf } from './former-certificate.js';
 import { requireFile, write, writeEnrolment } from './machine-log.js';
 import type { NameKeeper } from './name-keeper.js';

@@ -3,8 +3,8 @@ import { isIP } from 'node:net';
 import { lifeOf } from '../../../../certificates/certificate-chain.js';
 import type { SecurityFile } from '../../../../config/security-file-fields.js';
 import { clientLabelOf } from '../../../mesh/authority/client-label.js';
-import { type CertificateMark, digestOfName, type MarkPlace, markOf } from './certificate-mark.js';
 import type { EnrolmentRequest } from '../messages.js';
+import { type CertificateMark, digestOfName, type MarkPlace, markOf } from './certificate-mark.js';
 
 /** A certificate that these servers have issued to the node of a request. */
 export interface FormerCertificate {

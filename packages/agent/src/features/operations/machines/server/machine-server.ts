@@ -1,10 +1,12 @@
+import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import {
   bind,
   type FeatureServices,
   type ServerModule,
   type ServerParts,
 } from '../../../../cluster/server-module.js';
-import { fromByteString } from '../../../../store/byte-string.js';
+import { fromByteString, tableKey } from '../../../../store/byte-string.js';
 import { catalogServer } from '../../../data/catalog/server/catalog-server.js';
 import { serveStrangers } from '../../../mesh/authority/server/certificate-handler.js';
 import { ENROLMENT_PROTOCOL, machineEnrol } from '../endpoints.js';
@@ -17,10 +19,15 @@ import { NameKeeper } from './name-keeper.js';
 import { operatorAnswers } from './operator-answers.js';
 import { RefusedMachines } from './refused-machines.js';
 
+export interface MachineServer extends ServerModule, Pick<FeatureServices, 'callerGuard'> {
+  /** Why machines with this name do not get in. Only the leader knows of any. */
+  refusalsOf(name: string): readonly string[];
+  /** Whether a member counts as no node, because it has not enrolled. */
+  isShutOut(member: PoolMember): boolean;
+}
+
 /** Enrols machines, keeps their names, and shuts out those that have lost their record. */
-export function machineServer(
-  server: ServerParts,
-): ServerModule & Pick<FeatureServices, 'callerGuard'> {
+export function machineServer(server: ServerParts): MachineServer {
   const { context, holder, listener } = server;
   const names = new NameKeeper(server);
   const enroller = new Enroller(server, names);
@@ -41,6 +48,13 @@ export function machineServer(
   });
   return {
     callerGuard,
+    refusalsOf: (name) =>
+      refused
+        .list()
+        .filter((row) => tableKey(row.name) === tableKey(name))
+        .map(({ address, reason }) => `the agent at ${address}: ${reason}`),
+    isShutOut: (member) =>
+      isLiving(member) && followedMember(member, holder.state, server.isBelieved) !== member,
     answers: [
       bind(machineEnrol, async (request, caller) => {
         const answer = await enroller.answer(request, caller);

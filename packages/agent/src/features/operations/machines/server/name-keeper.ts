@@ -166,7 +166,7 @@ export class NameKeeper {
 
   get #timeoutText(): string {
     const { nameReleaseTimeoutMs } = this.#server.context.config;
-    return `${formatGoDuration(nameReleaseTimeoutMs)} (name_release_timeout)`;
+    return `${formatGoDuration(nameReleaseTimeoutMs * 1e6)} (name_release_timeout)`;
   }
 
   #membersNamed(...names: readonly string[]): readonly PoolMember[] {

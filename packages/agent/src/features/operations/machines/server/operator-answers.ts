@@ -94,7 +94,7 @@ function rowOf(machine: Machine, names: NameKeeper): ListedMachine {
   const row = { name, status: kind, nodeId, address, accessorId, sinceMs, reason: '' };
   if (askedAtMs === 0) return row;
   const remainingMs = Math.ceil(names.remainingMs(machine) / 1000) * 1000;
-  const when = remainingMs === 0 ? '' : ` in ${formatGoDuration(remainingMs)}`;
+  const when = remainingMs === 0 ? '' : ` in ${formatGoDuration(remainingMs * 1e6)}`;
   return { ...row, status: 'silent', sinceMs: askedAtMs, reason: `its name is free${when}` };
 }
 

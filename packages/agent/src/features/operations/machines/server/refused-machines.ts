@@ -10,7 +10,7 @@ const COUNT_MAX = 256;
 /** The machines that the leader has lately refused. They cannot report that themselves. */
 export class RefusedMachines {
   readonly #context: Pick<AgentContext, 'clock' | 'conditions'>;
-  /** By name and node id, the least recently refused first. */
+  /** By name, node id and address, the least recently refused first. */
   readonly #refused = new Map<string, { readonly row: ListedMachine; readonly untilMs: number }>();
 
   constructor(context: Pick<AgentContext, 'clock' | 'conditions'>) {
@@ -20,11 +20,12 @@ export class RefusedMachines {
   note(request: EnrolmentRequest, { refusal, reason }: EnrolmentAnswer): void {
     const { clock, conditions } = this.#context;
     const { name, nodeId, address } = request;
-    const key = tableKey(name, nodeId);
+    const key = tableKey(name, nodeId, address);
+    const subject = `the enrolment of ${name} at ${address}`;
     const former = this.#refused.get(key);
     this.#refused.delete(key);
     if (refusal === '') {
-      if (former !== undefined) conditions.clear('machine-refused', name);
+      if (former !== undefined) conditions.clear('machine-refused', subject);
       return;
     }
     // A renewal shows no secret. The machine repeats it with the secret at once.
@@ -34,7 +35,7 @@ export class RefusedMachines {
     this.#refused.set(key, { row, untilMs: clock.nowMs() + REMEMBERED_MS });
     const [oldest] = this.#refused.keys();
     if (this.#refused.size > COUNT_MAX && oldest !== undefined) this.#refused.delete(oldest);
-    conditions.raise('machine-refused', { subject: name, evidence: `at ${address}: ${reason}` });
+    conditions.raise('machine-refused', { subject, evidence: reason });
   }
 
   list(): readonly ListedMachine[] {
