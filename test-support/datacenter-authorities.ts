@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { KeyObject, randomBytes, webcrypto } from 'node:crypto';
+import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import type { IssuedCertificate } from './certificate-authority.js';
 
@@ -41,7 +41,7 @@ export async function issueBelow(
   fields: ChosenFields,
 ): Promise<IssuedCertificate> {
   const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
-  const [der = new ArrayBuffer(0)] = x509.PemConverter.decode(authority.privateKeyPem);
+  const der = createPrivateKey(authority.privateKeyPem).export({ type: 'pkcs8', format: 'der' });
   const signingKey = await webcrypto.subtle.importKey('pkcs8', der, ALGORITHM, false, ['sign']);
   const [own = new ArrayBuffer(0)] = x509.PemConverter.decode(authority.certificatePem);
   const issuer = new x509.X509Certificate(own);

@@ -19,6 +19,7 @@ export interface ServerOptions {
   readonly capabilities?: readonly string[];
   readonly tuning?: AreaTransportTuning;
   readonly clock?: Clock;
+  readonly isDestination?: (to: Endpoint) => boolean;
 }
 
 /** One server's port and connection pool, with the transport of an area on them. */
@@ -54,6 +55,7 @@ export class Servers {
       metrics,
       ...clock,
       ...options.tuning,
+      ...(options.isDestination && { isDestination: options.isDestination }),
     });
     this.#closers.push(async () => {
       await Promise.all([transport.datagrams.close(), transport.streams.close()]);

@@ -40,6 +40,20 @@ describe('packets', () => {
     expect(packets).toEqual([{ from: left.endpoint, bytes: Uint8Array.of(1) }]);
   });
 
+  test('go to no address that `isDestination` refuses', async () => {
+    const [member, other] = await Promise.all([servers.start(dc2), startSender(dc2)]);
+    const left = await startSender({
+      ...dc1,
+      isDestination: ({ port }) => port === member.endpoint.port,
+    });
+    const packets = await receive(member);
+    left.transport.datagrams.send(other.endpoint, Uint8Array.of(1));
+    left.transport.datagrams.send(member.endpoint, Uint8Array.of(2));
+    await until(() => packets.length === 1);
+    expect(left.metrics.value('area.packets.dropped{no-destination}')).toBe(1);
+    expect(other.listener.connectionCount).toBe(0);
+  });
+
   test('share one connection that is kept open, and are counted', async () => {
     const [left, right] = await Promise.all([startSender(dc1), servers.start(dc2)]);
     const packets = await receive(right);

@@ -27,7 +27,7 @@ export interface SerfConfigInput {
 }
 
 type NumberField = {
-  [Key in keyof SerfConfig]: SerfConfig[Key] extends number ? Key : never;
+  [Key in keyof SerfConfig]-?: SerfConfig[Key] extends number ? Key : never;
 }[keyof SerfConfig];
 
 const HOUR_MS = 3_600_000;

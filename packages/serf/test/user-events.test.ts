@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { saidEvent, saidQuery } from './support/said-messages.js';
 import { SerfBench } from './support/serf-bench.js';
 
 const event = (commandId: number) =>
@@ -58,3 +59,20 @@ test('events do not wait if there is no other member, and waiting ones are refus
   leaving.give({ type: 'leave', commandId: 4 });
   expect(leaving.outcomes.get(3)).toMatchObject({ type: 'failed', reason: 'left' });
 });
+
+test.each([true, false])(
+  'events and queries are delivered and passed on only if accepted: %s',
+  (areEventsAccepted) => {
+    const bench = new SerfBench({ areEventsAccepted });
+    bench.arrive('m2');
+    bench.arrive('m1');
+    bench.quieten();
+    bench.takeEvents();
+    bench.hear('m1', saidEvent(), saidQuery());
+    const events = [{ time: 9, events: [{ name: 'old', payload: new Uint8Array(0) }] }];
+    bench.exchange('m1', { eventTime: 10, events });
+    expect(bench.takeEvents()).toHaveLength(areEventsAccepted ? 3 : 0);
+    bench.run(1000);
+    expect(bench.takeSent().length > 0).toBe(areEventsAccepted);
+  },
+);

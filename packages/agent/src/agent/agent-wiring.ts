@@ -47,6 +47,7 @@ import { linkedCalls } from '../request/linked-calls.js';
 import { createBuckets, createRequestLimits } from '../request/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
+import { tenantCountOf } from '../request/tenants.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
 import { measureConditions } from '../telemetry/condition-metrics.js';
 import { conditionOf } from '../telemetry/conditions.js';
@@ -237,7 +238,10 @@ export function serverAuthorizer(
   };
 }
 
-function limitOf(context: AgentContext, { role }: Server): (endpoint: Endpoint) => void {
+function limitOf(
+  context: AgentContext,
+  { role }: Server,
+): (endpoint: Endpoint, tenant?: string) => void {
   return createRequestLimits({
     ...context,
     limits: () => {
@@ -245,6 +249,7 @@ function limitOf(context: AgentContext, { role }: Server): (endpoint: Endpoint) 
       return { mode, readRate, writeRate };
     },
     isLeader: () => role.isReadyLeader,
+    tenantCount: () => tenantCountOf(role.state),
   });
 }
 

@@ -34,7 +34,7 @@ export interface ServerParts {
   readonly wan: Serf | undefined;
   /** The pools of the segments that this server connects, by segment name. */
   readonly segments: ReadonlyMap<string, Serf>;
-  /** Every gossip pool with members of other datacenters. */
+  /** Every gossip pool with members of other datacenters, except those of tenants. */
   readonly widePools: () => readonly Serf[];
   /** The servers in the LAN pool, with any status. The cost does not grow with the pool. */
   readonly lanServers: () => readonly SerfMember[];
@@ -113,6 +113,8 @@ export interface ServerModule {
   stop?(): Promise<void> | void;
   /** The feature's own gossip pools with members of other datacenters. */
   readonly widePools?: readonly Serf[];
+  /** Its pools with tenants. They are no `widePools`, since a tenant can say anything of any member. */
+  readonly tenantPools?: readonly Serf[];
   /** Whether new servers of the Raft group first wait without a vote. */
   readonly isProbationWanted?: boolean;
 }

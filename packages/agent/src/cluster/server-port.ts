@@ -3,10 +3,12 @@ import {
   createPortListener,
   createRpcServer,
   type PortListener,
+  type ProtocolRoute,
   type RpcHandler,
   type RpcServer,
   type TlsCredentials,
 } from '@konsul/rpc';
+import { parseEndpoint } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import { listenHost } from '../kit/open-listener.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
@@ -17,21 +19,26 @@ import { answerInParts, LONG_REQUEST_METHOD } from '../request/long-call.js';
 import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
 import type { AgentContext } from './agent-context.js';
+import { PortGuard } from './port-guard.js';
+import type { ServerParts } from './server-module.js';
 
 /** One for each member of the largest pool. The limit of open files may end the count earlier. */
 const CONNECTION_COUNT_MAX = 65_536;
+/** Room for all of a tenant's request but the value of a key. */
+const TENANT_REQUEST_BYTES = 524_288;
 
 /**
  * Creates the listener for the single port of a server, which is used for calls, Raft and the
  * gossip of areas. It does not listen yet.
  *
- * @param serverHosts - the addresses of other servers, which need not wait behind a herd of clients.
+ * @param parts - not called before the port listens.
  */
 export function createServerPort(
   { config, nodeId, clock, network, logger, metrics }: AgentContext,
   tls: TlsCredentials | undefined,
-  serverHosts: () => readonly string[],
+  parts: () => ServerParts,
 ): PortListener {
+  const guard = new PortGuard(config.datacenter, parts);
   return createPortListener({
     host: listenHost(config.bindAddress),
     port: config.ports.server,
@@ -44,12 +51,26 @@ export function createServerPort(
     handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
     connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient || CONNECTION_COUNT_MAX,
     connectionCountMax: CONNECTION_COUNT_MAX,
-    isPreferred: (address) => serverHosts().includes(address),
+    connectionCountMaxOf: (datacenter) => guard.connectionCountMaxOf(datacenter),
+    isPreferred: (address) => serverHosts(parts()).includes(address),
     network,
     clock,
     logger,
     metrics,
   });
+}
+
+/**
+ * The addresses of other servers, which need not wait behind a herd of clients. The Raft group is known
+ * from the disk, before gossip has found its members again.
+ */
+function serverHosts({ group, lanServers, widePools }: ServerParts): readonly string[] {
+  const { voters, learners } = group.raft.configuration();
+  const members = [...lanServers(), ...widePools().flatMap((pool) => pool.members())];
+  return [
+    ...[...voters, ...learners].flatMap(({ address }) => parseEndpoint(address, 0)?.host ?? []),
+    ...members.map(({ endpoint }) => endpoint.host),
+  ];
 }
 
 /** The hooks through which features handle callers and calls on the server port. */
@@ -65,36 +86,46 @@ export interface CallTakers {
 
 /** Passes every request that arrives on the server port to the request path. */
 export function answerCalls(
-  listener: PortListener,
+  parts: ServerParts,
   requests: RequestPath,
-  context: AgentContext,
   { strangerObjection, methods }: CallTakers,
 ): RpcServer {
-  const { config, clock, logger, metrics } = context;
+  const { config, clock, logger, metrics } = parts.context;
+  const guard = new PortGuard(config.datacenter, () => parts);
   const server = createRpcServer({
     methods: new Map<string, RpcHandler>([
-      ...methods,
+      ...methods.map(([name, handler]) => [name, guard.direct(name, handler)] as const),
       [
         REQUEST_METHOD,
-        async (context, body) => {
+        guard.whole(async (context, body) => {
           try {
             const caller = { peer: context.peer, signal: context.cancellation ?? context.signal };
             return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
           } catch (error) {
             throw toMethodError(error);
           }
-        },
+        }),
       ],
-      [LONG_REQUEST_METHOD, (caller, body) => answerInParts(requests.answerLong(body, caller))],
+      [
+        LONG_REQUEST_METHOD,
+        guard.long((caller, body) => answerInParts(requests.answerLong(body, caller))),
+      ],
     ]),
     ...CALL_LIMITS,
     clock,
     logger,
     metrics,
   });
-  const accept = (connection: AcceptedConnection): void => server.accept(connection);
-  const { isIssuing } = config.autoEncrypt;
-  listener.handle({ protocol: 'rpc', ...(isIssuing ? { strangerObjection } : {}) }, accept);
+  const accept = (connection: AcceptedConnection): void => {
+    const frameBytesMax = config.limits.kvMaxValueBytes + TENANT_REQUEST_BYTES;
+    server.accept(connection, guard.isTenant(connection.hello.datacenter) ? { frameBytesMax } : {});
+  };
+  const route: ProtocolRoute = {
+    protocol: 'rpc',
+    peerObjection: (hello, certified) => guard.objection(hello, certified),
+    ...(config.autoEncrypt.isIssuing ? { strangerObjection } : {}),
+  };
+  parts.listener.handle(route, accept);
   return server;
 }
 

@@ -1,6 +1,5 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, PortListener, RpcServer, TlsCredentials } from '@konsul/rpc';
-import { parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { DataDirectory } from '../config/data-directory.js';
 import { openListener } from '../kit/open-listener.js';
@@ -90,7 +89,7 @@ export class Server {
     // Include this server's own format: it may become the leader before gossip lists it as a
     // member.
     this.#formats = new Map([[nodeId, { name: config.nodeName, format: LOG_FORMAT }]]);
-    this.#listener = createServerPort(context, tls, () => this.#serverHosts());
+    this.#listener = createServerPort(context, tls, () => this.#parts);
     this.#cluster = ownCluster(context, dataDirectory, (id) => this.#announceCluster(id));
     this.#pools = new ServerPools(context, () => this.#cluster.id);
     this.group = createRaftGroup({
@@ -223,16 +222,6 @@ export class Server {
     return [...(this.wan === undefined ? [] : [this.wan]), ...ofFeatures];
   }
 
-  /** The Raft group is known from the disk, before gossip has found its members again. */
-  #serverHosts(): readonly string[] {
-    const { voters, learners } = this.group.raft.configuration();
-    const members = [...this.lan.servers(), ...this.#widePools().flatMap((pool) => pool.members())];
-    return [
-      ...[...voters, ...learners].flatMap(({ address }) => parseEndpoint(address, 0)?.host ?? []),
-      ...members.map(({ endpoint }) => endpoint.host),
-    ];
-  }
-
   /** The id of this server's cluster; undefined until the server belongs to one. */
   get clusterId(): string | undefined {
     return this.#cluster.id;
@@ -254,7 +243,7 @@ export class Server {
     const serverPort = { host: config.bindAddress, port: config.ports.server };
     await openListener('server port', serverPort, () => this.#listener.listen());
     this.#requests = requests;
-    this.#calls = answerCalls(this.#listener, requests, context, {
+    this.#calls = answerCalls(this.#parts, requests, {
       strangerObjection: this.#services.strangerObjection,
       methods: [...modules, this.#heaps].flatMap((module) => module?.methods ?? []),
     });
@@ -300,9 +289,12 @@ export class Server {
 
   async #announceCluster(clusterId: string): Promise<void> {
     const { context } = this.#options;
+    const ofTenants = [...this.#modules.values()].flatMap((module) => module.tenantPools ?? []);
     await allDone([
       this.#pools.announceCluster(clusterId),
-      ...this.#widePools().map((pool) => pool.setTags(wideTags(context, clusterId))),
+      ...[...this.#widePools(), ...ofTenants].map((pool) =>
+        pool.setTags(wideTags(context, clusterId)),
+      ),
     ]);
   }
 

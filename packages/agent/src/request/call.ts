@@ -70,6 +70,7 @@ export class Call {
   }
 
   static ofRequest(endpoint: Endpoint, request: unknown, options: ReadOptions): Call {
+    const { tenant } = options;
     const call = new Call(
       endpoint,
       {
@@ -81,6 +82,7 @@ export class Call {
         waitMs: Math.ceil(options.waitMs ?? 0),
         maxStaleMs: Math.ceil(options.maxStaleMs ?? 0),
         ...(options.isDurable === true && endpoint.kind !== 'read' ? { isDurable: true } : {}),
+        ...(tenant === undefined ? {} : { tenant, route: [tenant] }),
       },
       { signal: options.signal, longAnswerUse: 'parts' },
     );

@@ -5,6 +5,8 @@ import type { Clock } from '@konsul/runtime';
  * a millisecond.
  */
 export const CROWD_PER_TURN = 16;
+/** Bounds the memory for tenants that have gone. A crowd that is forgotten still empties. */
+const TENANT_COUNT_MAX = 4096;
 
 /**
  * Spreads requests that wake up together over several turns of the event loop, keeping their order,
@@ -12,12 +14,22 @@ export const CROWD_PER_TURN = 16;
  */
 export class Crowd {
   readonly #clock: Pick<Clock, 'defer'>;
+  readonly #ofTenants = new Map<string, Crowd>();
   #waiting: (() => void)[] = [];
   #placeCount = CROWD_PER_TURN;
   #isArmed = false;
 
   constructor(clock: Pick<Clock, 'defer'>) {
     this.#clock = clock;
+  }
+
+  /** The crowd of a tenant's requests, behind which no other caller waits; without one, this crowd. */
+  of(tenant: string | undefined): Crowd {
+    if (tenant === undefined) return this;
+    if (this.#ofTenants.size >= TENANT_COUNT_MAX) this.#ofTenants.clear();
+    const crowd = this.#ofTenants.get(tenant) ?? new Crowd(this.#clock);
+    this.#ofTenants.set(tenant, crowd);
+    return crowd;
   }
 
   /**

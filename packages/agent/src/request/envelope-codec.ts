@@ -46,6 +46,7 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   heldParts: maybe(passingBytes(23)),
   partsWeightMax: maybe(count(24)),
   node: maybe(text(30)),
+  tenant: maybe(text(31)),
   mayRefuse: maybe(flag(40)),
 });
 

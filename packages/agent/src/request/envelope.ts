@@ -28,6 +28,8 @@ export interface RequestEnvelope {
   readonly route?: readonly string[];
   /** The agent that sent the call to its first server; absent: the sender of this envelope. */
   readonly node?: string;
+  /** The tenant whose call this is. Only agents of the receiver's own datacenter are believed. */
+  readonly tenant?: string;
   /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */
   readonly traceparent?: string;
   /**

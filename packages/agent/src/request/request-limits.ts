@@ -1,6 +1,7 @@
 import { type Clock, type Logger, type Metrics, TokenBucket } from '@konsul/runtime';
 import { type Endpoint, isWrite } from './endpoint.js';
 import { leaderOverloaded, RequestError } from './request-error.js';
+import { tenantShare } from './tenant-calls/tenant-room.js';
 
 /** The request rates that a server accepts, per second; -1 means no limit. */
 export interface RequestRates {
@@ -17,6 +18,8 @@ export interface RequestLimitOptions {
    * another server.
    */
   readonly isLeader: () => boolean;
+  /** Default: none. */
+  readonly tenantCount?: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -24,6 +27,10 @@ export interface RequestLimitOptions {
 
 /** Largest burst of requests, as a multiple of the rate. Source: Consul's `request_limits`. */
 const BURST_FACTOR = 10;
+/** The part of each rate that all tenants together may use. */
+const TENANTS_PART = 0.5;
+/** Bounds the memory for tenants that have gone. */
+const TENANT_COUNT_MAX = 4096;
 
 /**
  * Endpoints that are never refused: operators need them to see the state of a cluster, and to
@@ -34,26 +41,38 @@ const EXEMPT = /^(Status|Operator)\./;
 /**
  * Limits the rate of the requests that reach this server, including those that other servers
  * forward, except for the endpoints in `EXEMPT`. Each urgent endpoint is counted by itself, so that
- * no flood of other requests ends a session or holds back a health update.
+ * no flood of other requests ends a session or holds back a health update. A tenant's request must
+ * first fit that tenant's part of the rate.
  *
  * @returns a function that counts one request against the limit. Above the limit, it throws
  * RequestError `RATE_LIMITED` in the mode `enforcing`; in the mode `permissive` it only increments
  * the metric `rpc.rate_limit.exceeded`.
  */
-export function createRequestLimits(options: RequestLimitOptions): (endpoint: Endpoint) => void {
-  const { limits, isLeader, clock, logger, metrics } = options;
-  const bucketsOf = (rateOf: () => number): ((endpoint: Endpoint) => boolean) =>
-    createBuckets(() => ({ perSecond: rateOf(), burst: rateOf() * BURST_FACTOR }), clock);
+export function createRequestLimits(
+  options: RequestLimitOptions,
+): (endpoint: Endpoint, tenant?: string) => void {
+  const { limits, isLeader, tenantCount = () => 0, clock, logger, metrics } = options;
+  const bucketsOf = (rateOf: () => number): ((endpoint: Endpoint, tenant?: string) => boolean) => {
+    const takeAny = createBuckets(
+      () => ({ perSecond: rateOf(), burst: rateOf() * BURST_FACTOR }),
+      clock,
+    );
+    const takeOwn = createTenantBuckets(
+      () => rateOf() * TENANTS_PART * tenantShare(tenantCount()),
+      clock,
+    );
+    return (endpoint, tenant) => (tenant === undefined || takeOwn(tenant)) && takeAny(endpoint);
+  };
   const take = {
     read: bucketsOf(() => limits().readRate),
     write: bucketsOf(() => limits().writeRate),
   };
-  return (endpoint) => {
+  return (endpoint, tenant) => {
     const { name } = endpoint;
     const { mode } = limits();
     if (mode === 'disabled' || EXEMPT.test(name)) return;
     const access = isWrite(endpoint) ? 'write' : 'read';
-    if (take[access](endpoint)) return;
+    if (take[access](endpoint, tenant)) return;
     metrics.increment('rpc.rate_limit.exceeded', 1, {
       limit_type: `global/${access}`,
       op: name,
@@ -64,6 +83,17 @@ export function createRequestLimits(options: RequestLimitOptions): (endpoint: En
     if (access === 'write' && isLeader()) throw leaderOverloaded();
     const text = 'rate limit exceeded, try again later or against a different server';
     throw new RequestError('RATE_LIMITED', text);
+  };
+}
+
+function createTenantBuckets(rateOf: () => number, clock: Clock): (tenant: string) => boolean {
+  const buckets = new Map<string, () => boolean>();
+  const rate = (): Rate => ({ perSecond: rateOf(), burst: Math.ceil(rateOf() * BURST_FACTOR) });
+  return (tenant) => {
+    if (buckets.size >= TENANT_COUNT_MAX) buckets.clear();
+    const take = buckets.get(tenant) ?? createLiveBucket(rate, clock);
+    buckets.set(tenant, take);
+    return take();
   };
 }
 

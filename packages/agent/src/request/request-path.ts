@@ -23,7 +23,7 @@ import { firstPart, forgoRest } from './long-answer.js';
 import { isForOtherServer, NOT_SERVING } from './not-serving.js';
 import { OwnDatacenterCalls } from './own-datacenter-calls.js';
 import { readIndex } from './read-index.js';
-import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
+import { type Caller, type RelayRefusal, refuseRelay } from './relay-rule.js';
 import {
   notDurable,
   RequestError,
@@ -39,8 +39,11 @@ import type {
 } from './requester.js';
 import { residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
+import { believedEnvelope, errorForTenant } from './tenant-calls/arriving-call.js';
+import { TenantRoom } from './tenant-calls/tenant-room.js';
+import { tenantCountOf } from './tenants.js';
 import { Turns } from './turns.js';
-import { WaitingRoom } from './waiting-room.js';
+import { WAITING_COUNT_MAX, WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
 export interface RequestPathOptions
@@ -62,7 +65,7 @@ export interface RequestPathOptions
    */
   readonly partWeightMax?: number;
   /** Counts one request against this server's rate limit. Throws a RequestError to refuse it. */
-  readonly limit?: (endpoint: Endpoint) => void;
+  readonly limit?: (endpoint: Endpoint, tenant?: string) => void;
   /** Counts one request against the rate limit of a client agent. Returns false to refuse it. */
   readonly admit?: (endpoint: Endpoint) => boolean;
   /** Largest number of requests that may wait for a change at the same time. Default 131072. */
@@ -72,6 +75,9 @@ export interface RequestPathOptions
   /** The caches of long lists grow with it. */
   readonly heapLimitBytes?: number | undefined;
 }
+
+/** The most bytes in the open requests of all tenants together. */
+const TENANT_BYTES_MAX = 33_554_432;
 
 /** The endpoints of the request path itself. */
 const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name, one as Endpoint]));
@@ -102,6 +108,7 @@ export class RequestPath implements Requester {
   readonly #local: LocalService | undefined;
   readonly #ownCalls: OwnDatacenterCalls | undefined;
   readonly #waiting: WaitingRoom;
+  readonly #tenants: TenantRoom;
   readonly #remoteReads: RemoteReads;
 
   constructor(options: RequestPathOptions) {
@@ -144,6 +151,12 @@ export class RequestPath implements Requester {
       local &&
       new OwnDatacenterCalls({ role, local, forwarder, defaultReads, authorizer, clock });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
+    this.#tenants = new TenantRoom({
+      // A quarter of the waiting room, which is half of the scheduler's queue.
+      countMax: (options.waitingCountMax ?? WAITING_COUNT_MAX) / 4,
+      bytesMax: TENANT_BYTES_MAX,
+      tenantCount: () => (role === undefined ? 0 : tenantCountOf(role.state)),
+    });
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
   }
@@ -241,10 +254,9 @@ export class RequestPath implements Requester {
   ): Promise<{ readonly answer: Answer; readonly call: Call }> {
     const sent = requestEnvelopeCodec.decode(bytes);
     if (isMalformed(sent)) throw new RequestError('INVALID', `malformed request: ${sent.reason}`);
-    const { datacenter } = this.#options;
-    const node = sent.node ?? caller.peer.nodeName ?? '';
-    const envelope = Object.assign(sent, { route: routeTo(datacenter, sent, caller), node });
-    const problem = routeProblem(envelope.route);
+    const { datacenter, role } = this.#options;
+    const envelope = believedEnvelope(sent, caller, { datacenter, state: role?.state });
+    const problem = routeProblem(envelope.route ?? []);
     if (problem !== undefined) this.#refuse('invalid', 'INVALID', `the call came by ${problem}`);
     const endpoint = OWN_ENDPOINTS.get(sent.endpoint) ?? this.#options.endpoints.get(sent.endpoint);
     if (endpoint === undefined) throw unknownEndpoint(envelope.endpoint);
@@ -252,10 +264,22 @@ export class RequestPath implements Requester {
     const { signal } = caller;
     const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
-    const { role } = this.#options;
     if (role !== undefined && isForOtherServer(call, role)) throw NOT_SERVING;
+    if (envelope.tenant !== undefined)
+      return { answer: await this.#routeForTenant(call, envelope.tenant, bytes.length), call };
     const traced = this.#options.tracer?.resume(envelope.traceparent, () => this.#route(call));
     return { answer: await (traced ?? this.#route(call)), call };
+  }
+
+  async #routeForTenant(call: Call, tenant: string, bytes: number): Promise<Answer> {
+    const leave = this.#tenants.enter(tenant, bytes);
+    try {
+      return await this.#route(call);
+    } catch (error) {
+      throw errorForTenant(error, this.#options.datacenter);
+    } finally {
+      leave();
+    }
   }
 
   /**
@@ -290,9 +314,9 @@ export class RequestPath implements Requester {
   }
 
   /** Counts a request against this agent's rate limit. @throws RequestError RATE_LIMITED */
-  #admit({ endpoint }: Asked): void {
+  #admit({ endpoint, options }: Asked): void {
     const { limit, admit, role } = this.#options;
-    limit?.(endpoint);
+    limit?.(endpoint, options.tenant);
     if (role === undefined && admit?.(endpoint) === false) {
       this.#options.metrics?.increment('client.rpc.exceeded');
       throw new RequestError('RATE_LIMITED', 'RPC rate limit exceeded');

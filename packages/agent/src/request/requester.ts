@@ -19,6 +19,8 @@ export interface RequestOptions {
   readonly datacenter?: string;
   /** The caller's token; empty: anonymous. */
   readonly token?: string;
+  /** Set by a server that makes this request for a tenant, whose rules and share then apply. */
+  readonly tenant?: string | undefined;
   /** Aborting it ends the wait. A write that is under way may still happen. */
   readonly signal?: CancelSignal;
   /** Called if global data was written, but the datacenter that was asked does not hold it yet. */

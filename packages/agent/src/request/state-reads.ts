@@ -81,9 +81,11 @@ export class StateReads {
     call: Call,
     waiting: Waiting,
   ): Promise<Answer | Unchanged> {
+    const { tenant } = call.options;
+    const world = this.#world;
     const read = await readLocally(endpoint, call.request, {
       role: this.#role,
-      world: this.#world,
+      world: tenant === undefined ? world : { ...world, crowd: world.crowd.of(tenant) },
       wait: this.#options.waitOf(call),
       minIndex: waiting.index ?? call.options.minIndex,
       isOwnIndex: waiting.index !== undefined,

@@ -16,6 +16,14 @@ export const areaWithHook: Hook<(state: State, datacenter: string) => AreaTrust 
 /** Names the members of this datacenter's federation, which may all learn of each other. */
 export const membersHook: Hook<(state: State) => readonly string[]> = defineHook('members');
 
+/** Counts this datacenter's tenants; see {@link tenantCountOf}. */
+export const tenantCountHook: Hook<(state: State) => number> = defineHook('tenantCount');
+
+/** The number of tenants, which share the limits for tenants in equal parts. */
+export function tenantCountOf(state: State): number {
+  return state.hooks.only(tenantCountHook)?.(state) ?? 0;
+}
+
 /** Whether a datacenter is a tenant of this one. That holds on every path, also in the WAN pool. */
 export function isTenant(state: State, datacenter: string): boolean {
   return state.hooks.only(areaWithHook)?.(state, datacenter)?.isTenant === true;

@@ -46,6 +46,11 @@ export interface AreaTransportOptions extends AreaTransportTuning {
    * it; false uses no TLS in either direction. Default true.
    */
   readonly useTls?: boolean;
+  /**
+   * Whether packets may go to an address; others are dropped. Peers name the addresses for answers and
+   * indirect probes, so set it if they are not trusted. Default: every address.
+   */
+  readonly isDestination?: (to: Endpoint) => boolean;
   readonly clock?: Clock;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
@@ -81,6 +86,7 @@ const RULES: OptionRules<LocalAreaTransportOptions> = {
     area: nestedOptions(AREA_RULES),
     localEndpoint: option.endpoint,
     useTls: option.flag,
+    isDestination: option.callback,
     clock: option.clock,
     logger: option.logger,
     metrics: option.metrics,
@@ -116,6 +122,7 @@ export function createAreaTransport(
     localEndpoint,
     tuning,
     peerOf: (endpoint) => peerOf(endpoint, peerFirst, useTls),
+    isDestination: options.isDestination,
     admission: {
       fromDatacenters: datacenters,
       ...(pool.usesTls === true ? { isEncrypted: useTls } : {}),
@@ -138,6 +145,7 @@ interface AreaContext {
   readonly localEndpoint: Endpoint;
   readonly tuning: Required<AreaTransportTuning>;
   readonly peerOf: (endpoint: Endpoint) => Peer;
+  readonly isDestination: AreaTransportOptions['isDestination'];
   /** The rules for accepting a connection: the datacenter of the peer, and TLS. */
   readonly admission: Pick<ProtocolRoute, 'fromDatacenters' | 'isEncrypted'>;
   readonly clock: Clock;
@@ -219,6 +227,10 @@ class AreaDatagrams implements DatagramTransport {
 
   send(to: Endpoint, bytes: Uint8Array): void {
     if (this.#ingest === undefined || this.#isClosed) return;
+    if (this.#context.isDestination?.(to) === false) {
+      this.#onDropped('no-destination', 1);
+      return;
+    }
     // Drop an oversized packet here: the peer would reject its frame and close the connection, and
     // all later packets would be lost.
     if (bytes.length > this.#context.tuning.packetBytesMax) {

@@ -15,6 +15,7 @@ export type PacketDropReason =
   | 'unreachable'
   | 'congested'
   | 'oversize'
+  | 'no-destination'
   | 'too-many-peers';
 
 export interface PacketLinkOptions {

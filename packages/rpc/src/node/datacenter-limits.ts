@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Greeting } from './arrival.js';
 import type { PortListenerOptions } from './port-options.js';
@@ -7,7 +8,8 @@ import { isUnauthenticated } from './unauthenticated-peers.js';
 export class DatacenterLimits {
   readonly #own: string;
   readonly #countMaxOf: PortListenerOptions['connectionCountMaxOf'];
-  readonly #counts = new Map<string, number>();
+  /** By datacenter in lower case, since the name in a certificate matches in any case. */
+  readonly #sockets = new Map<string, Set<Socket>>();
 
   constructor(own: string, countMaxOf: PortListenerOptions['connectionCountMaxOf']) {
     this.#own = own;
@@ -19,11 +21,22 @@ export class DatacenterLimits {
     if (this.#countMaxOf === undefined || datacenter === this.#own) return true;
     // A peer without a certificate can name any datacenter, and must not use up that one's room.
     if (socket instanceof TLSSocket && isUnauthenticated(socket)) return true;
-    const count = this.#counts.get(datacenter) ?? 0;
-    if (count >= this.#limitOf(datacenter)) return false;
-    this.#counts.set(datacenter, count + 1);
-    socket.once('close', () => this.#release(datacenter));
+    const key = datacenter.toLowerCase();
+    const sockets = this.#sockets.get(key) ?? new Set();
+    if (sockets.size >= this.#limitOf(datacenter)) return false;
+    this.#sockets.set(key, sockets.add(socket));
+    socket.once('close', () => {
+      sockets.delete(socket);
+      if (sockets.size === 0) this.#sockets.delete(key);
+    });
     return true;
+  }
+
+  unsentBytesOf(datacenter: string): number {
+    let bytes = 0;
+    for (const socket of this.#sockets.get(datacenter.toLowerCase()) ?? [])
+      bytes += socket.writableLength;
+    return bytes;
   }
 
   /** A limit that throws refuses the peer, as a route's check does. */
@@ -33,11 +46,5 @@ export class DatacenterLimits {
     } catch {
       return 0;
     }
-  }
-
-  #release(datacenter: string): void {
-    const count = (this.#counts.get(datacenter) ?? 1) - 1;
-    if (count === 0) this.#counts.delete(datacenter);
-    else this.#counts.set(datacenter, count);
   }
 }

@@ -78,6 +78,11 @@ export interface PortListener extends AsyncDisposable {
   onUnserved?: ((datacenter: string) => void) | undefined;
   /** The number of open connections, including those whose hello has not arrived. */
   readonly connectionCount: number;
+  /**
+   * The bytes that wait to be sent on the accepted connections of another datacenter. They are counted
+   * only with `connectionCountMaxOf`. This package always sets it.
+   */
+  unsentBytesOf?(datacenter: string): number;
   /** Stops accepting and destroys every connection. */
   close(): Promise<void>;
 }
@@ -161,6 +166,10 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
 
   get connectionCount(): number {
     return this.#sockets.size;
+  }
+
+  unsentBytesOf(datacenter: string): number {
+    return this.#datacenters.unsentBytesOf(datacenter);
   }
 
   async listen(): Promise<Endpoint> {

@@ -56,8 +56,12 @@ export interface RpcServerOptions {
 
 /** Answers calls; register `accept` with a port listener for protocol `rpc`. */
 export interface RpcServer extends AsyncDisposable {
-  /** Serves the calls of one connection until it closes. */
-  accept(connection: AcceptedConnection): void;
+  /**
+   * Serves the calls of one connection until it closes.
+   *
+   * @param limits - a lower limit for this caller. A larger frame closes its connection.
+   */
+  accept(connection: AcceptedConnection, limits?: Pick<RpcServerOptions, 'frameBytesMax'>): void;
   /** Connections that are open. */
   readonly connectionCount: number;
   /** Calls whose handlers have not ended. */
@@ -132,13 +136,14 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
   };
 
   return disposable<Omit<RpcServer, keyof AsyncDisposable>>({
-    accept(accepted) {
+    accept(accepted, limits) {
       if (closing !== undefined) {
         accepted.stream.destroy();
         return;
       }
       const connection: AnswererConnection = new AnswererConnection({
         ...resolved,
+        frameBytesMax: Math.min(resolved.frameBytesMax, limits?.frameBytesMax ?? Infinity),
         connection: accepted,
         methods,
         clock,

@@ -104,6 +104,11 @@ export interface SerfConfig {
 
   /** Estimate the round-trip times between all members. Default true. */
   readonly isCoordinatesEnabled: boolean;
+  /**
+   * Take the user events and queries of other members, those for keys included. Turn it off in a pool
+   * whose members are not trusted; they are then dropped, and not passed on. Default true.
+   */
+  readonly areEventsAccepted?: boolean;
   /** Ask the pool for a decision when another member uses our name. Default true. */
   readonly isConflictResolutionEnabled: boolean;
   /**
@@ -157,6 +162,7 @@ export function defaultSerfConfig(swim: SwimConfig): SerfConfig {
     userCoalesceMs: 0,
     userQuiescentMs: 0,
     isCoordinatesEnabled: true,
+    areEventsAccepted: true,
     isConflictResolutionEnabled: true,
     conflictIntervalMs: 60_000,
     isNameValidated: false,

@@ -50,6 +50,12 @@ export class Inbox {
       return;
     }
     const { message } = decoding;
+    const isAboutMembers = message.type === 'join' || message.type === 'leave';
+    const isUnasked = !isAboutMembers && message.type !== 'query-response';
+    if (isUnasked && context.config.areEventsAccepted === false) {
+      context.reject('serf-unexpected-type', from);
+      return;
+    }
     // Pass on exactly the received bytes. Copy them, because they may be a view of a large packet.
     const copied = (): Broadcast => ({ bytes: new Uint8Array(bytes), heardFrom: sender });
     switch (message.type) {

@@ -121,6 +121,7 @@ export function createAreaPool(
   context: AgentContext,
   area: Omit<AreaTransportOptions, 'clock' | 'logger' | 'metrics'>,
   clusterId: ClusterIdSource,
+  tenant?: TenantLimits,
 ): Serf {
   const { config, clock, logger, metrics } = context;
   const { peerDatacenter } = area.area;
@@ -135,8 +136,15 @@ export function createAreaPool(
       labels: { network: 'wan', area: peerDatacenter },
       datacenters: new Set([config.datacenter, peerDatacenter]),
       clusterId,
+      tenant,
     },
   );
+}
+
+/** The limits of a pool whose other datacenter is not trusted. Such a pool takes no events or queries. */
+export interface TenantLimits {
+  readonly memberCountMax: number;
+  readonly validateMember: (member: SerfMember) => string | undefined;
 }
 
 interface WidePool {
@@ -145,12 +153,13 @@ interface WidePool {
   /** The datacenters whose servers belong in this pool; undefined: all datacenters. */
   readonly datacenters: ReadonlySet<string> | undefined;
   readonly clusterId: ClusterIdSource;
+  readonly tenant?: TenantLimits | undefined;
 }
 
 function createWidePool(
   context: AgentContext,
   place: Partial<SerfOptions>,
-  { poolName, labels, datacenters, clusterId }: WidePool,
+  { poolName, labels, datacenters, clusterId, tenant }: WidePool,
 ): Serf {
   const { datacenter } = context.config;
   const name = wideNameOf(context.config);
@@ -158,9 +167,12 @@ function createWidePool(
     namesakeConflict(members, pool.members(), { name, datacenter, clusterId: clusterId() });
   const pool: Serf = createReportedPool(
     {
-      ...widePoolOptions(context, clusterId()),
+      ...widePoolOptions(context, clusterId(), tenant),
       ...place,
-      validateMember: (member) => serverPoolRefusal(member, datacenters) ?? namesakeAmong([member]),
+      validateMember: (member) =>
+        serverPoolRefusal(member, datacenters) ??
+        tenant?.validateMember(member) ??
+        namesakeAmong([member]),
       validateMerge: namesakeAmong,
     },
     { ...context, poolName, labels },
@@ -267,14 +279,22 @@ function wideNameOf({ nodeName, datacenter }: AgentConfig): string {
   return `${nodeName}.${datacenter}`;
 }
 
-function widePoolOptions(context: AgentContext, clusterId: string | undefined): SerfOptions {
+function widePoolOptions(
+  context: AgentContext,
+  clusterId: string | undefined,
+  tenant: TenantLimits | undefined,
+): SerfOptions {
   const { config, clock, rng, logger, metrics } = context;
+  const { memberCountMax } = tenant ?? config.gossipWan;
   return {
     name: wideNameOf(config),
     tags: wideTags(context, clusterId),
     profile: 'wan',
-    tuning: tuningOf(config.reconnectTimeoutWanMs, config),
-    swim: swimTuningOf(config.gossipWan, config.serfWanAllowedCidrs),
+    tuning: {
+      ...tuningOf(config.reconnectTimeoutWanMs, config),
+      areEventsAccepted: tenant === undefined,
+    },
+    swim: swimTuningOf({ ...config.gossipWan, memberCountMax }, config.serfWanAllowedCidrs),
     clock,
     rng,
     logger,

@@ -76,6 +76,8 @@ export class SharedReads {
     waiting?: Waiting,
   ): Promise<Answer | Unchanged> {
     const { sharing } = endpoint;
+    // A tenant's lists are not kept, since its filters could push all others out of the cache.
+    if (call.options.tenant !== undefined) return this.#show<never>(endpoint, call, first);
     if (sharing.isUnwatched?.(call.request) === true) {
       return this.#stream(endpoint, call, first, 'order');
     }

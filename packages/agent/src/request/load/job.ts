@@ -13,7 +13,7 @@ const LARGE_WRITE_BYTES = 16_384;
 /** Callers choose their tokens and names, so only this much of them is kept. */
 const NAME_LENGTH_MAX = 128;
 
-type Origin = Pick<RequestEnvelope, 'token' | 'node' | 'route'>;
+type Origin = Pick<RequestEnvelope, 'token' | 'node' | 'route' | 'tenant'>;
 
 /** The work that one agent does for one call. It takes its turns from the agent's scheduler. */
 export class Job implements TimedWaiter, TurnSource {
@@ -23,6 +23,7 @@ export class Job implements TimedWaiter, TurnSource {
   readonly #token: string;
   readonly #node: string;
   readonly #datacenter: string;
+  readonly #tenant: string | undefined;
   /** Set once this server has judged the call. Calls that it only passes on are not counted. */
   #source: CostSource | undefined;
   #ticket: LaneTicket | undefined;
@@ -33,11 +34,14 @@ export class Job implements TimedWaiter, TurnSource {
     this.#endpoint = endpoint;
     // Nobody looks up the token of an open endpoint, so each made-up one would get a share.
     this.#token = endpoint.rule.isOpen === true ? '' : origin.token;
-    this.#datacenter = origin.route?.[0] ?? '';
+    this.#tenant = origin.tenant;
+    this.#datacenter = origin.tenant ?? origin.route?.[0] ?? '';
     this.#node = this.#datacenter === '' ? shortened(origin.node ?? '') : '';
   }
 
+  /** Calls with one key share their time. A tenant has one key, whatever tokens it shows. */
   get key(): string {
+    if (this.#tenant !== undefined) return ` ${this.#tenant}`;
     return this.#token === '' ? ` ${this.#datacenter} ${this.#node}` : shortened(this.#token);
   }
 
@@ -60,7 +64,8 @@ export class Job implements TimedWaiter, TurnSource {
 
   /** Whether {@link start} would run its step at once. */
   get mayStart(): boolean {
-    return this.#endpoint.isUrgent === true || this.#scheduler.isFree;
+    const isUrgent = this.#endpoint.isUrgent === true && this.#tenant === undefined;
+    return isUrgent || this.#scheduler.isFree;
   }
 
   /** Waits in the queue of requests, and runs `begin`, which must not throw. */
@@ -93,7 +98,8 @@ export class Job implements TimedWaiter, TurnSource {
   }
 
   /**
-   * Proposes a command of this size. A large one waits for room in the log, and may be refused.
+   * Proposes a command of this size. A large one waits for room in the log, and may be refused. Each
+   * write of a tenant counts as large, so that the log never holds many of them before a health update.
    *
    * @param checkAgain - throws if the caller has lost its right during the wait.
    */
@@ -102,8 +108,8 @@ export class Job implements TimedWaiter, TurnSource {
     propose: () => Promise<Result>,
     checkAgain: () => void,
   ): Promise<Result> {
-    if (bytes < LARGE_WRITE_BYTES) return propose();
-    return this.#scheduler.write(this, bytes, async () => {
+    if (bytes < LARGE_WRITE_BYTES && this.#tenant === undefined) return propose();
+    return this.#scheduler.write(this, Math.max(bytes, LARGE_WRITE_BYTES), async () => {
       checkAgain();
       return await propose();
     });

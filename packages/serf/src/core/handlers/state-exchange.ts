@@ -63,6 +63,7 @@ export class StateExchange {
     const { events, missed, eventClock, swim } = this.#context;
     const isBelieved = this.#witnessClocks(message);
     this.#mergeIntents(message);
+    if (this.#context.config.areEventsAccepted === false) return;
     const isIgnoringOld = isBelieved && isJoin && this.#ignoringJoinCount > 0;
     if (isIgnoringOld) events.raiseTimeMin(message.eventTime);
     // Events from before the first join are not missed. An exchange with ourselves is no join.

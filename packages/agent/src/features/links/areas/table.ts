@@ -2,8 +2,10 @@ import type { AreaTrust } from '../../../request/tenants.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { count, flag, maybe, messageCodec, text, texts } from '../../../store/message.js';
+import { readValues } from '../../../store/read-table.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { defineTable, type Table } from '../../../store/table.js';
+import { ignoredWatches } from '../../../store/watch-set.js';
 
 /** A network area: a gossip pool of the servers of two datacenters. */
 export interface Area extends Indexed, AreaTrust {
@@ -43,4 +45,16 @@ export const areaTable: Table<Area, 'peer'> = defineTable({
 /** The area with a peer datacenter, in any letter case. */
 export function areaWith(state: State, datacenter: string): Area | undefined {
   return treeOf(state, areaTable, 'peer').get(tableKey(datacenter));
+}
+
+const tenantCounts = new WeakMap<object, number>();
+
+/** The number of tenants' areas. Each call of a tenant asks, so it is kept until the areas change. */
+export function countTenants(state: State): number {
+  const tree = treeOf(state, areaTable);
+  const count =
+    tenantCounts.get(tree) ??
+    readValues(state, areaTable, ignoredWatches).value.filter(({ isTenant }) => isTenant).length;
+  tenantCounts.set(tree, count);
+  return count;
 }

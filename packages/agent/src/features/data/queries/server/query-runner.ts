@@ -31,6 +31,12 @@ export interface QueryRunnerOptions {
   readonly logger: Logger;
 }
 
+interface QueryCaller {
+  readonly token: string;
+  readonly neighbour?: string | undefined;
+  readonly tenant?: string | undefined;
+}
+
 /**
  * Runs prepared queries on a server: first in this datacenter, then in others, one after the other.
  */
@@ -50,11 +56,12 @@ export class QueryRunner {
   /**
    * Runs a query. Rejects with RequestError NOT_FOUND if it does not exist. If the caller is in
    * another datacenter, `neighbour` names that datacenter. The query then fails over only to
-   * datacenters that `neighbour` can reach itself.
+   * datacenters that `neighbour` can reach itself. For a tenant it never fails over, and its own token
+   * does not count: that one is lent to this datacenter's callers.
    */
   async run(
     request: ExecuteRequest,
-    { token, neighbour }: { readonly token: string; readonly neighbour?: string | undefined },
+    { token, neighbour, tenant }: QueryCaller,
   ): Promise<readonly QueryPiece[]> {
     const { datacenter, rng } = this.#options;
     let isTrimmed = false;
@@ -65,13 +72,20 @@ export class QueryRunner {
     const { query, problem } = resolveQuery(this.#options.state(), request);
     if (problem !== '') throw new RequestError('INTERNAL', problem);
     if (query === undefined) throw new RequestError('NOT_FOUND', 'Query not found');
-    const options = { ...asked, token: query.token || token, onTrimmed };
+    const options = {
+      ...asked,
+      token: (tenant === undefined && query.token) || token,
+      tenant,
+      onTrimmed,
+    };
     const wanted = instancesRequestOf(request, query, { datacenter, seed: rng.uint32() });
     const own = await this.#reach().read(queryInstances, wanted, options);
     const home = { datacenter, instances: own.value, failoverCount: 0 };
     const isHome = own.value.length > 0;
     const away =
-      hasFailover(query) && !this.#isReady([wanted.service, options.token], isHome)
+      tenant === undefined &&
+      hasFailover(query) &&
+      !this.#isReady([wanted.service, options.token], isHome)
         ? await this.#failOver(query, wanted, { options, neighbour, isHome })
         : home;
     const found = isHome && away.instances.length === 0 ? home : away;

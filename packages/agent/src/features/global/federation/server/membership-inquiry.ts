@@ -84,7 +84,8 @@ export class MembershipInquiry {
       if (primary === '') this.#unfederated.add(datacenter);
     } catch (error) {
       // The first release lacks the question. It calls within a second if it lists this datacenter.
-      if (hasReason(error, 'UNSUPPORTED')) this.#unfederated.add(datacenter);
+      // A hub denies the question to its tenants, which it never lists.
+      if (hasReason(error, 'UNSUPPORTED', 'DENIED')) this.#unfederated.add(datacenter);
     } finally {
       this.#asking.delete(datacenter);
     }

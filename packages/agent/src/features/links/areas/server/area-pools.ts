@@ -130,6 +130,14 @@ export class AreaPools {
     return new Map([...this.#running].map(([id, { pool }]) => [id, pool]));
   }
 
+  /** The running pools of tenants, or those of the other areas. */
+  where({ isTenant }: { readonly isTenant: boolean }): readonly Serf[] {
+    const running = [...this.#running.values()];
+    return running
+      .filter(({ area }) => (area.isTenant === true) === isTenant)
+      .map(({ pool }) => pool);
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#searches.abort();

@@ -12,6 +12,7 @@ export interface RunningArea {
   readonly id: string;
   readonly peerDatacenter: string;
   readonly useTls: boolean;
+  readonly isTenant?: boolean | undefined;
 }
 
 /**
@@ -23,7 +24,11 @@ export function planAreas(wanted: readonly Area[], running: readonly RunningArea
   const runningById = new Map(running.map((area) => [area.id, area]));
   const isKept = (area: RunningArea): boolean => {
     const target = wantedById.get(area.id);
-    return target?.peerDatacenter === area.peerDatacenter && target.useTls === area.useTls;
+    return (
+      target?.peerDatacenter === area.peerDatacenter &&
+      target.useTls === area.useTls &&
+      (target.isTenant === true) === (area.isTenant === true)
+    );
   };
   const kept = new Set(running.filter(isKept).map(({ id }) => id));
   return {

@@ -1,3 +1,4 @@
+import type { Endpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { createAreaPool } from '../../../../cluster/gossip/pools.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
@@ -12,6 +13,7 @@ import { FirstJoins } from './first-joins.js';
 import { acceptReverseConnections } from './paths/accept-reverse.js';
 import { gatewayFinder } from './paths/gateway-finder.js';
 import { offerReverseConnections } from './paths/offer-reverse.js';
+import { impostorRefusal, isMemberAt, TENANT_MEMBER_COUNT_MAX } from './tenant-pool.js';
 
 /** The server module of network areas. The coordinates feature uses its pools. */
 export interface AreaModule extends ServerModule {
@@ -75,7 +77,10 @@ export function areaServer(server: ServerParts): AreaModule {
       bind(areaMembers, ({ areaId }) => pools.members(areaId)),
     ],
     get widePools() {
-      return [...pools.byId.values()];
+      return pools.where({ isTenant: false });
+    },
+    get tenantPools() {
+      return pools.where({ isTenant: true });
     },
     async start() {
       firstJoins.start();
@@ -95,8 +100,8 @@ export function areaServer(server: ServerParts): AreaModule {
 }
 
 function poolFor(
-  { context, connections, listener, clusterId }: ServerParts,
-  { peerDatacenter, useTls }: Area,
+  { context, connections, listener, clusterId, lanServers }: ServerParts,
+  { peerDatacenter, useTls, isTenant }: Area,
 ): Serf {
   const { datacenter, advertiseAddressWan, ports } = context.config;
   const options = {
@@ -106,5 +111,11 @@ function poolFor(
     localEndpoint: { host: advertiseAddressWan, port: ports.server },
     useTls,
   };
-  return createAreaPool(context, options, clusterId);
+  if (isTenant !== true) return createAreaPool(context, options, clusterId);
+  const isDestination = (to: Endpoint): boolean => isMemberAt(to, pool.members());
+  const pool: Serf = createAreaPool(context, { ...options, isDestination }, clusterId, {
+    memberCountMax: TENANT_MEMBER_COUNT_MAX,
+    validateMember: (member) => impostorRefusal(member, { datacenter, servers: lanServers() }),
+  });
+  return pool;
 }
