@@ -215,6 +215,9 @@ async function operatorCases(fleet, check) {
     assert.deepEqual((await areaOf()).RelayTo, ['dc8']);
     await client.konsul('operator area delete -peer-datacenter=dc9');
     assert.equal(await areaOf(), undefined);
+    await client.konsul('operator area create -peer-datacenter=dc9 -tenant');
+    assert.equal((await areaOf()).Tenant, true);
+    await client.konsul('operator area delete -peer-datacenter=dc9');
   });
 
   await check('the leadership is handed over', async () => {

@@ -54,15 +54,25 @@ export function AllServices({ name }: { readonly name: string }): JSX.Element {
         {value !== undefined &&
           `${countOf(all.length, 'service')} in ${countOf(value.length - silent.length, 'datacenter')}, with the number of working instances in each.`}
       </Head>
-      {silent.map(({ Datacenter, Services }) => (
-        <p key={Datacenter} class="notice">
-          <Mark tone="warning" href={linkTo('map', Datacenter)}>
-            {Datacenter} {Services.Denied ? 'refuses your token' : 'does not answer'}.
-          </Mark>{' '}
-          Its services are missing here.
-          <span class="small">{Services.Error}</span>
-        </p>
-      ))}
+      {silent
+        .filter(({ Services }) => Services.LeftOut)
+        .map(({ Datacenter, Services }) => (
+          <p key={Datacenter} class="notice">
+            <Mark tone="quiet">{Datacenter} was not asked.</Mark> Its services are missing here.
+            <span class="small">{Services.Error}</span>
+          </p>
+        ))}
+      {silent
+        .filter(({ Services }) => !Services.LeftOut)
+        .map(({ Datacenter, Services }) => (
+          <p key={Datacenter} class="notice">
+            <Mark tone="warning" href={linkTo('map', Datacenter)}>
+              {Datacenter} {Services.Denied ? 'refuses your token' : 'does not answer'}.
+            </Mark>{' '}
+            Its services are missing here.
+            <span class="small">{Services.Error}</span>
+          </p>
+        ))}
       {value !== undefined && all.length === 0 && (
         <Empty>
           No service is visible. With access control, you need a token with service:read.

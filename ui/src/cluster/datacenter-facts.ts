@@ -21,14 +21,24 @@ export function homesOf(states: readonly api.UiDatacenter[]): ReadonlySet<string
 }
 
 /** How many servers a datacenter can lose, in a few words. */
-export function toleranceText({ FailureTolerance, VoterCount, Verdict }: api.UiDatacenter): string {
+export function toleranceText({
+  FailureTolerance,
+  VoterCount,
+  Verdict,
+  GlobalData,
+}: api.UiDatacenter): string {
+  if (GlobalData.LeftOut) return 'not asked';
   if (FailureTolerance === null || VoterCount === null)
     return Verdict.Status === 'critical' ? 'accepts no writes' : 'servers not visible';
   return `can lose ${FailureTolerance} of ${countOf(VoterCount, 'server')}`;
 }
 
 /** How far a datacenter's global data is behind the primary's, in a few words. */
-export function lagText({ Datacenter, GlobalData: { Value: data } }: api.UiDatacenter): string {
+export function lagText({
+  Datacenter,
+  GlobalData: { Value: data, LeftOut },
+}: api.UiDatacenter): string {
+  if (LeftOut) return '';
   if (data === null || data.State === 'leaderless') return 'lag unknown';
   if (data.Primary === '') return 'has no global data';
   if (data.Primary === Datacenter)

@@ -20,6 +20,7 @@ interface PictureProps {
 export function Picture({ own, others, states }: PictureProps): JSX.Element {
   const { places, links, ...size } = layOut(own, others);
   const missing = states.flatMap(({ GlobalData }) => GlobalData.Value?.MissingLinks ?? []);
+  const tenants = new Set(others.filter(({ Tenant }) => Tenant).map((one) => one.Datacenter));
   const gaps = gapsOf(places, missing);
   const width = size.width + (gaps.length === 0 ? 0 : GAP_MARGIN.x);
   const height = size.height + (gaps.length === 0 ? 0 : GAP_MARGIN.y);
@@ -50,7 +51,7 @@ export function Picture({ own, others, states }: PictureProps): JSX.Element {
             key={place.name}
             place={place}
             state={states.find(({ Datacenter }) => Datacenter === place.name)}
-            badge={badgeOf(place.name, states)}
+            badge={tenants.has(place.name) ? 'tenant' : badgeOf(place.name, states)}
           />
         ))}
       </svg>

@@ -94,8 +94,9 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
                 entry.name === own && 'this datacenter',
                 primaries.has(entry.name) && 'primary',
                 homes.has(entry.name) && 'home',
+                entry.route?.Tenant === true && 'tenant',
               ]}
-              isExamined={at < EXAMINED_COUNT_MAX}
+              isExamined={at < EXAMINED_COUNT_MAX && isWorthProbing(entry, name)}
               chosen={entry.name === name ? chosen : undefined}
               failover={{ all: failover.flat(), own: told[at] ?? [] }}
             />
@@ -106,9 +107,15 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
   );
 }
 
+/** A datacenter that was left out is probed only on request, or if it is not reached. */
+function isWorthProbing({ name, route, state }: Entry, chosen: string): boolean {
+  return name === chosen || route?.Route.length === 0 || state?.GlobalData.LeftOut !== true;
+}
+
 function rankOf({ name, route, state }: Entry, chosen: string): number {
   if (name === chosen) return 0;
   if (route?.Route.length === 0) return 1;
+  if (state?.GlobalData.LeftOut) return 4;
   return state !== undefined && state.Verdict.Status !== 'passing' ? 2 : 3;
 }
 

@@ -16,6 +16,7 @@ import { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../errors.js';
 import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';
 import type { HttpRequest, HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
+import { leftOutWarnings } from './left-out.js';
 import { NoAgentError } from './no-agent.js';
 import { withIndentedLines } from './printable.js';
 import { bareToken, PASTED_ALONG, readToken } from './token-text.js';
@@ -184,6 +185,7 @@ export class CommandClient extends ApiClient {
     if (response.status === 200 || response.status === 404) {
       this.#reportHiddenParts({ path, query }, hiddenParts(response, token));
     }
+    for (const warning of leftOutWarnings(response)) this.#environment.stderr?.(`${warning}\n`);
     return response;
   }
 

@@ -143,7 +143,10 @@ export const aclTokenFields = {
   ],
 } as const;
 
-export type AclTokenSettings = SettingsOf<typeof aclTokenFields>;
+export type AclTokenSettings = SettingsOf<typeof aclTokenFields> & {
+  /** `dns_by_datacenter`: tokens that other datacenters have issued, by their names. Default none. */
+  readonly dnsByDatacenter?: Readonly<Record<string, string>> | undefined;
+};
 
 /** `audit`: the log of requests over HTTP. */
 export const auditFields = {

@@ -17,3 +17,12 @@ export function agentTokenOf({ acl: { tokens } }: TokenHolder<'agent' | 'default
 export function defaultTokenOf({ acl: { tokens } }: TokenHolder<'default'>): string {
   return tokens.default ?? '';
 }
+
+/** The token that another datacenter has issued for the DNS names there; undefined if there is none. */
+export function foreignDnsTokenOf(
+  { acl: { tokens } }: TokenHolder<'dnsByDatacenter'>,
+  datacenter: string,
+): string | undefined {
+  const { dnsByDatacenter: all = {} } = tokens;
+  return (Object.hasOwn(all, datacenter) && all[datacenter]) || undefined;
+}

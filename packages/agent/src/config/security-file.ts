@@ -119,7 +119,7 @@ export function securedSettings(
   };
 }
 
-function tokensOf(file: SecurityFile): Partial<AclTokenSettings> {
+function tokensOf(file: SecurityFile): Partial<Omit<AclTokenSettings, 'dnsByDatacenter'>> {
   // The leader may not have created `server_token` yet while a cluster moves from format 1.
   const agent = file.join_token || file.server_token;
   if (file.role === 'client') return { agent };

@@ -103,14 +103,15 @@ export class AgentCache {
     try {
       const answer = await this.#requester.read(endpoint, request, options);
       if (isInMemory(answer)) {
-        // Copy only these two options for the background refresh. The others belong to the request
+        // Copy only these options for the background refresh. The others belong to the request
         // that is being answered.
-        const { consistency = 'default', maxStaleMs = 0 } = options;
+        const { consistency = 'default', maxStaleMs = 0, namedDatacenter = '' } = options;
         const isOpen = endpoint.rule.isOpen === true;
         this.#keep(key, answer, (given) =>
           this.#requester.read(endpoint, request, {
             datacenter,
             token,
+            namedDatacenter,
             consistency,
             maxStaleMs,
             inParts: true,

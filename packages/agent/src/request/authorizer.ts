@@ -14,6 +14,8 @@ export interface Authorizer {
   permissionsIn?(token: string, datacenter: string): AclPermissions;
   /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
+  /** Whether this datacenter knows a token, also an expired one, or still waits for its tokens. */
+  mayBeOwn?(token: string): boolean;
   /**
    * Adds to `watch` everything that the rights of a token depend on. If this method is absent,
    * answers are never cached.

@@ -81,6 +81,7 @@ export class Call {
         waitMs: Math.ceil(options.waitMs ?? 0),
         maxStaleMs: Math.ceil(options.maxStaleMs ?? 0),
         ...(options.isDurable === true && endpoint.kind !== 'read' ? { isDurable: true } : {}),
+        ...purposeOf(options),
       },
       { signal: options.signal, longAnswerUse: 'parts' },
     );
@@ -172,6 +173,16 @@ export class Call {
       ...(mayRefuse ? { mayRefuse } : {}),
     };
   }
+}
+
+function purposeOf({
+  datacenter = '',
+  namedDatacenter,
+  isOverview,
+}: ReadOptions): Pick<CallOptions, 'isNamed' | 'isOverview'> | undefined {
+  if (datacenter === '') return undefined;
+  if (isOverview === true) return { isOverview };
+  return namedDatacenter === datacenter ? { isNamed: true } : undefined;
 }
 
 /** Whether a call may be repeated if its answer is lost. */

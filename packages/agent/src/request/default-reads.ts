@@ -92,6 +92,11 @@ export class DefaultReads {
     return isFired;
   };
 
+  /** Whether this server's state has every write that was acknowledged before the question. */
+  async isCurrent(): Promise<boolean> {
+    return this.#options.role.isReadyLeader || (await this.#index.check()) === 'current';
+  }
+
   #answerAtLeader(call: Call): Promise<Answer> {
     const { role, answerHere } = this.#options;
     if (!hasUnappliedEntries(role)) return answerHere(call);

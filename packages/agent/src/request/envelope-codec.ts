@@ -47,6 +47,8 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   partsWeightMax: maybe(count(24)),
   node: maybe(text(30)),
   mayRefuse: maybe(flag(40)),
+  isNamed: maybe(flag(50)),
+  isOverview: maybe(flag(51)),
 });
 
 /** Codec of answers between agents. */

@@ -41,6 +41,10 @@ export interface RequestEnvelope {
   readonly isDurable?: boolean;
   /** Whether a server that cannot serve should refuse the request, so that the sender tries another. */
   readonly mayRefuse?: boolean;
+  /** Whether the caller has named the datacenter, and has given the token for it. */
+  readonly isNamed?: boolean;
+  /** Whether the request is one of many by which an overview asks all datacenters. */
+  readonly isOverview?: boolean;
 }
 
 /**

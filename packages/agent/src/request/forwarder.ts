@@ -183,6 +183,8 @@ export class Forwarder {
     const isForOther = datacenter !== '' && datacenter !== own;
     const mayGoOn =
       hasNotRun(error) || (isRepeatable(call.endpoint) && outcomeOf(error) !== 'answered');
+    // Only a server knows which datacenters an overview must leave out.
+    if (call.options.isOverview === true && call.options.token !== '') return undefined;
     if (!isForOther || !mayGoOn || detour?.(datacenter) !== true) return undefined;
     try {
       return await this.#toServers(call, datacenter);

@@ -7,6 +7,7 @@ import { RequestError } from './request-error.js';
 import { outsideName, residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
+import { isTenant } from './tenants.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
 /** Consul's answer to a read, as the endpoint would give it. */
@@ -37,7 +38,9 @@ export function linkedCalls(
   parts: LinkedCallParts,
 ): (call: Call, datacenter: string) => Promise<Answer> | undefined {
   return (call, datacenter) =>
-    parts.links.has(datacenter) ? answerByLink(call, datacenter, parts) : undefined;
+    parts.links.has(datacenter) && !isTenant(parts.role.state, datacenter)
+      ? answerByLink(call, datacenter, parts)
+      : undefined;
 }
 
 /**

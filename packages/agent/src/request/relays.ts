@@ -15,6 +15,10 @@ export interface Relays {
    * already passed are left out.
    */
   relaysTo(datacenter: string, passed: readonly string[]): readonly Relay[];
+  /** All known routes to a datacenter, the best first. Each ends with that datacenter. */
+  pathsTo?(datacenter: string): readonly (readonly string[])[];
+  /** Whether a datacenter has servers in this server's WAN pool. */
+  isInWanPool?(datacenter: string): boolean;
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   mayRelay(neighbour: string, datacenter: string): boolean;
   /**

@@ -13,6 +13,7 @@ import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
+import { ExitRule } from './exit-rule.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { listBoundsOf } from './lists/bounds.js';
 import { ListCalls } from './lists/list-calls.js';
@@ -82,7 +83,7 @@ const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name,
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
  *    Rights are not checked here, since the state of this datacenter does not matter. Only a
- *    request for the data of a region is kept from leaving it.
+ *    request for the data of a region is kept from leaving it, and `exit-rule.ts` guards the token.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. A default read: answered here once the state is as new as the leader's (`default-reads.ts`).
@@ -101,6 +102,7 @@ export class RequestPath implements Requester {
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
   readonly #ownCalls: OwnDatacenterCalls | undefined;
+  readonly #exit: ExitRule | undefined;
   readonly #waiting: WaitingRoom;
   readonly #remoteReads: RemoteReads;
 
@@ -110,7 +112,8 @@ export class RequestPath implements Requester {
     const { turns = new Turns(), partWeightMax = PART_WEIGHT_MAX } = options;
     const parts = { turns, partWeightMax };
     const exitRefusal = (call: Call, to: string): string | undefined =>
-      role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
+      (role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to)) ??
+      this.#exit?.relayRefusal(call, to);
     const isOutside = (other: string): boolean =>
       (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
     const { sharedBytes, heldBytes } = listBoundsOf(options);
@@ -120,6 +123,9 @@ export class RequestPath implements Requester {
     const forwarder = this.#forwarder;
     const defaultReads =
       role?.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
+    const isCurrent = async (): Promise<boolean> => (await defaultReads?.isCurrent()) ?? true;
+    this.#exit =
+      role && new ExitRule({ ...options, authorizer, state: () => role.state, isCurrent });
     this.scheduler = new Scheduler({ ...options, turns });
     this.#local =
       role === undefined
@@ -306,7 +312,7 @@ export class RequestPath implements Requester {
   }
 
   #send(call: Call): Promise<Answer> {
-    const { datacenter, token } = call.options;
+    const { datacenter } = call.options;
     const isElsewhere = datacenter !== '' && datacenter !== this.#options.datacenter;
     const { role, byLink } = this.#options;
     if (
@@ -317,11 +323,11 @@ export class RequestPath implements Requester {
     ) {
       return this.#remoteReads.read(call, (tracked) => this.#send(tracked), this.#admitter(call));
     }
-    if (this.#ownCalls === undefined) return this.#forwarder.toAnyServer(call);
+    if (this.#ownCalls === undefined || this.#exit === undefined)
+      return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
-      const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
-      const sent = call.with({ token: shown, node: '' });
-      return byLink?.(call, datacenter) ?? this.#forwarder.toDatacenter(sent, datacenter);
+      const send = (sent: Call): Promise<Answer> => this.#forwarder.toDatacenter(sent, datacenter);
+      return byLink?.(call, datacenter) ?? this.#exit.send(call, send);
     }
     return this.#ownCalls.answer(call);
   }

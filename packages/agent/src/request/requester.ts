@@ -19,6 +19,16 @@ export interface RequestOptions {
   readonly datacenter?: string;
   /** The caller's token; empty: anonymous. */
   readonly token?: string;
+  /**
+   * The datacenter for which the caller has given the token. A tenant gets the token only if this is
+   * its name, so options that are copied for another datacenter take no token there.
+   */
+  readonly namedDatacenter?: string;
+  /**
+   * Set it if the caller asks all datacenters. The request is then refused with `LEFT_OUT` or `TENANT`
+   * where its token must not go; see `exit-rule.ts`.
+   */
+  readonly isOverview?: boolean;
   /** Aborting it ends the wait. A write that is under way may still happen. */
   readonly signal?: CancelSignal;
   /** Called if global data was written, but the datacenter that was asked does not hold it yet. */

@@ -1,5 +1,6 @@
 import { defineHook, type Hook } from '../store/hooks.js';
 import type { State } from '../store/state.js';
+import { hasReason, RequestError } from './request-error.js';
 
 /** The settings of a network area that say how far its peer datacenter is trusted. */
 export interface AreaTrust {
@@ -24,4 +25,15 @@ export function isTenant(state: State, datacenter: string): boolean {
 /** The members of this datacenter's federation; none if it stands alone. */
 export function membersOf(state: State): readonly string[] {
   return state.hooks.only(membersHook)?.(state) ?? [];
+}
+
+/** The error for a step that would treat a tenant as a member of the federation. */
+export function tenantCannotFederate(tenant: string, own: string, more: string = ''): RequestError {
+  const text = `Permission denied: "${tenant}" is a tenant of "${own}", and a tenant joins no federation${more}`;
+  return new RequestError('DENIED', text, { reason: 'TENANT' });
+}
+
+/** Whether a request of an overview was not sent, because its datacenter must not get the token. */
+export function isLeftOut(error: unknown): error is RequestError {
+  return hasReason(error, 'LEFT_OUT', 'TENANT');
 }

@@ -215,6 +215,7 @@ export function createFakeLocal(authorizer: Authorizer = openAuthorizer): FakeLo
       isOn: false,
       token: () => '',
       tokenName: () => '',
+      hasTokenOf: () => false,
       lookUp: async () => ({ service: '', instances: [], filters: [] }),
     },
   };

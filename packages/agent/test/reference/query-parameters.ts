@@ -15,6 +15,8 @@ export const readParameters: Readonly<Record<string, string>> = {
 export const clusterParameters: Readonly<Record<string, string>> = {
   dc: 'The datacenter that must answer. For the instances of a service, `*` stands for [all datacenters](../guides/global-names.md).',
   datacenter: 'The same as `dc`.',
+  overview:
+    'With `dc`: the request is one of many that ask all datacenters. It is refused, and its token stays here, if the datacenter is a tenant, or lies behind an area and outside the federation.',
   durable:
     'Answer a write of global data only once a majority of the datacenters holds it. The header `X-Konsul-Durable` says whether that was seen.',
   token: 'An ACL token; the header `X-Consul-Token` keeps it out of logs.',

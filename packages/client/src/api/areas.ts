@@ -57,6 +57,8 @@ export interface ReachedDatacenter {
   /** The estimated round trip, in nanoseconds; -1 if there is no route. */
   readonly RTT: number;
   readonly Failures: readonly ReachFailure[];
+  /** Whether it is a tenant of the answering datacenter. Absent means false. */
+  readonly Tenant?: boolean;
 }
 
 /** The routes of network areas, and of the routes between datacenters. */

@@ -51,6 +51,10 @@ export type ResponseErrorCode =
   | 'DATACENTER_UNREACHABLE'
   /** The datacenter still runs Consul, and its link does not carry this request. Nothing was sent. */
   | 'RUNS_CONSUL'
+  /** The datacenter is a tenant, and must not get this request or this token. Nothing was sent. */
+  | 'TENANT'
+  /** An overview sends no token to this datacenter, which is outside the federation. Nothing was sent. */
+  | 'LEFT_OUT'
   /** A connection or the leadership was lost meanwhile. A write may or may not have happened. */
   | 'UNKNOWN_OUTCOME'
   /** A durable write has taken effect, but a majority of the datacenters was not seen to hold it. */

@@ -1,4 +1,12 @@
-import type { Base64, ConsistencyQuery, Duration, ReadQuery, Timestamp, Uint64 } from './shared.js';
+import type {
+  Base64,
+  ConsistencyQuery,
+  Duration,
+  OverviewQuery,
+  ReadQuery,
+  Timestamp,
+  Uint64,
+} from './shared.js';
 
 /** How far a secondary is behind, as its primary sees it. */
 export interface SecondaryLag {
@@ -168,7 +176,10 @@ export interface FederationActionQuery {
 
 /** The routes of the federation of datacenters. */
 export interface FederationRoutes {
-  'GET /v1/operator/federation': { query: ConsistencyQuery; response: FederationStatus };
+  'GET /v1/operator/federation': {
+    query: ConsistencyQuery & OverviewQuery;
+    response: FederationStatus;
+  };
   'GET /v1/operator/federation/preview': {
     query: { readonly name: string };
     response: FederationPreview;

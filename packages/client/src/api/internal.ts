@@ -189,6 +189,8 @@ export interface UiPart {
   readonly Error: string;
   /** Whether the caller lacks the right to see the part. */
   readonly Denied: boolean;
+  /** Whether the datacenter was not asked, since it must not get the token. `Error` says why. */
+  readonly LeftOut?: boolean;
 }
 
 /** A server as the leader sees it, or as one server does while there is no leader. */

@@ -1,6 +1,7 @@
 import type {
   ConsistencyQuery,
   Duration,
+  OverviewQuery,
   RaftIndexes,
   TextMap,
   Timestamp,
@@ -211,7 +212,7 @@ export interface OperatorRoutes {
   'GET /v1/operator/segment': { response: readonly string[] };
   /** Answers 429 with the same body while a server is unhealthy. */
   'GET /v1/operator/autopilot/health': {
-    query: ConsistencyQuery;
+    query: ConsistencyQuery & OverviewQuery;
     response: OperatorHealthReply;
     errorResponse: OperatorHealthReply;
   };

@@ -50,6 +50,12 @@ export interface CommonQuery {
   readonly dc?: string;
 }
 
+/** The query parameter of the reads with which overviews ask each datacenter. */
+export interface OverviewQuery {
+  /** Fails with `LEFT_OUT` or `TENANT` instead of sending the token out of the federation. */
+  readonly overview?: boolean;
+}
+
 /** The query parameters that choose which server may answer a read. */
 export interface ConsistencyQuery {
   /** Before it answers, the leader asks a majority whether it still leads. */

@@ -57,13 +57,15 @@ export type ReachEffect =
   | { readonly type: 'renew'; readonly neighbour: Neighbour }
   | ({ readonly type: 'route-changed' } & RouteChange);
 
-/** The surroundings of a {@link ReachCore}. Both functions may give other results over time. */
+/** The surroundings of a {@link ReachCore}. Its functions may give other results over time. */
 export interface ReachCoreOptions {
   readonly localDatacenter: string;
   /** The known servers of all other datacenters. */
   readonly neighbours: () => readonly Neighbour[];
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   readonly mayRelay: (neighbour: string, datacenter: string) => boolean;
+  /** Whether a datacenter is reached only over its own link, and is no relay. Default: none is. */
+  readonly isDirectOnly?: ((datacenter: string) => boolean) | undefined;
 }
 
 /** Time between two heartbeats to each server. */
@@ -178,8 +180,12 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
 
   /** The datacenters that a neighbour may reach through this one. */
   advertsFor(neighbour: string): readonly Advert[] {
-    const { mayRelay } = this.#options;
-    return this.#table.advertsFor(neighbour, (datacenter) => mayRelay(neighbour, datacenter));
+    const { mayRelay, isDirectOnly = () => false } = this.#options;
+    if (isDirectOnly(neighbour)) return [];
+    return this.#table.advertsFor(
+      neighbour,
+      (name) => !isDirectOnly(name) && mayRelay(neighbour, name),
+    );
   }
 
   /**
@@ -320,12 +326,20 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     this.#areRoutesStale = false;
     const hops = [...this.#peers.values()].flatMap(({ neighbour, rttMs, adverts, isUsable }) => {
       const { datacenter, name: serverName } = neighbour.server;
-      return isUsable && rttMs !== undefined ? [{ datacenter, serverName, rttMs, adverts }] : [];
+      if (!isUsable || rttMs === undefined) return [];
+      return [{ datacenter, serverName, rttMs, adverts: this.#believed(datacenter, adverts) }];
     });
     this.#schedule.note(nowMs);
     return this.#table
       .renew(hops, nowMs, this.#msOf(OUT_BEATS))
       .map((change) => ({ type: 'route-changed', ...change }));
+  }
+
+  #believed(neighbour: string, adverts: readonly Advert[]): readonly Advert[] {
+    const { isDirectOnly } = this.#options;
+    if (isDirectOnly === undefined) return adverts;
+    if (isDirectOnly(neighbour)) return [];
+    return adverts.filter(({ path }) => !path.some((name) => isDirectOnly(name)));
   }
 
   /**

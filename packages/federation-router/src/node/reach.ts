@@ -45,6 +45,11 @@ export interface ReachOptions {
    * advertised to the neighbour. Default: never.
    */
   readonly mayRelay?: (neighbour: string, datacenter: string) => boolean;
+  /**
+   * Whether a datacenter is reached only over its own link. Its adverts are ignored, it gets none, and
+   * no route to it or through it is advertised or believed. Default: none is.
+   */
+  readonly isDirectOnly?: (datacenter: string) => boolean;
   /** Whether to dial a server with TLS if its own `useTls` is undefined. Default: as the pool does. */
   readonly useTls?: boolean;
   /**
@@ -93,6 +98,7 @@ const RULES: OptionRules<ReachOptions> = {
   },
   optional: {
     mayRelay: option.callback,
+    isDirectOnly: option.callback,
     useTls: option.flag,
     isRefusal: option.callback,
     clock: option.clock,
@@ -145,7 +151,8 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
         .datacenters()
         .filter(({ datacenter }) => datacenter !== localDatacenter)
         .flatMap(({ areaId, servers }) => servers.map((server) => ({ areaId, server })));
-    this.#core = new ReachCore({ localDatacenter, neighbours, mayRelay });
+    const { isDirectOnly } = options;
+    this.#core = new ReachCore({ localDatacenter, neighbours, mayRelay, isDirectOnly });
   }
 
   readonly datacenters: Reach['datacenters'] = () => this.#core.datacenters;

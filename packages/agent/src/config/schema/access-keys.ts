@@ -21,6 +21,7 @@ import {
   mapOf,
   oneOf,
   secret,
+  secretMap,
   text,
   textLike,
   type ValueKind,
@@ -43,6 +44,12 @@ export function downPolicy(): ValueKind<AclSettings['downPolicy']> {
 
 const tokens: ValueKind<Fragment<AclTokenSettings>> = section<AclTokenSettings>({
   ...plainKeys(aclTokenFields),
+  dns_by_datacenter: [
+    'dnsByDatacenter',
+    secretMap(),
+    'Used in place of `dns` for the DNS names in other datacenters that have tokens of their own, as in `{ hub = "SECRET" }`. Each token is sent only to its datacenter.',
+    changeable,
+  ],
   master: ['initialManagement', secret(), 'Older spelling of `initial_management`.'],
   agent_master: ['agentRecovery', secret(), 'Older spelling of `agent_recovery`.', changeable],
   ...idle('it belongs to a managed service', {

@@ -176,6 +176,22 @@ export function textMap(): ValueKind<Readonly<Record<string, string>>> {
   return mapOf(text());
 }
 
+/** A map from names, in any letter case, to secrets. Messages show no part of it. */
+export function secretMap(): ValueKind<Readonly<Record<string, string>>> {
+  return value({
+    expected: 'a block of names and strings',
+    isSecret: true,
+    read(input) {
+      const block = mergeBlocks(input);
+      if (!isPlainObject(block)) return undefined;
+      const entries = Object.entries(block).map(([name, one]) => [name.toLowerCase(), one]);
+      return entries.every(([, one]) => typeof one === 'string')
+        ? Object.fromEntries(entries)
+        : undefined;
+    },
+  });
+}
+
 /** A map from texts to values. */
 export function mapOf<T>(entry: ValueKind<T>): ValueKind<Readonly<Record<string, T>>> {
   return {

@@ -10,6 +10,7 @@ import {
   unknownRights,
 } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
+import type { RequestError } from '../../request/request-error.js';
 import type {
   CacheOptions,
   Freshness,
@@ -53,6 +54,7 @@ export class ApiRequest {
   readonly query: URLSearchParams;
   readonly signal: CancelSignal;
   readonly #parts: ApiRequestParts;
+  #leftOut: Set<string> | undefined;
   #isPending = false;
   #isDurable = false;
   #rolloutId: string | undefined;
@@ -218,6 +220,9 @@ export class ApiRequest {
     return {
       datacenter,
       token,
+      // The agent's default token was not given for the named datacenter.
+      namedDatacenter: token === '' || this.ownToken !== '' ? datacenter : '',
+      isOverview: this.isOn('overview'),
       signal,
       isDurable,
       onDurable,
@@ -252,6 +257,12 @@ export class ApiRequest {
     return { ...this.options, consistency, onFreshness };
   }
 
+  /** Notes, for the header `X-Konsul-Left-Out`, that an overview has not asked a datacenter. */
+  leaveOut(datacenter: string, { reason }: RequestError): void {
+    this.#leftOut ??= new Set();
+    this.#leftOut.add(reason === 'TENANT' ? `${datacenter};tenant` : datacenter);
+  }
+
   /** Headers that are added to any answer that the route returns, but not if it throws. */
   get answerHeaders(): HttpHeaders {
     return {
@@ -262,6 +273,7 @@ export class ApiRequest {
         : {}),
       ...(this.#rolloutId === undefined ? {} : { 'X-Konsul-Rollout': this.#rolloutId }),
       ...(this.#route.length > 0 ? { 'X-Konsul-Route': this.#route.join(' ') } : {}),
+      ...(this.#leftOut && { 'X-Konsul-Left-Out': [...this.#leftOut].sort().join(', ') }),
       ...(this.#isTrimmed ? { 'X-Consul-Results-Filtered-By-ACLs': 'true' } : {}),
       ...(this.#isByRegion ? { 'X-Konsul-Filtered-By-Region': 'true' } : {}),
     };

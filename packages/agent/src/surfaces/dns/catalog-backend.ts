@@ -40,6 +40,8 @@ export interface CatalogBackendOptions {
   readonly segment: string;
   /** Returns the token for requests to the catalogue; empty: the anonymous token. */
   readonly token: () => string;
+  /** Returns the token that replaces `token` in another datacenter, if one was given for it. */
+  readonly tokenFor?: (datacenter: string) => string | undefined;
   /** Whether to answer with WAN addresses for nodes of other datacenters. */
   readonly translatesWanAddresses: boolean;
   readonly allowStale: boolean;
@@ -181,7 +183,7 @@ class CatalogBackend implements DnsBackend {
           consistency: allowStale ? 'stale' : 'default',
           maxStaleMs: allowStale ? maxStaleMs : 0,
         },
-        { token: this.#options.token(), ...(datacenter === undefined ? {} : { datacenter }) },
+        this.#asking(datacenter),
       );
       const { service = '', dnsTtl = '' } = pieces[0]?.outcome ?? {};
       return found({
@@ -307,13 +309,18 @@ class CatalogBackend implements DnsBackend {
     return views;
   }
 
+  #asking(datacenter: string | undefined): ReadOptions {
+    const { token, tokenFor, datacenter: own } = this.#options;
+    if (datacenter === undefined) return { token: token() };
+    const given = datacenter === own ? undefined : tokenFor?.(datacenter);
+    if (given === undefined) return { token: token(), datacenter };
+    return { token: given, datacenter, namedDatacenter: datacenter };
+  }
+
   #reading(datacenter: string | undefined): ReadOptions {
-    const { allowStale, maxStaleMs, token } = this.#options;
-    return {
-      token: token(),
-      ...(datacenter === undefined ? {} : { datacenter }),
-      ...(allowStale ? { consistency: 'stale', maxStaleMs } : {}),
-    };
+    const { allowStale, maxStaleMs } = this.#options;
+    const asking = this.#asking(datacenter);
+    return allowStale ? { ...asking, consistency: 'stale', maxStaleMs } : asking;
   }
 
   #instanceOf(

@@ -12,6 +12,7 @@ import {
 } from '@konsul/runtime';
 import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
+import { foreignDnsTokenOf } from '../../config/own-tokens.js';
 import { listenHost, openListener } from '../../kit/open-listener.js';
 import type { Requester } from '../../request/requester.js';
 import { type Conditions, conditionOf } from '../../telemetry/conditions.js';
@@ -132,6 +133,7 @@ export function backendSettings(
     nodeName: config.nodeName,
     segment: config.segment,
     token: () => config.acl.tokens.dns || config.acl.tokens.default || '',
+    tokenFor: (datacenter) => foreignDnsTokenOf(config, datacenter),
     translatesWanAddresses: config.translateWanAddresses,
     allowStale: config.dns.allowStale,
     maxStaleMs: config.dns.maxStaleMs,

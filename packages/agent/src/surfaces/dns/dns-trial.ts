@@ -1,5 +1,6 @@
 import type { Clock } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
+import { foreignDnsTokenOf } from '../../config/own-tokens.js';
 import type {
   DnsTrial,
   ExplainingAgent,
@@ -21,7 +22,11 @@ export function createDnsTrial(
 ): ExplainingAgent['dns'] {
   const lookUp = async (name: string, token?: string): Promise<DnsTrial> => {
     const { lookup } = parseDnsName(`${name}.`, domainsOf(config), true);
-    const own = token === undefined ? {} : { token: () => token };
+    // The caller's token is meant for the datacenter in the name, and not for those of a failover.
+    const named = 'datacenter' in lookup ? lookup.datacenter : undefined;
+    const tokenFor = (datacenter: string): string | undefined =>
+      datacenter === named ? token : undefined;
+    const own = token === undefined ? {} : { token: () => token, tokenFor };
     const backend = createCatalogBackend({ requester, clock, ...backendSettings(config), ...own });
     if (lookup.type === 'service') return await tryService(backend, lookup, config);
     if (lookup.type === 'node') {
@@ -38,12 +43,15 @@ export function createDnsTrial(
     const filters = [`the prepared query ${lookup.query} selects none of them`];
     return { service, instances: instances.map(shown), filters };
   };
-  const tokenName = (): string => {
+  const hasTokenOf = (datacenter: string): boolean =>
+    datacenter !== config.datacenter && foreignDnsTokenOf(config, datacenter) !== undefined;
+  const tokenName = (datacenter: string): string => {
+    if (hasTokenOf(datacenter)) return `acl.tokens.dns_by_datacenter.${datacenter}`;
     const name = (['dns', 'default'] as const).find((one) => config.acl.tokens[one]);
     return name === undefined ? 'the anonymous token' : `acl.tokens.${name}`;
   };
   const token = (): string => backendSettings(config).token();
-  return { isOn: config.listeners.dns.length > 0, token, tokenName, lookUp };
+  return { isOn: config.listeners.dns.length > 0, token, tokenName, hasTokenOf, lookUp };
 }
 
 async function tryService(

@@ -4,6 +4,7 @@ import { attempt, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
+import { leftOutState, leftOutText } from '../../left-out.js';
 import { change, changeFlags, silentState, statusOf } from '../datacenter/federation-status.js';
 import {
   adviceOf,
@@ -37,7 +38,9 @@ export const clusterReconcile: CliCommand = {
   async run(context) {
     const { client, flags, positionals } = context;
     refuseMore(positionals, 0);
-    const before = await lookAround(client);
+    const leftOut = new Set<string>();
+    const before = await lookAround(client, leftOut);
+    for (const reason of leftOut) context.host.stderr(`${reason}\n`);
     const isForced = flags.isOn('force');
     if (!(await isConfirmed(context, wordsOf(before), isForced))) return 2;
     if (isForced) await goOn(client, before);
@@ -47,7 +50,8 @@ export const clusterReconcile: CliCommand = {
   },
 };
 
-async function lookAround(client: CommandClient): Promise<FederationView> {
+/** @param leftOut - collects the reasons why datacenters were not asked. */
+async function lookAround(client: CommandClient, leftOut?: Set<string>): Promise<FederationView> {
   const status = await statusOf(client);
   const own = memberOf(status);
   if (own.primary === '') {
@@ -60,17 +64,30 @@ async function lookAround(client: CommandClient): Promise<FederationView> {
   );
   const names = [...status.Members, ...known];
   const others = [...new Set(names)].filter((name) => name !== own.name);
-  const asked = await Promise.all(others.map((name) => askMember(client, name)));
-  return viewFederation(own, [own, ...asked.filter(({ state }) => state !== 'consul')]);
+  const asked = await Promise.all(
+    others.map((name) =>
+      askMember(client, name, { isMember: status.Members.includes(name), leftOut }),
+    ),
+  );
+  return viewFederation(own, [own, ...asked.flat().filter(({ state }) => state !== 'consul')]);
 }
 
-async function askMember(client: CommandClient, name: string): Promise<Member> {
+async function askMember(
+  client: CommandClient,
+  name: string,
+  { isMember, leftOut }: { readonly isMember: boolean; readonly leftOut: Set<string> | undefined },
+): Promise<readonly Member[]> {
   try {
-    return memberOf(await statusOf(client, name));
+    // Members are told to compare their data, so they need the token on whichever route.
+    return [memberOf(await statusOf(client, name, { overview: !isMember }))];
   } catch (error) {
+    if (!isMember && leftOutState(error) !== undefined) {
+      leftOut?.add(leftOutText(error));
+      return [];
+    }
     const reason = ignoreRefusal(error);
     const state = error instanceof AgentError ? silentState(error) : silentMember.state;
-    return { ...silentMember, name, state, error: reason };
+    return [{ ...silentMember, name, state, error: reason }];
   }
 }
 

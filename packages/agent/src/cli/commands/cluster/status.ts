@@ -4,6 +4,7 @@ import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
+import { leftOutState, leftOutText } from '../../left-out.js';
 
 const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fail', 'Federation'];
 
@@ -51,7 +52,7 @@ async function statusOf(
   client: CommandClient,
   name: string | undefined,
 ): Promise<DatacenterStatus> {
-  const query = { dc: name };
+  const query = { dc: name, overview: name !== undefined };
   try {
     const [health, federation] = await Promise.all([
       client
@@ -73,6 +74,19 @@ async function statusOf(
     return { row, warnings: health.Warnings ?? [] };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
+    const leftOut = name === undefined ? undefined : leftOutState(error);
+    if (leftOut !== undefined) {
+      const row = [
+        name ?? '-',
+        '-',
+        '-',
+        '-',
+        '-',
+        '-',
+        leftOut === 'tenant' ? 'tenant, left out' : 'left out',
+      ];
+      return { row, warnings: [leftOutText(error)] };
+    }
     const isConsul = apiErrorOf(error)?.code === 'RUNS_CONSUL';
     const row = isConsul
       ? [name ?? '-', '-', '-', '-', '-', '-', 'still runs Consul']

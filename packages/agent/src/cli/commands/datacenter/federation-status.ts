@@ -19,11 +19,12 @@ export const changeFlags: readonly FlagSpec[] = [...serverFlags, ...confirmFlags
 export async function statusOf(
   client: CommandClient,
   datacenter?: string,
+  purpose: api.OverviewQuery = {},
 ): Promise<api.FederationStatus> {
-  const status = await lastKnownStatusOf(client, datacenter);
+  const status = await lastKnownStatusOf(client, datacenter, purpose);
   if (status.State !== LEADERLESS) return status;
   // Ask again with a consistent read, which waits for a leader: an election may be running.
-  return await ask(client, datacenter, true);
+  return await ask(client, datacenter, { ...purpose, consistent: true });
 }
 
 /**
@@ -33,16 +34,17 @@ export async function statusOf(
 export function lastKnownStatusOf(
   client: CommandClient,
   datacenter?: string,
+  purpose: api.OverviewQuery = {},
 ): Promise<api.FederationStatus> {
-  return ask(client, datacenter);
+  return ask(client, datacenter, purpose);
 }
 
 function ask(
   client: CommandClient,
   dc: string | undefined,
-  consistent = false,
+  query: api.OverviewQuery & api.ConsistencyQuery,
 ): Promise<api.FederationStatus> {
-  const call = client.call('GET /v1/operator/federation', { query: { consistent, dc } });
+  const call = client.call('GET /v1/operator/federation', { query: { ...query, dc } });
   return attempt(`Error asking ${dc ?? 'the datacenter'} how it stands`, call);
 }
 

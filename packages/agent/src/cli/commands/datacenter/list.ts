@@ -10,6 +10,7 @@ import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
+import { leftOutState, leftOutText } from '../../left-out.js';
 import { memberOf } from '../cluster/member.js';
 import { type Union, unionsOf } from '../cluster/rival-federations.js';
 import { lastKnownStatusOf, silentState } from './federation-status.js';
@@ -33,12 +34,18 @@ export const datacenterList: CliCommand = {
     const statuses = answers.flatMap(({ status }) => status ?? []);
     const unions = unionsOf(statuses.map(memberOf));
     const rows = answers.map((answer) => rowOf(answer, federation, unions));
+    const gaps = answers.map((answer) =>
+      answer.status === undefined && leftOutState(answer.error)
+        ? leftOutText(answer.error)
+        : undefined,
+    );
     const { Home: home, Primary: primary } = homeStatusOf(statuses) ?? {};
     if (flags.text('format') === 'json') {
-      const objects = rows.map((row) => ({
+      const objects = rows.map((row, place) => ({
         ...Object.fromEntries(COLUMNS.map((column, at) => [column.replaceAll(' ', ''), row[at]])),
         ...(home && { Home: row[0] === home }),
         ...failoverFields(statuses, row[0] ?? ''),
+        LeftOut: gaps[place],
       }));
       say(JSON.stringify(objects, undefined, 2));
     } else {
@@ -47,6 +54,7 @@ export const datacenterList: CliCommand = {
       const lines = [
         ...(isAtHome ? [`The primary is at its home, ${home}.`] : []),
         ...failoverSentences(statuses),
+        ...gaps.filter((gap) => gap !== undefined),
       ];
       say(
         [formatTable([COLUMNS, ...rows]), ...(lines.length === 0 ? [] : ['', ...lines])].join('\n'),
@@ -94,7 +102,7 @@ type Answer =
 
 async function ask(client: CommandClient, name: string): Promise<Answer> {
   try {
-    return { name, status: await lastKnownStatusOf(client, name) };
+    return { name, status: await lastKnownStatusOf(client, name, { overview: true }) };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     return { name, error };
@@ -108,7 +116,12 @@ function rowOf(
 ): readonly string[] {
   const { name, status } = answer;
   if (status === undefined) {
+    const leftOut = leftOutState(answer.error);
     const role = name === primary ? 'primary' : members.includes(name) ? 'secondary' : 'unknown';
+    if (leftOut !== undefined) {
+      const shown = leftOut === 'tenant' ? leftOut : role;
+      return [name, shown, 'left-out', '-', '-', '-', '-'];
+    }
     return [name, role, silentState(answer.error), '-', '-', '-', answer.error.detail];
   }
   const ago = status.ProofAge ?? '';

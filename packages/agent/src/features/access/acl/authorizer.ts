@@ -49,6 +49,11 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
       const token = tokensOf(options.state()).bySecret(secretId);
       return token?.isLocal === true ? '' : secretId;
     },
+    mayBeOwn(secretId) {
+      const state = options.state();
+      const isKnown = tokensOf(state).bySecret(secretId) !== undefined;
+      return isKnown || isAwaitingTokens(state, options.datacenter);
+    },
     permissionsIn(secretId, datacenter) {
       const given = findToken(options, secretId);
       const token = given.isLocal ? findToken(options, '') : given;

@@ -4,6 +4,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import { readMetadata } from '../../../kit/http/read-metadata.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
+import { isLeftOut } from '../../../request/tenants.js';
 import type { RouteContext } from '../../route-context.js';
 import { catalogDatacenters } from '../catalog/endpoints.js';
 import { type CatalogUsage, operatorUsage } from './endpoints.js';
@@ -40,14 +41,21 @@ async function showUsage(
 /** The usage of other datacenters. As in Consul, unreachable datacenters are left out. */
 async function usageElsewhere(
   { requester }: RouteContext,
-  { options }: ApiRequest,
+  request: ApiRequest,
   own: string,
 ): Promise<api.OperatorUsage['Usage']> {
+  const { options } = request;
   const known = await requester.serve(catalogDatacenters, {}, options);
   const asked = known.filter((datacenter) => datacenter !== own);
   const answers = await Promise.allSettled(
-    asked.map((datacenter) => requester.read(operatorUsage, {}, { ...options, datacenter })),
+    asked.map((datacenter) =>
+      requester.read(operatorUsage, {}, { ...options, datacenter, isOverview: true }),
+    ),
   );
+  for (const [at, answer] of answers.entries()) {
+    if (answer.status === 'rejected' && isLeftOut(answer.reason))
+      request.leaveOut(asked[at] ?? '', answer.reason);
+  }
   const entries = answers.flatMap((answer, at) =>
     answer.status === 'fulfilled'
       ? [[asked[at] ?? '', usageView(answer.value.value)] as const]

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../test/support/commands.js';
 import { encodeCommand } from '../../../../test/support/commands.js';
+import { isTenant, membersHook } from '../../../request/tenants.js';
+import { Hooks } from '../../../store/hooks.js';
 import { writtenFormat } from '../../../store/log-format.js';
 import { readValues } from '../../../store/read-table.js';
 import { emptyState } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { applyCommand, stateSchema } from '../../state-machine.js';
+import type { AreaCommand } from './commands.js';
 import { areaTable } from './table.js';
+import { tenantRefusal } from './tenant-refusal.js';
 
 function create(id: string, peerDatacenter: string): Command {
   return {
@@ -74,6 +78,44 @@ describe('network areas', () => {
     expect(areasOf(created)).toMatchObject([{ id: 'one' }, { id: 'two', relayTo }]);
     expect(writtenFormat(created)).toBe(3);
     expect(writtenFormat(apply(create('two', 'dc3')).state)).toBe(1);
+  });
+
+  it('need log format 6 only with a setting of trust, which older commands keep', () => {
+    const tenant = {
+      ...create('two', 'a'),
+      type: 'area-create-with-trust',
+      useTls: true,
+      isTenant: true,
+    };
+    const created = apply(tenant as Command).state;
+    expect(writtenFormat(created)).toBe(6);
+    const change = { type: 'area-change', id: 'two', useTls: true, retryJoin: [] } as const;
+    const changed = applyCommand(created, encodeCommand(change), 7).state;
+    expect([isTenant(changed, 'A'), isTenant(changed, 'dc2')]).toEqual([true, false]);
+    const relayed = applyCommand(created, encodeCommand({ ...change, relayTo: ['*'] }), 7);
+    expect(relayed.result).toMatchObject({ code: 'AREA_INVALID' });
+  });
+
+  it('refuse a tenant that is a member, or while callers without a rule are allowed', () => {
+    const command = {
+      ...create('two', 'a'),
+      type: 'area-create-with-trust',
+      isTenant: true,
+    } as AreaCommand;
+    const facts = {
+      hasTls: true,
+      isTlsRequired: true,
+      isTlsVerified: true,
+      sessionTtlMinMs: 0,
+      datacenter: 'dc1',
+    };
+    const closed = { ...facts, isDenyingByDefault: true };
+    const federated = { ...state, hooks: new Hooks([membersHook.handle(() => ['dc1', 'a'])]) };
+    expect(tenantRefusal(command, closed, state)).toBeUndefined();
+    expect(JSON.stringify(tenantRefusal(command, facts, state))).toContain('default_policy');
+    expect(JSON.stringify(tenantRefusal(command, closed, federated))).toContain(
+      'member of the federation',
+    );
   });
 
   it('make room for another area with the same peer when they are deleted', () => {

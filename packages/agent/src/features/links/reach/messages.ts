@@ -3,9 +3,11 @@ import type { Codec } from '../../../store/codec.js';
 import {
   count,
   decimal,
+  flag,
   listCodec,
   many,
   mappedCodec,
+  maybe,
   maybeDecimal,
   messageCodec,
   text,
@@ -29,6 +31,7 @@ export interface ReachedDatacenter {
   readonly silenceMs?: number | undefined;
   /** Why servers of the datacenter cannot be called directly. */
   readonly failures: readonly RouteFailure[];
+  readonly isTenant?: boolean | undefined;
 }
 
 interface WrittenFailure {
@@ -67,6 +70,7 @@ export const reachedDatacentersCodec: Codec<readonly ReachedDatacenter[]> = list
     route: texts(2),
     rttMs: decimal(3),
     failures: many(4, failureCodec),
+    isTenant: maybe(flag(5)),
     silenceMs: maybeDecimal(15),
   }),
 );

@@ -11,6 +11,9 @@ export function reachedDatacenterView(reached: ReachedDatacenter): api.ReachedDa
     Route: reached.route,
     RTT: reached.route.length === 0 ? -1 : Math.round(reached.rttMs * 1e6),
     Failures: reached.failures.map(failureView),
+    ...(reached.isTenant === true
+      ? ({ Tenant: true } satisfies Partial<api.ReachedDatacenter>)
+      : {}),
   };
 }
 

@@ -92,7 +92,10 @@ export interface AgentControl {
 }
 
 /** The agent's own tokens, by purpose. */
-export type AgentTokenName = Exclude<keyof AclTokenSettings, 'initialManagement' | 'initialAgent'>;
+export type AgentTokenName = Exclude<
+  keyof AclTokenSettings,
+  'initialManagement' | 'initialAgent' | 'dnsByDatacenter'
+>;
 
 /** Changes the tokens that the agent uses for its own requests. */
 export interface AgentTokens {

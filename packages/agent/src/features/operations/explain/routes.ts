@@ -2,7 +2,7 @@ import { answerWithin } from '../../../cluster/promises.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
-import { RequestError } from '../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../request/request-error.js';
 import {
   ownConditions,
   refusedReload,
@@ -12,6 +12,7 @@ import {
 import { deniedUpstreams } from './agent/denied-upstreams.js';
 import { failedNodesOf } from './agent/failed-nodes.js';
 import { followLookup, type Lookup } from './agent/follow-lookup.js';
+import { explainByLookup } from './agent/foreign-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
 import { dnsNameOfQuery } from './agent/named-query.js';
 import { compareOwnInstances } from './agent/own-instances.js';
@@ -65,8 +66,17 @@ async function explain(
   const dnsName = dnsNameOf(given, config);
   const datacenter = subject.datacenter ?? (request.datacenter || config.datacenter);
   const name = (await queriedService(context, dnsName, token)) || subject.name || datacenter;
-  const asked: Inquiry = { context, token, name, datacenter, deadlineAtMs };
-  const { explanation, isAnswer } = await askServers(asked, request);
+  const asked: Inquiry = {
+    context,
+    token,
+    name,
+    datacenter,
+    namedDatacenter: datacenter,
+    deadlineAtMs,
+  };
+  const reply = await askServers(asked, request, dnsName);
+  if (reply instanceof RequestError) return await explainByLookup(asked, dnsName, reply);
+  const { explanation, isAnswer } = reply;
   const isDatacenter = explanation.kinds.includes('datacenter');
   const place = isDatacenter ? explanation.name.toLowerCase() : datacenter;
   const inquiry = { ...asked, name: explanation.name, datacenter: place };
@@ -143,22 +153,35 @@ interface Reply {
 /**
  * Requests an explanation from the servers of the inquiry's datacenter. If they do not answer,
  * explains instead why that datacenter cannot be reached.
+ *
+ * @returns the refusal of another datacenter if a lookup can still tell something about the name.
  */
 async function askServers(
   { context, name, datacenter }: Inquiry,
   request: ApiRequest,
-): Promise<Reply> {
+  dnsName: string | undefined,
+): Promise<Reply | RequestError> {
   if (datacenter === context.config.datacenter) return await askOrLook(context, request, name);
   const ask = askOrLook(context, request, datacenter);
   // Its result is not needed if the other datacenter answers.
   ask.catch(() => undefined);
   try {
-    const { options } = request;
+    const options = { ...request.options, namedDatacenter: request.ownToken && datacenter };
     const explanation = await answerWithin(SERVERS_TIMEOUT_MS, context.clock, (signal) =>
       context.requester.serve(explainName, { name }, { ...options, datacenter, signal }),
     );
     return { explanation, isAnswer: true };
   } catch (error) {
+    const isForeign =
+      hasReason(error, 'UNKNOWN_TOKEN', 'BLOCKED', 'TENANT') ||
+      (dnsName !== undefined && hasReason(error, 'DENIED'));
+    // The answer of the own servers shows that the caller has the right to explanations.
+    const mayAsk = (): Promise<boolean> =>
+      ask.then(
+        ({ isAnswer }) => isAnswer,
+        () => false,
+      );
+    if (isForeign && name !== datacenter && (await mayAsk())) return error as RequestError;
     if (isRefusal(error)) throw error;
     return reasonFor(error, (await ask).explanation);
   }

@@ -5,6 +5,7 @@ import { HttpError } from '../../../kit/http/http-error.js';
 import { type ReadersOf, record, text } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasReason } from '../../../request/request-error.js';
+import { isLeftOut } from '../../../request/tenants.js';
 import { catalogDatacenters } from '../../data/catalog/endpoints.js';
 import type { RouteContext } from '../../route-context.js';
 import {
@@ -62,11 +63,20 @@ async function operate(
   const relayFactor = relayFactorOf(request);
   const ask = async (datacenter: string, isWan: boolean): Promise<readonly KeyringResult[]> => {
     const question = { ...asked, isWan, relayFactor };
+    const isOverview = asked.operation === 'list' && datacenter !== request.datacenter;
     try {
-      return await requester.serve(keyringOperate, question, { ...options, datacenter });
+      return await requester.serve(keyringOperate, question, {
+        ...options,
+        datacenter,
+        isOverview,
+      });
     } catch (error) {
       if (datacenter === config.datacenter) throw error;
       if (hasReason(error, 'RUNS_CONSUL')) return [];
+      if (isLeftOut(error)) {
+        request.leaveOut(datacenter, error);
+        return [];
+      }
       // Record an unreachable datacenter as a failed pool, so that the final error can list it
       // together with the other failures.
       return [unreached(datacenter, isWan, error)];

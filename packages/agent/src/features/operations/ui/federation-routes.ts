@@ -11,6 +11,7 @@ import type { RouteContext } from '../../route-context.js';
 import { autopilotState } from '../autopilot/endpoints.js';
 import type { ExplainContext } from '../explain/agent/inquiry.js';
 import { spareCountOf } from '../explain/datacenter-verdict.js';
+import { verdictView } from '../explain/explanation.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { serviceJudge } from './agent/judge-services.js';
 import { uiServices } from './endpoints.js';
@@ -18,8 +19,8 @@ import { mapPart, part, partOptions } from './part-views.js';
 import { countedServiceView, globalDataView, groupVerdictView } from './views.js';
 
 /**
- * The routes that ask every datacenter at once, with the caller's token. A datacenter that is slow
- * or refuses the token spoils only its own part of the answer.
+ * The routes that ask every datacenter at once, with the caller's token. A datacenter that is slow,
+ * refuses the token or must not get it spoils only its own part of the answer.
  */
 export function federationRoutes(context: ExplainContext): readonly TypedRoute[] {
   return [
@@ -46,7 +47,7 @@ async function datacentersView(
   const options = partOptions(request, context.clock);
   return await Promise.all(
     [own, ...reached.map(({ datacenter }) => datacenter)].map((datacenter) =>
-      datacenterView(context, { ...options, datacenter }),
+      datacenterView(context, { ...options, datacenter, isOverview: datacenter !== own }),
     ),
   );
 }
@@ -62,11 +63,21 @@ async function datacenterView(
   ]);
   return {
     Datacenter: options.datacenter,
-    Verdict: groupVerdictView(leader, group),
+    Verdict: leader.LeftOut ? leftOutView(leader.Error) : groupVerdictView(leader, group),
     VoterCount: group.Value?.servers.filter(({ isVoter }) => isVoter).length ?? null,
     FailureTolerance: leader.Value ? (spareCountOf(group.Value ?? undefined) ?? null) : null,
     GlobalData: globalData,
   };
+}
+
+function leftOutView(detail: string): api.Verdict {
+  return verdictView({
+    kind: 'datacenter',
+    status: 'unknown',
+    title: 'Not asked',
+    detail,
+    steps: [],
+  });
 }
 
 /**
@@ -82,9 +93,10 @@ async function allServicesView(
   const options = { ...partOptions(request, clock), consistency: 'stale' } as const;
   const all = await Promise.all(
     datacenters.map(async (datacenter) => {
+      const there = { datacenter, isOverview: datacenter !== request.datacenter };
       const [found, judge] = await Promise.all([
-        part(requester.read(uiServices, {}, { ...options, datacenter })),
-        serviceJudge(context, { ...request.options, datacenter }),
+        part(requester.read(uiServices, {}, { ...options, ...there })),
+        serviceJudge(context, { ...request.options, ...there }),
       ]);
       const Services = mapPart(found, ({ value }) =>
         value.map((one) => countedServiceView(judge(one))),
@@ -92,7 +104,7 @@ async function allServicesView(
       return { Datacenter: datacenter, Services };
     }),
   );
-  if (all.every(({ Services }) => Services.Denied))
+  if (all.every(({ Services }) => Services.Denied || Services.LeftOut))
     throw new HttpError(403, all[0]?.Services.Error ?? '');
   return all;
 }

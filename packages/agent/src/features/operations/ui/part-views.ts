@@ -4,6 +4,7 @@ import { type Clock, timeoutSignal, toAbortSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { toHttpError } from '../../../kit/http/http-error.js';
 import type { RequestOptions } from '../../../request/requester.js';
+import { isLeftOut } from '../../../request/tenants.js';
 
 /**
  * The timeout for each part of an answer. A slower part is reported as missing, because the page
@@ -21,6 +22,7 @@ export async function part<Value>(reading: Promise<Value>): Promise<Part<Value>>
   try {
     return { Value: await reading, Error: '', Denied: false };
   } catch (error) {
+    if (isLeftOut(error)) return { Value: null, Error: error.detail, Denied: false, LeftOut: true };
     const { status = 500, text = 'no answer' } = toHttpError(error) ?? {};
     return { Value: null, Error: text, Denied: status === 403 };
   }

@@ -3,6 +3,7 @@ import { answerWithin } from '../../../../cluster/promises.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import type { Consistency, ReadOptions, Requester } from '../../../../request/requester.js';
 import { residencyOf } from '../../../../request/residency.js';
+import { isTenant } from '../../../../request/tenants.js';
 import type { State } from '../../../../store/state.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
 import type { ServiceHealth } from '../../catalog/service-health.js';
@@ -130,7 +131,9 @@ export class QueryRunner {
     const isOpen = (other: string): boolean =>
       (neighbour === undefined || mayLearn(neighbour, other)) &&
       !residency?.forbidsFailover(query.service.service, other);
-    const order = failoverOrder(failover, { own, known: known.filter(isOpen) }).filter(isOpen);
+    const others = known.filter((other) => other !== own && isOpen(other));
+    const nearest = others.filter((other) => !isTenant(this.#options.state(), other));
+    const order = failoverOrder(failover, { others, nearest });
     let linkFailure: unknown;
     const anywhere = { ...wanted, near: '', nearAddress: '', ownNode: '' };
     for (const [at, datacenter] of order.entries()) {
@@ -195,13 +198,14 @@ function instancesRequestOf(
 /**
  * The datacenters in which a query continues if this one has no matching instances: first the
  * nearest, then those that the query names. Duplicates and unknown datacenters are left out.
+ *
+ * @param nearest - those of `others` that may be chosen for their nearness, which tenants may not.
  */
 function failoverOrder(
   { nearestCount, datacenters, targets }: QueryFailover,
-  { own, known }: { readonly own: string; readonly known: readonly string[] },
+  { others, nearest }: { readonly others: readonly string[]; readonly nearest: readonly string[] },
 ): readonly string[] {
-  const others = known.filter((datacenter) => datacenter !== own);
   const named = [...datacenters, ...targets].map((name) => name.toLowerCase());
-  const wanted = [...others.slice(0, nearestCount), ...named];
+  const wanted = [...nearest.slice(0, nearestCount), ...named];
   return [...new Set(wanted)].filter((datacenter) => others.includes(datacenter));
 }

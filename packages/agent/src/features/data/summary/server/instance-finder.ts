@@ -5,6 +5,7 @@ import { linkedDatacenters } from '../../../../config/consul-link-settings.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { residencyOf } from '../../../../request/residency.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
+import { isTenant } from '../../../../request/tenants.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
@@ -200,6 +201,8 @@ export class InstanceFinder {
     const { datacenter } = known;
     const { use, holder, context } = this.#options.server;
     if (!use(reachServer).mayLearn(neighbour, datacenter)) return [];
+    // The summary may be from the time before the datacenter became a tenant.
+    if (isTenant(holder.state, datacenter)) return [];
     const residency = residencyOf(holder.state, context.config.datacenter);
     if (residency?.forbidsFailover(lookup.service, datacenter)) return [];
     const summary = serviceSummaryCodec.decode(known.body ?? NOTHING);

@@ -2,6 +2,7 @@ import { answerWithin } from '../../../../cluster/promises.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { Requester } from '../../../../request/requester.js';
+import { isTenant } from '../../../../request/tenants.js';
 import { proveMember } from '../../../global/federation/server/member-proof.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
 import { statusSummary } from '../endpoints.js';
@@ -39,7 +40,7 @@ export class SummaryFetcher {
     });
   }
 
-  /** The other datacenters, nearest first. */
+  /** The other datacenters, nearest first. Tenants are not asked, so they enter no global name. */
   get others(): readonly string[] {
     return this.#others;
   }
@@ -58,7 +59,10 @@ export class SummaryFetcher {
     // Keep the previous list of datacenters if a busy server refuses the request. The list rarely
     // changes.
     const listed = await this.#requester?.serve(catalogDatacenters, {}).catch(() => undefined);
-    if (listed !== undefined) this.#others = listed.filter((datacenter) => datacenter !== own);
+    const { state } = this.#server.holder;
+    this.#others = (listed ?? this.#others).filter(
+      (name) => name !== own && !isTenant(state, name),
+    );
     this.#step({ type: 'look', datacenters: this.#others });
   }
 

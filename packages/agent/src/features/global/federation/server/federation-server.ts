@@ -1,6 +1,7 @@
 import type { ElectionPart } from '@konsul/replicator';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { isTenant, tenantCannotFederate } from '../../../../request/tenants.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { aclReplication } from '../acl-replication.js';
 import {
@@ -45,6 +46,7 @@ export function federationServer(server: ServerParts): FederationModule {
     ...server,
     wideMembers: () => widePools().flatMap((pool) => pool.members()),
     reached: () => use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
+    isTenant: (datacenter) => isTenant(server.holder.state, datacenter),
     startsExecuting: () =>
       context.config.globalData.primaryExecutes !== 'off' &&
       server.formatBlocker(REQUEST_FORMAT) === undefined,
@@ -59,7 +61,14 @@ export function federationServer(server: ServerParts): FederationModule {
   const setting = followExecutionSetting(server, federation);
   let afterCall = (_from: string): void => {};
   const switchChecks: ((to: string) => Promise<void>)[] = [];
+  const refuseTenant = (datacenter: string): void => {
+    if (isTenant(server.holder.state, datacenter)) {
+      throw tenantCannotFederate(datacenter, context.config.datacenter);
+    }
+  };
   const act: Federation['act'] = async (request, token) => {
+    // A tenant that another member has let in can still be removed.
+    if (request.action !== 'remove') refuseTenant(request.datacenter);
     for (const check of request.action === 'switch' ? switchChecks : []) {
       await check(request.datacenter);
     }
@@ -80,6 +89,7 @@ export function federationServer(server: ServerParts): FederationModule {
       bind(federationExecute, (call, { token }) => federation.requests.take(call, token)),
       bind(federationStatus, () => federation.lastKnown(group.contact.agoMs)),
       bind(federationPreview, (datacenter, { neighbour }) => {
+        if (neighbour === undefined) refuseTenant(datacenter);
         // The preview reveals keys of the other datacenter. With access control, the endpoint
         // already demands `acl:write`, so nothing more is checked here. Without access control, a
         // caller from a third datacenter gets the preview only if the caller's datacenter can reach
@@ -102,7 +112,10 @@ export function federationServer(server: ServerParts): FederationModule {
         if (isDurable === true) onDurable?.();
         return fates;
       }),
-      bind(federationTrial, (request) => federation.tryOut(request)),
+      bind(federationTrial, (request) => {
+        if (request.action !== 'remove') refuseTenant(request.datacenter);
+        return federation.tryOut(request);
+      }),
     ],
     connect: (requester) => federation.connect(requester),
     begin: () => federation.begin(),

@@ -3,6 +3,7 @@ import { parseEndpoint, timeoutSignal } from '@konsul/runtime';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { hasReason } from '../../../../request/request-error.js';
+import { isTenant } from '../../../../request/tenants.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { aclReplication } from '../acl-replication.js';
 
@@ -55,14 +56,14 @@ export class MembershipInquiry {
 
   /** @param federated the datacenters that have shown their members. */
   answers(federated: readonly string[]): Answers {
-    const { context } = this.#server;
+    const { context, holder } = this.#server;
     const isAnswered = (name: string): boolean =>
       this.#unfederated.has(name) || federated.includes(name);
     const { present, left } = this.#inPools();
     this.#forgetDiallers((name) => isAnswered(name) || present.has(name) || left.has(name));
     const reached = this.#server.use(reachServer).reach.routes.map(({ datacenter }) => datacenter);
     const others = [...new Set([...present, ...reached, ...this.#dialledAtMs.keys()])]
-      .filter((name) => name !== context.config.datacenter)
+      .filter((name) => name !== context.config.datacenter && !isTenant(holder.state, name))
       .sort();
     const answered = others.filter(isAnswered);
     this.#hasFoundOther ||= answered.length > 0 || left.size > 0;

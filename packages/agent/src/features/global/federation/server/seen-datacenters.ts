@@ -7,6 +7,8 @@ export interface DatacenterSources {
   readonly wideMembers: () => readonly PoolMember[];
   /** Returns the datacenters that are currently reachable, directly or through relays. */
   readonly reached?: () => readonly string[];
+  /** Tenants are left out: they hold no global data, and never join. */
+  readonly isTenant?: (datacenter: string) => boolean;
 }
 
 /**
@@ -16,6 +18,7 @@ export interface DatacenterSources {
 export function seenDatacenters({
   wideMembers,
   reached,
+  isTenant,
 }: DatacenterSources): () => readonly string[] {
   const seen = new Set<string>();
   return () => {
@@ -23,6 +26,8 @@ export function seenDatacenters({
       const server = decodeServerTags(tags);
       if (server !== undefined) seen.add(server.datacenter);
     }
-    return [...new Set([...seen, ...(reached?.() ?? [])])].sort();
+    return [...new Set([...seen, ...(reached?.() ?? [])])]
+      .filter((name) => isTenant?.(name) !== true)
+      .sort();
   };
 }

@@ -2,13 +2,11 @@ import { REACH_METHOD } from '@konsul/federation-router';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
-import { membersOf } from '../../../../request/tenants.js';
-import { tableKey } from '../../../../store/byte-string.js';
+import { isTenant as isTenantIn, membersOf } from '../../../../request/tenants.js';
 import { readValues } from '../../../../store/read-table.js';
-import { treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { areaServer } from '../../areas/server/area-server.js';
-import { areaTable } from '../../areas/table.js';
+import { areaTable, areaWith } from '../../areas/table.js';
 import { reachList } from '../endpoints.js';
 import type { ReachedDatacenter } from '../messages.js';
 import { HopsGauge } from './hops-gauge.js';
@@ -38,20 +36,32 @@ export function reachServer({
   use,
 }: ServerParts): ReachModule {
   const { datacenter: own } = context.config;
+  const isTenant = (datacenter: string): boolean => isTenantIn(holder.state, datacenter);
   const mayRelay = (neighbour: string, datacenter: string): boolean => {
-    const area = treeOf(holder.state, areaTable, 'peer').get(tableKey(neighbour));
-    const { relayTo = [] } = area ?? {};
+    if (isTenant(neighbour) || isTenant(datacenter)) return false;
+    const { relayTo = [] } = areaWith(holder.state, neighbour) ?? {};
     return relayTo.includes('*') || relayTo.includes(datacenter);
   };
   const usesTls = dialsWithTls(context.config);
   const isJoining = (datacenter: string): boolean => use(areaServer).isJoining(datacenter);
-  const reach = new AgentReach({ context, router, connections, usesTls, mayRelay, isJoining });
-  const mayLearn = (neighbour: string | undefined, datacenter: string): boolean =>
-    neighbour === undefined ||
-    datacenter === own ||
-    areLinked(router, neighbour, datacenter) ||
-    mayRelay(neighbour, datacenter) ||
-    reach.isAdvertisedBy(neighbour, datacenter);
+  const reach = new AgentReach({
+    context,
+    router,
+    connections,
+    usesTls,
+    mayRelay,
+    isTenant,
+    isJoining,
+  });
+  const mayLearn = (neighbour: string | undefined, datacenter: string): boolean => {
+    if (neighbour === undefined || datacenter === own || datacenter === neighbour) return true;
+    if (isTenant(neighbour) || isTenant(datacenter)) return false;
+    return (
+      areLinked(router, neighbour, datacenter) ||
+      mayRelay(neighbour, datacenter) ||
+      reach.isAdvertisedBy(neighbour, datacenter)
+    );
+  };
   const list = (): readonly ReachedDatacenter[] => {
     const routes = new Map(reach.routes.map((best) => [best.datacenter, best]));
     return datacenters()
@@ -61,7 +71,8 @@ export function reachServer({
         const failures = reach.failuresOf(datacenter);
         const route = best?.path ?? [];
         const silenceMs = reach.silenceMsOf(route[0] ?? datacenter);
-        return { datacenter, route, rttMs: best?.costMs ?? 0, silenceMs, failures };
+        const reached = { datacenter, route, rttMs: best?.costMs ?? 0, silenceMs, failures };
+        return isTenant(datacenter) ? { ...reached, isTenant: true } : reached;
       });
   };
   const datacenters = (): readonly string[] => {
@@ -78,7 +89,8 @@ export function reachServer({
       bind(reachList, (_, { neighbour }) => {
         // The members of a federation know of each other, also where they may not call each other.
         const members = membersOf(holder.state);
-        const known = members.includes(neighbour ?? own) ? members : [];
+        const known =
+          members.includes(neighbour ?? own) && !isTenant(neighbour ?? own) ? members : [];
         return list().filter(
           ({ datacenter }) => known.includes(datacenter) || mayLearn(neighbour, datacenter),
         );

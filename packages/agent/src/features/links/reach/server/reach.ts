@@ -6,6 +6,7 @@ import {
 } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
+import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import type { RelayRefusal } from '../../../../request/relay-rule.js';
 import type { Relay, Relays } from '../../../../request/relays.js';
@@ -21,6 +22,8 @@ export interface ReachParts {
   readonly usesTls: boolean;
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   readonly mayRelay: (neighbour: string, datacenter: string) => boolean;
+  /** Whether a datacenter is a tenant of this one. Default: none is. */
+  readonly isTenant?: (datacenter: string) => boolean;
   /** Whether this server is about to join an area with a datacenter. Default: never. */
   readonly isJoining?: (datacenter: string) => boolean;
 }
@@ -41,6 +44,7 @@ export class AgentReach implements Relays {
       router: parts.router,
       pool: parts.connections,
       mayRelay: parts.mayRelay,
+      isDirectOnly: parts.isTenant ?? (() => false),
       useTls: parts.usesTls,
       isRefusal: isCertificateRefused,
       clock,
@@ -119,6 +123,11 @@ export class AgentReach implements Relays {
   /** All known routes to a datacenter, the best first. */
   pathsTo(datacenter: string): readonly (readonly string[])[] {
     return this.#reach.routesTo(datacenter).map(({ path }) => path);
+  }
+
+  isInWanPool(datacenter: string): boolean {
+    const places = this.#parts.router.datacenters();
+    return places.some((one) => one.datacenter === datacenter && one.areaId === WAN_AREA_ID);
   }
 
   /** Whether a neighbour said that it reaches the datacenter. */

@@ -7,6 +7,7 @@ import type { SentCause } from '../messages.js';
 import { withoutDns, withoutWay } from '../service-verdict.js';
 import { countOf, type Verdict } from '../verdict.js';
 import { deniedDnsText, NO_DNS_NAME } from './dns-obstacle.js';
+import { foreignTokenHint } from './foreign-lookup.js';
 import { type DnsTrial, type FoundInstance, gather, type Inquiry } from './inquiry.js';
 import { lookupCause } from './lookup-causes.js';
 
@@ -130,16 +131,19 @@ function undialled(instances: readonly FoundInstance[], otherPort: string | unde
 }
 
 function dnsCause(
-  { context: { config, local }, name, datacenter }: Inquiry,
+  inquiry: Inquiry,
   host: string,
   { seen, served }: Trials,
   isElsewhere: boolean,
 ): SentCause | undefined {
+  const { context, name, datacenter } = inquiry;
+  const { config, local } = context;
   const [seenCount, servedCount] = [seen.instances.length, served.instances.length];
   if (servedCount < seenCount && config.acl.isEnabled === true) {
-    const setting = local.dns.tokenName();
+    const setting = local.dns.tokenName(datacenter);
     const result = served.failure ?? `it finds ${servedCount} of ${countOf(seenCount, 'instance')}`;
-    return lookupCause('dns-denied', host, `DNS on ${config.nodeName} uses ${setting}: ${result}`);
+    const evidence = `DNS on ${config.nodeName} uses ${setting}: ${result}`;
+    return lookupCause('dns-denied', host, evidence, ...foreignTokenHint(inquiry));
   }
   if (servedCount > 0) return undefined;
   if (seen.failure !== undefined) return lookupCause('dns-failing', host, seen.failure);

@@ -39,8 +39,10 @@ export interface ExplainingAgent {
     readonly isOn: boolean;
     /** The token that DNS uses. */
     token(): string;
-    /** The setting that gives DNS its token. */
-    tokenName(): string;
+    /** The setting that gives DNS its token for the names in a datacenter. */
+    tokenName(datacenter: string): string;
+    /** Whether DNS has a token that another datacenter has issued. */
+    hasTokenOf(datacenter: string): boolean;
     /** Looks a name up with a token; without one, with the token that DNS uses. */
     lookUp(name: string, token?: string): Promise<DnsTrial>;
   };
@@ -56,6 +58,8 @@ export interface Inquiry {
   readonly name: string;
   /** The datacenter that has it. */
   readonly datacenter: string;
+  /** The datacenter for which the caller has given the token; empty if it has named none. */
+  readonly namedDatacenter: string;
   readonly deadlineAtMs: number;
 }
 
@@ -63,14 +67,15 @@ const STEP_TIMEOUT_MS = 4000;
 
 /** Runs one step of an inquiry. If it fails or is late, the result says that `what` is unchecked. */
 export async function gather(
-  { context: { clock }, token, datacenter, deadlineAtMs }: Inquiry,
+  { context: { clock }, token, datacenter, namedDatacenter, deadlineAtMs }: Inquiry,
   what: string,
   step: (options: RequestOptions) => Promise<Evidence>,
 ): Promise<Evidence> {
+  const isOverview = datacenter !== namedDatacenter;
   const leftMs = Math.max(0, Math.round(deadlineAtMs - clock.nowMs()));
   try {
     return await answerWithin(Math.min(STEP_TIMEOUT_MS, leftMs), clock, (signal) =>
-      step({ token, datacenter, signal }),
+      step({ token, datacenter, namedDatacenter, isOverview, signal }),
     );
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;

@@ -18,6 +18,14 @@ export const lookupCauses = {
     text: 'has instances that the token of DNS may not read',
     cure: "Create a token for DNS (konsul acl token create -templated-policy=builtin/dns), set it as acl.tokens.dns in the agent's configuration, and load that (konsul reload). If nobody uses DNS, set ports.dns to -1 and restart the agent.",
   },
+  'dns-token-missing': {
+    text: 'gives no address, and DNS has no token of the datacenter that it asks',
+    cure: "Get a token from the operator of that datacenter that may read the service and its nodes. Set it under the datacenter's name in acl.tokens.dns_by_datacenter, and load that (konsul reload).",
+  },
+  'dns-foreign-empty': {
+    text: 'gives no address with the token that DNS has for its datacenter',
+    cure: 'Ask the operator of that datacenter whether the service has a working instance, and whether the token exists and may read the service and its nodes.',
+  },
   'dns-empty': {
     text: 'gives no address, although the service has working instances',
     cure: 'Correct the name, or the setting, query or config entry that the evidence names.',

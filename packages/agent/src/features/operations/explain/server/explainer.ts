@@ -3,6 +3,7 @@ import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
+import { isLeftOut } from '../../../../request/tenants.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { summaryServer } from '../../../data/summary/server/summary-server.js';
@@ -35,16 +36,26 @@ import { inquireService } from './service-inquiry.js';
 const FAR_TIMEOUT_MS = 4000;
 const GROUP_TIMEOUT_MS = 2500;
 
-/** Requests autopilot's report with the caller's token. Returns undefined if it is not given. */
+/** Autopilot's report, if it was given, and a note if the caller's token must not go there. */
+interface GroupReading {
+  readonly group?: RaftGroup;
+  readonly unchecked?: readonly string[];
+}
+
+/** Requests autopilot's report with the caller's token. */
 function readGroup(
   { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
   datacenter: string,
   token: string,
-): Promise<RaftGroup | undefined> {
+): Promise<GroupReading> {
   const signal = timeoutSignal(context.clock, GROUP_TIMEOUT_MS);
   return requester()
-    .serve(autopilotState, {}, { datacenter, token, signal })
-    .catch(() => undefined);
+    .serve(autopilotState, {}, { datacenter, token, signal, isOverview: true })
+    .then(
+      (group) => ({ group }),
+      (error: unknown) =>
+        isLeftOut(error) ? { unchecked: [`the health of its servers (${error.detail})`] } : {},
+    );
 }
 
 /** Requests the status of a datacenter that is reached only through relaying datacenters. */
@@ -63,6 +74,10 @@ async function probeRelayed(
       (error: unknown): ServerFinding => ({ ...server, failure: linkFailure(error) }),
     );
   return { datacenter, servers: [finding], joins: [], isRelayed: true };
+}
+
+function withGroup(findings: DatacenterFindings, { group, unchecked }: GroupReading): Diagnosis {
+  return { ...explainDatacenter(findings, group), ...(unchecked && { unchecked }) };
 }
 
 function withSentences(diagnosis: Diagnosis, sentences: readonly string[]): Diagnosis {
@@ -241,19 +256,16 @@ export class Explainer {
     joinTargets: readonly JoinTarget[],
     { may, token }: RequestCaller,
   ): Promise<Diagnosis> {
-    const group = readGroup(this.#server, datacenter, token);
+    const reading = readGroup(this.#server, datacenter, token);
     const route = this.#server
       .use(reachServer)
       .reach.routes.find((one) => one.datacenter === datacenter);
     if (route !== undefined && route.path.length > 1)
-      return explainDatacenter(
-        await probeRelayed(this.#server, datacenter, route.path),
-        await group,
-      );
+      return withGroup(await probeRelayed(this.#server, datacenter, route.path), await reading);
     const looked = await this.#prober.lookAt(datacenter, joinTargets);
     const findings = { ...looked, servers: looked.servers.map((one) => this.#withWords(one)) };
     const isAnswering = looked.servers.some(({ condition }) => condition !== undefined);
-    const diagnosis = explainDatacenter(findings, isAnswering ? await group : undefined);
+    const diagnosis = withGroup(findings, isAnswering ? await reading : {});
     const { context, holder } = this.#server;
     if (datacenter === context.config.datacenter && context.config.wanGateways.length > 0) {
       const causes = [...diagnosis.causes, ...ownGatewayCauses(holder.state, datacenter, may)];

@@ -27,7 +27,7 @@ export async function askAboutFailover(
   const ask = async (names: readonly string[]): Promise<readonly api.FederationStatus[]> => {
     const asking = names.map((datacenter) =>
       requester()
-        .serve(federationStatus, {}, { datacenter, token, signal })
+        .serve(federationStatus, {}, { datacenter, token, signal, isOverview: true })
         .then(federationView, () => []),
     );
     return (await Promise.all(asking)).flat();

@@ -1,6 +1,7 @@
 import { timeoutSignal } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
+import { isTenant } from '../../../../request/tenants.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { roleOf } from '../../../global/federation/table.js';
@@ -47,7 +48,8 @@ export class RelayInquiry {
   /** Finds out why no neighbour offers a route to a datacenter. */
   async ask({ datacenter, asked }: RelayRequest, asker: RequestCaller): Promise<RelayOutcome> {
     const { context, requester, use } = this.#server;
-    const peers = this.#areas().map(({ peerDatacenter }) => peerDatacenter);
+    // No route leads through a tenant, and the question names other datacenters.
+    const peers = this.#areas().flatMap((area) => (area.isTenant ? [] : area.peerDatacenter));
     const neighbours = peers.filter((peer) => !asked.includes(peer));
     const request = { datacenter, asked: [...asked, context.config.datacenter, ...neighbours] };
     const reached = use(reachServer).reach.routes.map((route) => route.datacenter);
@@ -65,7 +67,7 @@ export class RelayInquiry {
       }
       const signal = timeoutSignal(context.clock, NEIGHBOUR_TIMEOUT_MS);
       try {
-        const options = { datacenter: neighbour, token: asker.token, signal };
+        const options = { datacenter: neighbour, token: asker.token, signal, isOverview: true };
         const { kinds, causes } = await requester().serve(explainRelay, request, options);
         isConfirmed ||= kinds.includes('datacenter');
         // If this neighbour is hidden from the caller, leave out its refusal to relay, which would
@@ -111,6 +113,7 @@ export class RelayInquiry {
     const mistyped = relayTo.filter((name) => !known.includes(name));
     const members = roleOf(holder.state).record?.members ?? [];
     const areMembers = members.includes(neighbour) && members.includes(datacenter);
+    if (isTenant(holder.state, neighbour) || isTenant(holder.state, datacenter)) return [];
     if (!known.includes(datacenter) || (!areMembers && mistyped.length === 0)) return [];
     const setting = relayTo.length === 0 ? 'no -relay-to' : `-relay-to=${relayTo.join(',')}`;
     const evidence = [

@@ -1,6 +1,7 @@
 import { isSerfError, type KeyOptions, type KeyResult, type Serf } from '@konsul/serf';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { isTenant } from '../../../../request/tenants.js';
 import { type KeyringRequest, type KeyringResult, keyringOperate } from '../endpoints.js';
 import { readGivenKey } from './given-key.js';
 
@@ -89,7 +90,16 @@ function failureOf({ errorCount, responseCount, memberCount }: KeyResult): strin
 }
 
 /** Lists and changes the keys of all gossip pools that this server reaches. */
-export function keyringServer({ context, lan, segments, wan }: ServerParts): ServerModule {
+export function keyringServer({ context, holder, lan, segments, wan }: ServerParts): ServerModule {
   const pools = { datacenter: context.config.datacenter, lan, segments, wan };
-  return { answers: [bind(keyringOperate, (request) => operateKeyring(pools, request))] };
+  const answer = (request: KeyringRequest): Promise<readonly KeyringResult[]> => {
+    // Gossip would hand the key to every member of the pool. The LAN pools get the same key, so they
+    // refuse it, too.
+    const inPool = request.operation === 'list' || wan === undefined ? [] : datacentersIn(wan);
+    const tenant = inPool.find((name) => isTenant(holder.state, name));
+    if (tenant === undefined) return operateKeyring(pools, request);
+    const text = `the tenant "${tenant}" is in the WAN pool, whose gossip would give it the key; take its servers out of that pool first`;
+    throw new RequestError('INVALID', text);
+  };
+  return { answers: [bind(keyringOperate, answer)] };
 }

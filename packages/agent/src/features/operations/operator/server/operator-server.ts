@@ -3,6 +3,7 @@ import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { residencyOf } from '../../../../request/residency.js';
+import { isTenant } from '../../../../request/tenants.js';
 import { autopilotServer } from '../../autopilot/server/autopilot-server.js';
 import {
   operatorRaftConfiguration,
@@ -108,5 +109,8 @@ async function refusedAsError(change: Promise<unknown>): Promise<void> {
 function detourServers({ router, holder, context }: ServerParts): readonly FarServer[] {
   const own = context.config.datacenter;
   const residency = residencyOf(holder.state, own);
-  return farServers(router, own).filter(({ datacenter }) => !residency?.isOutside(datacenter));
+  return farServers(router, own).filter(
+    // A client would send its tokens to a tenant unchecked.
+    ({ datacenter }) => !residency?.isOutside(datacenter) && !isTenant(holder.state, datacenter),
+  );
 }

@@ -1,0 +1,154 @@
+import { Buffer } from 'node:buffer';
+import type { FederationRouter } from '@konsul/federation-router';
+import type { State } from '../store/state.js';
+import type { Authorizer } from './authorizer.js';
+import type { Answer, Call } from './call.js';
+import type { Relays } from './relays.js';
+import { RequestError } from './request-error.js';
+import {
+  type AreaTrust,
+  areaWithHook,
+  isTenant,
+  membersOf,
+  tenantCannotFederate,
+} from './tenants.js';
+
+export interface ExitRuleOptions {
+  readonly datacenter: string;
+  readonly state: () => State;
+  readonly authorizer: Authorizer;
+  readonly router: Pick<FederationRouter, 'datacenters'>;
+  readonly relays?: Relays | undefined;
+  /** Whether the state has every write that was acknowledged so far. */
+  readonly isCurrent: () => Promise<boolean>;
+}
+
+type Send = (call: Call) => Promise<Answer>;
+
+/** The one endpoint besides the reads that looks names up, and carries nothing else. */
+const QUERY_ENDPOINT = 'PreparedQuery.Execute';
+/** Its requests hold gossip keys, and go to all datacenters, whichever the caller has named. */
+const KEYRING_ENDPOINT = 'Keyring.Operate';
+
+/**
+ * Decides whether a call leaves this datacenter, and with which token. Every call that a server
+ * passes to another datacenter of Konsul goes through {@link ExitRule.send}.
+ */
+export class ExitRule {
+  readonly #options: ExitRuleOptions;
+
+  constructor(options: ExitRuleOptions) {
+    this.#options = options;
+  }
+
+  /** Passes a call to `send` in the form in which it may leave. Rejects if it must stay. */
+  send(call: Call, send: Send): Promise<Answer> {
+    const { state, authorizer } = this.#options;
+    const { datacenter, token } = call.options;
+    if (isTenant(state(), datacenter)) return this.#toTenant(call, send);
+    const gap = isGuardedOverview(call) ? this.#overviewGap(datacenter) : undefined;
+    if (gap !== undefined) {
+      return Promise.reject(new RequestError('INVALID', gap, { reason: 'LEFT_OUT' }));
+    }
+    return send(call.with({ token: authorizer.tokenAbroad?.(token) ?? token, node: '' }));
+  }
+
+  /** Says why an overview must not take its token through a relay, which would see it. */
+  relayRefusal(call: Call, relay: string): string | undefined {
+    const { datacenter } = call.options;
+    if (relay === datacenter || !isGuardedOverview(call)) return undefined;
+    const path = this.#pathsTo(datacenter).find(([first]) => first === relay);
+    return path && this.#gapOf(path);
+  }
+
+  /**
+   * A tenant gets lookups without a token, and the requests whose caller has named it and has given
+   * a token that is worth nothing here. Everything else stays, also an endpoint that is added later.
+   */
+  async #toTenant(call: Call, send: Send): Promise<Answer> {
+    const { endpoint, options } = call;
+    const { datacenter, token, isNamed, isOverview } = options;
+    const { datacenter: own, authorizer, isCurrent } = this.#options;
+    const fact = `"${datacenter}" is a tenant of "${own}"`;
+    if (isOverview === true || endpoint.name === KEYRING_ENDPOINT) {
+      const text = `${fact}, so it is left out; ask it by name, with a token of the tenant`;
+      throw new RequestError('INVALID', text, { reason: 'TENANT' });
+    }
+    const advice = `${fact}, and gets none of its tokens; a token of the tenant is needed`;
+    const refusal = (): RequestError =>
+      endpoint.name.startsWith('Federation.')
+        ? tenantCannotFederate(
+            datacenter,
+            own,
+            `; to ask it for its state, a token of the tenant is needed`,
+          )
+        : new RequestError('DENIED', `Permission denied: ${advice}`, { reason: 'TENANT' });
+    if (isNamed === true) {
+      // A follower that lags would take a new token of this datacenter for one of the tenant.
+      if (token !== '' && !(await isCurrent())) {
+        throw new RequestError(
+          'NOT_READY',
+          `this server cannot tell yet whose token it is, and ${fact}`,
+        );
+      }
+      if (token !== '' && authorizer.mayBeOwn?.(token) === true) throw refusal();
+      return await send(call.with({ node: '' }));
+    }
+    const isLookup = endpoint.kind === 'read' || endpoint.name === QUERY_ENDPOINT;
+    if (!isLookup || (token !== '' && Buffer.from(call.body).includes(token))) throw refusal();
+    try {
+      return await send(call.with({ token: '', node: '' }));
+    } catch (error) {
+      if (token === '' || !(error instanceof RequestError) || error.code !== 'DENIED') throw error;
+      throw error.withDetail(`${error.detail}; ${advice}`);
+    }
+  }
+
+  #overviewGap(datacenter: string): string | undefined {
+    const isLinked =
+      this.#options.router.datacenters().some((one) => one.datacenter === datacenter) ||
+      this.#areaWith(datacenter);
+    // A call tries a direct link first, whichever route is the best.
+    const gaps = (isLinked ? [[datacenter]] : this.#pathsTo(datacenter)).map((path) =>
+      this.#gapOf(path),
+    );
+    return gaps.includes(undefined) ? undefined : gaps[0];
+  }
+
+  /** Says why an overview does not send its token along a path, which ends with its target. */
+  #gapOf(path: readonly string[]): string | undefined {
+    const [first = ''] = path;
+    const area = this.#areaWith(first);
+    if (area?.hasTokenInOverviews === true) return undefined;
+    const members = membersOf(this.#options.state());
+    const isInWanPool = this.#options.relays?.isInWanPool?.(first) === true;
+    const outsider = [...path]
+      .reverse()
+      .find((name) => !members.includes(name) && !(name === first && isInWanPool));
+    if (outsider === undefined) return undefined;
+    const target = path.at(-1);
+    const subject = outsider === target ? 'it' : `its relay "${outsider}"`;
+    const cure =
+      area === undefined
+        ? 'ask it by name'
+        : `to include it: konsul operator area update -peer-datacenter=${first} -token-in-overviews`;
+    return `"${target}" is left out: ${subject} is outside the federation, so overviews send it no token; ${cure}`;
+  }
+
+  #areaWith(datacenter: string): AreaTrust | undefined {
+    const state = this.#options.state();
+    return state.hooks.only(areaWithHook)?.(state, datacenter);
+  }
+
+  #pathsTo(datacenter: string): readonly (readonly string[])[] {
+    return this.#options.relays?.pathsTo?.(datacenter) ?? [];
+  }
+}
+
+/**
+ * An overview without a token has nothing to lose. One that is relayed was judged where it began,
+ * since only that datacenter knows its own federation.
+ */
+function isGuardedOverview({ options: { isOverview, token, route = [] } }: Call): boolean {
+  return isOverview === true && token !== '' && route.length === 0;
+}

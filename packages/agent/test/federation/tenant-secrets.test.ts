@@ -1,0 +1,315 @@
+// Tests what a hub sends to its tenants and to other datacenters outside of its federation.
+import { Resolver } from 'node:dns/promises';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
+import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
+import { Caller, type MadeToken } from './global-pair.js';
+import {
+  createRoot,
+  konsul,
+  link,
+  routesOf,
+  type Site,
+  spyOnTls,
+  startClient,
+  startSite,
+} from './tenant-hub.js';
+
+stopAgentsAfterEach();
+
+const TIMEOUT_MS = 120_000;
+const NEW_KEY = Buffer.alloc(32, 'k').toString('base64');
+const READ_ALL = 'node_prefix "" { policy = "read" }\nservice_prefix "" { policy = "read" }';
+
+function lookUp(agent: TestAgent, name: string): Promise<readonly string[] | string> {
+  const resolver = new Resolver({ tries: 1, timeout: 10_000 });
+  resolver.setServers([agent.at('dns')]);
+  return resolver.resolve4(name).catch(({ code }) => code);
+}
+
+async function register({ caller }: Site, Service: string, Address: string): Promise<void> {
+  await caller.ok('PUT catalog/register', {
+    Node: `${Service}-node`,
+    Address,
+    Service: { Service },
+  });
+}
+
+/** Lets callers without a token read the catalogue, as a tenant would that wants to be believed. */
+async function openCatalogue({ caller }: Site): Promise<void> {
+  await caller.ok('PUT acl/policy', { Name: 'open', Rules: READ_ALL });
+  await caller.ok('PUT acl/token/00000000-0000-0000-0000-000000000002', {
+    Policies: [{ Name: 'open' }],
+  });
+}
+
+test('a tenant gets no secret of the hub, and no word of the others', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const heardBy = spyOnTls();
+  const root = await createRoot();
+  const [hub, acme, other, partner] = await Promise.all([
+    startSite(root, 'hub', 'primary_datacenter = "hub"'),
+    startSite(root, 'acme'),
+    startSite(root, 'other-tenant'),
+    startSite(root, 'partner'),
+  ]);
+  await Promise.all([
+    link(hub, acme, '-tenant', '-relay-to=*'),
+    link(hub, other, '-tenant'),
+    link(hub, partner, '-relay-to=*'),
+    openCatalogue(acme),
+    register(acme, 'vault', '10.6.6.6'),
+  ]);
+  await eventually(() => hub.caller.ok('PUT operator/federation/found'));
+  const byDefault = await hub.caller.tokenWith('default', READ_ALL);
+  const ofQuery = await hub.caller.tokenWith('query', READ_ALL);
+  const client = await startClient(hub, `default = "${byDefault.SecretID}"`);
+  for (const [Name, Failover] of [
+    ['nearest', { NearestN: 5 }],
+    ['listed', { Datacenters: ['acme'] }],
+  ] as const) {
+    const query = { Name, Token: ofQuery.SecretID, Service: { Service: 'vault', Failover } };
+    await hub.caller.ok('POST query', query);
+  }
+  const Failover = { '*': { Datacenters: ['acme'] } };
+  await hub.caller.ok('PUT config', { Kind: 'service-resolver', Name: 'db', Failover });
+
+  for (const agent of [hub.server, client]) {
+    const operator = new Caller(agent, hub.token);
+    const run = (line: string, token = hub.token) => konsul(agent, token, line);
+    for (const line of [
+      'GET kv/a?dc=acme',
+      'PUT kv/a?dc=acme',
+      'GET acl/token/self?dc=acme',
+      'GET snapshot?dc=acme',
+      'PUT event/fire/deploy?dc=acme',
+      'GET health/service/vault?dc=acme&cached',
+      'GET operator/federation?dc=acme',
+    ]) {
+      const text = expect.stringContaining('a token of the tenant is needed');
+      expect(await operator.ask(line), line).toMatchObject({ status: 403, text });
+    }
+    // The client agent lends its default token to these requests.
+    await new Caller(agent, '').ask('GET acl/token/self?dc=acme');
+    await new Caller(agent, '').ask('PUT kv/a?dc=acme');
+    expect(await new Caller(agent, '').ok('GET catalog/services?dc=acme')).toHaveProperty('vault');
+    await new Caller(agent, acme.token).ok('PUT kv/a?dc=acme', 'by its own token');
+    await new Caller(agent, acme.token).ok('GET health/service/vault?dc=acme&cached');
+
+    const states = await operator.ok<{ Datacenter: string }[]>('GET internal/ui/datacenters');
+    expect(states.find(({ Datacenter }) => Datacenter === 'acme')).toMatchObject({
+      Verdict: { Status: 'unknown', Detail: expect.stringContaining('is a tenant') },
+    });
+    expect(await operator.ok('GET internal/ui/all-services')).toContainEqual({
+      Datacenter: 'acme',
+      Services: expect.objectContaining({ Value: null, Denied: false, LeftOut: true }),
+    });
+    expect(await operator.ok('GET operator/reach')).toContainEqual(
+      expect.objectContaining({ Datacenter: 'acme', Tenant: true }),
+    );
+    expect((await run('datacenter list')).stdout).toMatch(/^acme +tenant +left-out/m);
+    expect((await run('cluster status -all-datacenters')).stdout).toMatch(
+      /^acme .* tenant, left out$/m,
+    );
+    expect(await run('cluster reconcile -yes')).toMatchObject({ code: 0 });
+    expect(await run('keyring -list')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('no key from here: acme, other-tenant.'),
+    });
+    await run(`keyring -install=${NEW_KEY}`);
+    await run(`keyring -install=${NEW_KEY}`, acme.token);
+    await operator.ok('GET operator/usage?global');
+    expect((await run('explain acme')).stdout).toContain('is a tenant');
+    for (const name of ['nowhere', 'vault', 'vault.service.acme.consul'])
+      await run(`explain ${name}`);
+    // The hub does not know this token, and it is still not meant for acme.
+    await run('datacenter list', other.token);
+    await new Caller(agent, other.token).ask('GET query/listed/execute');
+    for (const flags of ['-primary=acme', '-primary=hub -secondary=acme']) {
+      expect((await run(`datacenter federate -yes ${flags}`)).stderr).toContain(
+        'joins no federation',
+      );
+    }
+    expect((await operator.ask('PUT operator/federation/join?name=acme')).text).toContain(
+      'joins no federation',
+    );
+
+    expect(await lookUp(agent, 'vault.service.acme.consul')).toEqual(['10.6.6.6']);
+    expect(await lookUp(agent, 'listed.query.consul')).toEqual(['10.6.6.6']);
+    for (const name of ['nearest.query', 'vault.service.global', 'db.service']) {
+      expect(await lookUp(agent, `${name}.consul`), name).toBe('ENOTFOUND');
+    }
+    expect(await operator.ok('GET catalog/services?dc=*')).not.toHaveProperty('vault');
+  }
+
+  // The tenant offers a route, which the hub does not take, and nobody learns of a tenant.
+  const behind = await startSite(root, 'behind');
+  await link(acme, behind, '-relay-to=*');
+  await eventually(async () => expect(await routesOf(behind)).toHaveProperty('hub'));
+  expect(Object.keys(await routesOf(hub)).sort()).toEqual(['acme', 'other-tenant', 'partner']);
+  expect(await routesOf(partner)).toEqual({ hub: ['hub'] });
+  expect(await routesOf(other)).toEqual({ hub: ['hub'] });
+  expect(await new Caller(partner.server, '').ok('GET catalog/datacenters?dc=hub')).toEqual([
+    'hub',
+    'partner',
+  ]);
+
+  const heard = heardBy('acme');
+  expect(heard).toContain(acme.token);
+  const { gossip_key, wan_gossip_key, dns_token, server_token } = hub.file;
+  const tokens = [
+    hub.token,
+    other.token,
+    dns_token,
+    server_token,
+    byDefault.SecretID,
+    ofQuery.SecretID,
+  ];
+  const hidden = [
+    ...tokens,
+    gossip_key,
+    wan_gossip_key,
+    NEW_KEY,
+    'other-tenant',
+    'partner',
+    'Federation.',
+  ];
+  expect(hidden.filter((text) => heard.includes(text ?? ''))).toEqual([]);
+});
+
+test('overviews keep the token from a datacenter outside the federation', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const heardBy = spyOnTls();
+  const root = await createRoot();
+  const [home, near, far] = await Promise.all([
+    startSite(root, 'home'),
+    startSite(root, 'near'),
+    startSite(root, 'far'),
+  ]);
+  await Promise.all([link(near, home, '-relay-to=*'), link(near, far, '-relay-to=*')]);
+  await eventually(async () => expect(await routesOf(home)).toHaveProperty('far', ['near', 'far']));
+  const client = await startClient(home);
+  const { SecretID } = await home.caller.ok<MadeToken>('PUT acl/token', {
+    Policies: [{ Name: 'global-management' }],
+  });
+  const run = (line: string) => konsul(client, SecretID, line);
+  const cure = 'operator area update -peer-datacenter=near -token-in-overviews';
+
+  const { stdout } = await run('datacenter list');
+  expect(stdout).toMatch(/^far +unknown +left-out/m);
+  expect(stdout).toContain(
+    `"far" is left out: it is outside the federation, so overviews send it no token; to include it: konsul ${cure}`,
+  );
+  expect(await run('cluster status -all-datacenters')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(cure),
+  });
+  expect(await run('keyring -list')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('the federation: far, near.'),
+  });
+  for (const name of ['near', 'far', 'nowhere'])
+    expect((await run(`explain ${name}`)).stdout).toContain(cure);
+  for (const path of ['internal/ui/datacenters', 'internal/ui/all-services']) {
+    expect((await new Caller(client, SecretID).ask(`GET ${path}`)).text).toContain(cure);
+  }
+  await new Caller(client, SecretID).ok('GET operator/usage?global');
+  expect(heardBy('near')).not.toContain(SecretID);
+
+  await run('kv get -datacenter=near a');
+  expect(heardBy('near')).toContain(SecretID);
+  expect(heardBy('far')).not.toContain(SecretID);
+  expect(await run(cure)).toMatchObject({ code: 0 });
+  expect((await run('datacenter list')).stdout).toMatch(/^far +unknown +refused/m);
+  expect(heardBy('far')).toContain(SecretID);
+});
+
+test('DNS of a tenant asks the hub with the token that the hub has issued', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const heardBy = spyOnTls();
+  const root = await createRoot();
+  const [hub, acme, partner] = await Promise.all([
+    startSite(root, 'hub'),
+    startSite(root, 'acme'),
+    startSite(root, 'partner'),
+  ]);
+  await Promise.all([
+    link(hub, acme, '-tenant'),
+    link(partner, acme),
+    register(hub, 'vault', '10.0.0.7'),
+  ]);
+  await hub.caller.ok('POST query', { Name: 'secrets', Service: { Service: 'vault' } });
+  await register(hub, 'alias', 'vault-node.node.hub.consul');
+  const { SecretID } = await hub.caller.tokenWith('acme', READ_ALL);
+  const explain = 'explain vault.service.hub.consul';
+
+  expect(await lookUp(acme.server, 'vault.service.hub.consul')).not.toEqual(['10.0.0.7']);
+  const missing = await konsul(acme.server, acme.token, explain);
+  expect(missing.stdout).toContain('dns-token-missing');
+  expect(missing.stdout).toContain('acl.tokens.dns_by_datacenter.hub');
+  expect((await konsul(acme.server, '', explain)).stderr).toContain('403');
+
+  const client = await startClient(acme, `dns_by_datacenter { Hub = "${SecretID}" }`);
+  for (const name of ['vault.service', 'vault-node.node', 'secrets.query', 'alias.service']) {
+    expect(await lookUp(client, `${name}.hub.consul`), name).toEqual(['10.0.0.7']);
+  }
+  expect(await konsul(client, acme.token, explain)).toMatchObject({ code: 0 });
+  await lookUp(client, 'vault.service.partner.consul');
+  expect(heardBy('partner')).toContain('vault');
+  expect(heardBy('partner')).not.toContain(SecretID);
+  expect(
+    JSON.stringify(await new Caller(client, acme.token).ok('GET agent/self')) + client.log(),
+  ).not.toContain(SecretID);
+});
+
+test('a tenant stays one in the WAN pool, and under updates of its area', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const heardBy = spyOnTls();
+  const root = await createRoot();
+  const [hub, acme] = await Promise.all([startSite(root, 'hub'), startSite(root, 'acme')]);
+  const run = (line: string) => konsul(hub.server, hub.token, line);
+  const area = '-peer-datacenter=acme';
+  expect((await run(`operator area create ${area} -tenant -relay-to=x`)).stderr).toContain(
+    'cannot have RelayTo',
+  );
+  expect((await run(`operator area create ${area} -tenant`)).stdout).toContain(
+    'with tenant "acme"',
+  );
+  expect((await run(`operator area update ${area} -token-in-overviews`)).stderr).toContain(
+    'cannot have TokenInOverviews',
+  );
+  expect((await run(`operator area update ${area} -relay-to=*`)).stderr).toContain(
+    'cannot have RelayTo',
+  );
+  expect((await run('operator area create -peer-datacenter=b -relay-to=acme')).stderr).toContain(
+    'relayed to a tenant',
+  );
+  for (const flag of ['-use-tls', '-retry-join=127.0.0.1:1']) {
+    expect(await run(`operator area update ${area} ${flag}`)).toMatchObject({ code: 0 });
+  }
+  expect((await run('operator area list')).stdout).toMatch(/Tenant\n.* acme .* true/);
+
+  for (const step of ['install', 'use']) {
+    await konsul(acme.server, acme.token, `keyring -${step}=${hub.file.wan_gossip_key}`);
+  }
+  await acme.caller.ok(`PUT agent/join/${hub.server.at('serf_wan')}?wan=1`);
+  await eventually(async () => expect(await routesOf(hub)).toEqual({ acme: ['acme'] }));
+  expect((await run('datacenter list')).stdout).toMatch(/^acme +tenant +left-out/m);
+  expect((await run('kv get -datacenter=acme a')).stderr).toContain('a token of the tenant');
+  expect((await run(`keyring -install=${NEW_KEY}`)).stderr).toContain('is in the WAN pool');
+  expect((await konsul(acme.server, acme.token, 'keyring -list')).stdout).not.toContain(NEW_KEY);
+  expect(heardBy('acme')).not.toContain(hub.token);
+});
+
+test('an open datacenter can have no tenant', async () => {
+  const agent = await start();
+  await eventually(async () => {
+    const { stderr } = await konsul(agent, '', 'operator area create -peer-datacenter=a -tenant');
+    expect(stderr).toContain('"a" cannot be a tenant: only a certificate tells');
+  });
+  expect(await agent.get('/v1/operator/area')).toEqual([]);
+});
