@@ -250,7 +250,7 @@ test('DNS of a tenant asks the hub with the token that the hub has issued', {
   const missing = await konsul(acme.server, acme.token, explain);
   expect(missing.stdout).toContain('dns-token-missing');
   expect(missing.stdout).toContain('acl.tokens.dns_by_datacenter.hub');
-  expect((await konsul(acme.server, '', explain)).stderr).toContain('403');
+  expect((await konsul(acme.server, '', explain)).stdout).toContain('(denied)');
 
   const client = await startClient(acme, `dns_by_datacenter { Hub = "${SecretID}" }`);
   for (const name of ['vault.service', 'vault-node.node', 'secrets.query', 'alias.service']) {
