@@ -3,6 +3,7 @@ import type { FederationRouter } from '@konsul/federation-router';
 import type { State } from '../store/state.js';
 import type { Authorizer } from './authorizer.js';
 import type { Answer, Call } from './call.js';
+import type { Endpoint } from './endpoint.js';
 import type { Relays } from './relays.js';
 import { RequestError } from './request-error.js';
 import {
@@ -25,8 +26,6 @@ export interface ExitRuleOptions {
 
 type Send = (call: Call) => Promise<Answer>;
 
-/** The one endpoint besides the reads that looks names up, and carries nothing else. */
-const QUERY_ENDPOINT = 'PreparedQuery.Execute';
 /** Its requests hold gossip keys, and go to all datacenters, whichever the caller has named. */
 const KEYRING_ENDPOINT = 'Keyring.Operate';
 
@@ -94,8 +93,8 @@ export class ExitRule {
       if (token !== '' && authorizer.mayBeOwn?.(token) === true) throw refusal();
       return await send(call.with({ node: '' }));
     }
-    const isLookup = endpoint.kind === 'read' || endpoint.name === QUERY_ENDPOINT;
-    if (!isLookup || (token !== '' && Buffer.from(call.body).includes(token))) throw refusal();
+    if (!isLookup(endpoint) || (token !== '' && Buffer.from(call.body).includes(token)))
+      throw refusal();
     try {
       return await send(call.with({ token: '', node: '' }));
     } catch (error) {
@@ -143,6 +142,11 @@ export class ExitRule {
   #pathsTo(datacenter: string): readonly (readonly string[])[] {
     return this.#options.relays?.pathsTo?.(datacenter) ?? [];
   }
+}
+
+/** Whether an endpoint only looks names up. Reads of access control name tokens by their secrets. */
+function isLookup({ kind, name }: Endpoint): boolean {
+  return kind === 'read' ? !name.startsWith('ACL.') : name === 'PreparedQuery.Execute';
 }
 
 /**

@@ -25,6 +25,8 @@ export interface Site {
   readonly name: string;
   readonly file: SecurityFile;
   readonly token: string;
+  /** The configuration for a further server. */
+  readonly settings: string;
   readonly server: TestAgent;
   /** Calls the server with the management token. */
   readonly caller: Caller;
@@ -45,7 +47,7 @@ export async function startSite(root: RootFile, name: string, hcl = ''): Promise
   const token = file.management_token ?? '';
   const caller = new Caller(server, token);
   await eventually(() => caller.ok('GET acl/token/self'), 20_000);
-  return { name, file, token, server, caller };
+  return { name, file, token, settings, server, caller };
 }
 
 /** Starts a client agent, whose tokens `tokens` may add to. */
@@ -83,13 +85,10 @@ export async function link(hub: Site, spoke: Site, hubFlags = '', spokeFlags = '
     const line = `operator area create ${flags}`.trim();
     expect(await konsul(site.server, site.token, line)).toMatchObject({ code: 0, stderr: '' });
   }
-  await eventually(
-    async () => {
-      expect(await routesOf(hub)).toHaveProperty(spoke.name, [spoke.name]);
-      expect(await routesOf(spoke)).toHaveProperty(hub.name, [hub.name]);
-    },
-    20_000,
-  );
+  await eventually(async () => {
+    expect(await routesOf(hub)).toHaveProperty(spoke.name, [spoke.name]);
+    expect(await routesOf(spoke)).toHaveProperty(hub.name, [hub.name]);
+  }, 20_000);
 }
 
 export async function routesOf({ caller }: Site): Promise<Record<string, string[]>> {

@@ -75,7 +75,12 @@ test('a tenant gets no secret of the hub, and no word of the others', {
   const Failover = { '*': { Datacenters: ['acme'] } };
   await hub.caller.ok('PUT config', { Kind: 'service-resolver', Name: 'db', Failover });
 
-  for (const agent of [hub.server, client]) {
+  const follower = await start({ datacenter: 'hub', joins: hub.server, hcl: hub.settings });
+  await eventually(async () => {
+    const routes = await routesOf({ ...hub, caller: new Caller(follower, hub.token) });
+    expect(Object.values(routes).flat()).toHaveLength(3);
+  }, 30_000);
+  for (const agent of [hub.server, follower, client]) {
     const operator = new Caller(agent, hub.token);
     const run = (line: string, token = hub.token) => konsul(agent, token, line);
     for (const line of [

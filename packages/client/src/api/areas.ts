@@ -68,11 +68,6 @@ export interface AreaRoutes {
     body: Pick<Area, 'PeerDatacenter'> & Partial<Area>;
     response: { readonly ID: string };
   };
-  /** Like `POST /v1/operator/area` with `Tenant`, which an agent before 0.4 would ignore. */
-  'POST /v1/operator/tenant-area': {
-    body: Pick<Area, 'PeerDatacenter'> & Partial<Area>;
-    response: { readonly ID: string };
-  };
   /** Answers with a list of one area, or 404. */
   'GET /v1/operator/area/:id': { query: ReadQuery; response: readonly Area[] };
   /** A missing field keeps its value. `ID` and `PeerDatacenter` cannot change. */

@@ -26,6 +26,7 @@ class Scene {
    */
   answers = new Map<string, readonly Advert[] | undefined>();
   relayTo = new Map<string, readonly string[]>();
+  directOnly: readonly string[] = [];
   nowMs = 1000;
   /** Answers on their way. */
   readonly #due: { atMs: number; act: () => readonly ReachEffect[] }[] = [];
@@ -33,6 +34,7 @@ class Scene {
     localDatacenter: 'dc1',
     neighbours: () => this.neighbours,
     mayRelay: (neighbour, datacenter) => this.relayTo.get(neighbour)?.includes(datacenter) === true,
+    isDirectOnly: (datacenter) => this.directOnly.includes(datacenter),
   });
 
   /** Runs the core, and returns all effects except routine heartbeats, each with its time. */
@@ -94,6 +96,21 @@ const pathsTo = (datacenter: string, passed?: readonly string[]): readonly strin
   scene.core.routesTo(datacenter, passed).map(({ path }) => path.join(' '));
 
 describe('routes', () => {
+  test('lead neither through nor by a relay to a datacenter that is direct only', () => {
+    scene.answers.set('hub', [advert('dc3'), advert('dc3', 'dc6'), advert('dc4')]);
+    scene.answers.set('dc3', [advert('dc5')]);
+    scene.relayTo.set('hub', ['dc3', 'dc5']).set('dc3', ['hub']);
+    scene.pass(1000);
+    const advertCounts = () => ['hub', 'dc3'].map((name) => scene.core.advertsFor(name).length);
+    expect([scene.core.datacenters.length, pathsTo('dc3').length]).toEqual([5, 2]);
+    expect(advertCounts()).toEqual([2, 1]);
+    scene.directOnly = ['dc3'];
+    scene.pass(1000);
+    expect([...scene.core.datacenters].sort()).toEqual(['dc3', 'dc4', 'hub']);
+    expect(pathsTo('dc3')).toEqual(['dc3']);
+    expect(advertCounts()).toEqual([0, 0]);
+  });
+
   test('lead to neighbours, and through them to others', () => {
     expect(pathsTo('hub')).toEqual(['hub']);
     expect(pathsTo('dc4')).toEqual(['hub dc4']);

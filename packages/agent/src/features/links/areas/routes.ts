@@ -46,12 +46,6 @@ export function areaRoutes(context: RouteContext): readonly TypedRoute[] {
       },
     },
     {
-      path: '/v1/operator/tenant-area',
-      summary:
-        'Creates the network area of a tenant. An agent before 0.4 refuses this route, whereas it would ignore the field Tenant.',
-      methods: { POST: (request) => createArea(context, request, true) },
-    },
-    {
       path: '/v1/operator/area/:id',
       summary: 'Reads, changes or deletes a network area.',
       methods: {
@@ -84,12 +78,10 @@ export function areaRoutes(context: RouteContext): readonly TypedRoute[] {
 async function createArea(
   { requester, config, rng }: RouteContext,
   request: ApiRequest,
-  isForTenant = false,
 ): Promise<AnswerTo<'POST /v1/operator/area'>> {
   const body = await request.json(areaBody);
   const id = randomUuid(rng);
-  const isTenant = isForTenant || body.Tenant === true;
-  const { TokenInOverviews: hasTokenInOverviews = false } = body;
+  const { Tenant: isTenant = false, TokenInOverviews: hasTokenInOverviews = false } = body;
   const definition = {
     id,
     datacenter: request.datacenter || config.datacenter,

@@ -4,7 +4,7 @@ import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 import { namesOf } from './names-of.js';
-import { confirmTrust, trustFlags, trustOf } from './trust.js';
+import { trustFlags, trustOf } from './trust.js';
 
 /** `operator area create`. Source: Consul's command of that name. */
 export const areaCreate: CliCommand = {
@@ -27,9 +27,7 @@ export const areaCreate: CliCommand = {
     const peer = flags.text('peer-datacenter') ?? '';
     if (peer === '') throw new AgentError('INVALID_USAGE', 'Must specify -peer-datacenter');
     const trust = trustOf(context);
-    const route =
-      trust.Tenant === true ? 'POST /v1/operator/tenant-area' : 'POST /v1/operator/area';
-    const call = client.call(route, {
+    const call = client.call('POST /v1/operator/area', {
       body: {
         PeerDatacenter: peer,
         RetryJoin: flags.list('retry-join'),
@@ -39,7 +37,6 @@ export const areaCreate: CliCommand = {
       },
     });
     const answer = await attempt('Error creating area', call);
-    await confirmTrust(context, answer.ID);
     const role = trust.Tenant === true ? 'tenant' : 'peer datacenter';
     say(`Created area "${answer.ID}" with ${role} "${peer}"!`);
     return 0;

@@ -5,7 +5,7 @@ import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 import { areaFlags, areaId } from './area-id.js';
 import { namesOf } from './names-of.js';
-import { confirmTrust, trustFlags, trustOf } from './trust.js';
+import { trustFlags, trustOf } from './trust.js';
 
 /** `operator area update`. Source: Consul's command of that name. */
 export const areaUpdate: CliCommand = {
@@ -46,7 +46,6 @@ export const areaUpdate: CliCommand = {
       },
     });
     await attempt('Error updating area', call);
-    await confirmTrust(context, id);
     say(`Updated area "${id}"`);
     return 0;
   },

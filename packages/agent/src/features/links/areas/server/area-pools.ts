@@ -247,6 +247,8 @@ export class AreaPools {
     const running = this.#running.get(id);
     if (running === undefined) return;
     running.settle();
+    // Leaving takes seconds, and without its area a former tenant would count as an ordinary peer.
+    running.detach();
     try {
       await running.pool.leave();
     } catch (error) {

@@ -27,7 +27,7 @@ export function* moveNodes(
 /**
  * Keeps the running areas connected, since the restore and the global data may come over them. An
  * area that the backup has, too, gets the backup's relay list. It keeps its id, under which its
- * pool runs and its members are remembered.
+ * pool runs and its members are remembered. A tenant stays one, whichever of the two has the mark.
  */
 export function keepAreas(
   transaction: StateTransaction,
@@ -41,14 +41,20 @@ export function keepAreas(
   if (withItself !== undefined) areas.delete(tableKey(withItself.id));
   for (const { value: area } of treeOf(running, areaTable).entries()) {
     const saved = savedWith(area.peerDatacenter);
-    if (saved?.id === area.id) continue;
+    const isTenant = area.isTenant === true || saved?.isTenant === true;
+    if (saved?.id === area.id && !isTenant) continue;
     if (saved !== undefined) areas.delete(tableKey(saved.id));
-    areas.put({
+    const kept = {
       ...area,
       retryJoin: area.retryJoin.length > 0 ? area.retryJoin : (saved?.retryJoin ?? []),
       ...(saved?.relayTo === undefined ? {} : { relayTo: saved.relayTo }),
-    });
+    };
+    areas.put(isTenant ? asTenant(kept) : kept);
   }
+}
+
+function asTenant({ relayTo, hasTokenInOverviews, ...area }: Area): Area {
+  return { ...area, useTls: true, isTenant: true };
 }
 
 /** Keeps the running regions, since a backup from before a region would open it. */

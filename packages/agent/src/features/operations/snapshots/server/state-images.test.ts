@@ -137,6 +137,20 @@ describe('restoring a backup', () => {
     ]);
   });
 
+  it('leaves a tenant one, whether the backup or the cluster has the mark', async () => {
+    const area = { id: 'one', datacenter: 'dc1', peerDatacenter: 'a', retryJoin: [], useTls: true };
+    const ordinary: Command = { type: 'area-create', ...area, relayTo: ['*'] };
+    const tenant: Command = { type: 'area-create-with-trust', ...area, isTenant: true };
+    for (const [saved, running] of [
+      [ordinary, tenant],
+      [tenant, ordinary],
+    ] as const) {
+      const state = await restore(holderOf([saved]), holderOf([running]));
+      const [kept] = readValues(state, areaTable, ignoredWatches).value;
+      expect([kept?.isTenant, kept?.relayTo, writtenFormat(state)]).toEqual([true, undefined, 6]);
+    }
+  });
+
   it('with lower indexes continues above those of the cluster', async () => {
     const into = holderOf([set('x')]);
     await restore(holderOf([set('a')], 5000), into);
