@@ -83,6 +83,7 @@ export class Call {
         maxStaleMs: Math.ceil(options.maxStaleMs ?? 0),
         ...(options.isDurable === true && endpoint.kind !== 'read' ? { isDurable: true } : {}),
         ...(tenant === undefined ? {} : { tenant, route: [tenant] }),
+        ...purposeOf(options),
       },
       { signal: options.signal, longAnswerUse: 'parts' },
     );
@@ -174,6 +175,16 @@ export class Call {
       ...(mayRefuse ? { mayRefuse } : {}),
     };
   }
+}
+
+function purposeOf({
+  datacenter = '',
+  namedDatacenter,
+  isOverview,
+}: ReadOptions): Pick<CallOptions, 'isNamed' | 'isOverview'> | undefined {
+  if (datacenter === '') return undefined;
+  if (isOverview === true) return { isOverview };
+  return namedDatacenter === datacenter ? { isNamed: true } : undefined;
 }
 
 /** Whether a call may be repeated if its answer is lost. */

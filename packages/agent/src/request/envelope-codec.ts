@@ -48,6 +48,8 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   node: maybe(text(30)),
   tenant: maybe(text(31)),
   mayRefuse: maybe(flag(40)),
+  isNamed: maybe(flag(50)),
+  isOverview: maybe(flag(51)),
 });
 
 /** Codec of answers between agents. */
