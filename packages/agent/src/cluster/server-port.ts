@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import {
   type AcceptedConnection,
   createPortListener,
@@ -47,7 +48,7 @@ export function createServerPort(
     // some, since the trusted authorities are enough for that.
     tls: config.tls.internalRpc.certFile === undefined ? undefined : tls,
     isTlsRequired: config.tls.internalRpc.verifyIncoming,
-    areStrangersHeard: config.autoEncrypt.isIssuing,
+    areStrangersHeard: config.autoEncrypt.isIssuing || config.security?.format === 2,
     handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
     connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient || CONNECTION_COUNT_MAX,
     connectionCountMax: CONNECTION_COUNT_MAX,
@@ -73,6 +74,14 @@ function serverHosts({ group, lanServers, widePools }: ServerParts): readonly st
   ];
 }
 
+/** Judges the callers whose certificates come from a configured authority. */
+export interface CallerGuard {
+  /** Returns the reason to refuse a caller, or undefined to accept it. */
+  objection(certificate: X509Certificate): string | undefined;
+  /** Gets every accepted connection, and may close it at any time. */
+  accepted(connection: AcceptedConnection): void;
+}
+
 /** The hooks through which features handle callers and calls on the server port. */
 export interface CallTakers {
   /**
@@ -80,6 +89,7 @@ export interface CallTakers {
    * refuse the caller, or undefined to accept it.
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
+  readonly callerGuard: CallerGuard;
   /** RPC methods that are served directly, without a request's checks, limits and forwarding. */
   readonly methods: readonly (readonly [name: string, handler: RpcHandler])[];
 }
@@ -88,7 +98,7 @@ export interface CallTakers {
 export function answerCalls(
   parts: ServerParts,
   requests: RequestPath,
-  { strangerObjection, methods }: CallTakers,
+  { strangerObjection, callerGuard, methods }: CallTakers,
 ): RpcServer {
   const { config, clock, logger, metrics } = parts.context;
   const guard = new PortGuard(config.datacenter, () => parts);
@@ -119,10 +129,12 @@ export function answerCalls(
   const accept = (connection: AcceptedConnection): void => {
     const frameBytesMax = config.limits.kvMaxValueBytes + TENANT_REQUEST_BYTES;
     server.accept(connection, guard.isTenant(connection.hello.datacenter) ? { frameBytesMax } : {});
+    callerGuard.accepted(connection);
   };
   const route: ProtocolRoute = {
     protocol: 'rpc',
     peerObjection: (hello, certified) => guard.objection(hello, certified),
+    certificateObjection: (shown) => callerGuard.objection(shown),
     ...(config.autoEncrypt.isIssuing ? { strangerObjection } : {}),
   };
   parts.listener.handle(route, accept);
