@@ -59,7 +59,7 @@ export class PortGuard {
       membersOf(holder.state).includes(certified) ||
       wan?.member(`${nodeName}.${certified}`) !== undefined ||
       wan?.members().some(({ tags }) => tags['dc'] === certified) === true;
-    return isLinked ? undefined : `"${certified}" has no link with this datacenter`;
+    return isLinked ? undefined : `"${certified}" has no link with "${this.#own}"`;
   }
 
   /** Guards a method that is served without the request path. */
@@ -67,7 +67,7 @@ export class PortGuard {
     return (context, body) => {
       const tenant = this.#tenantOf(context);
       if (tenant === undefined || TENANT_METHODS.has(name)) return handler(context, body);
-      throw toMethodError(closedToTenant(tenant, 'this method'));
+      throw toMethodError(closedToTenant({ tenant, hub: this.#own }, 'this method'));
     };
   }
 

@@ -125,9 +125,7 @@ describe('a hub with tenants', () => {
       node: 'x',
       consistency: 'consistent',
     } as const;
-    expect((await atFollower.ask({ ...read, ...claims })).text).toContain(
-      '"alpha" is a tenant here',
-    );
+    expect((await atFollower.ask({ ...read, ...claims })).text).toContain('"alpha" is a tenant of');
 
     const all = seen.map(({ text }) => text).join('\n');
     for (const hidden of ['bravo', ...secretsOf(hub), ...secretsOf(bravo)])

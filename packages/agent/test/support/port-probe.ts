@@ -151,7 +151,7 @@ function encode(fields: Partial<RequestEnvelope> & { readonly endpoint: string }
 }
 
 /** An error of the endpoint itself, such as a missing right or field, counts as open. */
-const REFUSALS = /is a tenant here|ACL not found|has no link with|passes on no calls of a tenant/;
+const REFUSALS = /is a tenant of|ACL not found|has no link with|passes on no calls of a tenant/;
 
 async function attempt(name: string, answer: Promise<Uint8Array>): Promise<Tried> {
   try {

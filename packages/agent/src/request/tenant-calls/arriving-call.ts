@@ -47,7 +47,8 @@ export function believedEnvelope(
     const text = `No path to that datacenter through "${own}": it passes on no calls of a tenant`;
     throw new RequestError('NO_PATH_TO_DATACENTER', text);
   }
-  if (!TENANT_ENDPOINTS.has(sent.endpoint)) throw closedToTenant(tenant, 'this request');
+  if (!TENANT_ENDPOINTS.has(sent.endpoint))
+    throw closedToTenant({ tenant, hub: own }, 'this request');
   // Without a subscriber and a trace, the call takes no room in the tracker or among the spans.
   return Object.assign(sent, {
     route: neighbour.toLowerCase() === tenant ? [tenant] : route,

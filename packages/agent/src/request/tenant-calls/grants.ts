@@ -2,6 +2,7 @@ import type { State } from '../../store/state.js';
 import type { AclPermissions } from '../access-rule.js';
 import type { Call } from '../call.js';
 import { RequestError } from '../request-error.js';
+import type { ServerRole } from '../server-role.js';
 
 /**
  * The endpoints that a tenant may call, under the rights of its token. All others are closed to it.
@@ -27,9 +28,14 @@ export const TENANT_ENDPOINTS: ReadonlySet<string> = new Set([
   'Status.Ping',
 ]);
 
+interface Tenancy {
+  readonly tenant: string;
+  readonly hub: string;
+}
+
 /** The error for a request that a tenant may not make with any token. */
-export function closedToTenant(tenant: string, subject: string): RequestError {
-  return refusal(tenant, `${subject} is closed to tenants`);
+export function closedToTenant(pair: Tenancy, subject: string): RequestError {
+  return refusal(pair, `${subject} is closed to tenants`);
 }
 
 /**
@@ -37,14 +43,19 @@ export function closedToTenant(tenant: string, subject: string): RequestError {
  *
  * @throws RequestError DENIED
  */
-export function requireGrant(call: Call, state: State, { bearer }: AclPermissions): void {
+export function requireGrant(
+  call: Call,
+  role: Pick<ServerRole, 'state' | 'facts'>,
+  { bearer }: AclPermissions,
+): void {
   const { tenant } = call.options;
   if (tenant === undefined) return;
+  const pair = { tenant, hub: role.facts?.datacenter ?? '' };
   // The rights of callers without a token are meant for this datacenter's own machines.
   if (bearer === undefined || bearer.isAnonymous)
-    throw refusal(tenant, 'it needs a token that this datacenter has issued');
-  if (needsPrimary(call, state))
-    throw closedToTenant(tenant, 'a write, lock or consistent read of global data');
+    throw refusal(pair, `needs a token that "${pair.hub}" has issued`);
+  if (needsPrimary(call, role.state))
+    throw closedToTenant(pair, 'a write, lock or consistent read of global data');
 }
 
 function needsPrimary({ endpoint, request, options }: Call, state: State): boolean {
@@ -55,6 +66,9 @@ function needsPrimary({ endpoint, request, options }: Call, state: State): boole
   return rule.isGlobal?.(request, state) !== false || rule.isAboutLock?.(request) === true;
 }
 
-function refusal(tenant: string, why: string): RequestError {
-  return new RequestError('DENIED', `Permission denied: "${tenant}" is a tenant here, and ${why}`);
+function refusal({ tenant, hub }: Tenancy, why: string): RequestError {
+  return new RequestError(
+    'DENIED',
+    `Permission denied: "${tenant}" is a tenant of "${hub}", and ${why}`,
+  );
 }
