@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Peer } from '@konsul/rpc';
 import { seededRng } from '@konsul/runtime';
 import { expect } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
@@ -60,6 +61,9 @@ export async function tokenWith({ operator }: Site, Name: string, Rules: string)
   return (await operator.ok<MadeToken>('PUT acl/token', { Policies: [{ Name }] })).SecretID;
 }
 
-export function portOf({ host, ports }: TestAgent, datacenter: string) {
+export function portOf(
+  { host, ports }: TestAgent,
+  datacenter: string,
+): Peer & { datacenter: string } {
   return { host, port: ports.server, datacenter };
 }
