@@ -19,6 +19,15 @@ export function defaultTokenOf({ acl: { tokens } }: TokenHolder<'default'>): str
   return tokens.default ?? '';
 }
 
+/** The token that another datacenter has issued for the DNS names there; undefined if there is none. */
+export function foreignDnsTokenOf(
+  { acl: { tokens } }: TokenHolder<'dnsByDatacenter'>,
+  datacenter: string,
+): string | undefined {
+  const { dnsByDatacenter: all = {} } = tokens;
+  return (Object.hasOwn(all, datacenter) && all[datacenter]) || undefined;
+}
+
 /** The secrets that a client agent has from its enrolment; empty: none. Settings take precedence. */
 export interface GivenTokens {
   readonly agent: string;

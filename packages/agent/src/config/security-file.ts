@@ -125,7 +125,7 @@ export function agentTokenIn({ join_token, server_token }: SecurityFile): string
   return join_token || server_token;
 }
 
-function tokensOf(file: SecurityFile): Partial<AclTokenSettings> {
+function tokensOf(file: SecurityFile): Partial<Omit<AclTokenSettings, 'dnsByDatacenter'>> {
   const agent = agentTokenIn(file);
   if (file.role === 'client') return { agent };
   // Servers send the replication token to the primary, so a datacenter that is no member has none.

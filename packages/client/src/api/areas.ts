@@ -57,17 +57,14 @@ export interface ReachedDatacenter {
   /** The estimated round trip, in nanoseconds; -1 if there is no route. */
   readonly RTT: number;
   readonly Failures: readonly ReachFailure[];
+  /** Whether it is a tenant of the answering datacenter. Absent means false. */
+  readonly Tenant?: boolean;
 }
 
 /** The routes of network areas, and of the routes between datacenters. */
 export interface AreaRoutes {
   'GET /v1/operator/area': { query: ReadQuery; response: readonly Area[] };
   'POST /v1/operator/area': {
-    body: Pick<Area, 'PeerDatacenter'> & Partial<Area>;
-    response: { readonly ID: string };
-  };
-  /** Like `POST /v1/operator/area` with `Tenant`, which an agent before 0.4 would ignore. */
-  'POST /v1/operator/tenant-area': {
     body: Pick<Area, 'PeerDatacenter'> & Partial<Area>;
     response: { readonly ID: string };
   };
