@@ -4,6 +4,7 @@
  */
 export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/cli/commands/migrate/migrate.test.ts',
+  'packages/agent/src/cli/secure-datacenters.test.ts',
   'packages/agent/src/cluster/replicated-state.test.ts',
   'packages/agent/src/config/hcl.property.test.ts',
   'packages/agent/src/features/data/catalog/large-node.test.ts',
@@ -23,6 +24,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/machine/restart.property.test.ts',
   'packages/agent/src/machine/sync-plan.property.test.ts',
   'packages/agent/src/request/lists/shared-lists.test.ts',
+  'packages/agent/src/request/tenant-calls/tenant-load.test.ts',
   'packages/agent/src/request/load/scheduler.test.ts',
   'packages/agent/src/request/long-answers.test.ts',
   'packages/agent/src/request/waiting-room.test.ts',
@@ -112,6 +114,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/replicator/test/sim/long-absence.test.ts',
   'packages/replicator/test/sim/planted-bugs.test.ts',
   'packages/rpc/src/core/session.property.test.ts',
+  'packages/rpc/test/certified-datacenters.test.ts',
   'packages/serf/src/core/placement.property.test.ts',
   'packages/serf/test/command.test.ts',
   'packages/serf/test/hostile-peers.test.ts',

@@ -1,7 +1,8 @@
+import type { Keyring } from '@konsul/swim';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentPhase } from '../control/service-manager.js';
 import type { AgentHost, Host } from '../host.js';
-import type { ClientCertificate } from '../own-certificate/client-certificate.js';
+import type { ClientIdentity } from '../own-certificate/client-certificate.js';
 import type { Requester } from '../request/requester.js';
 import type { AgentLogger } from '../telemetry/agent-logger.js';
 import type { AgentConditions } from '../telemetry/conditions.js';
@@ -43,7 +44,7 @@ export interface RunOptions extends AgentOptions {
    * Manages the TLS certificate that the servers issue to this client agent; undefined if the agent
    * does not get its certificate from them.
    */
-  readonly certificate: ClientCertificate | undefined;
+  readonly certificate: ClientIdentity | undefined;
 }
 
 /** The options of a reload. */
@@ -98,4 +99,6 @@ export interface Agent extends AsyncDisposable {
 /** One run of an agent. An {@link Agent} outlives its runs, since a recovery starts a new one. */
 export type AgentRun = Omit<Agent, 'gateway' | 'reload' | keyof AsyncDisposable> & {
   reload(config: AgentConfig): Promise<void>;
+  /** The keys of the LAN pool. */
+  readonly keyring: Keyring | undefined;
 };

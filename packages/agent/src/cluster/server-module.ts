@@ -14,6 +14,7 @@ import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { HeapGuard } from './heap/heap-guard.js';
 import type { RaftGroup } from './raft-group.js';
+import type { CallerGuard } from './server-port.js';
 import type { Serving } from './serving.js';
 
 /** The parts of a server that its features use. */
@@ -34,7 +35,7 @@ export interface ServerParts {
   readonly wan: Serf | undefined;
   /** The pools of the segments that this server connects, by segment name. */
   readonly segments: ReadonlyMap<string, Serf>;
-  /** Every gossip pool with members of other datacenters. */
+  /** Every gossip pool with members of other datacenters, except those of tenants. */
   readonly widePools: () => readonly Serf[];
   /** The servers in the LAN pool, with any status. The cost does not grow with the pool. */
   readonly lanServers: () => readonly SerfMember[];
@@ -113,6 +114,8 @@ export interface ServerModule {
   stop?(): Promise<void> | void;
   /** The feature's own gossip pools with members of other datacenters. */
   readonly widePools?: readonly Serf[];
+  /** Its pools with tenants. They are no `widePools`, since a tenant can say anything of any member. */
+  readonly tenantPools?: readonly Serf[];
   /** Whether new servers of the Raft group first wait without a vote. */
   readonly isProbationWanted?: boolean;
 }
@@ -127,6 +130,7 @@ export interface FeatureServices
    * refuse the caller, or undefined to accept it.
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
+  readonly callerGuard: CallerGuard;
 }
 
 /** Creates the server module of a feature. */

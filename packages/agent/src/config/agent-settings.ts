@@ -232,12 +232,17 @@ export const serverFields = {
   ],
   securityFile: [
     'text',
-    'A file from `konsul secure init`, which turns on encryption and access control. There is one file for servers and one for clients.',
+    'A file from `konsul secure init`, which turns on encryption and access control. There is one file for servers and one for clients. The file of one datacenter also sets `datacenter`, `domain` and, for members of a federation, `primary_datacenter`.',
   ],
   certificateTtlMs: [
     'duration',
     'Lifetime of the certificates that servers issue to agents when `security_file` is set.',
     { default: '72h', min: '1m' },
+  ],
+  nameReleaseTimeoutMs: [
+    'duration',
+    'On servers whose machines enrol: the time after which another machine may take the name of one that has failed or left.',
+    { default: '1m', min: '1s', isReloaded: true },
   ],
   discoveryMaxStaleMs: [
     'duration',

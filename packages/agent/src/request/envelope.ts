@@ -28,6 +28,8 @@ export interface RequestEnvelope {
   readonly route?: readonly string[];
   /** The agent that sent the call to its first server; absent: the sender of this envelope. */
   readonly node?: string;
+  /** The tenant whose call this is. Only agents of the receiver's own datacenter are believed. */
+  readonly tenant?: string;
   /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */
   readonly traceparent?: string;
   /**
@@ -41,6 +43,10 @@ export interface RequestEnvelope {
   readonly isDurable?: boolean;
   /** Whether a server that cannot serve should refuse the request, so that the sender tries another. */
   readonly mayRefuse?: boolean;
+  /** Whether the caller has named the datacenter, and has given the token for it. */
+  readonly isNamed?: boolean;
+  /** Whether the request is one of many by which an overview asks all datacenters. */
+  readonly isOverview?: boolean;
 }
 
 /**

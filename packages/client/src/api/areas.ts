@@ -9,6 +9,10 @@ export interface Area {
   readonly UseTLS: boolean;
   /** The datacenters to which the peer's calls are relayed. */
   readonly RelayTo?: readonly string[];
+  /** The peer is a tenant, which this datacenter does not trust. Absent means false. */
+  readonly Tenant?: boolean;
+  /** Overviews send the caller's token over this area, also outside of the federation. Absent means false. */
+  readonly TokenInOverviews?: boolean;
 }
 
 /** The result of joining one address. */
@@ -53,6 +57,8 @@ export interface ReachedDatacenter {
   /** The estimated round trip, in nanoseconds; -1 if there is no route. */
   readonly RTT: number;
   readonly Failures: readonly ReachFailure[];
+  /** Whether it is a tenant of the answering datacenter. Absent means false. */
+  readonly Tenant?: boolean;
 }
 
 /** The routes of network areas, and of the routes between datacenters. */

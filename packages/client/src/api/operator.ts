@@ -1,6 +1,7 @@
 import type {
   ConsistencyQuery,
   Duration,
+  OverviewQuery,
   RaftIndexes,
   TextMap,
   Timestamp,
@@ -190,6 +191,8 @@ export interface KeyringRequest {
 export interface KeyringQuery {
   /** Members also send their answers through this many others: 0 to 5. */
   readonly 'relay-factor'?: number;
+  /** Only the LAN pool of the agent's datacenter with its segments, or only its WAN pool. */
+  readonly pool?: 'lan' | 'wan';
 }
 
 /** The routes of the Raft group, autopilot and gossip keys. */
@@ -211,7 +214,7 @@ export interface OperatorRoutes {
   'GET /v1/operator/segment': { response: readonly string[] };
   /** Answers 429 with the same body while a server is unhealthy. */
   'GET /v1/operator/autopilot/health': {
-    query: ConsistencyQuery;
+    query: ConsistencyQuery & OverviewQuery;
     response: OperatorHealthReply;
     errorResponse: OperatorHealthReply;
   };

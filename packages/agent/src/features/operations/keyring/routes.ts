@@ -5,6 +5,7 @@ import { HttpError } from '../../../kit/http/http-error.js';
 import { type ReadersOf, record, text } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasReason } from '../../../request/request-error.js';
+import { isLeftOut } from '../../../request/tenants.js';
 import { catalogDatacenters } from '../../data/catalog/endpoints.js';
 import type { RouteContext } from '../../route-context.js';
 import {
@@ -62,18 +63,28 @@ async function operate(
   const relayFactor = relayFactorOf(request);
   const ask = async (datacenter: string, isWan: boolean): Promise<readonly KeyringResult[]> => {
     const question = { ...asked, isWan, relayFactor };
+    const isOverview = asked.operation === 'list' && datacenter !== request.datacenter;
     try {
-      return await requester.serve(keyringOperate, question, { ...options, datacenter });
+      return await requester.serve(keyringOperate, question, {
+        ...options,
+        datacenter,
+        isOverview,
+      });
     } catch (error) {
       if (datacenter === config.datacenter) throw error;
       if (hasReason(error, 'RUNS_CONSUL')) return [];
+      if (isLeftOut(error)) {
+        request.leaveOut(datacenter, error);
+        return [];
+      }
       // Record an unreachable datacenter as a failed pool, so that the final error can list it
       // together with the other failures.
       return [unreached(datacenter, isWan, error)];
     }
   };
   const { datacenter: own } = config;
-  const isLocal = request.isOn('local-only');
+  const pool = poolOf(request);
+  const isLocal = request.isOn('local-only') || pool !== undefined;
   const datacenters = isLocal ? [own] : await requester.serve(catalogDatacenters, {}, options);
   const askWanPools = async (): Promise<readonly KeyringResult[]> => {
     const first = await ask(own, true);
@@ -81,7 +92,7 @@ async function operate(
     const rest = datacenters.filter((name) => !covered.has(name)).map((name) => ask(name, true));
     return oncePerPool([...first, ...(await Promise.all(rest)).flat()]);
   };
-  const pools = datacenters.map((datacenter) => ask(datacenter, false));
+  const pools = datacenters.map((datacenter) => ask(datacenter, pool === 'wan'));
   const results = (await Promise.all(isLocal ? pools : [askWanPools(), ...pools])).flat();
   const failures = results.flatMap((result) => failureLines(result, own));
   if (failures.length === 0) return results;
@@ -94,6 +105,14 @@ async function operate(
 function oncePerPool(results: readonly KeyringResult[]): readonly KeyringResult[] {
   const pools = results.map(({ datacenter, datacenters }) => String(datacenters) || datacenter);
   return results.filter(({ error }, at) => error !== '' || pools.indexOf(pools[at] ?? '') === at);
+}
+
+/** The one pool of this datacenter that the request is limited to. */
+function poolOf(request: ApiRequest): 'lan' | 'wan' | undefined {
+  const given = request.text('pool');
+  if (given === '') return undefined;
+  if (given === 'lan' || given === 'wan') return given;
+  throw new HttpError(400, `pool must be lan or wan, got ${JSON.stringify(given)}`);
 }
 
 function relayFactorOf(request: ApiRequest): number {
