@@ -19,6 +19,8 @@ export interface RequestOptions {
   readonly datacenter?: string;
   /** The caller's token; empty: anonymous. */
   readonly token?: string;
+  /** Set by a server that makes this request for a tenant, whose rules and share then apply. */
+  readonly tenant?: string | undefined;
   /**
    * The datacenter for which the caller has given the token. A tenant gets the token only if this is
    * its name, so options that are copied for another datacenter take no token there.

@@ -32,7 +32,7 @@ export interface ConditionKind {
 }
 
 const NEW_AUTHORITY =
-  'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. Update ca_file and cert_file, or the security files, and reload the agents. Remove an authority that is not in use.';
+  'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. With the security files of one datacenter, run "konsul secure renew FILE" beside konsul-root.json, with -new-root if the root ends. Otherwise update ca_file and cert_file, or the security files. Then reload the agents. Remove an authority that is not in use.';
 const NEW_CERTIFICATE = 'Issue a new certificate (konsul tls cert create) and reload the agent.';
 const MORE_HEAP =
   'Delete keys, services or tokens that are not needed, or restart the servers one by one with more memory or a higher --max-old-space-size in NODE_OPTIONS.';
@@ -48,6 +48,17 @@ export const conditionKinds = {
     cure: 'Stop the agent of the later machine, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved gets in by itself.',
     afterMs: 10_000,
     lifetimeMs: 300_000,
+  },
+  'not-enrolled': {
+    text: 'has no token and certificate of its own, because it cannot enrol',
+    cure: 'The agent keeps trying. "konsul machine list" shows the machines that the servers refuse, each with the reason.',
+    afterMs: 10_000,
+  },
+  'machine-refused': {
+    text: 'is a machine that the leader does not let enrol',
+    cure: 'A rebuilt machine gets in by itself once its name is free. For any other, follow the evidence; "konsul machine list" shows all of them.',
+    lifetimeMs: 30_000,
+    isRoutine: true,
   },
   'authority-expired': {
     text: 'depends on a certificate authority that has expired',
