@@ -26,6 +26,11 @@ export type SharedSecrets = Pick<
   'management_token' | 'server_token' | 'dns_token' | 'wan_gossip_key'
 >;
 
+interface DnsChoice {
+  /** Whether the files get a token for DNS. Default true. */
+  readonly hasDns?: boolean;
+}
+
 /** The choices for one datacenter's files. */
 export interface DatacenterForm extends Days {
   /** In lower case. */
@@ -45,7 +50,7 @@ export async function createRootFile(terms: CertificateTerms): Promise<RootFile>
 }
 
 /** Makes the secrets of one federation, or of a datacenter that is in none. */
-export function createSecrets(rng: Rng, { hasDns = true } = {}): SharedSecrets {
+export function createSecrets(rng: Rng, { hasDns = true }: DnsChoice = {}): SharedSecrets {
   return {
     wan_gossip_key: randomKey(rng),
     management_token: randomUUID(),
@@ -55,7 +60,7 @@ export function createSecrets(rng: Rng, { hasDns = true } = {}): SharedSecrets {
 }
 
 /** The secrets that a further member takes from the primary's file. */
-export function secretsOf(primary: SecurityFile, { hasDns = true } = {}): SharedSecrets {
+export function secretsOf(primary: SecurityFile, { hasDns = true }: DnsChoice = {}): SharedSecrets {
   const { wan_gossip_key, management_token, server_token, dns_token } = primary;
   return {
     wan_gossip_key,

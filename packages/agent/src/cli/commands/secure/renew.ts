@@ -41,7 +41,8 @@ export const secureRenew: CliCommand = {
     const { host, flags, positionals, say } = context;
     const files = openDatacenterFiles(host, positionals);
     if (flags.isOn('finish')) {
-      if (flags.isOn('new-root')) refuse('-finish comes once all agents have the files of -new-root, not with it');
+      if (flags.isOn('new-root'))
+        refuse('-finish comes once all agents have the files of -new-root, not with it');
       await dropFormerRoots(context, files);
     } else await renew(context, files);
     const order = flags.isOn('finish') ? 'client agents first' : 'servers first';
