@@ -11,6 +11,7 @@ import * as vaultGuide from './peers/guide.mjs';
 import { callApi, programTest, step } from './peers/peer-test.mjs';
 import { VaultServer } from './peers/vault-server.mjs';
 import { Datacenter, guideCommands, guideFile } from './tenants/datacenter.mjs';
+import { tryMethods } from './tenants/methods.mjs';
 import { allRequests, servedRequests } from './tenants/routes.mjs';
 
 const HUB_NET = '127.0.1';
@@ -143,6 +144,7 @@ await programTest('tenants', 'vault', async (test) => {
   let vaultToken;
   let grants;
   let laterSecrets;
+  let probed;
 
   await step('three datacenters start', async () => {
     for (const datacenter of all) await datacenter.start();
@@ -175,6 +177,11 @@ await programTest('tenants', 'vault', async (test) => {
   const before = await Promise.all([hub, zenith].map(stateOf));
   const own = [['no token', ''], ['the enrolment secret', acme.clientFile.enrolment_secret], ...(await acme.tokens())];
   await step('acme tries every route', () => tryRoutes(acme, [hub, zenith], { granted: grants[0], own }));
+  await step('acme tries every server method', async () => {
+    const tokens = { granted: grants[0], own: own.map(([, secret]) => secret) };
+    probed = await tryMethods(acme, { hub, other: zenith }, tokens);
+    return `${probed.count} calls`;
+  });
   await step('nothing has changed at the hub and at zenith', async () => {
     assert.deepEqual(await Promise.all([hub, zenith].map(stateOf)), before);
     assert.deepEqual(await resolve(hub, 'vault.service.global.consul'), [vault.host]);
@@ -182,7 +189,8 @@ await programTest('tenants', 'vault', async (test) => {
     await useVault(zenith, grants[1], vaultToken);
   });
   await step('no secret has reached acme', async () => {
-    const received = await readFile(acme.receivedPath);
+    const answers = Buffer.from(probed.text, 'latin1');
+    const received = Buffer.concat([await readFile(acme.receivedPath), answers]);
     assert.ok(received.includes('vault-1'), 'the answers of the hub are recorded');
     const secrets = [
       ...(await hub.secrets()).filter(([, secret]) => secret !== grants[0]),
