@@ -41,6 +41,7 @@ import { linkedCalls } from '../request/linked-calls.js';
 import { createBuckets, createRequestLimits } from '../request/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
+import { tenantCountOf } from '../request/tenants.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
 import { measureConditions } from '../telemetry/condition-metrics.js';
 import { conditionOf } from '../telemetry/conditions.js';
@@ -155,7 +156,10 @@ export function createRequestPath(
   });
 }
 
-function limitOf(context: AgentContext, { role }: Server): (endpoint: Endpoint) => void {
+function limitOf(
+  context: AgentContext,
+  { role }: Server,
+): (endpoint: Endpoint, tenant?: string) => void {
   return createRequestLimits({
     ...context,
     limits: () => {
@@ -163,6 +167,7 @@ function limitOf(context: AgentContext, { role }: Server): (endpoint: Endpoint) 
       return { mode, readRate, writeRate };
     },
     isLeader: () => role.isReadyLeader,
+    tenantCount: () => tenantCountOf(role.state),
   });
 }
 
@@ -203,7 +208,7 @@ export function sizeLearner(
  */
 export function compareClocks(
   context: AgentContext,
-  { connections, router, member, usesTls }: RequestPathParts,
+  { connections, router, member, usesTls, admission }: RequestPathParts,
 ): () => void {
   const { config, clock } = context;
   const onSize = sizeLearner(config, () => member);
@@ -211,7 +216,11 @@ export function compareClocks(
     ...context,
     lan: member.lan,
     servers: () => router.servers(LAN_AREA_ID, config.datacenter),
-    askAheadMs: (server) => askAheadMs(connections, server, { usesTls, clock, onSize }),
+    async askAheadMs(server) {
+      // The servers would refuse an agent that has no certificate yet, and warn of it.
+      if (admission?.refusal !== undefined) throw new Error(admission.refusal);
+      return await askAheadMs(connections, server, { usesTls, clock, onSize });
+    },
   });
 }
 

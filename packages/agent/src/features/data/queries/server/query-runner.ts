@@ -3,6 +3,7 @@ import { answerWithin } from '../../../../cluster/promises.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import type { Consistency, ReadOptions, Requester } from '../../../../request/requester.js';
 import { residencyOf } from '../../../../request/residency.js';
+import { isTenant } from '../../../../request/tenants.js';
 import type { State } from '../../../../store/state.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
 import type { ServiceHealth } from '../../catalog/service-health.js';
@@ -31,6 +32,12 @@ export interface QueryRunnerOptions {
   readonly logger: Logger;
 }
 
+interface QueryCaller {
+  readonly token: string;
+  readonly neighbour?: string | undefined;
+  readonly tenant?: string | undefined;
+}
+
 /**
  * Runs prepared queries on a server: first in this datacenter, then in others, one after the other.
  */
@@ -50,11 +57,12 @@ export class QueryRunner {
   /**
    * Runs a query. Rejects with RequestError NOT_FOUND if it does not exist. If the caller is in
    * another datacenter, `neighbour` names that datacenter. The query then fails over only to
-   * datacenters that `neighbour` can reach itself.
+   * datacenters that `neighbour` can reach itself. For a tenant it never fails over, and its own token
+   * does not count: that one is lent to this datacenter's callers.
    */
   async run(
     request: ExecuteRequest,
-    { token, neighbour }: { readonly token: string; readonly neighbour?: string | undefined },
+    { token, neighbour, tenant }: QueryCaller,
   ): Promise<readonly QueryPiece[]> {
     const { datacenter, rng } = this.#options;
     let isTrimmed = false;
@@ -65,13 +73,20 @@ export class QueryRunner {
     const { query, problem } = resolveQuery(this.#options.state(), request);
     if (problem !== '') throw new RequestError('INTERNAL', problem);
     if (query === undefined) throw new RequestError('NOT_FOUND', 'Query not found');
-    const options = { ...asked, token: query.token || token, onTrimmed };
+    const options = {
+      ...asked,
+      token: (tenant === undefined && query.token) || token,
+      tenant,
+      onTrimmed,
+    };
     const wanted = instancesRequestOf(request, query, { datacenter, seed: rng.uint32() });
     const own = await this.#reach().read(queryInstances, wanted, options);
     const home = { datacenter, instances: own.value, failoverCount: 0 };
     const isHome = own.value.length > 0;
     const away =
-      hasFailover(query) && !this.#isReady([wanted.service, options.token], isHome)
+      tenant === undefined &&
+      hasFailover(query) &&
+      !this.#isReady([wanted.service, options.token], isHome)
         ? await this.#failOver(query, wanted, { options, neighbour, isHome })
         : home;
     const found = isHome && away.instances.length === 0 ? home : away;
@@ -130,7 +145,9 @@ export class QueryRunner {
     const isOpen = (other: string): boolean =>
       (neighbour === undefined || mayLearn(neighbour, other)) &&
       !residency?.forbidsFailover(query.service.service, other);
-    const order = failoverOrder(failover, { own, known: known.filter(isOpen) }).filter(isOpen);
+    const others = known.filter((other) => other !== own && isOpen(other));
+    const nearest = others.filter((other) => !isTenant(this.#options.state(), other));
+    const order = failoverOrder(failover, { others, nearest });
     let linkFailure: unknown;
     const anywhere = { ...wanted, near: '', nearAddress: '', ownNode: '' };
     for (const [at, datacenter] of order.entries()) {
@@ -195,13 +212,14 @@ function instancesRequestOf(
 /**
  * The datacenters in which a query continues if this one has no matching instances: first the
  * nearest, then those that the query names. Duplicates and unknown datacenters are left out.
+ *
+ * @param nearest - those of `others` that may be chosen for their nearness, which tenants may not.
  */
 function failoverOrder(
   { nearestCount, datacenters, targets }: QueryFailover,
-  { own, known }: { readonly own: string; readonly known: readonly string[] },
+  { others, nearest }: { readonly others: readonly string[]; readonly nearest: readonly string[] },
 ): readonly string[] {
-  const others = known.filter((datacenter) => datacenter !== own);
   const named = [...datacenters, ...targets].map((name) => name.toLowerCase());
-  const wanted = [...others.slice(0, nearestCount), ...named];
+  const wanted = [...nearest.slice(0, nearestCount), ...named];
   return [...new Set(wanted)].filter((datacenter) => others.includes(datacenter));
 }

@@ -1,0 +1,74 @@
+import type { State } from '../../store/state.js';
+import type { AclPermissions } from '../access-rule.js';
+import type { Call } from '../call.js';
+import { RequestError } from '../request-error.js';
+import type { ServerRole } from '../server-role.js';
+
+/**
+ * The endpoints that a tenant may call, under the rights of its token. All others are closed to it.
+ * An endpoint belongs here only if it names no other datacenter, and makes the hub call none.
+ */
+export const TENANT_ENDPOINTS: ReadonlySet<string> = new Set([
+  'Catalog.FilterServices',
+  'Catalog.ListNodes',
+  'Catalog.ListServices',
+  'Catalog.NodeServices',
+  'Catalog.ServiceNodes',
+  'Health.ChecksInState',
+  'Health.NodeChecks',
+  'Health.ServiceChecks',
+  'Health.ServiceNodes',
+  'KVS.Apply',
+  'KVS.Get',
+  'KVS.List',
+  'KVS.ListKeys',
+  'PreparedQuery.Execute',
+  'PreparedQuery.Instances',
+  // Needs no token: a tenant's servers choose among the hub's servers by it.
+  'Status.Ping',
+]);
+
+interface Tenancy {
+  readonly tenant: string;
+  readonly hub: string;
+}
+
+/** The error for a request that a tenant may not make with any token. */
+export function closedToTenant(pair: Tenancy, subject: string): RequestError {
+  return refusal(pair, `${subject} is closed to tenants`);
+}
+
+/**
+ * Judges a tenant's call to one of {@link TENANT_ENDPOINTS}, before the endpoint's own rule does.
+ *
+ * @throws RequestError DENIED
+ */
+export function requireGrant(
+  call: Call,
+  role: Pick<ServerRole, 'state' | 'facts'>,
+  { bearer }: AclPermissions,
+): void {
+  const { tenant } = call.options;
+  if (tenant === undefined) return;
+  const pair = { tenant, hub: role.facts?.datacenter ?? '' };
+  // The rights of callers without a token are meant for this datacenter's own machines.
+  if (bearer === undefined || bearer.isAnonymous)
+    throw refusal(pair, `needs a token that "${pair.hub}" has issued`);
+  if (needsPrimary(call, role.state))
+    throw closedToTenant(pair, 'a write, lock or consistent read of global data');
+}
+
+function needsPrimary({ endpoint, request, options }: Call, state: State): boolean {
+  if (endpoint.kind === 'read')
+    return options.consistency === 'consistent' && endpoint.readsGlobal?.(request) === true;
+  if (endpoint.kind !== 'write' || endpoint.global === undefined) return false;
+  const { global: rule } = endpoint;
+  return rule.isGlobal?.(request, state) !== false || rule.isAboutLock?.(request) === true;
+}
+
+function refusal({ tenant, hub }: Tenancy, why: string): RequestError {
+  return new RequestError(
+    'DENIED',
+    `Permission denied: "${tenant}" is a tenant of "${hub}", and ${why}`,
+  );
+}
