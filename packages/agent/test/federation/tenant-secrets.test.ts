@@ -75,7 +75,9 @@ test('a tenant gets no secret of the hub, and no word of the others', {
   const Failover = { '*': { Datacenters: ['acme'] } };
   await hub.caller.ok('PUT config', { Kind: 'service-resolver', Name: 'db', Failover });
 
-  const follower = await start({ datacenter: 'hub', joins: hub.server, hcl: hub.settings });
+  // Without a vote, it cannot cost the hub its leader on a busy machine.
+  const hcl = `${hub.settings}\nread_replica = true`;
+  const follower = await start({ datacenter: 'hub', joins: hub.server, hcl });
   await eventually(async () => {
     const routes = await routesOf({ ...hub, caller: new Caller(follower, hub.token) });
     expect(Object.values(routes).flat()).toHaveLength(3);
