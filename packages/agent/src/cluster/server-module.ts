@@ -8,13 +8,13 @@ import type { Requester } from '../request/requester.js';
 import type { RequestCaller, ServerRole } from '../request/server-role.js';
 import type { StateHolder } from '../store/state-holder.js';
 import type { AgentContext } from './agent-context.js';
+import type { CallerGuard } from './caller-guard.js';
 import type { Consensus } from './consensus.js';
 import type { DatacenterMembers } from './gossip/datacenter-members.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { HeapGuard } from './heap/heap-guard.js';
 import type { RaftGroup } from './raft-group.js';
-import type { CallerGuard } from './server-port.js';
 import type { Serving } from './serving.js';
 
 /** The parts of a server that its features use. */

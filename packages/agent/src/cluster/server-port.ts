@@ -1,4 +1,3 @@
-import type { X509Certificate } from 'node:crypto';
 import {
   type AcceptedConnection,
   createPortListener,
@@ -20,6 +19,7 @@ import { answerInParts, LONG_REQUEST_METHOD } from '../request/long-call.js';
 import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
 import type { AgentContext } from './agent-context.js';
+import type { CallerGuard } from './caller-guard.js';
 import { PortGuard } from './port-guard.js';
 import type { ServerParts } from './server-module.js';
 
@@ -72,14 +72,6 @@ function serverHosts({ group, lanServers, widePools }: ServerParts): readonly st
     ...[...voters, ...learners].flatMap(({ address }) => parseEndpoint(address, 0)?.host ?? []),
     ...members.map(({ endpoint }) => endpoint.host),
   ];
-}
-
-/** Judges the callers whose certificates come from a configured authority. */
-export interface CallerGuard {
-  /** Returns the reason to refuse a caller, or undefined to accept it. */
-  objection(certificate: X509Certificate): string | undefined;
-  /** Gets every accepted connection, and may close it at any time. */
-  accepted(connection: AcceptedConnection): void;
 }
 
 /** The hooks through which features handle callers and calls on the server port. */

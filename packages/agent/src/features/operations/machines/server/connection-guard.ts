@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { AcceptedConnection } from '@konsul/rpc';
-import type { CallerGuard } from '../../../../cluster/server-port.js';
+import type { CallerGuard } from '../../../../cluster/caller-guard.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { type State, tablesIndex } from '../../../../store/state.js';
 import { enrolmentOf, machineTable, machineWithToken } from '../table.js';
