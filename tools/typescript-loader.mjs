@@ -16,6 +16,7 @@ export async function resolve(specifier, context, nextResolve) {
 export async function load(url, context, nextLoad) {
   if (!url.endsWith('.ts')) return nextLoad(url, context);
   const source = await readFile(new URL(url), 'utf8');
-  const { code } = await transform(source, { loader: 'ts', target: 'node20' });
+  const supported = { 'import-attributes': true };
+  const { code } = await transform(source, { loader: 'ts', target: 'node20', supported });
   return { format: 'module', source: code, shortCircuit: true };
 }
