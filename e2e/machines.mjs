@@ -1,5 +1,5 @@
 // Follows docs/guides/machines.md with three servers, a segment, and twenty more client agents:
-//   npm run e2e -- machines [--count N]
+//   npm run e2e -- machines [--count N] [--only stolen|rebuild]
 // A client's file and token change no other node, a revoked machine is out in the stated time, and
 // machines are rebuilt under their names. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
@@ -155,14 +155,27 @@ async function revoke({ servers, client, serve, refuses, type }, thief, other) {
   assert.equal(await type('konsul machine services list'), 'api\nweb\n');
 }
 
+async function stolenMachine(datacenter) {
+  const agents = await Promise.all([
+    datacenter.client('web-7', '127.0.70.11'),
+    datacenter.client('web-1', '127.0.70.12'),
+    datacenter.client('web-2', '127.0.70.13', { segment: 'alpha' }),
+  ]);
+  await datacenter.serve(agents);
+  const [thief, ...victims] = agents;
+  await speaksForItself(datacenter, thief, victims);
+  await revoke(datacenter, thief, victims[1]);
+}
+
 /** Half of the machines come back at another address, and every fourth leaves before it ends. */
 async function rebuild({ client, serve }, count) {
   const build = async (subnetOf) => {
-    const agents = [];
-    for (let at = 1; at <= count; at += 1) {
+    const starts = Array.from({ length: count }, (_, index) => {
+      const at = index + 1;
       const segment = at % 3 === 0 ? 'alpha' : '';
-      agents.push(await client(`app-${at}`, `127.0.${subnetOf(at)}.${at}`, { segment }));
-    }
+      return client(`app-${at}`, `127.0.${subnetOf(at)}.${at}`, { segment });
+    });
+    const agents = await Promise.all(starts);
     await serve(agents);
     return agents;
   };
@@ -185,21 +198,13 @@ async function rebuild({ client, serve }, count) {
 }
 
 if (isInOwnNetwork()) {
-  const { values } = parseArgs({ options: { count: { type: 'string', default: '20' } } });
+  const { values } = parseArgs({ strict: false, options: { count: { type: 'string', default: '20' }, only: { type: 'string' } } });
   ip('link set lo up');
   const directory = await mkdtemp(join(tmpdir(), 'konsul-machines-'));
   console.log(`logs are in ${directory} until the test has passed`);
   const datacenter = await startDatacenter(directory);
-  const agents = await Promise.all([
-    datacenter.client('web-7', '127.0.70.11'),
-    datacenter.client('web-1', '127.0.70.12'),
-    datacenter.client('web-2', '127.0.70.13', { segment: 'alpha' }),
-  ]);
-  await datacenter.serve(agents);
-  const [thief, ...victims] = agents;
-  await speaksForItself(datacenter, thief, victims);
-  await revoke(datacenter, thief, victims[1]);
-  await rebuild(datacenter, Number(values.count));
+  if (values.only !== 'rebuild') await stolenMachine(datacenter);
+  if (values.only !== 'stolen')  await rebuild(datacenter, Number(values.count));
   await rm(directory, { recursive: true, maxRetries: 5 });
   process.exit(0);
 }

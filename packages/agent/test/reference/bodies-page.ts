@@ -17,6 +17,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   coordinate: 'network coordinates',
   acl: 'policies, roles and tokens',
   'auth-methods': 'auth methods and logins',
+  machines: 'enrolled machines',
   'config-entries': 'config entries',
   intentions: 'intentions',
   connect: 'certificates of services',
