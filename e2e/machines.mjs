@@ -198,13 +198,16 @@ async function rebuild({ client, serve }, count) {
 }
 
 if (isInOwnNetwork()) {
-  const { values } = parseArgs({ strict: false, options: { count: { type: 'string', default: '20' }, only: { type: 'string' } } });
+  const { values } = parseArgs({
+    strict: false,
+    options: { count: { type: 'string', default: '20' }, only: { type: 'string' } },
+  });
   ip('link set lo up');
   const directory = await mkdtemp(join(tmpdir(), 'konsul-machines-'));
   console.log(`logs are in ${directory} until the test has passed`);
   const datacenter = await startDatacenter(directory);
   if (values.only !== 'rebuild') await stolenMachine(datacenter);
-  if (values.only !== 'stolen')  await rebuild(datacenter, Number(values.count));
+  if (values.only !== 'stolen') await rebuild(datacenter, Number(values.count));
   await rm(directory, { recursive: true, maxRetries: 5 });
   process.exit(0);
 }

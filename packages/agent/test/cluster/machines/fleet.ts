@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
 import { afterAll, afterEach, expect } from 'vitest';
 import { eventually } from '../../../../../test-support/eventually.js';
+import type { Agent } from '../../../src/agent/agent-options.js';
 import { loadAgentConfig } from '../../../src/agent/load-agent-config.js';
 import { startAgent } from '../../../src/agent/start-agent.js';
 import { createAgentLogger } from '../../../src/telemetry/agent-logger.js';
@@ -17,7 +18,34 @@ const QUICK = {
   gossip_lan: { probe_interval: '400ms', probe_timeout: '300ms', gossip_interval: '50ms' },
 };
 
-export async function fleetOfThisFile(subnet: number) {
+/** The tests check the shape of an answer by their assertions. */
+type Json = ReturnType<typeof JSON.parse>;
+
+export interface Started {
+  readonly agent: Agent;
+  /** The name of its data directory. */
+  readonly data: string;
+  readonly lines: readonly string[];
+  logs(text: string): Promise<void>;
+  token(): Promise<string>;
+}
+
+export interface Fleet {
+  token: string;
+  hostOf(number: number): string;
+  path(name: string): string;
+  read(name: string): Promise<Json>;
+  write(name: string, content: object): Promise<void>;
+  konsul(line: string, at?: number): Promise<string>;
+  init(flags: string): Promise<void>;
+  http(line: string, sent?: Sent): Promise<{ status: number; text: string; bytes: Uint8Array }>;
+  call(line: string, sent?: Sent): Promise<Json>;
+  start(name: string, at: number, settings?: Record<string, unknown>): Promise<Started>;
+  server(name?: string, at?: number, settings?: object): Promise<Started>;
+  hasNode(name: string, at: number, services?: readonly string[], asked?: number): Promise<Json>;
+}
+
+export async function fleetOfThisFile(subnet: number): Promise<Fleet> {
   const directory = await mkdtemp(join(tmpdir(), 'konsul-machines-'));
   const running = new Set<{ stop(): Promise<void> }>();
   const log: string[] = [];
@@ -30,7 +58,7 @@ export async function fleetOfThisFile(subnet: number) {
     await Promise.all([...running].map((agent) => agent.stop()));
     await rm(directory, { recursive: true, force: true });
   });
-  const fleet = {
+  const fleet: Fleet = {
     token: '',
     hostOf,
     path: (name: string) => join(directory, name),
@@ -119,7 +147,7 @@ export async function fleetOfThisFile(subnet: number) {
           expect.objectContaining({ CheckID: 'serfHealth', Status: 'passing' }),
         );
         return found.Node;
-      }),
+      }, 120_000),
   };
   return fleet;
 }

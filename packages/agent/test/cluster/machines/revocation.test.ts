@@ -1,13 +1,12 @@
 import { copyFile } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../../test-support/eventually.js';
-import { fleetOfThisFile } from './fleet.js';
+import { fleetOfThisFile, type Started } from './fleet.js';
 
 const fleet = await fleetOfThisFile(122);
 const services = [{ name: 'web', port: 80 }];
 const oldFile = { security_file: fleet.path('old-client.json'), services };
 const oldServerFile = { security_file: fleet.path('old-server.json') };
-type Started = Awaited<ReturnType<typeof fleet.start>>;
 let server: Started;
 let good: Started;
 let backup: Uint8Array;

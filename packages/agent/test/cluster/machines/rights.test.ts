@@ -4,11 +4,11 @@ import { eventually } from '../../../../../test-support/eventually.js';
 import { createKey } from '../../../src/certificates/keys.js';
 import { createRequest } from '../../../src/certificates/request.js';
 import { agentCertify } from '../../../src/features/mesh/authority/endpoints.js';
-import { fleetOfThisFile } from './fleet.js';
+import { fleetOfThisFile, type Started } from './fleet.js';
 
 const fleet = await fleetOfThisFile(120);
 const web = { name: 'web', port: 80, check: { id: 'up', ttl: '1h', status: 'passing' } };
-let own: Awaited<ReturnType<typeof fleet.start>>;
+let own: Started;
 let token = '';
 let otherId = '';
 
