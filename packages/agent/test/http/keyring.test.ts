@@ -84,3 +84,11 @@ test.each([
   expect(await withKey(method, `?${query}`)).toMatchObject({ status: 400, body });
   expect(asked).toEqual([]);
 });
+
+test('pool limits a change to one pool of this datacenter, and never means another', async () => {
+  for (const query of ['?pool=', '?pool=all', '?pool=lan&dc=dc2']) {
+    expect(await withKey('POST', query)).toMatchObject({ status: 400 });
+  }
+  expect(await withKey('POST', '?pool=wan&dc=DC1')).toMatchObject({ status: 200 });
+  expect(asked).toMatchObject([{ operation: 'install', isWan: true }]);
+});

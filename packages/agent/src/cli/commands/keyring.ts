@@ -7,7 +7,7 @@ import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import { formatFlag, sayJson, wantsJson } from '../json-output.js';
 import { sortedEntries } from '../sorted-entries.js';
-import { ownPools } from './secure/gossip-keys.js';
+import { refuseAbsentPool } from './secure/gossip-keys.js';
 
 const WORDS = 'error';
 
@@ -48,8 +48,7 @@ export const keyring: CliCommand = {
       const detail = 'One of -list, -list-primary, -install, -use and -remove must be given';
       throw new AgentError('INVALID_USAGE', detail);
     }
-    // This fails at an agent that would ignore -pool.
-    if (flags.text('pool') !== undefined) await ownPools(client, 'wan');
+    await checkPool(context);
     const [change] = changes;
     if (change === undefined)
       return await list(context, lists[0] === 'list' ? 'Keys' : 'PrimaryKeys');
@@ -64,6 +63,16 @@ export const keyring: CliCommand = {
     return 0;
   },
 };
+
+/** Refuses a `-pool` with which the operation would reach all pools, or none. */
+async function checkPool({ client, flags }: CommandContext): Promise<void> {
+  const pool = flags.text('pool');
+  if (pool === undefined) return;
+  if (pool !== 'lan' && pool !== 'wan') {
+    throw new AgentError('INVALID_USAGE', `-pool must be lan or wan, got ${JSON.stringify(pool)}`);
+  }
+  await refuseAbsentPool(client, pool);
+}
 
 async function list(context: CommandContext, field: 'Keys' | 'PrimaryKeys'): Promise<number> {
   const { client, flags, say } = context;

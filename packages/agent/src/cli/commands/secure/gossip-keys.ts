@@ -24,6 +24,17 @@ export async function ownPools(
   );
 }
 
+/** @throws AgentError if the datacenter has no such pool, or if the agent would ignore `pool`. */
+export async function refuseAbsentPool(
+  client: CommandContext['client'],
+  pool: Pool,
+): Promise<void> {
+  const wanPools = await ownPools(client, 'wan');
+  if (pool === 'wan' && wanPools.length === 0) {
+    throw new AgentError('INVALID_USAGE', 'The servers of this datacenter have no WAN pool');
+  }
+}
+
 /** The key that all members of the pools use. @throws AgentError if they use different ones. */
 export function keyInUse(pools: readonly api.KeyringResponse[]): string {
   const keys = new Set(pools.flatMap((pool) => Object.keys(pool.PrimaryKeys ?? {})));
@@ -39,10 +50,7 @@ export function keyInUse(pools: readonly api.KeyringResponse[]): string {
 /** Makes all members of a pool encrypt with a new key. They still accept the former ones. */
 export async function useNewKey(context: CommandContext, pool: Pool): Promise<void> {
   const { client, host, say } = context;
-  const wanPools = await ownPools(client, 'wan');
-  if (pool === 'wan' && wanPools.length === 0) {
-    throw new AgentError('INVALID_USAGE', 'The servers of this datacenter have no WAN pool');
-  }
+  await refuseAbsentPool(client, pool);
   const key = randomKey(host.rng);
   await change(context, 'POST', { pool, key });
   await change(context, 'PUT', { pool, key });

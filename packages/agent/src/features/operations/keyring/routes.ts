@@ -83,7 +83,7 @@ async function operate(
     }
   };
   const { datacenter: own } = config;
-  const pool = poolOf(request);
+  const pool = poolOf(request, own);
   const isLocal = request.isOn('local-only') || pool !== undefined;
   const datacenters = isLocal ? [own] : await requester.serve(catalogDatacenters, {}, options);
   const askWanPools = async (): Promise<readonly KeyringResult[]> => {
@@ -108,9 +108,12 @@ function oncePerPool(results: readonly KeyringResult[]): readonly KeyringResult[
 }
 
 /** The one pool of this datacenter that the request is limited to. */
-function poolOf(request: ApiRequest): 'lan' | 'wan' | undefined {
+function poolOf(request: ApiRequest, own: string): 'lan' | 'wan' | undefined {
+  if (!request.query.has('pool')) return undefined;
   const given = request.text('pool');
-  if (given === '') return undefined;
+  if (request.datacenter !== '' && request.datacenter !== own) {
+    throw new HttpError(400, `pool means a pool of "${own}"; ask an agent of the other datacenter`);
+  }
   if (given === 'lan' || given === 'wan') return given;
   throw new HttpError(400, `pool must be lan or wan, got ${JSON.stringify(given)}`);
 }
