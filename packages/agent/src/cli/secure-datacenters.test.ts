@@ -100,6 +100,7 @@ describe('secure init -datacenter', () => {
     ['init -datacenter=dc2,', '-datacenter takes names of'],
     ['init -datacenter=', '-datacenter takes names of'],
     ['init -datacenter=dc2 -services=*', 'whole names of services'],
+    ['init -datacenter=dc2 -services=web,consul', 'Only servers register'],
     ['init -datacenter=dc2 -primary=dc3', '-primary needs konsul-dc3-server.json'],
     ['init -datacenter=dc2 -domain=acme', 'was written for the domain "consul"'],
     ['init -no-dns', '-no-dns needs -datacenter'],
@@ -130,7 +131,34 @@ describe('secure init -datacenter', () => {
   });
 });
 
+describe('secure federate', () => {
+  it('leaves a member of another federation its tokens', async () => {
+    const host = await secured('-datacenter=dc1');
+    await host.run('secure', 'init', '-datacenter=dc2', '-primary=dc2');
+    const before = { ...host.files };
+    expect(await host.run('secure', 'federate', '-primary=dc1', SERVER, OTHER)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('member of the federation of dc2'),
+    });
+    expect(host.files).toEqual(before);
+  });
+
+  it('says that a file loses its token for DNS', async () => {
+    const host = await secured('-datacenter=dc1', '-no-dns');
+    await host.run('secure', 'init', '-datacenter=dc2');
+    await host.run('secure', 'federate', '-primary=dc1', SERVER, OTHER);
+    expect(fileOf(host, OTHER).dns_token).toBeUndefined();
+    expect(host.out).toContain(`${OTHER} has lost its token for DNS`);
+  });
+});
+
 describe('secure renew', () => {
+  it('reads a root file that was saved as UTF-16', async () => {
+    const host = await secured('-datacenter=dc1');
+    host.files[ROOT] = Buffer.from(`\ufeff${host.files[ROOT]}`, 'utf16le');
+    expect(await host.run('secure', 'renew', SERVER)).toMatchObject({ code: 0 });
+  });
+
   it('replaces the authority, and nothing else', async () => {
     const host = await secured('-datacenter=dc1');
     const before = { ...fileOf(host, SERVER), later: 1 };
@@ -198,4 +226,14 @@ it("secure update writes the keys of the agent's own datacenter only", async () 
   expect(await host.run('secure', 'update', SERVER, CLIENT)).toMatchObject({ code: 0 });
   expect(fileOf(host, SERVER)).toMatchObject({ gossip_key: 'lan', wan_gossip_key: 'wan' });
   expect(fileOf(host, CLIENT)).toEqual({ ...fileOf(made, CLIENT), gossip_key: 'lan' });
+});
+
+it.each([
+  ['', '-pool must be lan or wan'],
+  ['wan', 'have no WAN pool'],
+])('keyring -pool=%s changes no key if that names no pool', async (pool, reason) => {
+  const host = new FakeHost({ 'GET /v1/operator/keyring?pool=wan': [] });
+  const { code, stderr, sent } = await host.run('keyring', `-pool=${pool}`, '-install=key');
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(reason) });
+  expect(sent.filter(({ method }) => method !== 'GET')).toEqual([]);
 });

@@ -19,6 +19,12 @@ export const secureFederate: CliCommand = {
       if (!file.roots.some((root) => source.file.roots.includes(root))) {
         refuse(`${path} and ${source.path} have no root in common`);
       }
+      const isMember = (file.primary_datacenter ?? primary) !== primary;
+      if (isMember && file.server_token !== source.file.server_token) {
+        refuse(
+          `${path} is for a member of the federation of ${file.primary_datacenter}, whose tokens it would lose; nothing was written`,
+        );
+      }
     }
     for (const { path, file, change } of files) {
       const secrets = secretsOf(source.file, { hasDns: file.dns_token !== undefined });
@@ -26,6 +32,9 @@ export const secureFederate: CliCommand = {
       const { wan_gossip_key } = file;
       await change({ ...secrets, wan_gossip_key, primary_datacenter: primary });
       say(`==> Saved ${path} for a member of the federation of ${primary}`);
+      if (file.dns_token !== undefined && secrets.dns_token === undefined) {
+        say(`${path} has lost its token for DNS, because ${source.path} has none.`);
+      }
     }
     say('Copy the files to their servers, and restart these one by one.');
     return 0;

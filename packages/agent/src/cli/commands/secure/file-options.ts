@@ -3,6 +3,7 @@ import type { FlagValues } from '@konsul/runtime/command-line';
 import type { Days } from '../../../certificates/agent-certificates.js';
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';
 import { AgentError } from '../../../errors.js';
+import { isReserved } from '../../../features/operations/machines/rights.js';
 import type { CommandContext } from '../../command.js';
 import { readDays } from '../tls/days.js';
 
@@ -28,6 +29,9 @@ export function readPrimary(flags: FlagValues): string | undefined {
 
 export function readServices(flags: FlagValues): readonly string[] {
   const names = [...new Set(namesOf(flags, 'services'))];
+  const reserved = names.find(isReserved);
+  if (reserved !== undefined)
+    refuse(`Only servers register the service ${JSON.stringify(reserved)}`);
   const bad = names.find((name) => !SERVICE.test(name));
   if (bad === undefined) return names;
   return refuse(`-services takes whole names of services, got ${JSON.stringify(bad)}`);

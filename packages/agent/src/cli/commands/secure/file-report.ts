@@ -28,7 +28,7 @@ export function sayFiles(
   const place = primary === undefined ? 'its datacenter' : 'the federation';
   say(
     dns_token === undefined
-      ? 'DNS is closed: it finds no name until you set acl.tokens.dns.'
+      ? 'DNS is closed: the files have no token for it, so it finds only what acl.tokens.dns or acl.tokens.default may read.'
       : `DNS is open: everybody who reaches the DNS port of an agent, or has a client file, can read the nodes, services and prepared queries of ${place}. -no-dns leaves it closed.`,
   );
   say(
