@@ -4,6 +4,7 @@ import type { State } from '../store/state.js';
 import type { Authorizer } from './authorizer.js';
 import type { Answer, Call } from './call.js';
 import type { Endpoint } from './endpoint.js';
+import type { Recheck } from './far-calls.js';
 import type { Relays } from './relays.js';
 import { RequestError } from './request-error.js';
 import {
@@ -24,7 +25,7 @@ export interface ExitRuleOptions {
   readonly isCurrent: () => Promise<boolean>;
 }
 
-type Send = (call: Call) => Promise<Answer>;
+export type Send = (call: Call, recheck?: Recheck) => Promise<Answer>;
 
 /** Its requests hold gossip keys, and go to all datacenters, whichever the caller has named. */
 const KEYRING_ENDPOINT = 'Keyring.Operate';
@@ -42,14 +43,21 @@ export class ExitRule {
 
   /** Passes a call to `send` in the form in which it may leave. Rejects if it must stay. */
   send(call: Call, send: Send): Promise<Answer> {
-    const { state, authorizer } = this.#options;
-    const { datacenter, token } = call.options;
+    const { state } = this.#options;
+    const { datacenter } = call.options;
     if (isTenant(state(), datacenter)) return this.#toTenant(call, send);
-    const gap = isGuardedOverview(call) ? this.#overviewGap(datacenter) : undefined;
+    const gap = this.#overviewGap(call);
     if (gap !== undefined) {
       return Promise.reject(new RequestError('INVALID', gap, { reason: 'LEFT_OUT' }));
     }
-    return send(call.with({ token: authorizer.tokenAbroad?.(token) ?? token, node: '' }));
+    const token = this.#tokenAbroad(call);
+    // A restarted server holds calls while it replays its log, so it learns of areas and tokens later.
+    const isOutdated = (): boolean =>
+      isTenant(state(), datacenter) ||
+      this.#overviewGap(call) !== undefined ||
+      this.#tokenAbroad(call) !== token;
+    const recheck: Recheck = () => (isOutdated() ? this.send(call, send) : undefined);
+    return send(call.with({ token, node: '' }), recheck);
   }
 
   /** Says why an overview must not take its token through a relay, which would see it. */
@@ -103,7 +111,13 @@ export class ExitRule {
     }
   }
 
-  #overviewGap(datacenter: string): string | undefined {
+  #tokenAbroad({ options: { token } }: Call): string {
+    return this.#options.authorizer.tokenAbroad?.(token) ?? token;
+  }
+
+  #overviewGap(call: Call): string | undefined {
+    if (!isGuardedOverview(call)) return undefined;
+    const { datacenter } = call.options;
     const isLinked =
       this.#options.router.datacenters().some((one) => one.datacenter === datacenter) ||
       this.#areaWith(datacenter);

@@ -40,6 +40,12 @@ export interface FarCallsOptions {
   readonly clock: Clock;
 }
 
+/**
+ * Is asked after each wait for a route. It takes the call over and returns its answer if the call
+ * must not leave in its present form; otherwise it returns undefined.
+ */
+export type Recheck = () => Promise<Answer> | undefined;
+
 /** A route that failed, with the error that the caller gets if no other route works. */
 interface FailedRoute {
   readonly failure: RouteFailure;
@@ -63,14 +69,14 @@ export class FarCalls {
   }
 
   /** Rejects with a RequestError. */
-  async send(call: Call, datacenter: string): Promise<Answer> {
+  async send(call: Call, datacenter: string, recheck?: Recheck): Promise<Answer> {
     const refusal = this.#options.exitRefusal?.(call, datacenter);
     if (refusal !== undefined) throw denial(refusal);
     const startedAtMs = this.#options.clock.nowMs();
     // Do not count relayed requests: the datacenter where they began counts them.
     const metrics = passedBy(call).length === 0 ? this.#options.metrics : undefined;
     try {
-      const answer = await this.#send(call, datacenter);
+      const answer = await this.#send(call, datacenter, recheck);
       metrics?.note(call, datacenter, startedAtMs);
       return answer;
     } catch (error) {
@@ -79,7 +85,7 @@ export class FarCalls {
     }
   }
 
-  async #send(call: Call, datacenter: string): Promise<Answer> {
+  async #send(call: Call, datacenter: string, recheck: Recheck | undefined): Promise<Answer> {
     const { relays, clock } = this.#options;
     const isFirst = passedBy(call).length === 0;
     const untilMs = clock.nowMs() + TIMEOUT_MS;
@@ -97,6 +103,8 @@ export class FarCalls {
         const isHopeful = isFirst && relays?.isExpected(datacenter) === true;
         if (!isHopeful || clock.nowMs() >= untilMs) throw this.#noRoute(call, datacenter, found);
         await news.wait(backoffMs(failureCount, BACKOFF), clock, call.signal);
+        const takenOver = recheck?.();
+        if (takenOver !== undefined) return await takenOver;
       }
     } finally {
       news.stop();

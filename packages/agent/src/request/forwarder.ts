@@ -19,7 +19,7 @@ import type { Admission } from './admission.js';
 import { type Answer, type Call, isRepeatable } from './call.js';
 import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
 import { FarCallMetrics } from './far-call-metrics.js';
-import { FarCalls, type FarCallsOptions } from './far-calls.js';
+import { FarCalls, type FarCallsOptions, type Recheck } from './far-calls.js';
 import { cancelled } from './local-read.js';
 import { NOT_SERVING } from './not-serving.js';
 import { PeerCalls, type PeerCallsOptions } from './peer-calls.js';
@@ -106,8 +106,8 @@ export class Forwarder {
   }
 
   /** Sends a call from a server to another datacenter, see {@link FarCalls}. */
-  toDatacenter(call: Call, datacenter: string): Promise<Answer> {
-    return this.#writes.outcome(call, this.#farCalls.send(call, datacenter));
+  toDatacenter(call: Call, datacenter: string, recheck?: Recheck): Promise<Answer> {
+    return this.#writes.outcome(call, this.#farCalls.send(call, datacenter, recheck));
   }
 
   /**

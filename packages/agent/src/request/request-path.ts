@@ -13,7 +13,7 @@ import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
-import { ExitRule } from './exit-rule.js';
+import { ExitRule, type Send } from './exit-rule.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { listBoundsOf } from './lists/bounds.js';
 import { ListCalls } from './lists/list-calls.js';
@@ -350,7 +350,7 @@ export class RequestPath implements Requester {
     if (this.#ownCalls === undefined || this.#exit === undefined)
       return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
-      const send = (sent: Call): Promise<Answer> => this.#forwarder.toDatacenter(sent, datacenter);
+      const send: Send = (sent, recheck) => this.#forwarder.toDatacenter(sent, datacenter, recheck);
       return byLink?.(call, datacenter) ?? this.#exit.send(call, send);
     }
     return this.#ownCalls.answer(call);
