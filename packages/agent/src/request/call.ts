@@ -1,3 +1,4 @@
+import { routeProblem } from '@konsul/federation-router/core';
 import type { CancelSignal } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import type { Endpoint } from './endpoint.js';
@@ -271,7 +272,9 @@ export class Answer {
 
   /** Returns the same answer with one more datacenter added to the route that it came through. */
   through(datacenter: string): Answer {
-    const route = [datacenter, ...(this.metadata.route ?? [])];
+    const { route: claimed = [] } = this.metadata;
+    // The route ends up in a header, and another datacenter may send any text.
+    const route = [datacenter, ...(routeProblem(claimed) === undefined ? claimed : [])];
     const answer = new Answer(this.#endpoint, { ...this.metadata, route }, this.long);
     answer.#value = this.#value;
     answer.#body = this.#body;

@@ -124,6 +124,17 @@ describe('a call to another datacenter', () => {
     expect(asked).toEqual(['dc3', 'hub']);
   });
 
+  test('keeps the route in an answer only if it is valid', () => {
+    const metadata = { index: 1, lastContactMs: 0, isLeaderKnown: true } as const;
+    const routeOf = (route: readonly string[]) =>
+      Answer.ofValue(kvGet as Endpoint, [], { ...metadata, consistency: 'default', route }).through(
+        'hub',
+      ).metadata.route;
+    expect(routeOf(['dc3'])).toEqual(['hub', 'dc3']);
+    expect(routeOf(['dc3\r\nSet-Cookie: a'])).toEqual(['hub']);
+    expect(routeOf(Array.from({ length: 1000 }, (_, at) => `dc${at}`))).toEqual(['hub']);
+  });
+
   test('does not return to a datacenter that it has passed', async () => {
     expect(await send(callOf(kvGet, ['hub']))).toMatchObject({ metadata: { route: ['hub2'] } });
   });
