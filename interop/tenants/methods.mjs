@@ -1,38 +1,20 @@
 // Calls every method of a server port, with each certificate that a tenant has or can make.
 import assert from 'node:assert/strict';
-import { mkdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
+import { register } from 'node:module';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
-import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
+
+register('../../tools/typescript-loader.mjs', import.meta.url);
+const fromAgent = (path) => import(`../../packages/agent/${path}`);
 
 /** The calls that keep an area's link, which need no token. */
 const LINK = ['Status.Ping', 'protocol gossip-packet', 'protocol gossip-stream', 'protocol rpc'];
 
-async function loadProbe() {
-  const folder = join(ownCheckout, 'node_modules/.cache/tenants');
-  await mkdir(folder, { recursive: true });
-  const outfile = join(folder, 'probe.mjs');
-  const contents = `
-    export * from './test/support/port-probe.js';
-    export { TENANT_METHODS } from './src/cluster/port-guard.js';
-    export { TENANT_ENDPOINTS } from './src/request/tenant-calls/grants.js';`;
-  await build({
-    stdin: { contents, resolveDir: join(ownCheckout, 'packages/agent') },
-    outfile,
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    packages: 'external',
-    tsconfigRaw: {},
-    logLevel: 'error',
-  });
-  return await import(pathToFileURL(outfile));
-}
-
 /** @returns the number of attempts, and the text of all answers. */
 export async function tryMethods(tenant, { hub, other }, { granted, own }) {
-  const { PortProbe, certificatesOfFile, openNames, ...lists } = await loadProbe();
+  const { PortProbe, certificatesOfFile, openNames } = await fromAgent('test/support/port-probe.ts');
+  const { TENANT_METHODS } = await fromAgent('src/cluster/port-guard.ts');
+  const { TENANT_ENDPOINTS } = await fromAgent('src/request/tenant-calls/grants.ts');
   const texts = [];
   const openAt = async (datacenter, server, { tls, claimed, tokens }) => {
     const peer = { host: server.host, port: 8300, datacenter: datacenter.name };
@@ -45,13 +27,13 @@ export async function tryMethods(tenant, { hub, other }, { granted, own }) {
   const { server: honest, ...others } = await certificatesOfFile(tenant.serverFile, hub.name);
   const pem = await readFile(join(tenant.client.dataDirectory, 'certificates/agent.pem'), 'utf8');
   others["a machine's"] = { ...honest, certificatePem: pem, privateKeyPem: pem };
-  const link = [...LINK, ...lists.TENANT_METHODS];
+  const link = [...LINK, ...TENANT_METHODS];
   const asServer = { tls: honest, claimed: tenant.name };
   for (const server of hub.servers) {
     assert.deepEqual(await openAt(hub, server, { ...asServer, tokens: own }), link.toSorted());
     assert.deepEqual(
       await openAt(hub, server, { ...asServer, tokens: [granted] }),
-      [...new Set([...link, ...lists.TENANT_ENDPOINTS])].sort(),
+      [...new Set([...link, ...TENANT_ENDPOINTS])].sort(),
     );
   }
 

@@ -1,5 +1,7 @@
 // Sends every route of the API to another datacenter, through an agent of a tenant.
-import { Coverage } from '../../e2e/production/coverage.mjs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
 
 const ID = '55555555-5555-4555-8555-555555555555';
 const NODE = { Node: 'vault-1', Address: '203.0.113.1' };
@@ -26,14 +28,15 @@ const isOfAgent = (route) => / \/v1\/agent\//.test(route);
 
 const pathsOf = (pattern) => [
   ...new Set(
-    ['vault', 'vault-1', 'classified', ID].map((name) => pattern.replace(/:\w+|\*/g, name)),
+    ['vault', 'vault-1', 'classified', ID].map((name) => pattern.replace(/\{\w+\}/g, name)),
   ),
 ];
 
 /** Every route, once for each name of an object that it could concern. */
 export async function allRequests() {
-  const { routes } = await Coverage.load();
-  return routes
+  const { paths } = JSON.parse(await readFile(join(ownCheckout, 'docs/openapi.json'), 'utf8'));
+  return Object.entries(paths)
+    .flatMap(([path, calls]) => Object.keys(calls).map((verb) => `${verb.toUpperCase()} ${path}`))
     .filter((route) => !isOfAgent(route))
     .flatMap((route) => {
       const [method, pattern] = route.split(' ');
