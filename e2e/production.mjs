@@ -1,5 +1,6 @@
 // Tries every route, command, round trip and runbook in a federation that is closed and full:
-//   npm run e2e -- production [--only reads,writes,round-trips,regions,runbooks] [--clients-from COMMIT] [--keep]
+//   npm run e2e -- production [--only reads,writes,round-trips,regions,runbooks] [--keep]
+//     [--shared-files] [--clients-from COMMIT]
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import { accessCases } from './production/access.mjs';
 import { commandCases } from './production/commands.mjs';
 import { Coverage } from './production/coverage.mjs';
 import { fill } from './production/data.mjs';
+import { machineCases } from './production/machines.mjs';
 import { dnsCases, readCases } from './production/reads.mjs';
 import { regionCases } from './production/regions.mjs';
 import { copyCases, rotationCases } from './production/round-trips.mjs';
@@ -22,14 +24,15 @@ import { builtRelease } from './releases/build-release.mjs';
 /** The parts of the test. They run in this order, and the runbooks destroy datacenters. */
 const PARTS = {
   reads: [readCases, dnsCases, commandCases],
-  writes: [accessCases, writeCases],
+  writes: [accessCases, writeCases, machineCases],
   'round-trips': [copyCases, rotationCases],
   regions: [regionCases],
   runbooks: [runbookCases],
 };
 
 const text = { type: 'string' };
-const options = { only: text, 'clients-from': text, keep: { type: 'boolean' } };
+const flag = { type: 'boolean' };
+const options = { only: text, 'clients-from': text, 'shared-files': flag, keep: flag };
 const { values } = parseArgs({ options, strict: false });
 const counts = { passed: 0, failed: 0 };
 
@@ -56,7 +59,9 @@ async function check(title, run) {
 
 /** Starts two datacenters as the security guide says, and links them by an area alone. */
 async function startFederation(fleet) {
-  await fleet.secure();
+  // Client agents of earlier releases read only the files that all datacenters share.
+  const isShared = values['shared-files'] === true || fleet.clientCheckout !== undefined;
+  await fleet.secure(isShared ? [] : ['dc1', 'dc2', 'dc3', 'dc4', 'dc5']);
   const dc1 = fleet.datacenter(1, { serverCount: 3 });
   const dc2 = fleet.datacenter(2);
   await Promise.all([dc1.startServers(), dc2.startServers()]);
@@ -112,7 +117,7 @@ async function main(clientCheckout) {
       console.log(`${fleet.coverage.answerCount} answers were validated`);
       assert.equal([...fleet.coverage.problems].join('\n'), '');
     });
-    if (only !== undefined) return;
+    if (only !== undefined || fleet.hasSharedFiles) return;
     await check('every route and every command has a case', () => {
       assert.deepEqual(fleet.coverage.missing, []);
     });

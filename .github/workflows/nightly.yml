@@ -34,6 +34,7 @@ jobs:
       - run: npm run fuzz
       - run: npm run raft-kv:faults
       - run: npm run e2e -- soak
+      - run: npm run e2e -- production --shared-files
       - run: npm run e2e -- upgrade
       - run: npm run e2e -- upgrade --from 3eae0e35
       - run: npm run e2e -- upgrade --from fb859ea

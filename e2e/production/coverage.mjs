@@ -8,35 +8,19 @@ import { problemOfAnswer } from '../../test-support/openapi-check.mjs';
 import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
 
 const NEEDS_CONSUL = 'It reads a real Consul; `npm run e2e -- move-from-consul` runs it.';
-const NEEDS_OWN_FILES =
-  'It works with the files of each datacenter; `npm run e2e -- secure-move` and `secure-later` run these.';
-const NEEDS_ENROLMENT = 'Machines of this cluster do not enrol; `npm run e2e -- machines` runs it.';
-/** Commands and routes that have no case here, each with the reason. */
+const NEEDS_OTHER_FILES =
+  'It changes the kind of files; `npm run e2e -- secure-move` and `secure-later` run these.';
+/** Commands that have no case here, each with the reason. */
 const EXEMPT = {
   'connect envoy':
     'It needs a real Envoy; `interop/envoy-command.mjs` runs it in a closed cluster.',
   demo: 'It starts a cluster of its own; `npm run e2e -- demo` runs it.',
-  'machine allow': NEEDS_ENROLMENT,
-  'machine list': NEEDS_ENROLMENT,
-  'machine replace-secret': NEEDS_ENROLMENT,
-  'machine revoke': NEEDS_ENROLMENT,
-  'machine services add': NEEDS_ENROLMENT,
-  'machine services list': NEEDS_ENROLMENT,
-  'machine services remove': NEEDS_ENROLMENT,
-  'GET /v1/operator/machines': NEEDS_ENROLMENT,
-  'PUT /v1/operator/machines/allow/*': NEEDS_ENROLMENT,
-  'PUT /v1/operator/machines/revoke/*': NEEDS_ENROLMENT,
-  'PUT /v1/operator/machines/secret': NEEDS_ENROLMENT,
-  'PUT /v1/operator/machines/service/*': NEEDS_ENROLMENT,
-  'DELETE /v1/operator/machines/service/*': NEEDS_ENROLMENT,
-  'GET /v1/operator/machines/services': NEEDS_ENROLMENT,
   'migrate check': NEEDS_CONSUL,
   'migrate record': NEEDS_CONSUL,
   'migrate start-empty': 'It needs a new datacenter that waits; `import-wait.test.ts` runs it.',
   'migrate verify': NEEDS_CONSUL,
-  'secure federate': NEEDS_OWN_FILES,
-  'secure move': NEEDS_OWN_FILES,
-  'secure renew': NEEDS_OWN_FILES,
+  'secure federate': NEEDS_OTHER_FILES,
+  'secure move': NEEDS_OTHER_FILES,
 };
 
 const SOURCE = `
@@ -110,7 +94,7 @@ export class Coverage {
 
   /** The routes and commands that no case has used with success. */
   get missing() {
-    const wanted = [...this.routes, ...this.commands].filter((name) => !(name in EXEMPT));
+    const wanted = [...this.routes, ...this.commands.filter((name) => !(name in EXEMPT))];
     return wanted.filter((name) => !this.#used.has(name));
   }
 }

@@ -208,6 +208,8 @@ function operatorReads(ids) {
     forManagers('operator/federation/check?action=switch&name=dc9', /"Refusal": ?"\w/),
     forManagers('operator/federation/set-aside', /^\[\]/),
     forManagers('operator/keyring', /"WAN": ?true/),
+    forOperators('operator/machines', /^\[/, { isNew: true }),
+    forOperators('operator/machines/services', /^\[\]/, { isNew: true }),
     forOperators('operator/raft/configuration', /(?:"Voter": ?true.*){3}/s),
     forOperators('operator/raft/recover', /leader/, { ...ofAgent, isOfServer: true }),
     forOperators('operator/reach', /"dc2"/),

@@ -8,7 +8,7 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { KubernetesStandIn } from '../../test-support/kubernetes-stand-in.mjs';
 import { eventually } from '../../test-support/processes/agent-process.mjs';
-import { Fleet, SECURITY_FILES } from '../../test-support/processes/closed-federation.mjs';
+import { Fleet } from '../../test-support/processes/closed-federation.mjs';
 import { allContents, assertSame, globalContents, keysBelow, localContents } from './contents.mjs';
 
 export async function copyCases(fleet, check) {
@@ -129,16 +129,35 @@ async function startTraffic({ dc1, dc2 }) {
   };
 }
 
-async function rotateGossipKey(fleet) {
+async function rotateOwnGossipKey(fleet) {
+  const files = ['server', 'client'].map((role) => fleet.securityFile('dc1', role));
+  const old = fleet.readJson(files[0]).gossip_key;
+  const keysOf = ({ name }) => fleet.readJson(`${name}/serf/local.keyring`);
+  const others = keysOf(fleet.dc2.clientAgent);
+  // A member that is slow to answer fails the command, which may be repeated.
+  await eventually('the key is replaced', () =>
+    fleet.dc1.client.konsul('secure update -new-key=lan', ...files),
+  );
+  const key = fleet.readJson(files[1]).gossip_key;
+  assert.notEqual(key, old);
+  for (const agent of [...fleet.dc1.servers, fleet.dc1.clientAgent]) {
+    await eventually(`${agent.name} has only the new key`, () =>
+      assert.deepEqual(keysOf(agent), [key]),
+    );
+  }
+  assert.deepEqual(keysOf(fleet.dc2.clientAgent), others);
+}
+
+async function rotateSharedGossipKey(fleet) {
   const { client } = fleet.dc1;
-  const old = fleet.readJson(SECURITY_FILES[0]).gossip_key;
+  const old = fleet.readJson(fleet.securityFiles[0]).gossip_key;
   const key = (await client.konsul('keygen')).trim();
   // A member that is slow to answer fails the command, which may be repeated.
   for (const step of [`-install=${key}`, `-use=${key}`, `-remove=${old}`]) {
     await eventually(`keyring ${step}`, () => client.konsul(`keyring ${step}`));
   }
-  await client.konsul('secure update', ...SECURITY_FILES);
-  for (const name of SECURITY_FILES) assert.equal(fleet.readJson(name).gossip_key, key);
+  await client.konsul('secure update', ...fleet.securityFiles);
+  for (const name of fleet.securityFiles) assert.equal(fleet.readJson(name).gossip_key, key);
   for (const { name, isRunning } of fleet.agents) {
     const files = name.includes('server') ? ['local', 'remote'] : ['local'];
     for (const file of isRunning ? files : []) {
@@ -167,6 +186,23 @@ async function rotateServiceRoot({ dc1, dc2 }) {
   });
 }
 
+/** The steps of "Replace the root" in the guide to keys and certificates. */
+async function replaceRoot(fleet) {
+  const running = fleet.agents.filter(({ isRunning }) => isRunning);
+  const reload = async (role) => {
+    for (const agent of running.filter(({ name }) => name.includes(role)))
+      await eventually(`${agent.name} reloads`, () => fleet.callerAt(agent).konsul('reload'));
+  };
+  const [old] = fleet.readJson(fleet.securityFiles[0]).roots;
+  await fleet.dc1.client.konsul('secure renew -new-root', ...fleet.securityFiles);
+  fleet.reconnect();
+  for (const role of ['server', 'client']) await reload(role);
+  await fleet.dc1.client.konsul('secure renew -finish', ...fleet.securityFiles);
+  assert.ok(!fleet.readJson(fleet.securityFiles[0]).roots.includes(old));
+  fleet.reconnect();
+  for (const role of ['client', 'server']) await reload(role);
+}
+
 /** The three steps of "Another authority for the agents" in the security guide. */
 async function rotateAgentAuthority(fleet) {
   const folder = join(fleet.directory, 'next');
@@ -175,7 +211,7 @@ async function rotateAgentAuthority(fleet) {
   await next.secure();
   const running = fleet.agents.filter(({ isRunning }) => isRunning);
   const change = async (fieldsOf) => {
-    for (const name of SECURITY_FILES) {
+    for (const name of fleet.securityFiles) {
       const file = fleet.readJson(name);
       fleet.write(name, { ...file, ...fieldsOf(file, next.readJson(name)) });
     }
@@ -184,7 +220,7 @@ async function rotateAgentAuthority(fleet) {
   };
   await change((old, fresh) => ({ roots: [...old.roots, ...fresh.roots] }));
   await change((_, { certificate, key }) => ({ certificate, key }));
-  const root = new X509Certificate(next.readJson(SECURITY_FILES[0]).roots[0]);
+  const root = new X509Certificate(next.readJson(fleet.securityFiles[0]).roots[0]);
   const paths = running.map(({ dataDirectory }) => join(dataDirectory, 'certificates/agent.pem'));
   for (const path of paths) if (path.includes('-client-')) await rm(path);
   await eventually('all agents have new certificates', () => {
@@ -204,7 +240,10 @@ export async function rotationCases(fleet, check) {
   const traffic = await startTraffic(fleet);
   await check('a call through proxies and a gateway', traffic.works);
   const before = await allContents(dc1.client);
-  for (const rotate of [rotateGossipKey, rotateServiceRoot, rotateAgentAuthority]) {
+  const rotations = fleet.hasSharedFiles
+    ? [rotateSharedGossipKey, rotateServiceRoot, rotateAgentAuthority]
+    : [rotateOwnGossipKey, rotateServiceRoot, replaceRoot];
+  for (const rotate of rotations) {
     await check(rotate.name, async () => {
       await rotate(fleet);
       await traffic.works();

@@ -20,7 +20,6 @@ const KONSUL = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
 const NOTE_REQUESTS = fileURLToPath(new URL('note-requests.cjs', import.meta.url));
 const HTTPS_PORT = 8501;
 const CALL_MS_MAX = 180_000;
-export const SECURITY_FILES = ['konsul-server-security.json', 'konsul-client-security.json'];
 
 /** Sends requests and commands to one agent with one token. */
 class Caller {
@@ -154,7 +153,7 @@ class Datacenter {
       ...{ directory, name: `${this.name}-${role}-${at}`, host: this.hostOf(at), entry },
       flags: [`-datacenter=${this.name}`, ...(role === 'server' ? ['-server'] : [])],
       config: {
-        security_file: join(directory, `konsul-${role}-security.json`),
+        security_file: join(directory, this.#fleet.securityFile(this.name, role)),
         primary_datacenter: this.#primary,
         retry_join: this.serverHosts,
         retry_interval: '1s',
@@ -211,6 +210,8 @@ export class Fleet {
   agents = [];
   /** The secret of the token that may do everything. */
   token = '';
+  /** The datacenters that have security files of their own. */
+  #secured = [];
 
   /** @param clientCheckout - the release that the client agents run, if not this one. */
   constructor(directory, coverage, clientCheckout) {
@@ -220,17 +221,34 @@ export class Fleet {
     this.requestsFile = this.write('requests.txt', '');
   }
 
-  /** Writes the security files. */
-  async secure() {
+  get hasSharedFiles() {
+    return this.#secured.length === 0;
+  }
+
+  /** The names of all security files, a server's first. */
+  get securityFiles() {
+    const datacenters = this.hasSharedFiles ? [''] : this.#secured;
+    const roles = ['server', 'client'];
+    return datacenters.flatMap((name) => roles.map((role) => this.securityFile(name, role)));
+  }
+
+  securityFile(datacenter, role) {
+    return `konsul-${this.hasSharedFiles ? `${role}-security` : `${datacenter}-${role}`}.json`;
+  }
+
+  /** Writes security files: for each of these members, the primary first, or else two that all share. */
+  async secure(members = []) {
+    this.#secured = members;
     this.write('roots.pem', '');
-    await this.callerAt(undefined).konsul('secure init');
-    this.token = this.readJson(SECURITY_FILES[0]).management_token;
+    const flags = [`-datacenter=${members}`, `-primary=${members[0]}`, '-no-dns'];
+    await this.callerAt(undefined).konsul('secure init', ...(this.hasSharedFiles ? [] : flags));
+    this.token = this.readJson(this.securityFiles[0]).management_token;
     this.reconnect();
   }
 
   /** Closes all connections, and trusts the authorities that the security files have at present. */
   reconnect() {
-    const ca = this.readJson(SECURITY_FILES[0]).roots.join('\n');
+    const ca = this.readJson(this.securityFiles[0]).roots.join('\n');
     this.write('roots.pem', ca);
     this.connections?.destroy();
     this.connections = new Agent({ ca, keepAlive: true });
