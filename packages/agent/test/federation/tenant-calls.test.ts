@@ -1,4 +1,5 @@
-import { createAreaTransport } from '@konsul/area-transport';
+import { areaKey, createAreaTransport } from '@konsul/area-transport';
+import { Gateway, meshWorld } from '@konsul/mesh';
 import {
   createConnectionPool,
   createPortListener,
@@ -8,12 +9,17 @@ import {
 import { createSerf, type Serf } from '@konsul/serf';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { freePort } from '../../../../test-support/free-port.js';
 import { TENANT_METHODS } from '../../src/cluster/port-guard.js';
 import { kvGet } from '../../src/features/data/kv/endpoints.js';
+import {
+  ENROLMENT_PROTOCOL,
+  machineEnrol,
+} from '../../src/features/operations/machines/endpoints.js';
 import { TENANT_ENDPOINTS } from '../../src/request/tenant-calls/grants.js';
 import { certificatesOfFile, openNames, PortProbe, type Tried } from '../support/port-probe.js';
 import { stopAgentsAfterEach } from './agents.js';
-import { Caller } from './global-pair.js';
+import { Caller, type MadeToken } from './global-pair.js';
 import { createRoot, link, portOf, type Site, startSite, tokenWith } from './tenant-scene.js';
 
 stopAgentsAfterEach();
@@ -61,6 +67,18 @@ async function liar(material: TlsTrust, node: string, dc: string): Promise<Serf>
 function register({ operator }: Site, Service: string): Promise<unknown> {
   const node = { Node: `${Service}-node`, Address: '10.1.0.9' };
   return operator.ok('PUT catalog/register', { ...node, Service: { Service, Port: 8200 } });
+}
+
+async function expectCallsBothWays(hub: Site, alpha: Site): Promise<void> {
+  await register(hub, 'vault');
+  await register(alpha, 'shop');
+  const tenant = new Caller(alpha.operator.agent, await tokenWith(hub, 'alpha', RULES));
+  const atHub = new Caller(hub.operator.agent, alpha.file.management_token);
+  await eventually(async () => {
+    expect(await tenant.ok('GET health/service/vault?dc=hub')).toHaveLength(1);
+    expect(await atHub.ok('GET health/service/shop?dc=alpha')).toHaveLength(1);
+  });
+  expect((await tenant.ask('GET status/peers?dc=hub')).text).toContain('closed to tenants');
 }
 
 function secretsOf({ file }: Site): string[] {
@@ -194,6 +212,60 @@ describe('a hub with tenants', () => {
 
     const neighbour = new Caller(partner.operator.agent, Token);
     expect(await neighbour.ok('GET status/peers?dc=hub')).not.toEqual([]);
+  });
+
+  test('tells a tenant that guesses names nothing of the other tenants', async () => {
+    const root = await createRoot();
+    const [hub, alpha] = [await startSite(root, 'hub'), await startSite(root, 'alpha')];
+    await link(hub, alpha, TENANT);
+    await hub.operator.ok('POST operator/area', { PeerDatacenter: 'bravo', ...TENANT });
+    await eventually(() => expect(hub.operator.agent.log()).toMatch(/area started.*bravo/));
+    const port = portOf(hub.operator.agent, 'hub');
+    const { server } = await certificatesOfFile(alpha.file, 'hub');
+    const stranger = { authorityPem: server.authorityPem };
+    const enrol = (claimed: string, route: string[]) =>
+      probe(port, stranger, claimed, ENROLMENT_PROTOCOL).ask({
+        endpoint: machineEnrol.name,
+        route,
+      });
+    const guess = async (name: string): Promise<string[]> => {
+      const tried = [
+        await probe(port, server, 'alpha').open('gossip-stream', areaKey('hub', name)),
+        await enrol(name, []),
+        await enrol('hub', [name]),
+      ];
+      return tried.map(({ text }) => text.replaceAll(name, 'NAME'));
+    };
+    expect(await guess('bravo')).toEqual(await guess('delta'));
+  });
+
+  test('serves a tenant behind NAT, and calls it over its own connections', async () => {
+    const root = await createRoot();
+    const hub = await startSite(root, 'hub');
+    const alpha = await startSite(root, 'alpha', 'dial_only = true');
+    await link(hub, alpha, TENANT);
+    await expectCallsBothWays(hub, alpha);
+  });
+
+  test('serves a tenant while both are behind gateways', async () => {
+    const root = await createRoot();
+    const behindGateway = async (name: string) => {
+      const listen = { host: '127.0.0.1', port: await freePort() };
+      const address = `${listen.host}:${listen.port}`;
+      // Nothing listens on the announced address, so only the gateway leads to the server.
+      const hcl = `advertise_addr_wan = "127.0.95.1"\nwan_gateway = ["${address}"]`;
+      const site = await startSite(root, name, hcl);
+      const rights = { Local: true, ServiceIdentities: [{ ServiceName: 'mesh-gateway' }] };
+      const { SecretID: token } = await site.operator.ok<MadeToken>('PUT acl/token', rights);
+      const world = meshWorld({ agent: site.operator.agent.at('http'), token });
+      const gateway = new Gateway({ world, datacenter: name, listen });
+      onTestFinished(() => gateway.stop());
+      await gateway.start();
+      return { ...site, address };
+    };
+    const [hub, alpha] = [await behindGateway('hub'), await behindGateway('alpha')];
+    await link(hub, alpha, TENANT, hub.address);
+    await expectCallsBothWays(hub, alpha);
   });
 
   test("takes neither false servers nor queries from a tenant's gossip", async () => {

@@ -45,11 +45,16 @@ export async function startSite(root: RootFile, name: string, more = ''): Promis
 }
 
 /** Links two datacenters by an area, and waits until each has a route to the other. */
-export async function link(hub: Site, other: Site, settings: object): Promise<void> {
+export async function link(
+  hub: Site,
+  other: Site,
+  settings: object,
+  address: string = hub.operator.agent.at('server'),
+): Promise<void> {
   await eventually(() =>
     hub.operator.ok('POST operator/area', { PeerDatacenter: other.name, ...settings }),
   );
-  const RetryJoin = [hub.operator.agent.at('server')];
+  const RetryJoin = [address];
   await other.operator.ok('POST operator/area', { PeerDatacenter: hub.name, RetryJoin });
   await eventually(async () =>
     expect(await other.operator.ok('GET catalog/datacenters')).toContain(hub.name),

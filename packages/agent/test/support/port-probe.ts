@@ -75,12 +75,18 @@ export class PortProbe {
   readonly #pool: ConnectionPool;
 
   /** @param claimed - the datacenter in the hello; empty for none. */
-  constructor(peer: Peer & { readonly datacenter: string }, tls: TlsTrust, claimed: string) {
+  constructor(
+    peer: Peer & { readonly datacenter: string },
+    tls: TlsTrust,
+    claimed: string,
+    callProtocol: string = 'rpc',
+  ) {
     this.#peer = peer;
     this.#claimed = claimed;
     this.#pool = createConnectionPool({
       identity: { nodeName: 'probe', ...(claimed === '' ? {} : { datacenter: claimed }) },
       tls: createTlsCredentials(tls),
+      callProtocol,
     });
   }
 
@@ -89,8 +95,8 @@ export class PortProbe {
     const tried: Tried[] = [];
     const area = [this.#claimed, this.#peer.datacenter].sort().join('|');
     for (const [protocol, isOfArea] of Object.entries(PROTOCOLS))
-      tried.push(await this.#open(protocol, isOfArea ? area : ''));
-    const calls = await this.#open('rpc', '');
+      tried.push(await this.open(protocol, isOfArea ? area : ''));
+    const calls = await this.open('rpc', '');
     tried.push(calls);
     if (!calls.isOpen) return tried;
     for (const name of DIRECT_METHODS)
@@ -121,7 +127,7 @@ export class PortProbe {
     return this.#pool.close();
   }
 
-  async #open(protocol: string, area: string): Promise<Tried> {
+  async open(protocol: string, area: string): Promise<Tried> {
     const name = `protocol ${protocol}`;
     try {
       (await this.#pool.open(this.#peer, protocol, { area })).stream.destroy();

@@ -87,13 +87,16 @@ export function refusalOf(
   if (foreign !== undefined) return refusal('wrong-certificate', 'WRONG_CERTIFICATE', foreign);
   if (route === undefined) return undefined;
   const { fromDatacenters, isEncrypted } = route;
+  const isUnlisted = fromDatacenters?.includes(datacenter) === false;
+  // Datacenters with authorities of their own may not trust each other, so none learns of others' areas.
+  if (isUnlisted && certifiedDatacenter !== undefined && hello.area) return unknownProtocol(hello);
   if (isEncrypted === true && secured === undefined)
     return { reason: 'plaintext-refused', ack: TLS_REFUSAL };
   if (isEncrypted === false && secured !== undefined) {
     const message = `${routeKey(hello)} is served without TLS only`;
     return refusal('tls-refused', 'TLS_REFUSED', message);
   }
-  if (fromDatacenters?.includes(datacenter) === false) {
+  if (isUnlisted) {
     const wanted = fromDatacenters.map((name) => name || 'no datacenter').join(' and ');
     const found =
       datacenter === '' ? 'and the caller has no identity.datacenter' : `not of "${datacenter}"`;

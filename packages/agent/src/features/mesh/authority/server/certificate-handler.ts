@@ -62,7 +62,9 @@ function serveOnce(
   const answer: RpcHandler = async (caller, body) => {
     // Close the connection once this call is answered, so that it accepts no second call.
     clock.defer(close);
-    const refusal = unauthenticatedRefusal(caller.method, body, config, endpoint);
+    const refusal = [config.datacenter, ''].includes(caller.peer.datacenter)
+      ? unauthenticatedRefusal(caller.method, body, config, endpoint)
+      : 'an agent of another datacenter gets no certificate here';
     if (refusal !== undefined) throw toMethodError(new RequestError('DENIED', refusal));
     try {
       return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
@@ -103,7 +105,7 @@ class AnyMethod extends Map<string, RpcHandler> {
 
 /**
  * Returns the reason to refuse a request from an agent without a certificate, or undefined if the
- * request is allowed.
+ * request is allowed. It may name no other datacenter, or the answer would show whether that is a tenant.
  */
 export function unauthenticatedRefusal(
   method: string,
@@ -116,6 +118,7 @@ export function unauthenticatedRefusal(
     method === REQUEST_METHOD &&
     !isMalformed(envelope) &&
     envelope.endpoint === endpoint &&
+    (envelope.route ?? []).length === 0 &&
     ['', datacenter].includes(envelope.datacenter);
   return isAsking ? undefined : 'without a certificate nothing but a certificate can be asked for';
 }
