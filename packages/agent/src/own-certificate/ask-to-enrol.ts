@@ -12,7 +12,7 @@ import type {
   EnrolmentAnswer,
   EnrolmentRequest,
 } from '../features/operations/machines/messages.js';
-import type { MachineFile } from './machine-file.js';
+import { type MachineFile, newSeed } from './machine-file.js';
 
 /** The things that a machine can show to the servers. */
 export interface Credentials {
@@ -23,6 +23,8 @@ export interface Credentials {
   readonly privateKeyPem: string;
   readonly isCertificateDue: boolean;
   readonly formerToken: string;
+  /** Returns the seed for a new token, once that is on the disk. */
+  readonly storedSeed: () => Promise<string>;
 }
 
 /**
@@ -31,7 +33,7 @@ export interface Credentials {
  */
 export async function askToEnrol(
   context: AgentContext,
-  { file, current, privateKeyPem, isCertificateDue, formerToken }: Credentials,
+  { file, current, privateKeyPem, isCertificateDue, formerToken, storedSeed }: Credentials,
   via: { readonly servers: readonly RouterServer[]; readonly signal: AbortSignal },
 ): Promise<EnrolmentAnswer> {
   const { config, nodeId } = context;
@@ -42,7 +44,7 @@ export async function askToEnrol(
     address: config.advertiseAddress,
     token: file.token,
     enrolmentSecret: '',
-    seed: file.seed,
+    seed: file.seed || newSeed(),
     requestPem: await createRequest(privateKeyPem, { dns: ['localhost'], ips }),
     isCertificateDue,
     formerCertificatePem: '',
@@ -55,7 +57,8 @@ export async function askToEnrol(
     if (answer.refusal !== 'secret') return answer;
   }
   const enrolmentSecret = config.security?.enrolment_secret ?? '';
-  const enrolment = { ...renewal, ...proofOf(current, file.seed), enrolmentSecret, formerToken };
+  const seed = await storedSeed();
+  const enrolment = { ...renewal, ...proofOf(current, seed), seed, enrolmentSecret, formerToken };
   return await askAsStranger(context, machineEnrol, enrolment, way);
 }
 

@@ -87,9 +87,7 @@ export class Enrolment implements ClientIdentity {
     this.#roots = roots;
     this.#joinToken = config.security?.join_token || this.#joinToken;
     if (isNew) {
-      const stored = await readMachineFile(this.#store);
-      this.#file = stored ?? { token: '', dnsToken: '', seed: newSeed() };
-      if (stored === undefined) await writeMachineFile(this.#store, this.#file);
+      this.#file = (await readMachineFile(this.#store)) ?? { token: '', dnsToken: '', seed: '' };
       const nowMs = this.#world.clock.wallMs();
       // TLS needs some certificate, and an expired one would fail the start.
       if (!isValid(await this.#store.read(), nowMs))
@@ -197,6 +195,7 @@ export class Enrolment implements ClientIdentity {
       privateKeyPem,
       isCertificateDue: this.#isCertificateStale,
       formerToken: config.acl.tokens.agent ?? '',
+      storedSeed: () => this.#storedSeed(file),
     };
     // A question that arrives during the request may be newer than the servers' answer to it.
     this.#isAskDue = false;
@@ -214,6 +213,17 @@ export class Enrolment implements ClientIdentity {
     }
     conditions.clear('not-enrolled');
     conditions.clear('certificate-renewal-failing');
+  }
+
+  async #storedSeed(file: MachineFile): Promise<string> {
+    const seed = file.seed || newSeed();
+    if (seed !== file.seed) await this.#keep({ ...file, seed });
+    return seed;
+  }
+
+  async #keep(file: MachineFile): Promise<void> {
+    await writeMachineFile(this.#store, file);
+    this.#file = file;
   }
 
   /** An agent knows no server at its start, so this is no reason for a warning yet. */
@@ -234,11 +244,7 @@ export class Enrolment implements ClientIdentity {
     const isNew = token !== file.token;
     const areTokensOther = isNew || dnsToken !== file.dnsToken;
     if (certificatePem !== '') await this.#store.write(`${certificatePem}${privateKeyPem}`);
-    if (areTokensOther) {
-      const next = { token, dnsToken, seed: isNew ? newSeed() : file.seed };
-      await writeMachineFile(this.#store, next);
-      this.#file = next;
-    }
+    if (areTokensOther || this.#file?.seed) await this.#keep({ token, dnsToken, seed: '' });
     if (certificatePem !== '' || areTokensOther) await agent.reload(agent.config);
     if (certificatePem !== '') this.#isCertificateStale = false;
     this.#hasFormerCertificate = false;

@@ -8,7 +8,10 @@ export interface MachineFile {
   /** Empty until the machine has enrolled. */
   readonly token: string;
   readonly dnsToken: string;
-  /** The source of the next token. It is stored before it is sent, and never gives a second one. */
+  /**
+   * The source of the token that the machine has asked for; else empty, since a copy of the disk
+   * would reveal the next token.
+   */
   readonly seed: string;
 }
 

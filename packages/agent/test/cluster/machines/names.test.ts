@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { cp, rm } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../../test-support/eventually.js';
@@ -93,6 +94,29 @@ test('a machine keeps its token when it moves, and when the answer to its enrolm
   await fleet.hasNode('mover', 14, ['web']);
   expect(await moved.token()).toBe(token);
   await moved.agent.stop();
+});
+
+test('machines from one image get tokens of their own, which the image does not reveal', async () => {
+  const model = await fleet.start('model', 15);
+  await model.logs('this agent has enrolled');
+  await model.agent.stop();
+  const identity = await fleet.read(`${model.data}/konsul.json`);
+  const tokens = [];
+  // The last image was made while its agent waited for an answer.
+  const seeds = [undefined, undefined, 'b'.repeat(64), 'b'.repeat(64)];
+  for (const [at, seed] of seeds.entries()) {
+    const name = `copy-${at}`;
+    await cp(fleet.path(model.data), fleet.path(name), { recursive: true });
+    await fleet.write(`${name}/konsul.json`, { ...identity, nodeId: randomUUID() });
+    if (seed)
+      await fleet.write(`${name}/certificates/machine.json`, { token: '', dns_token: '', seed });
+    const copy = await fleet.start(name, 16 + at, { data: name });
+    await copy.logs('this agent has enrolled');
+    tokens.push(await copy.token());
+    await copy.agent.stop();
+  }
+  expect(new Set(tokens).size).toBe(seeds.length);
+  expect((await fleet.read(`${model.data}/certificates/machine.json`)).seed).toBe('');
 });
 
 test('the name of a server, also of one that has left, and that of an external node are never given', async () => {

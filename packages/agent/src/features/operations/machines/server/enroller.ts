@@ -5,7 +5,7 @@ import type { SecurityFile } from '../../../../config/security-file-fields.js';
 import { isSameSecret } from '../../../../kit/same-secret.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
-import { tableKey } from '../../../../store/byte-string.js';
+import { foldCase, tableKey } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { tokensOf } from '../../../access/acl/lookup.js';
 import { nodeTable } from '../../../data/catalog/table.js';
@@ -55,7 +55,7 @@ export class Enroller {
       caller.neighbour === undefined ? problemOf(request) : 'it is of another datacenter';
     if (problem !== undefined)
       throw new RequestError('INVALID', `the agent cannot enrol: ${problem}`);
-    const newToken = tokenOfSeed(request.seed);
+    const newToken = newTokenOf(request);
     for (const token of [request.token, newToken]) {
       const machine = holderOf(this.#server.holder.state, token, request);
       if (machine !== undefined) return await this.#renew(machine, token, request);
@@ -178,9 +178,12 @@ function problemOf({ name, nodeId, address, seed }: EnrolmentRequest): string | 
   return seed.length < SEED_LENGTH_MIN ? 'the seed of its token is too short' : undefined;
 }
 
-/** A digest, so that a machine cannot choose the secret of another token as its own. */
-function tokenOfSeed(seed: string): string {
-  const digits = hashOfSecret(`machine token ${seed}`);
+/**
+ * A digest, so that a machine cannot choose the secret of another token as its own. It covers the
+ * node, since copies of one disk may send the same seed.
+ */
+function newTokenOf({ name, nodeId, seed }: EnrolmentRequest): string {
+  const digits = hashOfSecret(`machine token ${JSON.stringify([foldCase(name), nodeId, seed])}`);
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
 }
 
