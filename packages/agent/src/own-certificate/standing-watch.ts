@@ -22,6 +22,7 @@ export interface StandingWatchOptions {
 export function watchStanding(options: StandingWatchOptions): Repeater {
   const { clock, rng, requester, signal, onRenewalDue } = options;
   let minIndex = 0;
+  let mustRenew = false;
   let listingIndex: number | undefined;
   const repeater = createRepeater({
     clock,
@@ -30,12 +31,14 @@ export function watchStanding(options: StandingWatchOptions): Repeater {
     async task() {
       const token = options.token();
       if (token === '') return;
-      const wanted = { token, minIndex, signal };
+      // A server without a leader may grant a renewal and leave the question open. No change tells.
+      const wanted = { token, minIndex, signal, ...(mustRenew && { waitMs: RETRY_MS_MAX }) };
       const { value, index } = await requester.read(machineStanding, token, wanted);
       minIndex = index;
       if (value.listingIndex !== (listingIndex ?? value.listingIndex)) options.onListingChanged();
       listingIndex = value.listingIndex;
-      if (value.mustRenew) onRenewalDue();
+      mustRenew = value.mustRenew;
+      if (mustRenew) onRenewalDue();
       repeater.trigger();
     },
     onError(error) {
