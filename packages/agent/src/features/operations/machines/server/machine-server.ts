@@ -7,14 +7,14 @@ import {
   type ServerParts,
 } from '../../../../cluster/server-module.js';
 import { fromByteString, tableKey } from '../../../../store/byte-string.js';
-import { catalogServer } from '../../../data/catalog/server/catalog-server.js';
+import { catalogServer, type MemberRule } from '../../../data/catalog/server/catalog-server.js';
 import { serveStrangers } from '../../../mesh/authority/server/certificate-handler.js';
 import { ENROLMENT_PROTOCOL, machineEnrol } from '../endpoints.js';
 import { enrolmentTable, machineNamed, machineTable } from '../table.js';
 import { ConnectionGuard } from './connection-guard.js';
 import { Enroller } from './enroller.js';
 import { enrollingFile } from './machine-log.js';
-import { followedMember } from './member-rule.js';
+import { followedMember, isEnrolling } from './member-rule.js';
 import { NameKeeper } from './name-keeper.js';
 import { operatorAnswers } from './operator-answers.js';
 import { RefusedMachines } from './refused-machines.js';
@@ -34,7 +34,12 @@ export function machineServer(server: ServerParts): MachineServer {
   const refused = new RefusedMachines(context);
   const callerGuard = new ConnectionGuard(() => holder.state, context.config);
   const catalog = server.use(catalogServer);
-  catalog.follow((member) => followedMember(member, holder.state, server.isBelieved));
+  // A backup can bring machines to servers that enrol none, and so would never free their names.
+  const followed: MemberRule = (member) =>
+    enrollingFile(server) === undefined && !isEnrolling(member)
+      ? member
+      : followedMember(member, holder.state, server.isBelieved);
+  catalog.follow(followed);
   const stopListening = holder.onChanged((touched) => {
     if (touched === undefined) names.startOver();
     if (touched?.some(({ table }) => table === enrolmentTable.name) ?? true)
@@ -53,8 +58,7 @@ export function machineServer(server: ServerParts): MachineServer {
         .list()
         .filter((row) => tableKey(row.name) === tableKey(name))
         .map(({ address, reason }) => `the agent at ${address}: ${reason}`),
-    isShutOut: (member) =>
-      isLiving(member) && followedMember(member, holder.state, server.isBelieved) !== member,
+    isShutOut: (member) => isLiving(member) && followed(member) !== member,
     answers: [
       bind(machineEnrol, async (request, caller) => {
         const answer = await enroller.answer(request, caller);
