@@ -2,7 +2,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '@konsul/runtime';
+import { type Clock, systemClock } from '@konsul/runtime';
 import { afterAll, afterEach, expect } from 'vitest';
 import { eventually } from '../../../../../test-support/eventually.js';
 import type { Agent } from '../../../src/agent/agent-options.js';
@@ -98,7 +98,8 @@ export async function fleetOfThisFile(subnet: number): Promise<Fleet> {
     },
 
     /** Starts an agent. It has an empty disk, unless `data` names the directory of an earlier one. */
-    async start(name: string, at: number, { data, ...settings }: Record<string, unknown> = {}) {
+    async start(name: string, at: number, given: Record<string, unknown> = {}) {
+      const { data, clock = systemClock, ...settings } = given;
       count += 1;
       const folder = String(data ?? `data-${count}`);
       const file = `agent-${count}.json`;
@@ -118,7 +119,8 @@ export async function fleetOfThisFile(subnet: number): Promise<Fleet> {
       const write = (line: string) =>
         void [lines.push(line.replaceAll('\\"', '"')), log.push(`${name}@${at} ${line}`)];
       const logger = createAgentLogger({ clock: systemClock, level: 'info', isJson: false, write });
-      const agent = await startAgent(await load(), { logger, loadConfig: load });
+      const host = { clock: clock as Clock };
+      const agent = await startAgent(await load(), { logger, host, loadConfig: load });
       running.add(agent);
       return {
         agent,
