@@ -102,7 +102,9 @@ async function lookAround(hub) {
   const lines = ['datacenter list', 'keyring -list', 'explain', 'explain acme', 'explain vault'];
   for (const line of [...lines, `keyring -install=${key}`]) {
     // An exit code of 1 is a verdict here, not a fault.
-    await hub.konsul(...line.split(' ')).catch((error) => assert.equal(typeof error.code, 'number'));
+    await hub
+      .konsul(...line.split(' '))
+      .catch((error) => assert.equal(typeof error.code, 'number'));
   }
   await resolve(hub, 'vault.service.acme.consul').catch(() => undefined);
   return [
@@ -124,10 +126,14 @@ async function tryRoutes(acme, targets, { granted, own }) {
   assert.deepEqual(await servedRequests(requests, atOther), []);
   const served = await servedRequests(requests, { agent, datacenter: 'hub', token: granted });
   assert.deepEqual(
-    served.filter(({ route, text }) => !route.startsWith('GET') || /classified|-server-/.test(text)),
+    served.filter(
+      ({ route, text }) => !route.startsWith('GET') || /classified|-server-/.test(text),
+    ),
     [],
   );
-  assert.ok(served.some(({ path, text }) => path === '/v1/health/service/vault' && /8200/.test(text)));
+  assert.ok(
+    served.some(({ path, text }) => path === '/v1/health/service/vault' && /8200/.test(text)),
+  );
   const count = new Set(requests.map(({ route }) => route)).size;
   return `${count} routes with ${own.length + 1} tokens`;
 }
@@ -136,8 +142,20 @@ await programTest('tenants', 'vault', async (test) => {
   const { directory } = test;
   await konsul(guideCommands('secure init')[0], { cwd: directory });
   const tenant = { directory, serverCount: 1 };
-  const hub = new Datacenter({ directory, name: 'hub', net: HUB_NET, serverCount: 3, clientName: 'vault-1' });
-  const acme = new Datacenter({ ...tenant, name: 'acme', net: '127.0.2', clientName: 'shop', isRecorded: true });
+  const hub = new Datacenter({
+    directory,
+    name: 'hub',
+    net: HUB_NET,
+    serverCount: 3,
+    clientName: 'vault-1',
+  });
+  const acme = new Datacenter({
+    ...tenant,
+    name: 'acme',
+    net: '127.0.2',
+    clientName: 'shop',
+    isRecorded: true,
+  });
   const zenith = new Datacenter({ ...tenant, name: 'zenith', net: '127.0.3', clientName: 'bank' });
   const all = [hub, acme, zenith];
   let vault;
@@ -175,8 +193,14 @@ await programTest('tenants', 'vault', async (test) => {
   });
 
   const before = await Promise.all([hub, zenith].map(stateOf));
-  const own = [['no token', ''], ['the enrolment secret', acme.clientFile.enrolment_secret], ...(await acme.tokens())];
-  await step('acme tries every route', () => tryRoutes(acme, [hub, zenith], { granted: grants[0], own }));
+  const own = [
+    ['no token', ''],
+    ['the enrolment secret', acme.clientFile.enrolment_secret],
+    ...(await acme.tokens()),
+  ];
+  await step('acme tries every route', () =>
+    tryRoutes(acme, [hub, zenith], { granted: grants[0], own }),
+  );
   await step('acme tries every server method', async () => {
     const tokens = { granted: grants[0], own: own.map(([, secret]) => secret) };
     probed = await tryMethods(acme, { hub, other: zenith }, tokens);

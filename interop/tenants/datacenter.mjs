@@ -107,7 +107,8 @@ export class Datacenter {
     const texts = [];
     for (const { dataDirectory } of this.agents) {
       const folder = join(dataDirectory, 'certificates');
-      for (const name of await readdir(folder)) texts.push(await readFile(join(folder, name), 'utf8'));
+      for (const name of await readdir(folder))
+        texts.push(await readFile(join(folder, name), 'utf8'));
     }
     return texts.filter((text) => text.includes('PRIVATE KEY-----\n'));
   }

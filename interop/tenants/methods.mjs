@@ -12,7 +12,9 @@ const LINK = ['Status.Ping', 'protocol gossip-packet', 'protocol gossip-stream',
 
 /** @returns the number of attempts, and the text of all answers. */
 export async function tryMethods(tenant, { hub, other }, { granted, own }) {
-  const { PortProbe, certificatesOfFile, openNames } = await fromAgent('test/support/port-probe.ts');
+  const { PortProbe, certificatesOfFile, openNames } = await fromAgent(
+    'test/support/port-probe.ts',
+  );
   const { TENANT_METHODS } = await fromAgent('src/cluster/port-guard.ts');
   const { TENANT_ENDPOINTS } = await fromAgent('src/request/tenant-calls/grants.ts');
   const texts = [];

@@ -36,7 +36,11 @@ const pathsOf = (pattern) => [
 export async function allRequests() {
   const { paths } = JSON.parse(await readFile(join(ownCheckout, 'docs/openapi.json'), 'utf8'));
   return Object.entries(paths)
-    .flatMap(([path, calls]) => Object.keys(calls).filter((verb) => verb !== 'parameters').map((verb) => `${verb.toUpperCase()} ${path}`))
+    .flatMap(([path, calls]) =>
+      Object.keys(calls)
+        .filter((verb) => verb !== 'parameters')
+        .map((verb) => `${verb.toUpperCase()} ${path}`),
+    )
     .filter((route) => !isOfAgent(route))
     .flatMap((route) => {
       const [method, pattern] = route.split(' ');

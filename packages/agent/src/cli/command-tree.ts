@@ -2,10 +2,10 @@ import type { CommandTree } from '@konsul/runtime/command-line';
 import type { CommandContext } from './command.js';
 import { aclCommands } from './commands/acl/tree.js';
 import { globalCommands } from './commands/global/tree.js';
+import { machine } from './commands/machine/tree.js';
 import { migrateCommands } from './commands/migrate/tree.js';
 import { rolloutCommands } from './commands/rollout/tree.js';
 import { syncCommands } from './commands/sync/tree.js';
-import { machine } from './commands/machine/tree.js';
 import { config, connect, intention, secure, tls } from './security-commands.js';
 
 type AgentCommands = CommandTree<CommandContext>;
