@@ -145,7 +145,10 @@ function disasters(fleet, follow) {
     },
 
     async 'A datacenter is rebuilt under another name'() {
-      const before = await eventually('dc1 answers', () => localContents(dc1.client));
+      const all = await eventually('dc1 answers', () => localContents(dc1.client));
+      // Machines belong to their datacenter, so its backup gives no other one their tokens.
+      const ids = (await dc1.client.get('operator/machines')).map(({ AccessorID }) => AccessorID);
+      const before = all.filter((line) => !ids.includes(line.split(' ')[1]));
       await dc1.client.konsul('backup create -file=dc1.tgz');
       await Promise.all([dc1.destroyServers(), dc1.clientAgent.stop('SIGKILL')]);
       await dc2.client.konsul('datacenter promote -yes');
