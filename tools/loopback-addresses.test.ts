@@ -74,6 +74,8 @@ test('the code that tests share, and the examples, use only 127.0.0.1', () => {
   expect(files.filter((path) => OTHER_ADDRESS.test(readText(path))).sort()).toEqual([
     // It takes 127.0.0.1 on other systems than Linux.
     'examples/raft-kv/faults/main.mjs',
+    // Only the tests of the group `processes` use it.
+    'packages/agent/test/cluster/machines/fleet.ts',
     'test-support/more-addresses.ts',
   ]);
 });

@@ -10,7 +10,7 @@ const OPTIONS: readonly (readonly [owner: string, path: string, name: string])[]
   ['serf', 'hash-ring.ts', 'HashRingOptions'],
   ['raft', 'core/core-config.ts', 'RaftCoreConfig'],
   ['raft', 'config.ts', 'RaftConfig'],
-  ['rpc', 'node/port-listener.ts', 'PortListenerOptions'],
+  ['rpc', 'node/port-options.ts', 'PortListenerOptions'],
   ['rpc', 'node/pool-options.ts', 'PoolOptions'],
   ['rpc', 'node/rpc-server.ts', 'RpcServerOptions'],
   ['rpc', 'identity.ts', 'IdentityOptions'],

@@ -18,7 +18,7 @@ test('datacenter list shows members of the federation that cannot be reached', a
   const host = new FakeHost({
     'GET /v1/catalog/datacenters': ['dc2'],
     'GET /v1/operator/federation': own,
-    'GET /v1/operator/federation?dc=dc2': own,
+    'GET /v1/operator/federation?dc=dc2&overview=true': own,
   });
   const { code, stdout } = await host.run('datacenter', 'list', '-format=json');
   expect(code).toBe(0);
@@ -35,8 +35,8 @@ test('datacenter list names the federation that should join the other one', asyn
   const host = new FakeHost({
     'GET /v1/catalog/datacenters': ['dc1', 'dc2'],
     'GET /v1/operator/federation': { ...emptied, Federation: 'f' },
-    'GET /v1/operator/federation?dc=dc1': { ...emptied, Federation: 'f' },
-    'GET /v1/operator/federation?dc=dc2': { ...whole, Federation: 'g' },
+    'GET /v1/operator/federation?dc=dc1&overview=true': { ...emptied, Federation: 'f' },
+    'GET /v1/operator/federation?dc=dc2&overview=true': { ...whole, Federation: 'g' },
   });
   const { stdout } = await host.run('datacenter', 'list');
   expect(stdout).toMatch(/^dc1 .*"datacenter federate -primary=dc2" at dc1$/m);
@@ -47,9 +47,9 @@ test('datacenter list gives the reason why a datacenter does not answer', async 
   const unready = { status: 500, text: 'the leader has yet to set up access control: lost' };
   const host = new FakeHost({
     'GET /v1/catalog/datacenters': ['dc1', 'dc2', 'dc3'],
-    'GET /v1/operator/federation?dc=dc3': unready,
-    'GET /v1/operator/federation?dc=dc1': { status: 403, text: 'ACL not found' },
-    'GET /v1/operator/federation?dc=dc2': { status: 500, text: 'No path to datacenter' },
+    'GET /v1/operator/federation?dc=dc3&overview=true': unready,
+    'GET /v1/operator/federation?dc=dc1&overview=true': { status: 403, text: 'ACL not found' },
+    'GET /v1/operator/federation?dc=dc2&overview=true': { status: 500, text: 'No path to datacenter' },
   });
   const { stdout } = await host.run('datacenter', 'list');
   expect(stdout).toMatch(/^dc1 +unknown +refused .*ACL not found/m);
@@ -62,7 +62,7 @@ test('datacenter list shows a datacenter without a leader, but changes are refus
   const host = new FakeHost({
     'GET /v1/catalog/datacenters': ['dc2'],
     'GET /v1/operator/federation': leaderless,
-    'GET /v1/operator/federation?dc=dc2': leaderless,
+    'GET /v1/operator/federation?dc=dc2&overview=true': leaderless,
     'GET /v1/operator/federation?consistent=true': { status: 500, text: 'No cluster leader' },
   });
   const { stdout } = await host.run('datacenter', 'list');

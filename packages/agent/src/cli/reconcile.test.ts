@@ -50,7 +50,7 @@ test('cluster reconcile fails at a datacenter that lost its data, and names the 
   const host = new FakeHost({
     ...answers,
     [`GET ${PATH}`]: emptied,
-    [`GET ${PATH}?dc=dc2`]: whole,
+    [`GET ${PATH}?dc=dc2&overview=true`]: whole,
   });
   const { code, stdout } = await host.run('cluster', 'reconcile', '-yes');
   expect(code).toBe(1);

@@ -10,6 +10,7 @@ import { createSerf, type Serf } from '@konsul/serf';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { freePort } from '../../../../test-support/free-port.js';
+import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { TENANT_METHODS } from '../../src/cluster/port-guard.js';
 import { kvGet } from '../../src/features/data/kv/endpoints.js';
 import {
@@ -247,7 +248,8 @@ describe('a hub with tenants', () => {
     await expectCallsBothWays(hub, alpha);
   });
 
-  test('serves a tenant while both are behind gateways', async () => {
+  test('serves a tenant while both are behind gateways', async (context) => {
+    needsMoreAddresses(context);
     const root = await createRoot();
     const behindGateway = async (name: string) => {
       const listen = { host: '127.0.0.1', port: await freePort() };
