@@ -501,6 +501,22 @@ describe("the agent's measurements and log", () => {
     await until(() => !logs.hasListeners);
   });
 
+  test('reach a monitor up to the newest line, although they fill its socket', async () => {
+    const { logs } = api.local.control;
+    const texts = Array.from({ length: 500 }, (_, at) => `${'x'.repeat(200)} ${at}`);
+    for (const text of texts) logs.push({ level: 'error', text, json: () => '' });
+    let heard = '';
+    const outgoing = sendRequest(
+      { ...api.endpoint, path: '/v1/agent/monitor?loglevel=error', agent: false },
+      (incoming) => incoming.on('data', (chunk) => (heard += chunk)).on('error', () => undefined),
+    );
+    outgoing.on('error', () => undefined).end();
+    await until(() => heard.endsWith(' 499\n'));
+    expect(heard).toBe(`${texts.join('\n')}\n`);
+    outgoing.destroy();
+    await until(() => !logs.hasListeners);
+  });
+
   test('refuse an unknown log level', async () => {
     expect(await api.get('/v1/agent/monitor?loglevel=x')).toMatchObject({
       status: 400,

@@ -12,7 +12,7 @@ import {
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { RequestError } from '../../../request/request-error.js';
-import { isAtLeast } from '../../../telemetry/log-buffer.js';
+import { type BufferedLine, isAtLeast } from '../../../telemetry/log-buffer.js';
 import { metricsJson } from '../../../telemetry/metrics-json.js';
 import { PROMETHEUS_CONTENT_TYPE, prometheusText } from '../../../telemetry/prometheus-text.js';
 import { VERSION } from '../../../version.js';
@@ -129,16 +129,19 @@ async function monitor(
   const level = logLevels.get(given.toLowerCase());
   if (level === undefined) throw new HttpError(400, `Unknown log level: ${given}`);
   const isJson = request.isOn('logjson');
+  const isWanted = (line: BufferedLine): boolean => isAtLeast(line.level, level);
+  const textOf = (line: BufferedLine): string => `${isJson ? line.json() : line.text}\n`;
   const produce = ({ write, signal }: StreamSink): Promise<void> =>
     new Promise((resolve) => {
       let droppedCount = 0;
-      const send: Parameters<typeof local.control.logs.subscribe>[0] = (line) => {
-        if (!isAtLeast(line.level, level)) return;
+      const send = (line: BufferedLine): void => {
+        if (!isWanted(line)) return;
         const notice = droppedCount === 0 ? '' : `[WARN] monitor left out ${droppedCount} lines\n`;
-        const isTaken = write(`${notice}${isJson ? line.json() : line.text}\n`);
+        const isTaken = write(`${notice}${textOf(line)}`);
         droppedCount = isTaken ? 0 : droppedCount + 1;
       };
-      for (const line of local.control.logs.recent()) send(line);
+      // One write takes all kept lines. Line by line, the socket would fill and drop the newest.
+      write(local.control.logs.recent().filter(isWanted).map(textOf).join(''));
       const unsubscribe = local.control.logs.subscribe(send);
       const stopAsking = whileAllowed(context, request, () => finish());
       const finish = (): void => {
