@@ -38,6 +38,8 @@ async function readDuringReplay(area: AreaTrust, options: ReadOptions) {
       mayBeOwn: (token) => token !== 'foreign',
     },
     router: { datacenters: () => [] },
+    endpoints: new Map(),
+    clock,
     isCurrent: async () => true,
   });
   const calls = new FarCalls({

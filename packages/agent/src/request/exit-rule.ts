@@ -1,12 +1,13 @@
 import { Buffer } from 'node:buffer';
 import type { FederationRouter } from '@konsul/federation-router';
+import { type Clock, timeoutSignal } from '@konsul/runtime';
 import type { State } from '../store/state.js';
 import type { Authorizer } from './authorizer.js';
-import type { Answer, Call } from './call.js';
+import { type Answer, Call } from './call.js';
 import type { Endpoint } from './endpoint.js';
 import type { Recheck } from './far-calls.js';
 import type { Relays } from './relays.js';
-import { RequestError } from './request-error.js';
+import { hasReason, RequestError } from './request-error.js';
 import {
   type AreaTrust,
   areaWithHook,
@@ -21,6 +22,8 @@ export interface ExitRuleOptions {
   readonly authorizer: Authorizer;
   readonly router: Pick<FederationRouter, 'datacenters'>;
   readonly relays?: Relays | undefined;
+  readonly endpoints: ReadonlyMap<string, Endpoint>;
+  readonly clock: Clock;
   /** Whether the state has every write that was acknowledged so far. */
   readonly isCurrent: () => Promise<boolean>;
 }
@@ -29,6 +32,10 @@ export type Send = (call: Call, recheck?: Recheck) => Promise<Answer>;
 
 /** Its requests hold gossip keys, and go to all datacenters, whichever the caller has named. */
 const KEYRING_ENDPOINT = 'Keyring.Operate';
+/** It needs no token, and is closed to tenants, so its answer shows whether the caller is one. */
+const OPEN_ENDPOINT = 'Status.Leader';
+/** The pages wait only a little longer for a part of their answer. */
+const HUB_TIMEOUT_MS = 2000;
 
 /**
  * Decides whether a call leaves this datacenter, and with which token. Every call that a server
@@ -43,13 +50,52 @@ export class ExitRule {
 
   /** Passes a call to `send` in the form in which it may leave. Rejects if it must stay. */
   send(call: Call, send: Send): Promise<Answer> {
+    const { datacenter, route = [] } = call.options;
+    if (isTenant(this.#options.state(), datacenter)) return this.#toTenant(call, send);
+    const gap = this.#overviewGap(call);
+    const hasKeys = call.endpoint.name === KEYRING_ENDPOINT && route.length === 0;
+    if (gap === undefined && !hasKeys) return this.#toPeer(call, send);
+    return this.#isHub(datacenter, send).then((isHub) => {
+      if (isHub) {
+        const text = `"${datacenter}" is left out: "${this.#options.datacenter}" is a tenant there, and is not shown its state`;
+        throw new RequestError('INVALID', text, { reason: 'CLOSED_TO_TENANTS' });
+      }
+      // The state may have changed meanwhile.
+      if (isTenant(this.#options.state(), datacenter)) return this.#toTenant(call, send);
+      const lasting = this.#overviewGap(call);
+      if (lasting !== undefined) throw this.#leftOut(datacenter, lasting, 'LEFT_OUT');
+      return this.#toPeer(call, send);
+    });
+  }
+
+  /** Whether a datacenter says that this one is its tenant. Only the hub's side of an area records that. */
+  async #isHub(datacenter: string, send: Send): Promise<boolean> {
+    const { state, endpoints, clock } = this.#options;
+    const endpoint = endpoints.get(OPEN_ENDPOINT);
+    if (endpoint === undefined || this.#areaWith(datacenter) === undefined) return false;
+    if (membersOf(state()).includes(datacenter) || this.#isDown(datacenter)) return false;
+    const signal = timeoutSignal(clock, HUB_TIMEOUT_MS);
+    return await send(Call.ofRequest(endpoint, {}, { datacenter, signal })).then(
+      () => false,
+      (error: unknown) => hasReason(error, 'CLOSED_TO_TENANTS'),
+    );
+  }
+
+  /** Heartbeats need no token, so a datacenter that is left out still shows whether its link is down. */
+  #leftOut(datacenter: string, text: string, reason: 'LEFT_OUT' | 'TENANT'): RequestError {
+    if (!this.#isDown(datacenter)) return new RequestError('INVALID', text, { reason });
+    const down = `no server of "${datacenter}" answers; "konsul explain ${datacenter}" tells more`;
+    return new RequestError('DATACENTER_UNREACHABLE', down, { reason });
+  }
+
+  #isDown(datacenter: string): boolean {
+    const failures = this.#options.relays?.failuresOf(datacenter) ?? [];
+    return failures.length > 0 && this.#pathsTo(datacenter).length === 0;
+  }
+
+  #toPeer(call: Call, send: Send): Promise<Answer> {
     const { state } = this.#options;
     const { datacenter } = call.options;
-    if (isTenant(state(), datacenter)) return this.#toTenant(call, send);
-    const gap = this.#overviewGap(call);
-    if (gap !== undefined) {
-      return Promise.reject(new RequestError('INVALID', gap, { reason: 'LEFT_OUT' }));
-    }
     const token = this.#tokenAbroad(call);
     // A restarted server holds calls while it replays its log, so it learns of areas and tokens later.
     const isOutdated = (): boolean =>
@@ -78,8 +124,8 @@ export class ExitRule {
     const { datacenter: own, authorizer, isCurrent } = this.#options;
     const fact = `"${datacenter}" is a tenant of "${own}"`;
     if (isOverview === true || endpoint.name === KEYRING_ENDPOINT) {
-      const text = `${fact}, so it is left out; ask it by name, with a token of the tenant`;
-      throw new RequestError('INVALID', text, { reason: 'TENANT' });
+      const text = `${fact}, so it is left out; ask it by name, with a token of the tenant: konsul explain -datacenter=${datacenter} -token=TOKEN`;
+      throw this.#leftOut(datacenter, text, 'TENANT');
     }
     const advice = `${fact}, and gets none of its tokens; a token of the tenant is needed`;
     const refusal = (): RequestError =>
@@ -144,7 +190,7 @@ export class ExitRule {
     const cure =
       area === undefined
         ? 'ask it by name'
-        : `to include it: konsul operator area update -peer-datacenter=${first} -token-in-overviews`;
+        : `to include it: konsul operator area update -peer-datacenter=${first} -token-in-overviews (if you do not trust "${first}", use -tenant instead)`;
     return `"${target}" is left out: ${subject} is outside the federation, so overviews send it no token; ${cure}`;
   }
 

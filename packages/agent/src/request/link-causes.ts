@@ -108,8 +108,8 @@ export const linkCauses = {
     cure: 'Start the agent there. If it runs, let the gateway connect to its server port (ports.server).',
   },
   'servers-left': {
-    text: 'has no servers: they have all left',
-    cure: 'Start its servers again. If they run and do not come back, check their network area with this datacenter, and join them again (konsul operator area join). In the WAN pool, add them to retry_join_wan.',
+    text: 'has no servers that are known here: they have left the pool, as they do when they stop, or when their side of the area is deleted or changed',
+    cure: 'If its servers have stopped, start them again. If they run, check that their datacenter has an area with this one. With -retry-join, they then return by themselves; otherwise, or to be quicker, join them again (konsul operator area join). In the WAN pool, add them to retry_join_wan.',
   },
   'nothing-found': {
     text: 'finds no address to join',
@@ -149,7 +149,7 @@ export const linkCauses = {
   },
   'area-missing': {
     text: 'has no network area with this datacenter',
-    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER.',
+    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER. Add -tenant if that side does not trust this one.',
   },
   'relay-denied': {
     text: 'is behind a datacenter that does not relay calls from here',

@@ -41,7 +41,10 @@ export function tenantCannotFederate(tenant: string, own: string, more: string =
   return new RequestError('DENIED', text, { reason: 'TENANT' });
 }
 
-/** Whether a request of an overview was not sent, because its datacenter must not get the token. */
+/**
+ * Whether an overview does without a datacenter, because that must not get the token, or has this one
+ * as a tenant. The error's code is `DATACENTER_UNREACHABLE` if its link is down as well.
+ */
 export function isLeftOut(error: unknown): error is RequestError {
-  return hasReason(error, 'LEFT_OUT', 'TENANT');
+  return hasReason(error, 'LEFT_OUT', 'TENANT', 'CLOSED_TO_TENANTS');
 }

@@ -55,6 +55,8 @@ export type ResponseErrorCode =
   | 'TENANT'
   /** An overview sends no token to this datacenter, which is outside the federation. Nothing was sent. */
   | 'LEFT_OUT'
+  /** The agent's datacenter is a tenant of the one that was asked, which refuses this with any token. */
+  | 'CLOSED_TO_TENANTS'
   /** A connection or the leadership was lost meanwhile. A write may or may not have happened. */
   | 'UNKNOWN_OUTCOME'
   /** A durable write has taken effect, but a majority of the datacenters was not seen to hold it. */

@@ -88,6 +88,8 @@ export interface DialledConnection {
   readonly identity: PeerIdentity;
   readonly version: number;
   readonly isEncrypted: boolean;
+  /** The datacenter to which the peer's certificate is bound by its authority, if there is one. */
+  readonly certifiedDatacenter?: string | undefined;
 }
 
 /**
@@ -243,11 +245,13 @@ class Dial {
     this.#endWaiting();
     stopReading(this.#socket, this.#onData, outcome.rest);
     const { type: _, version, ...identity } = ack;
+    const certifiedDatacenter = certifiedDatacenterOf(this.#socket);
     this.#settle.resolve({
       stream: streamOf(this.#socket, peer),
       identity,
       version,
       isEncrypted: this.#socket instanceof TLSSocket,
+      certifiedDatacenter,
     });
   }
 

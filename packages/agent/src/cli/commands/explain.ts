@@ -46,7 +46,7 @@ function withoutAgent(error: unknown, isLate: boolean): api.Explanation {
   if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
   const { detail } = error;
   const cause = causeOf(error, isLate);
-  const subject = cause === 'denied' ? 'the cause' : 'the agent';
+  const subject = cause === 'denied' || cause === 'hub-hidden' ? 'the cause' : 'the agent';
   const words = { Text: causeText({ cause, subject }), Cure: causeTable[cause].cure };
   const shown = { Cause: cause, Subject: subject, ...words, Evidence: [detail] };
   return { Name: 'agent', Kinds: ['agent'], Working: false, Causes: [shown] };
@@ -58,7 +58,8 @@ function causeOf(error: AgentError, isLate: boolean): CauseName {
     const { code } = (error.cause ?? {}) as NodeJS.ErrnoException;
     return code === 'ECONNREFUSED' || code === 'ENOENT' ? 'agent-down' : 'agent-unreachable';
   }
-  const status = apiErrorOf(error)?.status;
+  const { status, code } = apiErrorOf(error) ?? {};
+  if (code === 'CLOSED_TO_TENANTS') return 'hub-hidden';
   if (status === 401 || status === 403) return 'denied';
   return status === 404 ? 'version' : 'agent-unreachable';
 }

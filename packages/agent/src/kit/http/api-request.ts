@@ -204,7 +204,8 @@ export class ApiRequest {
       this.#isPending = true;
     };
     const onRollout = (id: string): void => {
-      this.#rolloutId = id;
+      // The id ends up in a header, and another datacenter may send any text.
+      if (/^[\w.-]{1,128}$/.test(id)) this.#rolloutId = id;
     };
     const onTrimmed = (isByRegion: boolean): void => {
       this.#isTrimmed = true;
@@ -258,9 +259,11 @@ export class ApiRequest {
   }
 
   /** Notes, for the header `X-Konsul-Left-Out`, that an overview has not asked a datacenter. */
-  leaveOut(datacenter: string, { reason }: RequestError): void {
+  leaveOut(datacenter: string, { code, reason }: RequestError): void {
     this.#leftOut ??= new Set();
-    this.#leftOut.add(reason === 'TENANT' ? `${datacenter};tenant` : datacenter);
+    const link = code === 'DATACENTER_UNREACHABLE' ? ';unreachable' : '';
+    const role = reason === 'TENANT' ? ';tenant' : reason === 'CLOSED_TO_TENANTS' ? ';hub' : '';
+    this.#leftOut.add(`${datacenter}${role}${link}`);
   }
 
   /** Headers that are added to any answer that the route returns, but not if it throws. */

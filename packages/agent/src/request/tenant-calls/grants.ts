@@ -1,3 +1,4 @@
+import type { ResponseErrorCode } from '@konsul/client/api';
 import type { State } from '../../store/state.js';
 import type { AclPermissions } from '../access-rule.js';
 import type { Call } from '../call.js';
@@ -35,7 +36,7 @@ interface Tenancy {
 
 /** The error for a request that a tenant may not make with any token. */
 export function closedToTenant(pair: Tenancy, subject: string): RequestError {
-  return refusal(pair, `${subject} is closed to tenants`);
+  return refusal(pair, `${subject} is closed to tenants`, 'CLOSED_TO_TENANTS');
 }
 
 /**
@@ -56,6 +57,14 @@ export function requireGrant(
     throw refusal(pair, `needs a token that "${pair.hub}" has issued`);
   if (needsPrimary(call, role.state))
     throw closedToTenant(pair, 'a write, lock or consistent read of global data');
+  if (usesSession(call)) throw closedToTenant(pair, 'a lock');
+}
+
+/** Sessions belong to this datacenter's own machines, even if a tenant knows the id of one. */
+function usesSession({ endpoint, request }: Call): boolean {
+  if (endpoint.name !== 'KVS.Apply') return false;
+  const { type } = request as { readonly type: string };
+  return type === 'kv-acquire' || type === 'kv-release';
 }
 
 function needsPrimary({ endpoint, request, options }: Call, state: State): boolean {
@@ -66,9 +75,14 @@ function needsPrimary({ endpoint, request, options }: Call, state: State): boole
   return rule.isGlobal?.(request, state) !== false || rule.isAboutLock?.(request) === true;
 }
 
-function refusal({ tenant, hub }: Tenancy, why: string): RequestError {
+function refusal(
+  { tenant, hub }: Tenancy,
+  why: string,
+  reason: ResponseErrorCode = 'DENIED',
+): RequestError {
   return new RequestError(
     'DENIED',
     `Permission denied: "${tenant}" is a tenant of "${hub}", and ${why}`,
+    { reason },
   );
 }

@@ -19,6 +19,7 @@ import { type Conditions, conditionOf } from '../../telemetry/conditions.js';
 import { type CatalogBackendOptions, catalogBackends } from './catalog-backend.js';
 import { DnsCache } from './dns-cache.js';
 import { DnsRecursor } from './recursor.js';
+import { refusalLog } from './refusal-log.js';
 import { DnsResolver } from './resolver.js';
 import { DnsServer } from './server.js';
 
@@ -56,9 +57,10 @@ export function createDnsListeners({
   const { clock, rng, network, logger, metrics } = context;
   const recursor = createRecursor(config, context);
   const backendOver = catalogBackends({ requester, clock, ...backendSettings(config) });
+  const logged = refusalLog({ datacenter: config.datacenter, clock, logger });
   const resolverOver = (through: Requester, onForeignHost?: () => void): DnsResolver =>
     new DnsResolver({
-      backend: backendOver(through),
+      backend: backendOver(logged(through)),
       settings: config.dns,
       domains: domainsOf(config),
       clock,

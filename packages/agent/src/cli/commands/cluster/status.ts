@@ -4,7 +4,7 @@ import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import { leftOutState, leftOutText } from '../../left-out.js';
+import { isLinkDown, leftOutState, leftOutText } from '../../left-out.js';
 
 const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fail', 'Federation'];
 
@@ -75,7 +75,7 @@ async function statusOf(
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     const leftOut = name === undefined ? undefined : leftOutState(error);
-    if (leftOut !== undefined) {
+    if (leftOut !== undefined && !isLinkDown(error)) {
       const row = [
         name ?? '-',
         '-',
@@ -83,7 +83,7 @@ async function statusOf(
         '-',
         '-',
         '-',
-        leftOut === 'tenant' ? 'tenant, left out' : 'left out',
+        leftOut === 'left-out' ? 'left out' : `${leftOut}, left out`,
       ];
       return { row, warnings: [leftOutText(error)] };
     }

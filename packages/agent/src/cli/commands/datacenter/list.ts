@@ -10,7 +10,7 @@ import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import { leftOutState, leftOutText } from '../../left-out.js';
+import { isLinkDown, leftOutState, leftOutText } from '../../left-out.js';
 import { memberOf } from '../cluster/member.js';
 import { type Union, unionsOf } from '../cluster/rival-federations.js';
 import { lastKnownStatusOf, silentState } from './federation-status.js';
@@ -35,7 +35,7 @@ export const datacenterList: CliCommand = {
     const unions = unionsOf(statuses.map(memberOf));
     const rows = answers.map((answer) => rowOf(answer, federation, unions));
     const gaps = answers.map((answer) =>
-      answer.status === undefined && leftOutState(answer.error)
+      answer.status === undefined && leftOutState(answer.error) && !isLinkDown(answer.error)
         ? leftOutText(answer.error)
         : undefined,
     );
@@ -119,7 +119,9 @@ function rowOf(
     const leftOut = leftOutState(answer.error);
     const role = name === primary ? 'primary' : members.includes(name) ? 'secondary' : 'unknown';
     if (leftOut !== undefined) {
-      const shown = leftOut === 'tenant' ? leftOut : role;
+      const shown = leftOut === 'left-out' ? role : leftOut;
+      if (isLinkDown(answer.error))
+        return [name, shown, 'unreachable', '-', '-', '-', leftOutText(answer.error)];
       return [name, shown, 'left-out', '-', '-', '-', '-'];
     }
     return [name, role, silentState(answer.error), '-', '-', '-', answer.error.detail];

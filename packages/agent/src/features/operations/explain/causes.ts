@@ -10,6 +10,10 @@ const stateCauses = {
     text: 'was reachable earlier, but no route leads there from here',
     cure: 'If it was reached through a hub, the hub may have lost contact with it, or may have stopped relaying calls to it: run konsul explain and konsul operator area list at the hub. Otherwise join it again.',
   },
+  'link-down': {
+    text: 'has a network area with this datacenter, but none of its servers answers',
+    cure: 'Find the reason, and repair that datacenter or the link to it: konsul explain DATACENTER.',
+  },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
     cure: 'Start servers until a majority of the voters runs. If they are lost for good: konsul cluster recover.',
@@ -130,9 +134,17 @@ const stateCauses = {
     text: 'may be a service or a node that this token may not read',
     cure: 'Give a token with the rights that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
   },
+  'hub-hidden': {
+    text: 'lies in a datacenter that does not show it to its tenants, with any token',
+    cure: 'Give a token of your own datacenter: the command then checks the link, and looks the name up as DNS does. For more, ask the operator of the hub.',
+  },
   'not-joined': {
     text: 'was never joined, or its servers have been forgotten',
     cure: 'Start its servers if they do not run. Name the address of one of its servers: konsul operator area join -peer-datacenter=DATACENTER ADDRESS.',
+  },
+  'tenant-unbound': {
+    text: 'is a tenant, but may hold certificates that pass for those of this datacenter, and is then not kept apart',
+    cure: 'Give each datacenter security files of its own, from a new root whose key no tenant has. The guide to tenants says how.',
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',

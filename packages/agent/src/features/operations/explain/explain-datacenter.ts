@@ -59,12 +59,28 @@ export function explainDatacenter(findings: DatacenterFindings, group?: RaftGrou
       ? []
       : [{ cause: 'no-tokens', subject: findings.datacenter, evidence: [tokensProblem] } as const]),
   ];
+  if (answering.length === 0 && servers.some(({ isHub }) => isHub))
+    return hubDiagnosis(findings.datacenter, sortCauses(causes));
   const ofGroup = hasLeader ? groupCauses(findings.datacenter, group, causes) : [];
   return {
     isWorking: hasLeader && tokensProblem === undefined,
     causes: sortCauses([...causes, ...ofGroup]),
     verdict: datacenterVerdict(answering.length === 0 ? undefined : hasLeader, group),
   };
+}
+
+/** A hub tells its tenants nothing about itself, so only the link can be judged. */
+function hubDiagnosis(hub: string, causes: readonly Cause[]): Diagnosis {
+  const verdict = {
+    kind: 'datacenter',
+    status: 'passing',
+    title: 'The link works',
+    detail: `This datacenter is a tenant of ${hub}.`,
+    steps: [],
+    state: 'is reached',
+  };
+  const unchecked = [`everything inside of ${hub}, which it does not show to tenants`];
+  return { isWorking: true, causes, verdict, unchecked };
 }
 
 function leaderless(
@@ -97,7 +113,8 @@ export function causesOfServer(server: ServerFinding): readonly Cause[] {
     void causes.push({ cause, subject: name, evidence });
   if (hasReportedFullDisk === true) note('disk-full', 'it has announced that');
   if (failure !== undefined) note(failure.cause, failure.detail);
-  else if (condition === undefined) note('overloaded', `${address} takes connections only`);
+  else if (condition === undefined && server.isHub !== true)
+    note('overloaded', `${address} takes connections only`);
   if (condition === undefined) return causes;
   if (condition.isDiskFull) note('disk-full', `${name} reports it`);
   if (Math.abs(aheadMs) >= APART_MS_MIN) {

@@ -40,6 +40,10 @@ export interface ServerFinding {
    * Whether the server has announced by gossip that its disk is full, perhaps before it stopped.
    */
   readonly hasReportedFullDisk?: boolean;
+  /** Whether the server has answered that this datacenter is its tenant, and so gets no status. */
+  readonly isHub?: boolean;
+  /** Whether its certificate is bound to its datacenter. Absent if no connection was opened. */
+  readonly isCertified?: boolean;
   /** How far the server's clock is ahead of ours. Absent if unknown. */
   readonly aheadMs?: number;
 }

@@ -173,7 +173,7 @@ async function askServers(
     return { explanation, isAnswer: true };
   } catch (error) {
     const isForeign =
-      hasReason(error, 'UNKNOWN_TOKEN', 'BLOCKED', 'TENANT') ||
+      hasReason(error, 'UNKNOWN_TOKEN', 'BLOCKED', 'TENANT', 'CLOSED_TO_TENANTS') ||
       (dnsName !== undefined && hasReason(error, 'DENIED'));
     // The answer of the own servers shows that the caller has the right to explanations.
     const mayAsk = (): Promise<boolean> =>
@@ -182,6 +182,7 @@ async function askServers(
         () => false,
       );
     if (isForeign && name !== datacenter && (await mayAsk())) return error as RequestError;
+    if (hasReason(error, 'CLOSED_TO_TENANTS') && (await mayAsk())) return await ask;
     if (isRefusal(error)) throw error;
     return reasonFor(error, (await ask).explanation);
   }

@@ -22,7 +22,8 @@ export async function part<Value>(reading: Promise<Value>): Promise<Part<Value>>
   try {
     return { Value: await reading, Error: '', Denied: false };
   } catch (error) {
-    if (isLeftOut(error)) return { Value: null, Error: error.detail, Denied: false, LeftOut: true };
+    if (isLeftOut(error) && error.code !== 'DATACENTER_UNREACHABLE')
+      return { Value: null, Error: error.detail, Denied: false, LeftOut: true };
     const { status = 500, text = 'no answer' } = toHttpError(error) ?? {};
     return { Value: null, Error: text, Denied: status === 403 };
   }

@@ -2,9 +2,9 @@ import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-lin
 import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
-import type { CliCommand } from '../../../command.js';
+import type { CliCommand, CommandContext } from '../../../command.js';
 import { namesOf } from './names-of.js';
-import { trustFlags, trustOf } from './trust.js';
+import { trustFlags, trustOf, warnOfUnboundTenant } from './trust.js';
 
 /** `operator area create`. Source: Consul's command of that name. */
 export const areaCreate: CliCommand = {
@@ -36,9 +36,24 @@ export const areaCreate: CliCommand = {
         ...trust,
       },
     });
-    const answer = await attempt('Error creating area', call);
+    const answer = await attempt('Error creating area', call).catch(async (error: unknown) => {
+      if (trust.Tenant === true) await adviseUpdate(context, peer);
+      throw error;
+    });
     const role = trust.Tenant === true ? 'tenant' : 'peer datacenter';
     say(`Created area "${answer.ID}" with ${role} "${peer}"!`);
+    if (trust.Tenant === true) await warnOfUnboundTenant(context, peer);
     return 0;
   },
 };
+
+/** Says so if the area exists already, and is not that of a tenant. */
+async function adviseUpdate({ client, host }: CommandContext, peer: string): Promise<void> {
+  const areas = await client.call('GET /v1/operator/area').catch(() => []);
+  const area = areas.find((one) => one.PeerDatacenter === peer.toLowerCase());
+  if (area === undefined || area.Tenant === true) return;
+  const name = area.PeerDatacenter;
+  host.stderr(
+    `"${name}" has an area, and is no tenant. To make it one: konsul operator area update -peer-datacenter=${name} -tenant\n`,
+  );
+}

@@ -1,6 +1,8 @@
 import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagSpec } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../../errors.js';
 import type { CommandContext } from '../../../command.js';
+import { oneLine } from '../../../printable.js';
 
 type Trust = { readonly [Field in 'Tenant' | 'TokenInOverviews']: api.Area[Field] | undefined };
 
@@ -17,4 +19,26 @@ export function trustOf({ flags }: CommandContext): Trust {
   const given = (name: string): boolean | undefined =>
     flags.text(name) === undefined ? undefined : flags.isOn(name);
   return { Tenant: given('tenant'), TokenInOverviews: given('token-in-overviews') };
+}
+
+/** Warns if the servers cannot rely on a tenant's certificates, or if that could not be checked. */
+export async function warnOfUnboundTenant(
+  { client, host }: CommandContext,
+  tenant: string,
+): Promise<void> {
+  try {
+    const { Causes } = await client.call('GET /v1/internal/explain/*name', {
+      params: { name: tenant },
+    });
+    const found = Causes.find(({ Cause }) => Cause === 'tenant-unbound');
+    if (found === undefined) return;
+    host.stderr(
+      `${oneLine(`Warning: ${found.Text}: ${found.Evidence.join('; ')}. ${found.Cure}`)}\n`,
+    );
+  } catch (error) {
+    if (!(error instanceof AgentError)) throw error;
+    host.stderr(
+      `${oneLine(`Warning: the certificates of "${tenant}" were not checked: ${error.detail}`)}\n`,
+    );
+  }
 }

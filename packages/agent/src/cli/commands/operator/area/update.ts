@@ -2,10 +2,10 @@ import { booleanFlags, listFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
-import type { CliCommand } from '../../../command.js';
+import type { CliCommand, CommandContext } from '../../../command.js';
 import { areaFlags, areaId } from './area-id.js';
 import { namesOf } from './names-of.js';
-import { trustFlags, trustOf } from './trust.js';
+import { trustFlags, trustOf, warnOfUnboundTenant } from './trust.js';
 
 /** `operator area update`. Source: Consul's command of that name. */
 export const areaUpdate: CliCommand = {
@@ -47,6 +47,16 @@ export const areaUpdate: CliCommand = {
     });
     await attempt('Error updating area', call);
     say(`Updated area "${id}"`);
+    if (trust.Tenant === true) await warnOfNewTenant(context, id);
     return 0;
   },
 };
+
+async function warnOfNewTenant(context: CommandContext, id: string): Promise<void> {
+  const { client, host } = context;
+  host.stderr(
+    'While the other datacenter was no tenant, it got the token of each request that named it, and each change of the gossip keys. Replace those tokens and keys.\n',
+  );
+  const [area] = await client.call('GET /v1/operator/area/:id', { params: { id } }).catch(() => []);
+  if (area !== undefined) await warnOfUnboundTenant(context, area.PeerDatacenter);
+}

@@ -21,6 +21,7 @@ import { explanationOf } from '../explanation.js';
 import type { DatacenterFindings, ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
 import { nearestName } from '../nearest-name.js';
+import { downLinkCauses, unboundTenantCauses } from './area-causes.js';
 import { askAboutFailover } from './failover-inquiry.js';
 import { joinCauses } from './join-inquiry.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
@@ -134,13 +135,18 @@ export class Explainer {
     const diagnoses = kinds.flatMap(([, diagnosis]) => diagnosis ?? []);
     // A datacenter serves its local data without the primary, so it still counts as working.
     const primary = { isWorking: place !== undefined || ofPrimary.length === 0, causes: ofPrimary };
+    const isOwn = datacenter === context.config.datacenter;
+    const ofLinks = isOwn ? downLinkCauses(this.#server, asker.neighbour) : [];
     return explanationOf(
       name,
       kinds.map(([kind]) => kind),
       [
         ...diagnoses,
         primary,
-        { isWorking: true, causes: [...ofLeader, ...ofJoin, ...(failover?.causes ?? [])] },
+        {
+          isWorking: true,
+          causes: [...ofLeader, ...ofJoin, ...ofLinks, ...(failover?.causes ?? [])],
+        },
       ],
     );
   }
@@ -271,9 +277,12 @@ export class Explainer {
       const causes = [...diagnosis.causes, ...ownGatewayCauses(holder.state, datacenter, may)];
       return { ...diagnosis, causes };
     }
-    if (findings.servers.length > 0) return diagnosis;
-    const more = serverlessCauses(datacenter, this.#leftOf(datacenter), findings.joins);
-    return { ...diagnosis, causes: [...more, ...diagnosis.causes] };
+    const more =
+      findings.servers.length > 0
+        ? []
+        : serverlessCauses(datacenter, this.#leftOf(datacenter), findings.joins);
+    const ofTenant = unboundTenantCauses(this.#server, findings);
+    return { ...diagnosis, causes: [...more, ...diagnosis.causes, ...ofTenant] };
   }
 
   /**

@@ -16,6 +16,7 @@ import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
 import { answerWithin } from '../../../../cluster/promises.js';
 import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
 import { askServer } from '../../../../request/ask-server.js';
+import { fromRpcError } from '../../../../request/remote-failure.js';
 import { statusCondition } from '../endpoints.js';
 import { isOfAddress } from '../explain-gateways.js';
 import type {
@@ -158,22 +159,30 @@ export class Prober {
    * Dials a server that requested a dial-back.
    * @returns why the connection failed; undefined: it succeeded.
    */
-  dialBack(server: RouterServer): Promise<LinkFailure | undefined> {
-    return this.#dial(server, DIAL_BACK_TIMEOUT_MS);
+  async dialBack(server: RouterServer): Promise<LinkFailure | undefined> {
+    return (await this.#dial(server, DIAL_BACK_TIMEOUT_MS)).failure;
   }
 
-  /** Opens a new connection to a server and closes it again. @returns the reason if that fails. */
-  async #dial(server: RouterServer, dialTimeoutMs: number): Promise<LinkFailure | undefined> {
+  /** Opens a new connection to a server and closes it again. */
+  async #dial(
+    server: RouterServer,
+    dialTimeoutMs: number,
+  ): Promise<Pick<ServerFinding, 'failure' | 'isCertified'>> {
     const { connections, context } = this.#parts;
     try {
-      const { stream } = await connections.open(this.#peerOf(server), 'rpc', { dialTimeoutMs });
+      const { stream, certifiedDatacenter } = await connections.open(this.#peerOf(server), 'rpc', {
+        dialTimeoutMs,
+      });
       stream.destroy();
-      return undefined;
+      return { isCertified: certifiedDatacenter !== undefined };
     } catch (error) {
       const failure = this.#failureOf(error);
       const isSilent = failure.cause === 'no-answer' && server.endpoint.name === undefined;
-      if (!isSilent || (await touch(server.endpoint, context, TOUCH_TIMEOUT_MS))) return failure;
-      return { cause: 'overloaded', detail: `${failure.detail}, though the port is open` };
+      if (!isSilent || (await touch(server.endpoint, context, TOUCH_TIMEOUT_MS)))
+        return { failure };
+      return {
+        failure: { cause: 'overloaded', detail: `${failure.detail}, though the port is open` },
+      };
     }
   }
 
@@ -207,9 +216,9 @@ export class Prober {
   async look(server: RouterServer): Promise<ServerFinding> {
     const { context, connections } = this.#parts;
     const { config, clock } = context;
-    const place = { name: server.name, address: formatEndpoint(server.endpoint) };
-    const failure = await this.#dial(server, DIAL_TIMEOUT_MS);
-    if (failure !== undefined) return { ...place, failure };
+    const dialled = await this.#dial(server, DIAL_TIMEOUT_MS);
+    const place = { name: server.name, address: formatEndpoint(server.endpoint), ...dialled };
+    if (place.failure !== undefined) return place;
     const peer = this.#peerOf(server);
     const back = config.isServer
       ? { backNode: config.nodeName, backDatacenter: config.datacenter }
@@ -227,12 +236,13 @@ export class Prober {
       // after an earlier failure, although the probe has just connected successfully.
       return await answerWithin(LOOK_TIMEOUT_MS, clock, () =>
         ask().catch(async (error) => {
-          if (isOverloadedAtPresent(error)) throw error;
+          if (isOverloadedAtPresent(error) || isClosedToTenants(error)) throw error;
           await connections.renew(peer);
           return await ask();
         }),
       );
     } catch (error) {
+      if (isClosedToTenants(error)) return { ...place, isHub: true };
       return { ...place, failure: linkFailure(error) };
     }
   }
@@ -278,6 +288,10 @@ export class Prober {
     });
     return (await Promise.all(joins)).flat();
   }
+}
+
+function isClosedToTenants(error: unknown): boolean {
+  return fromRpcError(error).reason === 'CLOSED_TO_TENANTS';
 }
 
 /**
