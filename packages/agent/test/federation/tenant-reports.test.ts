@@ -23,7 +23,9 @@ async function startPair(hubFlags = '-tenant'): Promise<[Site, Site]> {
 }
 
 async function verdictOf({ caller }: Site, name: string): Promise<unknown> {
-  const all = await caller.ok<{ Datacenter: string; Verdict: object }[]>('GET internal/ui/datacenters');
+  const all = await caller.ok<{ Datacenter: string; Verdict: object }[]>(
+    'GET internal/ui/datacenters',
+  );
   return all.find(({ Datacenter }) => Datacenter === name)?.Verdict;
 }
 
@@ -32,7 +34,9 @@ test('a tenant is told that the link works, and leaves the hub out', SLOW, async
   const [hub, acme] = await startPair();
   for (const line of ['explain hub', 'explain -datacenter=hub']) {
     const { code, stdout } = await at(acme, line);
-    expect(stdout).toContain('hub is reached.\nThe link works. This datacenter is a tenant of hub.');
+    expect(stdout).toContain(
+      'hub is reached.\nThe link works. This datacenter is a tenant of hub.',
+    );
     expect(stdout).toContain('Not checked: everything inside of hub');
     expect(code).toBe(0);
   }
@@ -41,7 +45,12 @@ test('a tenant is told that the link works, and leaves the hub out', SLOW, async
 
   for (const isIncluded of [false, true]) {
     await at(acme, `operator area update -peer-datacenter=hub -token-in-overviews=${isIncluded}`);
-    for (const line of ['datacenter list', 'cluster status -all-datacenters', 'keyring -list', 'explain vault']) {
+    for (const line of [
+      'datacenter list',
+      'cluster status -all-datacenters',
+      'keyring -list',
+      'explain vault',
+    ]) {
       const said = await at(acme, line);
       expect(said.stdout + said.stderr, line).toMatch(/is a tenant (there|of)/);
       expect(said.stdout + said.stderr, line).not.toContain('-token-in-overviews');
@@ -77,7 +86,10 @@ test('a tenant locks no key, and puts no text into a header', SLOW, async () => 
     expect((await tenant.ask(`PUT kv/${query}&dc=hub`)).text).toContain('a lock is closed');
 
   const { through } = Answer.prototype;
-  const spy = vi.spyOn(Answer.prototype, 'through').mockImplementation(function (this: Answer, name) {
+  const spy = vi.spyOn(Answer.prototype, 'through').mockImplementation(function (
+    this: Answer,
+    name,
+  ) {
     Object.assign(this.metadata, { rolloutId: 'a\r\nb' });
     return through.call(this, name);
   });
@@ -97,9 +109,13 @@ test.each([
   const [here, lost] = isAtHub ? [hub, acme] : [acme, hub];
   await lost.server.stop();
   await eventually(async () => {
-    expect((await at(here, 'explain')).stdout).toMatch(new RegExp(`^${lost.name} .*link-down`, 'm'));
+    expect((await at(here, 'explain')).stdout).toMatch(
+      new RegExp(`^${lost.name} .*link-down`, 'm'),
+    );
   }, 20_000);
-  expect((await at(here, 'datacenter list')).stdout).toMatch(new RegExp(`^${lost.name} +\\w+ +unreachable`, 'm'));
+  expect((await at(here, 'datacenter list')).stdout).toMatch(
+    new RegExp(`^${lost.name} +\\w+ +unreachable`, 'm'),
+  );
   expect(await verdictOf(here, lost.name)).toMatchObject({ Status: 'critical' });
   expect(await at(here, 'keyring -list')).toMatchObject({
     code: 0,
@@ -110,7 +126,10 @@ test.each([
 test('an operator who forgets -tenant is led to it', SLOW, async () => {
   const root = await createRoot();
   const [hub, acme] = await Promise.all([startSite(root, 'hub'), startSite(root, 'acme')]);
-  await at(acme, `operator area create -peer-datacenter=hub -retry-join=${hub.server.at('server')}`);
+  await at(
+    acme,
+    `operator area create -peer-datacenter=hub -retry-join=${hub.server.at('server')}`,
+  );
   await eventually(async () => {
     expect((await at(acme, 'explain hub')).stdout).toContain('Add -tenant');
     expect(acme.server.log()).toContain('with -tenant if hub does not trust acme');
@@ -143,11 +162,17 @@ test('a tenant whose certificate comes straight from the root is reported', SLOW
       return server;
     }),
   ).then(([first, second]) => [first ?? expect.fail(), second ?? expect.fail()] as const);
-  expect(await konsul(hub, ROOT, 'operator area create -peer-datacenter=acme -tenant')).toMatchObject({
+  expect(
+    await konsul(hub, ROOT, 'operator area create -peer-datacenter=acme -tenant'),
+  ).toMatchObject({
     code: 0,
     stderr: expect.stringMatching(/^Warning: acme is a tenant, but .* has no security file/),
   });
-  await konsul(acme, ROOT, `operator area create -peer-datacenter=hub -retry-join=${hub.at('server')}`);
+  await konsul(
+    acme,
+    ROOT,
+    `operator area create -peer-datacenter=hub -retry-join=${hub.at('server')}`,
+  );
   await eventually(async () => {
     const { stdout } = await konsul(hub, ROOT, 'explain acme');
     expect(stdout).toMatch(/tenant-unbound.*is not from an authority of acme alone/s);

@@ -182,7 +182,12 @@ async function askServers(
         () => false,
       );
     if (isForeign && name !== datacenter && (await mayAsk())) return error as RequestError;
-    if (hasReason(error, 'CLOSED_TO_TENANTS') && (await mayAsk())) return await ask;
+    if (hasReason(error, 'CLOSED_TO_TENANTS')) {
+      // A token that is unknown here is probably one of the hub, where no token would help.
+      return await ask.catch((own: unknown) => {
+        throw hasReason(own, 'UNKNOWN_TOKEN') ? error : own;
+      });
+    }
     if (isRefusal(error)) throw error;
     return reasonFor(error, (await ask).explanation);
   }
