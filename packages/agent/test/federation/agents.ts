@@ -29,6 +29,8 @@ export interface AgentSpec {
   /** A server whose cluster this one joins. Default: a server founds a cluster of its own. */
   readonly joins?: TestAgent;
   readonly hcl?: string;
+  /** Gives the further settings that a reload finds. */
+  readonly reloadedHcl?: () => string;
 }
 
 /** An answer of the HTTP API. */
@@ -100,7 +102,11 @@ export async function start(spec: AgentSpec = {}): Promise<TestAgent> {
   const config = await loadConfig({ flags, hcl });
   const write = (line: string): void => void lines.push(line);
   const logger = createAgentLogger({ clock: systemClock, level: 'debug', isJson: false, write });
-  const agent = await startAgent(config, { logger });
+  const { reloadedHcl } = spec;
+  const reloading = reloadedHcl && {
+    loadConfig: () => loadConfig({ flags, hcl: [...hcl, reloadedHcl()] }),
+  };
+  const agent = await startAgent(config, { logger, ...reloading });
   const started: TestAgent = {
     host,
     ports,

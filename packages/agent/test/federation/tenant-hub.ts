@@ -36,14 +36,23 @@ export function createRoot(): Promise<RootFile> {
   return createRootFile({ domain: 'consul', ...life() });
 }
 
-export async function startSite(root: RootFile, name: string, hcl = ''): Promise<Site> {
+export async function startSite(
+  root: RootFile,
+  name: string,
+  hcl = '',
+  reloadedHcl?: () => string,
+): Promise<Site> {
   const rng = createSystemRng();
   const form = { datacenter: name, secrets: createSecrets(rng), ...life() };
   const file = await createDatacenterFile(root, form, rng);
   const path = join(await temporaryDirectory(), 'server.json');
   await writeFile(path, textOf(file), { mode: 0o600 });
   const settings = `security_file = "${path}"\nports { https = -1 }\n${hcl}`;
-  const server = await start({ datacenter: name, hcl: settings });
+  const server = await start({
+    datacenter: name,
+    hcl: settings,
+    ...(reloadedHcl && { reloadedHcl }),
+  });
   const token = file.management_token ?? '';
   const caller = new Caller(server, token);
   await eventually(() => caller.ok('GET acl/token/self'), 20_000);
