@@ -90,7 +90,9 @@ async function run(directory, release) {
   /** Types the commands of a section, each at an agent of the datacenter whose files it names. */
   const follow = async (guide, heading) => {
     for (const line of commandsOf(guide, heading)) {
-      console.log(`$ ${line}\n${await type(line, line.includes('dc2') ? servers.at(-1) : first)}`);
+      const printed = await type(line, line.includes('dc2') ? servers.at(-1) : first);
+      console.log(`$ ${line}\n${printed}`);
+      if (line.includes('-new-key=wan')) assert.match(printed, /other datacenters in this WAN/);
     }
   };
   const hand = async (some) => {
@@ -120,6 +122,9 @@ async function run(directory, release) {
   await isWhole();
   const writers = new Writers(clients);
   for (const agent of agents) {
+    // The agent that is asked, the servers of another datacenter, or just a client agent is too old.
+    if ([first, servers.at(-1), clients.at(-1)].includes(agent))
+      await assert.rejects(follow(MOVE, '1.'), /Upgrade first/);
     await agent.stop();
     await agent.start();
     await isWhole();
@@ -128,9 +133,10 @@ async function run(directory, release) {
 
   const old = read('konsul-client-security.json');
   await follow(MOVE, '1.');
+  await assert.rejects(follow(MOVE, '3.'), /These servers of dc1/);
   await hand(servers);
   await areBelowOwnAuthority(servers);
-  await assert.rejects(follow(MOVE, '3.'), /dc1-client-4/);
+  await eventually('a client is named', () => assert.rejects(follow(MOVE, '3.'), /dc1-client-4/));
   await hand(clients);
   await areBelowOwnAuthority(clients);
   await eventually('the move ends', () => follow(MOVE, '3.'), 20_000);

@@ -273,6 +273,7 @@ export function createAgentWatches(
 
 /** The parts whose health an agent shows as checks of its own node. */
 export interface HealthParts {
+  readonly certificate?: { readonly isCopy?: boolean } | undefined;
   readonly member: Server | Client;
   readonly requester: Requester;
   readonly local: LocalServicesRuntime;
@@ -290,7 +291,7 @@ export interface HealthParts {
  */
 export function reportOwnHealth(
   context: AgentContext,
-  { member, requester, local, servedLeaves, dataDirectory, onReloaded }: HealthParts,
+  { member, requester, local, servedLeaves, dataDirectory, onReloaded, certificate }: HealthParts,
 ): readonly (() => void)[] {
   const role = member instanceof Server ? member.role : undefined;
   const certificates = reportCertificates({ ...context, local, role, servedLeaves, onReloaded });
@@ -304,6 +305,7 @@ export function reportOwnHealth(
     ...context,
     requester,
     lan: member.lan,
+    isCopy: () => certificate?.isCopy === true,
     linkCauseOf,
     datacenterSize: () => member.datacenterSize,
   });

@@ -178,6 +178,7 @@ class RunningAgent implements AgentRun {
       servedLeaves,
       sidecars,
       prober: new Prober({ ...transport, context: this.#context, lan: member.lan, wan }),
+      enrolmentRefusal: () => certificate?.refusal,
       leave: () => this.#leaveOnRequest(member),
       reload: (options) => this.#reloadAnew(options),
     });
@@ -192,7 +193,7 @@ class RunningAgent implements AgentRun {
     this.#parts = { ...this.#parts, local, sidecars };
     await local.start();
     await sidecars.start();
-    const health = { member, requester, local, servedLeaves, dataDirectory };
+    const health = { member, requester, local, servedLeaves, dataDirectory, certificate };
     this.#cancellations.push(
       ...reportOwnHealth(this.#context, { ...health, onReloaded: this.#onReloaded }),
       sendCoordinates(this.#context, { member, requester, local }),

@@ -32,6 +32,7 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
   readonly servedLeaves: ServedLeaves;
   readonly prober: Prober;
   readonly sidecars: OwnSidecars;
+  readonly enrolmentRefusal: () => string | undefined;
   readonly reload: (options: ReloadOptions) => Promise<void>;
 }
 
@@ -67,6 +68,7 @@ export function createLocalAgent(
     servedLeaves,
     prober,
     sidecars: parts.sidecars,
+    enrolmentRefusal: parts.enrolmentRefusal,
     conditions: context.conditions,
     dns: createDnsTrial(context, requester),
   };

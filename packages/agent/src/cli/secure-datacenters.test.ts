@@ -106,6 +106,8 @@ describe('secure init -datacenter', () => {
     ['init -no-dns', '-no-dns needs -datacenter'],
     [`renew ${SERVER} ${ROOT}`, 'is the root file'],
     [`federate -primary=dc1 ${SERVER} ${CLIENT}`, 'is for client agents'],
+    [`move -finish -days=1 ${SERVER}`, 'are for the first step'],
+    [`move -finish -services=web ${SERVER}`, 'are for the first step'],
     [`move ${SERVER}`, "is not the servers' file"],
   ])('secure %s writes nothing', async (line, reason) => {
     const host = await secured('-datacenter=dc1');
@@ -149,10 +151,36 @@ describe('secure federate', () => {
     await host.run('secure', 'federate', '-primary=dc1', SERVER, OTHER);
     expect(fileOf(host, OTHER).dns_token).toBeUndefined();
     expect(host.out).toContain(`${OTHER} has lost its token for DNS`);
+    expect(host.out).toContain(`${OTHER} has lost its own first token`);
+    expect(host.out).not.toContain(`${SERVER} has lost`);
+  });
+});
+
+describe('secure move', () => {
+  it.each([
+    ['this agent or a server of dc1', { status: 404, text: '' }],
+    ['security_file: web-1.', [{ Name: 'web-1', Status: 'outdated' }]],
+  ])('asks for an upgrade first: %s', async (reason, machines) => {
+    const host = new FakeHost({
+      'GET /v1/operator/federation': { Datacenter: 'dc1', Role: 'none', Members: [] },
+      'GET /v1/operator/machines?dc=dc1': machines,
+    });
+    host.files = { ...(await secured()).files };
+    const { code, stderr } = await host.run('secure', 'move', 'konsul-server-security.json');
+    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(reason) });
+    expect(stderr).toContain('Upgrade first');
+    expect(host.files[ROOT]).toBeUndefined();
   });
 });
 
 describe('secure renew', () => {
+  it('has nothing to copy after a client file alone', async () => {
+    const host = await secured('-datacenter=dc1');
+    const { stdout } = await host.run('secure', 'renew', CLIENT);
+    expect(stdout).toContain('Nothing was changed');
+    expect(stdout).not.toContain('Copy the changed files');
+  });
+
   it('reads a root file that was saved as UTF-16', async () => {
     const host = await secured('-datacenter=dc1');
     host.files[ROOT] = Buffer.from(`\ufeff${host.files[ROOT]}`, 'utf16le');

@@ -49,6 +49,10 @@ export interface KnownCluster {
 /** The part of a client agent that gets its certificate, and perhaps tokens, from the servers. */
 export interface ClientIdentity {
   readonly admission: Admission;
+  /** Why calls fail, while the servers refuse to enrol this agent. */
+  readonly refusal?: string | undefined;
+  /** Whether this agent has the working token of another machine that runs. */
+  readonly isCopy?: boolean;
   readonly tokens?: GivenTokens | undefined;
   /** Whether the servers say that this agent's name or node id is not its own. */
   readonly isNameRefused?: boolean;

@@ -67,6 +67,14 @@ export class Enrolment implements ClientIdentity {
     return { agent: token || this.#joinToken, machine: token, dns: dnsToken };
   }
 
+  get refusal(): string | undefined {
+    return this.#isRefused ? this.admission.refusal : undefined;
+  }
+
+  get isCopy(): boolean {
+    return this.isNameRefused && this.admission.refusal === undefined;
+  }
+
   /** Reads the stored token before the agent starts. Without one, calls wait for the enrolment. */
   async begin(config: AgentConfig): Promise<void> {
     await this.prepare(config);

@@ -53,7 +53,7 @@ export const linkCauses = {
   },
   'certificate-foreign': {
     text: 'shows a certificate of an authority that is not trusted here',
-    cure: 'Let both sides trust the same authorities: add the missing one to ca_file, or issue the certificate with the common one.',
+    cure: 'With a security_file, give both sides files that were written with the same konsul-root.json. Without one, let both sides trust the same authorities: add the missing one to ca_file, or issue the certificate with the common one.',
   },
   'certificate-name': {
     text: 'shows the certificate of another server',
@@ -61,7 +61,7 @@ export const linkCauses = {
   },
   'certificate-refused': {
     text: 'refuses the certificate of this side',
-    cure: 'Issue the certificate of this agent with an authority that the other side trusts, and for its own datacenter.',
+    cure: 'With a security_file, give this agent the present file of its datacenter, written with the same konsul-root.json as that of the other side, and restart it. Without one, issue the certificate of this agent with an authority that the other side trusts, and for its own datacenter.',
   },
   'tls-one-sided': {
     text: 'uses TLS while this side does not, or the reverse',
@@ -69,7 +69,7 @@ export const linkCauses = {
   },
   'gossip-key': {
     text: 'uses another gossip key',
-    cure: 'Set the same encrypt key on both sides. For the WAN pool all datacenters need a common key; see konsul keyring -list.',
+    cure: 'With a security_file, give the agent the present file of its own datacenter, delete serf/local.keyring in its data directory, and restart it; only members of one federation share a key for the WAN pool. Without one, set the same encrypt key on both sides, and a common key in all datacenters of a WAN pool; see konsul keyring -list.',
   },
   version: {
     text: 'runs a release that does not understand this one',

@@ -51,7 +51,7 @@ export const conditionKinds = {
   },
   'not-enrolled': {
     text: 'has no token and certificate of its own, because it cannot enrol',
-    cure: 'The agent keeps trying. "konsul machine list" shows the machines that the servers refuse, each with the reason.',
+    cure: 'The agent keeps trying. "konsul machine list" shows the machines that the servers refuse, each with the reason. To give it another security_file, restart it or send it SIGHUP: it cannot check the token of a reload.',
     afterMs: 10_000,
   },
   'machine-refused': {
@@ -96,14 +96,14 @@ export const conditionKinds = {
   },
   'health-out-of-date': {
     text: 'cannot update the catalogue, so the health of its services is out of date',
-    cure: 'Let the agent reach the server port (ports.server), and give it an agent token with node:write. Until then callers get its instances as they last were.',
+    cure: 'Let the agent reach the server port (ports.server), and give it the present security_file of its datacenter or, without such files, an agent token with node:write. Until then callers get its instances as they last were.',
     afterMs: 10_000,
     affectsServices: true,
     namesDatacenters: true,
   },
   'registration-refused': {
     text: 'is refused by the catalogue',
-    cure: 'Register it again with a token that may write it, or give its token that right. The node and its own checks need an agent token with node:write.',
+    cure: 'If machines may not register this service, list it: "konsul machine services add NAME". Otherwise register it again with a token that may write it, or give its token that right. The node and its own checks need an agent token with node:write.',
     afterMs: 5000,
   },
   'certificate-renewal-failing': {

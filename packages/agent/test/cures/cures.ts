@@ -4,7 +4,7 @@ import { conditionKinds } from '../../src/telemetry/condition-kinds.js';
 
 /** Commands that only show something, so that there is nothing to carry out. */
 const SHOWING =
-  /konsul (?:explain|validate|keyring -list|datacenter list|operator (?:top|area list|autopilot state))/g;
+  /konsul (?:explain|validate|keyring -list|datacenter list|machine list|operator (?:top|area list|autopilot state))/g;
 
 /** The names of the causes and conditions whose cure has a command that changes something. */
 export function causesWithCommands(): readonly string[] {

@@ -3,7 +3,8 @@ export interface Machine {
   readonly Name: string;
   /**
    * `enrolled`; `silent`: enrolled, and has not answered the leader's question for a sign of life;
-   * `refused`: asks to enrol, and does not get in; `revoked` or `server`: the name is barred.
+   * `refused`: asks to enrol, and does not get in; `revoked` or `server`: the name is barred;
+   * `outdated`: a running agent that cannot read the security files of a datacenter.
    */
   readonly Status: string;
   /** Empty for a barred name, like `Address`. */

@@ -1,7 +1,11 @@
 import { booleanFlags } from '@konsul/runtime/command-line';
-import { attempt, refuseMore } from '../attempt.js';
+import { AgentError } from '../../errors.js';
+import { apiErrorOf, attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
+
+const WITHOUT_SERVERS =
+  'An agent that has not enrolled, or that the servers refuse, cannot check a token. Send it SIGHUP, or restart it.';
 
 /** `reload`. Source: Consul's command of that name. */
 export const reload: CliCommand = {
@@ -16,7 +20,11 @@ export const reload: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
     const query = { force: flags.isOn('force') };
-    await attempt('Error reloading', client.call('PUT /v1/agent/reload', { query }));
+    const call = client.call('PUT /v1/agent/reload', { query });
+    await attempt('Error reloading', call).catch((error: unknown) => {
+      if (!(error instanceof AgentError) || apiErrorOf(error)?.status !== 403) throw error;
+      throw new AgentError(error.code, `${error.detail}\n${WITHOUT_SERVERS}`, { cause: error });
+    });
     say('Configuration reload triggered');
     return 0;
   },

@@ -19,12 +19,19 @@ export const REPORTS_TAG = 'reports';
 /** Marks a client agent that enrols. The leader registers its node only once it has. */
 export const ENROLS_TAG = 'enrols';
 
+/** Marks an agent with a security file whose release reads the files of a datacenter. */
+export const READS_FILES_TAG = 'reads_files';
+
+/** Marks a server that has loaded the security file of its datacenter. */
+export const OWN_FILE_TAG = 'own_file';
+
 /** The tags by which this agent describes itself in its LAN pool. */
 export function lanTags(
   { config, nodeId }: { readonly config: AgentConfig; readonly nodeId: string },
   wanPort: number | undefined,
   clusterId: string | undefined,
 ): Record<string, string> {
+  const ofFiles = config.security && { [READS_FILES_TAG]: '1' };
   if (!config.isServer) {
     const tags = encodeClientTags({
       datacenter: config.datacenter,
@@ -33,10 +40,17 @@ export function lanTags(
       hasAcls: config.acl.isEnabled === true,
       segment: config.segment,
     });
-    return { ...tags, [REPORTS_TAG]: '1', ...(isEnrolling(config) && { [ENROLS_TAG]: '1' }) };
+    return {
+      ...tags,
+      ...ofFiles,
+      [REPORTS_TAG]: '1',
+      ...(isEnrolling(config) && { [ENROLS_TAG]: '1' }),
+    };
   }
   return {
     ...encodeServerTags({ ...serverTags(config, nodeId), wanJoinPort: wanPort, clusterId }),
+    ...ofFiles,
+    ...(config.security?.format === 2 && { [OWN_FILE_TAG]: '1' }),
     ...(config.wanGateways.length > 0 ? BEHIND_GATEWAY_TAGS : {}),
     // The address of this server in each segment, for the segment's clients.
     ...Object.fromEntries(

@@ -32,6 +32,11 @@ export const secureFederate: CliCommand = {
       const { wan_gossip_key } = file;
       await change({ ...secrets, wan_gossip_key, primary_datacenter: primary });
       say(`==> Saved ${path} for a member of the federation of ${primary}`);
+      if (file.management_token !== secrets.management_token) {
+        say(
+          `${path} has lost its own first token. Keep a copy of the file that its servers have until they have joined: if the join fails, only that token works there.`,
+        );
+      }
       if (file.dns_token !== undefined && secrets.dns_token === undefined) {
         say(`${path} has lost its token for DNS, because ${source.path} has none.`);
       }

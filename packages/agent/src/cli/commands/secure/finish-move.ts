@@ -3,9 +3,8 @@ import { apiErrorOf, attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { refuse } from './file-options.js';
 import { dropFormerRoots } from './former-roots.js';
+import { refuseOldFiles } from './move-readiness.js';
 import { fileNameOf, openDatacenterFiles } from './operator-files.js';
-
-const NAME_COUNT_MAX = 20;
 
 /** `secure move -finish`. It may be repeated. */
 export async function finishMove(
@@ -19,10 +18,17 @@ export async function finishMove(
     fileNameOf(name, 'client'),
   ]);
   const files = openDatacenterFiles(host, paths);
-  for (const datacenter of datacenters) await refuseUnenrolled(context, datacenter);
+  if (!files.some(({ file }) => isMadeFrom(former, file))) {
+    refuse(
+      'The new files in this folder were not made from that file; name the one that the move began with. Nothing was changed',
+    );
+  }
+  const warnings: (string | undefined)[] = [];
+  for (const datacenter of datacenters) warnings.push(await refuseOldFiles(context, datacenter));
   await dropFormerRoots(context, files);
   await deleteJoinToken(context, former.join_token);
-  say('All living client agents have enrolled. The files of the servers were not checked.');
+  say('All servers have their new files, and all living client agents have enrolled.');
+  for (const warning of warnings) if (warning !== undefined) say(warning);
   say(
     'Copy the files to their agents and reload each, client agents first. The old root is trusted until then.',
   );
@@ -30,31 +36,11 @@ export async function finishMove(
   return 0;
 }
 
-/** Refuses while a living client agent still depends on the join token and the old root. */
-async function refuseUnenrolled({ client }: CommandContext, dc: string): Promise<void> {
-  const query = { dc };
-  const [machines, servers, checks] = await attempt(
-    `Error asking ${dc} for its agents`,
-    Promise.all([
-      client.call('GET /v1/operator/machines', { query }),
-      client.call('GET /v1/catalog/service/*name', { params: { name: 'consul' }, query }),
-      client.call('GET /v1/health/state/*state', {
-        params: { state: 'passing' },
-        query: { dc, filter: 'CheckID == "serfHealth"' },
-      }),
-    ]),
-  );
-  if (servers.length === 0) refuse(`The token may not read the nodes and services of ${dc}`);
-  const enrolled = machines.filter(({ AccessorID }) => AccessorID !== '').map(({ Name }) => Name);
-  const moved = new Set(
-    [...enrolled, ...servers.map(({ Node }) => Node)].map((name) => name.toLowerCase()),
-  );
-  const rest = checks.map(({ Node }) => Node).filter((name) => !moved.has(name.toLowerCase()));
-  if (rest.length === 0) return;
-  const more = rest.length > NAME_COUNT_MAX ? ` and ${rest.length - NAME_COUNT_MAX} more` : '';
-  const names = `${rest.slice(0, NAME_COUNT_MAX).join(', ')}${more}`;
-  refuse(
-    `These client agents of ${dc} have not enrolled: ${names}. Give each ${fileNameOf(dc, 'client')} and reload it; "konsul machine list" shows refusals. Nothing was changed`,
+/** The new files have the old root until the move is finished, and the first token after that, too. */
+function isMadeFrom(former: SecurityFile, { roots, management_token }: SecurityFile): boolean {
+  return (
+    management_token === former.management_token ||
+    roots.some((root) => former.roots.some((old) => old.trim() === root.trim()))
   );
 }
 

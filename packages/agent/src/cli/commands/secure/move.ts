@@ -11,6 +11,7 @@ import { bridgedTrust, createDatacenterFile, createSecrets } from './datacenter-
 import { readLife, readServices, refuse } from './file-options.js';
 import { sayFiles } from './file-report.js';
 import { finishMove } from './finish-move.js';
+import { refuseOutdated } from './move-readiness.js';
 import { findOrCreateRoot, newFilesOf, openFile } from './operator-files.js';
 
 /** `secure move`. Not a command of Consul, which has no such files. */
@@ -36,6 +37,10 @@ export const secureMove: CliCommand = {
     if (path === undefined || more.length > 0) {
       return refuse("Name one file: the servers' present one, konsul-server-security.json");
     }
+    const hasFileFlags =
+      flags.text('days') !== undefined || flags.list('services').length > 0 || flags.isOn('no-dns');
+    if (flags.isOn('finish') && hasFileFlags)
+      refuse('-days, -services and -no-dns are for the first step; -finish writes no new files');
     const { file: former } = openFile(host, path);
     if (former.format !== 1 || former.role !== 'server') {
       refuse(`${path} is not the servers' file of "konsul secure init" without -datacenter`);
@@ -55,6 +60,7 @@ async function beginMove(
 ): Promise<number> {
   const { client, host, flags, say } = context;
   const [life, services] = [readLife(context), readServices(flags)];
+  for (const datacenter of cluster.datacenters) await refuseOutdated(context, datacenter);
   const known = client.call('GET /v1/acl/token/self', { token: former.join_token });
   await attempt('Error checking that this cluster knows the join token of the file', known);
   const self = await attempt('Error asking for the DNS domain', client.call('GET /v1/agent/self'));
@@ -78,6 +84,9 @@ async function beginMove(
   }
   await writeNewFiles(host, files);
   sayFiles(say, chosen, servers);
+  say(
+    'The files keep the first token. Datacenters that had the same old files, but are no members, have it too: replace it in each of them after the move.',
+  );
   say(
     'Give all servers their new files, and then all client agents. After that, run this command with -finish.',
   );

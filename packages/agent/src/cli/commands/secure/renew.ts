@@ -44,14 +44,18 @@ export const secureRenew: CliCommand = {
       if (flags.isOn('new-root'))
         refuse('-finish comes once all agents have the files of -new-root, not with it');
       await dropFormerRoots(context, files);
-    } else await renew(context, files);
+    } else if (!(await renew(context, files))) {
+      say('Nothing was changed. Name a server file to renew its authority.');
+      return 0;
+    }
     const order = flags.isOn('finish') ? 'client agents first' : 'servers first';
     say(`Copy the changed files to their agents, and run "konsul reload" at each, ${order}.`);
     return 0;
   },
 };
 
-async function renew(context: CommandContext, files: readonly OpenedFile[]): Promise<void> {
+/** @returns whether a file has changed. */
+async function renew(context: CommandContext, files: readonly OpenedFile[]): Promise<boolean> {
   const { host, flags, say } = context;
   const life = readLife(context);
   const present = await neededRoot(host);
@@ -78,6 +82,7 @@ async function renew(context: CommandContext, files: readonly OpenedFile[]): Pro
     await opened.change(fields);
     say(`==> Saved ${opened.path} with ${newsOf(fields, root)}`);
   }
+  return changes.some(({ fields }) => Object.keys(fields).length > 0);
 }
 
 async function renewedFields(

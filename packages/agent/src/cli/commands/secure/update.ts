@@ -42,6 +42,11 @@ export const secureUpdate: CliCommand = {
       say(`==> Saved ${path} with the gossip key in use`);
     }
     for (const pool of renewed) await removeOtherKeys(context, pool);
+    if (renewed.includes('wan')) {
+      say(
+        'The server files of the other datacenters in this WAN pool still have the former key. Run "konsul secure update" with each, at an agent of its datacenter.',
+      );
+    }
     return 0;
   },
 };

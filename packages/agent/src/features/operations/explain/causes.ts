@@ -60,7 +60,7 @@ const stateCauses = {
   },
   'node-not-enrolled': {
     text: 'is the name of an agent that has not enrolled',
-    cure: 'A rebuilt machine gets in by itself once its name is free. Otherwise follow the reason that "konsul machine list" gives.',
+    cure: 'A rebuilt machine gets in by itself once its name is free. Otherwise follow the reason, which "konsul machine list" gives at another agent. To give the agent another security_file, restart it or send it SIGHUP: it cannot check the token of a reload.',
   },
   'node-awaited': {
     text: 'was imported from Consul, and its agent has not joined since',

@@ -24,6 +24,8 @@ export interface NodeFindings {
   readonly isShutOut?: boolean;
   /** Why the leader refuses the agents that ask for this name. */
   readonly refusals?: readonly string[];
+  /** When the name is free, if its enrolled machine is silent. */
+  readonly wait?: string | undefined;
   /** The checks of the node itself. */
   readonly checks: readonly HealthCheck[];
 }
@@ -34,9 +36,10 @@ export function explainNode(findings: NodeFindings): Diagnosis {
   const causes: Cause[] = [...checkCauses(name, checks)];
   const note = (cause: Cause['cause'], evidence: string): void =>
     void causes.push({ cause, subject: name, evidence: [evidence] });
-  const { isShutOut = false, refusals = [] } = findings;
+  const { isShutOut = false, refusals = [], wait } = findings;
   if (isShutOut || refusals.length > 0) {
-    const evidence = refusals.length > 0 ? refusals : ['gossip lists it, but no record does'];
+    const known = wait === undefined ? refusals : [wait, ...refusals];
+    const evidence = known.length > 0 ? known : ['gossip lists it, but it has not enrolled'];
     causes.push({ cause: 'node-not-enrolled', subject: name, evidence });
   }
   if (
@@ -46,7 +49,9 @@ export function explainNode(findings: NodeFindings): Diagnosis {
     const title = 'This agent has not enrolled';
     const detail = 'It can neither register services nor call the servers.';
     const verdict: Verdict = { kind: 'node', status: 'critical', title, detail, steps: [] };
-    return { isWorking: false, causes, verdict };
+    // The failed check is that of the former machine, whose name passes on without an operator.
+    const own = causes.filter(({ cause }) => cause !== 'node-failed');
+    return { isWorking: false, causes: own, verdict };
   }
   if (isDiskFull) note('disk-full', 'its agent has announced it');
   if (failure !== undefined) note(failure.cause, failure.detail);

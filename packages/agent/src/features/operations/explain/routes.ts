@@ -15,6 +15,7 @@ import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import { explainByLookup } from './agent/foreign-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
 import { dnsNameOfQuery } from './agent/named-query.js';
+import { refusedEnrolment } from './agent/own-enrolment.js';
 import { compareOwnInstances } from './agent/own-instances.js';
 import { sidecarEvidence } from './agent/sidecar-evidence.js';
 import { explainName } from './endpoints.js';
@@ -59,6 +60,8 @@ async function explain(
   given = request.tail,
   deadlineAtMs = context.clock.nowMs() + ANSWER_TIMEOUT_MS,
 ): Promise<FullExplanation> {
+  const refused = refusedEnrolment(context);
+  if (refused !== undefined) return refused;
   const { config } = context;
   const { token } = request;
   const isDialling = request.isOn('dial');

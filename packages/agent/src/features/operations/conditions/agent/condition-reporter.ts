@@ -33,6 +33,8 @@ export interface ReporterParts
   readonly requester: Pick<Requester, 'serve'>;
   readonly lan: Pick<Serf, 'members' | 'memberCount' | 'localMember' | 'setTags'>;
   readonly datacenterSize: () => number;
+  /** Whether another machine has this node, which would be charged with a report of this one. */
+  readonly isCopy?: (() => boolean) | undefined;
   /** Names the cause of a failed connection in one word. */
   readonly linkCauseOf: (error: unknown) => string;
 }
@@ -86,6 +88,7 @@ export class ConditionReporter {
     const { config, conditions, clock, lan, logger } = this.#parts;
     this.#timer = undefined;
     this.#isChanged = false;
+    if (this.#parts.isCopy?.()) return this.#plan(reportIntervalMs(lan.memberCount));
     const report = { node: config.nodeName, conditions: conditions.list() };
     const isEmpty = report.conditions.length === 0;
     if (!isEmpty) this.#reportedAtMs = clock.nowMs();

@@ -35,6 +35,8 @@ export interface ExplainingAgent {
   readonly services: LocalServices;
   readonly sidecars: OwnSidecars;
   readonly conditions: Pick<AgentConditions, 'list'>;
+  /** Why calls fail, while the servers refuse to enrol this agent. */
+  readonly enrolmentRefusal?: () => string | undefined;
   readonly dns: {
     readonly isOn: boolean;
     /** The token that DNS uses. */

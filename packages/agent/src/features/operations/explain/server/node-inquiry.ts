@@ -50,6 +50,7 @@ export class NodeInquiry {
       name: ownName,
       isShutOut: member !== undefined && machines.isShutOut(member),
       refusals: machines.refusalsOf(ownName),
+      wait: machines.waitFor(ownName),
       status: member?.status,
       awaitedMs: awaited && awaited.untilMs - this.#server.context.clock.wallMs(),
       isDiskFull: member?.tags[DISK_TAG] === DISK_IS_FULL,

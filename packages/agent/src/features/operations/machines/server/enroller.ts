@@ -31,7 +31,7 @@ const ADDRESS = /^[0-9a-z.:%_-]{1,255}$/i;
 const SEED_LENGTH_MIN = 32;
 
 const WRONG_SECRET =
-  'the enrolment_secret in the security file of this agent is not the present one of the datacenter; give it the client file that "konsul machine replace-secret" has updated';
+  'the enrolment_secret in the security file of this agent is not the present one of the datacenter; give it the client file that "konsul machine replace-secret" has updated, and restart it or send it SIGHUP';
 
 export function hashOfSecret(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
@@ -121,7 +121,7 @@ export class Enroller {
         : former?.mark?.accessorId === known.accessorId && known.nodeId === nodeId;
     const obstacle =
       (await this.#claimId(request)) ??
-      (isHolder ? undefined : await this.#names.claim(name, nodeId));
+      (isHolder ? undefined : await this.#names.claim(name, nodeId, address));
     if (obstacle !== undefined) return refusal('name', obstacle);
     await write(this.#server, enrolMachine, {
       name,

@@ -13,6 +13,7 @@ import { ENROLMENT_PROTOCOL, machineEnrol } from '../endpoints.js';
 import { enrolmentTable, machineNamed, machineTable } from '../table.js';
 import { ConnectionGuard } from './connection-guard.js';
 import { Enroller } from './enroller.js';
+import { announceFile, outdatedOf } from './file-tags.js';
 import { enrollingFile } from './machine-log.js';
 import { followedMember, isEnrolling } from './member-rule.js';
 import { NameKeeper } from './name-keeper.js';
@@ -22,6 +23,8 @@ import { RefusedMachines } from './refused-machines.js';
 export interface MachineServer extends ServerModule, Pick<FeatureServices, 'callerGuard'> {
   /** Why machines with this name do not get in. Only the leader knows of any. */
   refusalsOf(name: string): readonly string[];
+  /** When the name of a silent machine is free; undefined for any other name. */
+  waitFor(name: string): string | undefined;
   /** Whether a member counts as no node, because it has not enrolled. */
   isShutOut(member: PoolMember): boolean;
 }
@@ -40,6 +43,7 @@ export function machineServer(server: ServerParts): MachineServer {
       ? member
       : followedMember(member, holder.state, server.isBelieved);
   catalog.follow(followed);
+  server.members.index(outdatedOf);
   const stopListening = holder.onChanged((touched) => {
     if (touched === undefined) names.startOver();
     if (touched?.some(({ table }) => table === enrolmentTable.name) ?? true)
@@ -58,6 +62,11 @@ export function machineServer(server: ServerParts): MachineServer {
         .list()
         .filter((row) => tableKey(row.name) === tableKey(name))
         .map(({ address, reason }) => `the agent at ${address}: ${reason}`),
+    waitFor(name) {
+      const machine = machineNamed(holder.state, name);
+      if (machine === undefined || machine.askedAtMs === 0) return undefined;
+      return `the machine that enrolled at ${machine.address} is silent, and ${names.whenFree(machine)}`;
+    },
     isShutOut: (member) => isLiving(member) && followed(member) !== member,
     answers: [
       bind(machineEnrol, async (request, caller) => {
@@ -72,6 +81,9 @@ export function machineServer(server: ServerParts): MachineServer {
       if (context.config.security !== undefined) serveStrangers(offer, listener, requests, context);
     },
     reloaded() {
+      announceFile(server).catch((error: unknown) =>
+        context.logger.warn('the new security file is not announced; reload again', { error }),
+      );
       if (enrollingFile(server) === undefined) return;
       listener.hearStrangers?.();
       names.membersChanged([]);

@@ -104,15 +104,18 @@ export class NameKeeper {
   /**
    * Frees a name for the machine with this node id, or begins the wait for it.
    *
+   * @param address - that machine's; if it is given, the answer says whether the holder is alive.
    * @returns why the name is not free yet; undefined if it is free.
    */
-  async claim(name: string, nodeId: string): Promise<string | undefined> {
+  async claim(name: string, nodeId: string, address?: string): Promise<string | undefined> {
     const { state } = this.#server.holder;
     const machine = machineNamed(state, name);
     const node = catalogViewOf(state, name);
     const obstacle =
       this.barOf(name) ??
-      (machine === undefined ? this.#unenrolledObstacle(name, nodeId) : await this.#ask(machine));
+      (machine === undefined
+        ? this.#unenrolledObstacle(name, nodeId)
+        : await this.#ask(machine, address));
     if (obstacle !== undefined) return obstacle;
     if (machine !== undefined || node !== undefined)
       await this.#release({ name, seenIndex: machine?.modifyIndex ?? 0 });
@@ -134,11 +137,22 @@ export class NameKeeper {
     return Math.max(0, config.nameReleaseTimeoutMs - silentMs);
   }
 
-  async #ask(machine: Machine): Promise<string | undefined> {
+  /** That time in words. */
+  whenFree(machine: Machine): string {
+    const remainingMs = Math.ceil(this.remainingMs(machine) / 1000) * 1000;
+    const when = remainingMs === 0 ? '' : ` in ${formatGoDuration(remainingMs * 1e6)}`;
+    return `its name is free${when}`;
+  }
+
+  async #ask(machine: Machine, address = machine.address): Promise<string | undefined> {
     if (machine.askedAtMs !== 0 && this.remainingMs(machine) === 0) return undefined;
     // Ask even if gossip lists it as alive: a rebuilt machine may have the same id and address.
     if (this.#mayAsk(machine)) await this.#askAll([machine]);
-    return `"${machine.name}" belongs to the machine at ${machine.address}; the name is free once that machine has been gone for ${this.#timeoutText}`;
+    const alive =
+      address !== machine.address && this.isSeen(machine)
+        ? ', which is alive, so waiting will not help: choose another node_name, or stop that machine'
+        : '';
+    return `"${machine.name}" belongs to the machine at ${machine.address}${alive}; the name is free once that machine has been gone for ${this.#timeoutText}`;
   }
 
   #unenrolledObstacle(name: string, nodeId: string): string | undefined {

@@ -1,4 +1,3 @@
-import { formatGoDuration } from '@konsul/runtime';
 import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { tableKey } from '../../../../store/byte-string.js';
@@ -16,6 +15,7 @@ import type { ListedMachine } from '../messages.js';
 import { isReserved, listedServices } from '../rights.js';
 import { type Machine, machineNamed, machineTable } from '../table.js';
 import { hashOfSecret, NODE_NAME } from './enroller.js';
+import { lacksOwnFile, outdatedRows } from './file-tags.js';
 import { enrollingFile, requireFile, write, writeEnrolment } from './machine-log.js';
 import type { NameKeeper } from './name-keeper.js';
 import type { RefusedMachines } from './refused-machines.js';
@@ -34,7 +34,8 @@ export function operatorAnswers(
   return [
     bind(machineList, () => {
       const rows = treeOf(holder.state, machineTable).entries();
-      return [...Array.from(rows, ({ value }) => rowOf(value, names)), ...refused.list()];
+      const known = Array.from(rows, ({ value }) => rowOf(value, names, server));
+      return [...known, ...refused.list(), ...outdatedRows(server)];
     }),
     bind(machineRevoke, ({ name }) => revoke(server, names, name)),
     bind(machineAllow, ({ name }) => allow(server, name)),
@@ -89,13 +90,13 @@ async function allow(server: ServerParts, name: string): Promise<boolean> {
   return true;
 }
 
-function rowOf(machine: Machine, names: NameKeeper): ListedMachine {
+function rowOf(machine: Machine, names: NameKeeper, server: ServerParts): ListedMachine {
   const { name, kind, nodeId, address, accessorId, sinceMs, askedAtMs } = machine;
   const row = { name, status: kind, nodeId, address, accessorId, sinceMs, reason: '' };
+  if (kind === 'server' && lacksOwnFile(server, name))
+    return { ...row, reason: 'it has not loaded the security file of its datacenter' };
   if (askedAtMs === 0) return row;
-  const remainingMs = Math.ceil(names.remainingMs(machine) / 1000) * 1000;
-  const when = remainingMs === 0 ? '' : ` in ${formatGoDuration(remainingMs * 1e6)}`;
-  return { ...row, status: 'silent', sinceMs: askedAtMs, reason: `its name is free${when}` };
+  return { ...row, status: 'silent', sinceMs: askedAtMs, reason: names.whenFree(machine) };
 }
 
 function invalid(text: string): never {

@@ -29,7 +29,7 @@ export class RefusedMachines {
       return;
     }
     // A renewal shows no secret. The machine repeats it with the secret at once.
-    if (request.enrolmentSecret === '') return;
+    if (refusal === 'secret' && request.enrolmentSecret === '') return;
     const sinceMs = former?.row.sinceMs ?? clock.wallMs();
     const row = { name, status: 'refused', nodeId, address, accessorId: '', sinceMs, reason };
     this.#refused.set(key, { row, untilMs: clock.nowMs() + REMEMBERED_MS });
