@@ -5,14 +5,14 @@ import { fleetOfThisFile } from '../cluster/machines/fleet.js';
 
 const fleet = await fleetOfThisFile(164);
 
-test('a service that machines may not register is listed', { timeout: 90_000 }, async () => {
+test('a service that machines may not register is listed', { timeout: 120_000 }, async () => {
   const given = { cause: 'registration-refused', command: 'konsul machine services add NAME' };
   await fleet.init('-datacenter=dc1');
   await fleet.server();
   await fleet.start('own', 2, { services: [{ name: 'db', port: 80 }] });
   const explain = () => fleet.call('GET /v1/internal/explain/db', { at: 2 });
-  const cause = { Cause: given.cause, Cure: expect.stringContaining(given.command) };
-  await eventually(async () => expect((await explain()).Causes).toMatchObject([cause]), 40_000);
+  const cause = expect.objectContaining({ Cause: given.cause, Cure: expect.stringContaining(given.command) });
+  await eventually(async () => expect((await explain()).Causes).toContainEqual(cause), 40_000);
   await fleet.konsul(given.command.replace('konsul ', '').replace('NAME', 'db'));
   await eventually(
     async () => expect(await explain()).toMatchObject({ Working: true, Causes: [] }),

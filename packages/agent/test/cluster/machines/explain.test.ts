@@ -46,7 +46,8 @@ test.concurrent('a rebuilt machine is told when its name is free, and needs no f
 test.concurrent('a copied data directory is listed, and its original is not charged', async () => {
   const { data } = await fleet.start('original', 5);
   await fleet.hasNode('original', 5);
-  await cp(fleet.path(data), fleet.path('copy'), { recursive: true });
+  const filter = (path: string) => !path.includes('agent.lock');
+  await cp(fleet.path(data), fleet.path('copy'), { recursive: true, filter });
   const copy = await fleet.start('original', 6, { data: 'copy' });
   await eventually(() => expect(copy.lines.join('')).toContain('condition=not-enrolled'), 40_000);
   expect(await fleet.konsul('machine list')).toMatch(/original +refused +127.0.163.6 .* a copy/);
