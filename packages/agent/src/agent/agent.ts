@@ -135,7 +135,7 @@ class RunningAgent implements AgentRun {
   async start(tls: TlsCredentials | undefined): Promise<void> {
     this.#tls = tls;
     const { config, clock, rng, logger } = this.#context;
-    const { dataDirectory } = this.#options;
+    const { dataDirectory, certificate } = this.#options;
     const connections = createAgentConnections(this.#context, tls, () => this.#parts.member);
     const usesTls = dialsWithTls(config);
     const pings = { usesTls, config, onSize: sizeLearner(config, () => this.#parts.member) };
@@ -145,7 +145,6 @@ class RunningAgent implements AgentRun {
       ? createServer({ context: this.#context, connections, router, tls, dataDirectory })
       : new Client(this.#context, router, new FarServers({ ...this.#context, router }));
     this.#parts = { ...this.#parts, member };
-    const { certificate } = this.#options;
     const admission = certificate?.admission;
     const transport = { connections, router, member, usesTls, admission };
     const requests = createRequestPath(this.#context, transport);

@@ -11,7 +11,10 @@ test('a service that machines may not register is listed', { timeout: 120_000 },
   await fleet.server();
   await fleet.start('own', 2, { services: [{ name: 'db', port: 80 }] });
   const explain = () => fleet.call('GET /v1/internal/explain/db', { at: 2 });
-  const cause = expect.objectContaining({ Cause: given.cause, Cure: expect.stringContaining(given.command) });
+  const cause = expect.objectContaining({
+    Cause: given.cause,
+    Cure: expect.stringContaining(given.command),
+  });
   await eventually(async () => expect((await explain()).Causes).toContainEqual(cause), 40_000);
   await fleet.konsul(given.command.replace('konsul ', '').replace('NAME', 'db'));
   await eventually(

@@ -44,9 +44,10 @@ test.concurrent('a rebuilt machine is told when its name is free, and needs no f
 });
 
 test.concurrent('a copied data directory is listed, and its original is not charged', async () => {
-  const { data } = await fleet.start('original', 5);
+  const { data, logs } = await fleet.start('original', 5);
+  await logs('this agent has enrolled');
   await fleet.hasNode('original', 5);
-  const filter = (path: string) => !path.includes('agent.lock');
+  const filter = (path: string) => !path.includes('.lock');
   await cp(fleet.path(data), fleet.path('copy'), { recursive: true, filter });
   const copy = await fleet.start('original', 6, { data: 'copy' });
   await eventually(() => expect(copy.lines.join('')).toContain('condition=not-enrolled'), 40_000);
