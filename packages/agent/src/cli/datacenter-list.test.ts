@@ -49,7 +49,10 @@ test('datacenter list gives the reason why a datacenter does not answer', async 
     'GET /v1/catalog/datacenters': ['dc1', 'dc2', 'dc3'],
     'GET /v1/operator/federation?dc=dc3&overview=true': unready,
     'GET /v1/operator/federation?dc=dc1&overview=true': { status: 403, text: 'ACL not found' },
-    'GET /v1/operator/federation?dc=dc2&overview=true': { status: 500, text: 'No path to datacenter' },
+    'GET /v1/operator/federation?dc=dc2&overview=true': {
+      status: 500,
+      text: 'No path to datacenter',
+    },
   });
   const { stdout } = await host.run('datacenter', 'list');
   expect(stdout).toMatch(/^dc1 +unknown +refused .*ACL not found/m);

@@ -138,13 +138,13 @@ export class Enroller {
   }
 
   /** The catalogue renames the node that has a newcomer's id, so that node must be gone, too. */
-  async #claimId({ name, nodeId }: EnrolmentRequest): Promise<string | undefined> {
+  async #claimId({ name, nodeId, address }: EnrolmentRequest): Promise<string | undefined> {
     const { state } = this.#server.holder;
     const other =
       machineWithId(state, nodeId)?.name ??
       treeOf(state, nodeTable, 'id').get(tableKey(nodeId))?.node;
     if (other === undefined || tableKey(other) === tableKey(name)) return undefined;
-    const obstacle = await this.#names.claim(other, nodeId);
+    const obstacle = await this.#names.claim(other, nodeId, address);
     return obstacle && `this agent has the node id of another node: ${obstacle}`;
   }
 

@@ -24,7 +24,8 @@ async function pass(durationMs: number): Promise<void> {
   await new Promise((resolve) => setImmediate(resolve));
 }
 
-const isFree = async (): Promise<boolean> => (await names.claim('WEB', 'other')) === undefined;
+const isFree = async (address = web.address): Promise<boolean> =>
+  (await names.claim('WEB', 'other', address)) === undefined;
 
 beforeEach(async () => {
   clock = new VirtualClock();
@@ -79,6 +80,14 @@ test('a machine that answers keeps its name, whatever gossip says', async () => 
     expect(await isFree()).toBe(false);
     await write(server, confirmMachine, { ...web, nowMs: clock.wallMs() });
   }
+});
+
+test('a machine that only gossips keeps its name against one at another address', async () => {
+  expect(await isFree('10.0.0.2')).toBe(false);
+  await pass(HOUR_MS);
+  expect(await isFree('10.0.0.2')).toBe(false);
+  isAlive = false;
+  expect(await isFree('10.0.0.2')).toBe(true);
 });
 
 test('a new leader gives a silent machine the whole time again', async () => {

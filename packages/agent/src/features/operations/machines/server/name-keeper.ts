@@ -21,7 +21,7 @@ const BATCH_COUNT = 256;
 /**
  * Decides, on the leader, when a name is free. Gossip can be forged, so it only makes the leader ask
  * an enrolled machine for a sign of life. The name is free once that question has been open for
- * `name_release_timeout`.
+ * `name_release_timeout`, unless gossip still hears the machine.
  */
 export class NameKeeper {
   readonly #server: ServerParts;
@@ -104,10 +104,10 @@ export class NameKeeper {
   /**
    * Frees a name for the machine with this node id, or begins the wait for it.
    *
-   * @param address - that machine's; if it is given, the answer says whether the holder is alive.
+   * @param address - that machine's. Gossip about the holder at this address may be the newcomer's own.
    * @returns why the name is not free yet; undefined if it is free.
    */
-  async claim(name: string, nodeId: string, address?: string): Promise<string | undefined> {
+  async claim(name: string, nodeId: string, address: string): Promise<string | undefined> {
     const { state } = this.#server.holder;
     const machine = machineNamed(state, name);
     const node = catalogViewOf(state, name);
@@ -141,17 +141,18 @@ export class NameKeeper {
   whenFree(machine: Machine): string {
     const remainingMs = Math.ceil(this.remainingMs(machine) / 1000) * 1000;
     const when = remainingMs === 0 ? '' : ` in ${formatGoDuration(remainingMs * 1e6)}`;
-    return `its name is free${when}`;
+    return `its name is free${when}${this.isSeen(machine) ? ', unless gossip still lists it as alive' : ''}`;
   }
 
-  async #ask(machine: Machine, address = machine.address): Promise<string | undefined> {
-    if (machine.askedAtMs !== 0 && this.remainingMs(machine) === 0) return undefined;
+  async #ask(machine: Machine, address: string): Promise<string | undefined> {
+    // A machine that gossips, but cannot reach the server port, is alive and cannot answer.
+    const isAlive = address !== machine.address && this.isSeen(machine);
+    if (!isAlive && machine.askedAtMs !== 0 && this.remainingMs(machine) === 0) return undefined;
     // Ask even if gossip lists it as alive: a rebuilt machine may have the same id and address.
     if (this.#mayAsk(machine)) await this.#askAll([machine]);
-    const alive =
-      address !== machine.address && this.isSeen(machine)
-        ? ', which is alive, so waiting will not help: choose another node_name, or stop that machine'
-        : '';
+    const alive = isAlive
+      ? ', which is alive, so waiting will not help: stop that machine, or give this agent a name and an id of its own'
+      : '';
     return `"${machine.name}" belongs to the machine at ${machine.address}${alive}; the name is free once that machine has been gone for ${this.#timeoutText}`;
   }
 
