@@ -28,6 +28,7 @@ jobs:
           - npm run fuzz
           - npm run raft-kv:faults
           - npm run e2e -- soak
+          - npm run e2e -- production --shared-files
           - npm run e2e -- upgrade
           - npm run e2e -- upgrade --from 3eae0e35
           - npm run e2e -- upgrade --from fb859ea
@@ -60,7 +61,11 @@ jobs:
           - npm run e2e -- restore-global
           - npm run e2e -- zones
           - npm run e2e -- authorities
+          - npm run e2e -- secure-federation
+          - npm run e2e -- secure-later
+          - npm run e2e -- secure-move
           - npm run e2e -- history
+          - npm run e2e -- machines
           - npm run e2e -- large-values
           - npm run e2e -- catalogue
           - npm run e2e -- churn

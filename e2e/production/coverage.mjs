@@ -8,6 +8,8 @@ import { problemOfAnswer } from '../../test-support/openapi-check.mjs';
 import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
 
 const NEEDS_CONSUL = 'It reads a real Consul; `npm run e2e -- move-from-consul` runs it.';
+const NEEDS_OTHER_FILES =
+  'It changes the kind of files; `npm run e2e -- secure-move` and `secure-later` run these.';
 /** Commands that have no case here, each with the reason. */
 const EXEMPT = {
   'connect envoy':
@@ -17,6 +19,8 @@ const EXEMPT = {
   'migrate record': NEEDS_CONSUL,
   'migrate start-empty': 'It needs a new datacenter that waits; `import-wait.test.ts` runs it.',
   'migrate verify': NEEDS_CONSUL,
+  'secure federate': NEEDS_OTHER_FILES,
+  'secure move': NEEDS_OTHER_FILES,
 };
 
 const SOURCE = `

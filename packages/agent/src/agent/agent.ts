@@ -9,6 +9,7 @@ import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
 import { Server } from '../cluster/server.js';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { GivenTokens } from '../config/own-tokens.js';
 import { dialsWithTls, loadServerCredentials } from '../config/tls-material.js';
 import { PersistedTokens } from '../control/agent-tokens.js';
 import { createLiveConfig } from '../control/live-config.js';
@@ -61,7 +62,8 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
   for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
   const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
   const live = createLiveConfig(config);
-  const tokens = new PersistedTokens({ config: live, dataDirectory, logger });
+  const given = (): GivenTokens | undefined => options.certificate?.tokens;
+  const tokens = new PersistedTokens({ config: live, dataDirectory, logger, given });
   await tokens.load();
   const keyrings = await openKeyrings({ config, dataDirectory, logger }).catch(async (error) => {
     await dataDirectory?.release();
@@ -100,6 +102,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
 class RunningAgent implements AgentRun {
   readonly nodeId: string;
   readonly isGossipEncrypted: boolean;
+  readonly keyring: AgentRun['keyring'];
   readonly config: AgentConfig;
   readonly stopped: Promise<number>;
   readonly #context: AgentContext;
@@ -122,7 +125,8 @@ class RunningAgent implements AgentRun {
     this.#options = options;
     this.config = context.config;
     this.nodeId = context.nodeId;
-    this.isGossipEncrypted = context.keyrings.lan.keyring !== undefined;
+    this.keyring = context.keyrings.lan.keyring;
+    this.isGossipEncrypted = this.keyring !== undefined;
     this.stopped = new Promise((resolve) => {
       this.#finish = resolve;
     });
@@ -131,7 +135,7 @@ class RunningAgent implements AgentRun {
   async start(tls: TlsCredentials | undefined): Promise<void> {
     this.#tls = tls;
     const { config, clock, rng, logger } = this.#context;
-    const { dataDirectory } = this.#options;
+    const { dataDirectory, certificate } = this.#options;
     const connections = createAgentConnections(this.#context, tls, () => this.#parts.member);
     const usesTls = dialsWithTls(config);
     const pings = { usesTls, config, onSize: sizeLearner(config, () => this.#parts.member) };
@@ -141,7 +145,6 @@ class RunningAgent implements AgentRun {
       ? createServer({ context: this.#context, connections, router, tls, dataDirectory })
       : new Client(this.#context, router, new FarServers({ ...this.#context, router }));
     this.#parts = { ...this.#parts, member };
-    const { certificate } = this.#options;
     const admission = certificate?.admission;
     const transport = { connections, router, member, usesTls, admission };
     const requests = createRequestPath(this.#context, transport);
@@ -152,6 +155,7 @@ class RunningAgent implements AgentRun {
       config,
       nodeId: this.nodeId,
       requester,
+      machineToken: () => certificate?.tokens?.machine ?? '',
       probeNetwork: this.#options.host.probeNetwork,
       clusterSize: () => member.datacenterSize,
       turns: this.#context.turns,
@@ -173,6 +177,7 @@ class RunningAgent implements AgentRun {
       servedLeaves,
       sidecars,
       prober: new Prober({ ...transport, context: this.#context, lan: member.lan, wan }),
+      enrolmentRefusal: () => certificate?.refusal,
       leave: () => this.#leaveOnRequest(member),
       reload: (options) => this.#reloadAnew(options),
     });
@@ -187,7 +192,7 @@ class RunningAgent implements AgentRun {
     this.#parts = { ...this.#parts, local, sidecars };
     await local.start();
     await sidecars.start();
-    const health = { member, requester, local, servedLeaves, dataDirectory };
+    const health = { member, requester, local, servedLeaves, dataDirectory, certificate };
     this.#cancellations.push(
       ...reportOwnHealth(this.#context, { ...health, onReloaded: this.#onReloaded }),
       sendCoordinates(this.#context, { member, requester, local }),
@@ -195,6 +200,7 @@ class RunningAgent implements AgentRun {
       reportSidecars(this.#context, { member, requester, sidecars }),
     );
     syncAtEvents(member.lan, local);
+    certificate?.onRightsChanged?.(() => local.doubtSync());
     if (member instanceof Server) await member.group.replayed();
     await http.start();
     await this.#startServing({ requester, shown, local }, sidecars);
@@ -246,7 +252,7 @@ class RunningAgent implements AgentRun {
     for (const cancel of this.#cancellations) cancel();
     this.#parts.local?.stopSyncing();
     // The leave of a clone would be taken for that of the original, and remove its node.
-    if (this.#parts.local?.isNodeTaken()) return;
+    if (this.#parts.local?.isNodeTaken() || this.#options.certificate?.isNameRefused) return;
     await leaveInTime(() => member.leave(), this.#context);
     if (!(member instanceof Server) || this.#stopping !== undefined) return;
     const { clock, config, logger } = this.#context;
@@ -272,7 +278,8 @@ class RunningAgent implements AgentRun {
     const report = this.#isReady ? onPhase : () => undefined;
     report('reloading');
     try {
-      const parts = { config: live, logger, local, http, xds, watches, tls: this.#tls };
+      const { keyring } = this;
+      const parts = { config: live, logger, local, http, xds, watches, keyring, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
       this.#parts.proxies?.changed();
       if (this.#parts.member instanceof Server) this.#parts.member.reloaded();

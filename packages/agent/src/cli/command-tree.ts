@@ -2,6 +2,7 @@ import type { CommandTree } from '@konsul/runtime/command-line';
 import type { CommandContext } from './command.js';
 import { aclCommands } from './commands/acl/tree.js';
 import { globalCommands } from './commands/global/tree.js';
+import { machine } from './commands/machine/tree.js';
 import { migrateCommands } from './commands/migrate/tree.js';
 import { rolloutCommands } from './commands/rollout/tree.js';
 import { syncCommands } from './commands/sync/tree.js';
@@ -300,6 +301,7 @@ export const commandTree: AgentCommands = {
     synopsis: 'Deletes a token that was created by a login',
     load: async () => (await import('./commands/logout.js')).logout,
   },
+  machine: { synopsis: 'Works with the machines that have enrolled', children: machine },
   maint: {
     synopsis: 'Turns maintenance mode of a node or service on or off',
     load: async () => (await import('./commands/maint.js')).maint,

@@ -1,3 +1,4 @@
+import { routeProblem } from '@konsul/federation-router/core';
 import type { CancelSignal } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import type { Endpoint } from './endpoint.js';
@@ -70,6 +71,7 @@ export class Call {
   }
 
   static ofRequest(endpoint: Endpoint, request: unknown, options: ReadOptions): Call {
+    const { tenant } = options;
     const call = new Call(
       endpoint,
       {
@@ -81,6 +83,8 @@ export class Call {
         waitMs: Math.ceil(options.waitMs ?? 0),
         maxStaleMs: Math.ceil(options.maxStaleMs ?? 0),
         ...(options.isDurable === true && endpoint.kind !== 'read' ? { isDurable: true } : {}),
+        ...(tenant === undefined ? {} : { tenant, route: [tenant] }),
+        ...purposeOf(options),
       },
       { signal: options.signal, longAnswerUse: 'parts' },
     );
@@ -174,6 +178,16 @@ export class Call {
   }
 }
 
+function purposeOf({
+  datacenter = '',
+  namedDatacenter,
+  isOverview,
+}: ReadOptions): Pick<CallOptions, 'isNamed' | 'isOverview'> | undefined {
+  if (datacenter === '') return undefined;
+  if (isOverview === true) return { isOverview };
+  return namedDatacenter === datacenter ? { isNamed: true } : undefined;
+}
+
 /** Whether a call may be repeated if its answer is lost. */
 export function isRepeatable(endpoint: Endpoint): boolean {
   return endpoint.kind === 'read' || (endpoint.kind === 'server' && endpoint.isRepeatable);
@@ -258,7 +272,9 @@ export class Answer {
 
   /** Returns the same answer with one more datacenter added to the route that it came through. */
   through(datacenter: string): Answer {
-    const route = [datacenter, ...(this.metadata.route ?? [])];
+    const { route: claimed = [] } = this.metadata;
+    // The route ends up in a header, and another datacenter may send any text.
+    const route = [datacenter, ...(routeProblem(claimed) === undefined ? claimed : [])];
     const answer = new Answer(this.#endpoint, { ...this.metadata, route }, this.long);
     answer.#value = this.#value;
     answer.#body = this.#body;

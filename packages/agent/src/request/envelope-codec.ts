@@ -46,7 +46,10 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   heldParts: maybe(passingBytes(23)),
   partsWeightMax: maybe(count(24)),
   node: maybe(text(30)),
+  tenant: maybe(text(31)),
   mayRefuse: maybe(flag(40)),
+  isNamed: maybe(flag(50)),
+  isOverview: maybe(flag(51)),
 });
 
 /** Codec of answers between agents. */

@@ -53,7 +53,7 @@ export const linkCauses = {
   },
   'certificate-foreign': {
     text: 'shows a certificate of an authority that is not trusted here',
-    cure: 'Let both sides trust the same authorities: add the missing one to ca_file, or issue the certificate with the common one.',
+    cure: 'With a security_file, give both sides files that were written with the same konsul-root.json. Without one, let both sides trust the same authorities: add the missing one to ca_file, or issue the certificate with the common one.',
   },
   'certificate-name': {
     text: 'shows the certificate of another server',
@@ -61,7 +61,7 @@ export const linkCauses = {
   },
   'certificate-refused': {
     text: 'refuses the certificate of this side',
-    cure: 'Issue the certificate of this agent with an authority that the other side trusts, and for its own datacenter.',
+    cure: 'With a security_file, give this agent the present file of its datacenter, written with the same konsul-root.json as that of the other side, and restart it. Without one, issue the certificate of this agent with an authority that the other side trusts, and for its own datacenter.',
   },
   'tls-one-sided': {
     text: 'uses TLS while this side does not, or the reverse',
@@ -69,7 +69,7 @@ export const linkCauses = {
   },
   'gossip-key': {
     text: 'uses another gossip key',
-    cure: 'Set the same encrypt key on both sides. For the WAN pool all datacenters need a common key; see konsul keyring -list.',
+    cure: 'With a security_file, give the agent the present file of its own datacenter, delete serf/local.keyring in its data directory, and restart it; only members of one federation share a key for the WAN pool. Without one, set the same encrypt key on both sides, and a common key in all datacenters of a WAN pool; see konsul keyring -list.',
   },
   version: {
     text: 'runs a release that does not understand this one',
@@ -108,8 +108,8 @@ export const linkCauses = {
     cure: 'Start the agent there. If it runs, let the gateway connect to its server port (ports.server).',
   },
   'servers-left': {
-    text: 'has no servers: they have all left',
-    cure: 'Start its servers again. If they run and do not come back, check their network area with this datacenter, and join them again (konsul operator area join). In the WAN pool, add them to retry_join_wan.',
+    text: 'has no servers that are known here: they have left the pool, as they do when they stop, or when their side of the area is deleted or changed',
+    cure: 'If its servers have stopped, start them again. If they run, check that their datacenter has an area with this one. With -retry-join, they then return by themselves; otherwise, or to be quicker, join them again (konsul operator area join). In the WAN pool, add them to retry_join_wan.',
   },
   'nothing-found': {
     text: 'finds no address to join',
@@ -149,7 +149,7 @@ export const linkCauses = {
   },
   'area-missing': {
     text: 'has no network area with this datacenter',
-    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER.',
+    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER. Add -tenant if that side does not trust this one.',
   },
   'relay-denied': {
     text: 'is behind a datacenter that does not relay calls from here',

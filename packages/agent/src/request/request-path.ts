@@ -13,6 +13,7 @@ import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
+import { ExitRule, type Send } from './exit-rule.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { listBoundsOf } from './lists/bounds.js';
 import { ListCalls } from './lists/list-calls.js';
@@ -23,7 +24,7 @@ import { firstPart, forgoRest } from './long-answer.js';
 import { isForOtherServer, NOT_SERVING } from './not-serving.js';
 import { OwnDatacenterCalls } from './own-datacenter-calls.js';
 import { readIndex } from './read-index.js';
-import { type Caller, type RelayRefusal, refuseRelay, routeTo } from './relay-rule.js';
+import { type Caller, type RelayRefusal, refuseRelay } from './relay-rule.js';
 import {
   notDurable,
   RequestError,
@@ -39,8 +40,11 @@ import type {
 } from './requester.js';
 import { residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
+import { believedEnvelope, errorForTenant } from './tenant-calls/arriving-call.js';
+import { TenantRoom } from './tenant-calls/tenant-room.js';
+import { tenantCountOf } from './tenants.js';
 import { Turns } from './turns.js';
-import { WaitingRoom } from './waiting-room.js';
+import { WAITING_COUNT_MAX, WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
 export interface RequestPathOptions
@@ -62,7 +66,7 @@ export interface RequestPathOptions
    */
   readonly partWeightMax?: number;
   /** Counts one request against this server's rate limit. Throws a RequestError to refuse it. */
-  readonly limit?: (endpoint: Endpoint) => void;
+  readonly limit?: (endpoint: Endpoint, tenant?: string) => void;
   /** Counts one request against the rate limit of a client agent. Returns false to refuse it. */
   readonly admit?: (endpoint: Endpoint) => boolean;
   /** Largest number of requests that may wait for a change at the same time. Default 131072. */
@@ -73,6 +77,9 @@ export interface RequestPathOptions
   readonly heapLimitBytes?: number | undefined;
 }
 
+/** The most bytes in the open requests of all tenants together. */
+const TENANT_BYTES_MAX = 33_554_432;
+
 /** The endpoints of the request path itself. */
 const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name, one as Endpoint]));
 
@@ -82,7 +89,7 @@ const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name,
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
  *    Rights are not checked here, since the state of this datacenter does not matter. Only a
- *    request for the data of a region is kept from leaving it.
+ *    request for the data of a region is kept from leaving it, and `exit-rule.ts` guards the token.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. A default read: answered here once the state is as new as the leader's (`default-reads.ts`).
@@ -101,7 +108,9 @@ export class RequestPath implements Requester {
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
   readonly #ownCalls: OwnDatacenterCalls | undefined;
+  readonly #exit: ExitRule | undefined;
   readonly #waiting: WaitingRoom;
+  readonly #tenants: TenantRoom;
   readonly #remoteReads: RemoteReads;
 
   constructor(options: RequestPathOptions) {
@@ -110,7 +119,8 @@ export class RequestPath implements Requester {
     const { turns = new Turns(), partWeightMax = PART_WEIGHT_MAX } = options;
     const parts = { turns, partWeightMax };
     const exitRefusal = (call: Call, to: string): string | undefined =>
-      role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to);
+      (role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to)) ??
+      this.#exit?.relayRefusal(call, to);
     const isOutside = (other: string): boolean =>
       (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
     const { sharedBytes, heldBytes } = listBoundsOf(options);
@@ -120,6 +130,9 @@ export class RequestPath implements Requester {
     const forwarder = this.#forwarder;
     const defaultReads =
       role?.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
+    const isCurrent = async (): Promise<boolean> => (await defaultReads?.isCurrent()) ?? true;
+    this.#exit =
+      role && new ExitRule({ ...options, authorizer, state: () => role.state, isCurrent });
     this.scheduler = new Scheduler({ ...options, turns });
     this.#local =
       role === undefined
@@ -144,6 +157,12 @@ export class RequestPath implements Requester {
       local &&
       new OwnDatacenterCalls({ role, local, forwarder, defaultReads, authorizer, clock });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
+    this.#tenants = new TenantRoom({
+      // A quarter of the waiting room, which is half of the scheduler's queue.
+      countMax: (options.waitingCountMax ?? WAITING_COUNT_MAX) / 4,
+      bytesMax: TENANT_BYTES_MAX,
+      tenantCount: () => (role === undefined ? 0 : tenantCountOf(role.state)),
+    });
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
   }
@@ -241,10 +260,9 @@ export class RequestPath implements Requester {
   ): Promise<{ readonly answer: Answer; readonly call: Call }> {
     const sent = requestEnvelopeCodec.decode(bytes);
     if (isMalformed(sent)) throw new RequestError('INVALID', `malformed request: ${sent.reason}`);
-    const { datacenter } = this.#options;
-    const node = sent.node ?? caller.peer.nodeName ?? '';
-    const envelope = Object.assign(sent, { route: routeTo(datacenter, sent, caller), node });
-    const problem = routeProblem(envelope.route);
+    const { datacenter, role } = this.#options;
+    const envelope = believedEnvelope(sent, caller, { datacenter, state: role?.state });
+    const problem = routeProblem(envelope.route ?? []);
     if (problem !== undefined) this.#refuse('invalid', 'INVALID', `the call came by ${problem}`);
     const endpoint = OWN_ENDPOINTS.get(sent.endpoint) ?? this.#options.endpoints.get(sent.endpoint);
     if (endpoint === undefined) throw unknownEndpoint(envelope.endpoint);
@@ -252,10 +270,22 @@ export class RequestPath implements Requester {
     const { signal } = caller;
     const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
-    const { role } = this.#options;
     if (role !== undefined && isForOtherServer(call, role)) throw NOT_SERVING;
+    if (envelope.tenant !== undefined)
+      return { answer: await this.#routeForTenant(call, envelope.tenant, bytes.length), call };
     const traced = this.#options.tracer?.resume(envelope.traceparent, () => this.#route(call));
     return { answer: await (traced ?? this.#route(call)), call };
+  }
+
+  async #routeForTenant(call: Call, tenant: string, bytes: number): Promise<Answer> {
+    const leave = this.#tenants.enter(tenant, bytes);
+    try {
+      return await this.#route(call);
+    } catch (error) {
+      throw errorForTenant(error, this.#options.datacenter);
+    } finally {
+      leave();
+    }
   }
 
   /**
@@ -290,9 +320,9 @@ export class RequestPath implements Requester {
   }
 
   /** Counts a request against this agent's rate limit. @throws RequestError RATE_LIMITED */
-  #admit({ endpoint }: Asked): void {
+  #admit({ endpoint, options }: Asked): void {
     const { limit, admit, role } = this.#options;
-    limit?.(endpoint);
+    limit?.(endpoint, options.tenant);
     if (role === undefined && admit?.(endpoint) === false) {
       this.#options.metrics?.increment('client.rpc.exceeded');
       throw new RequestError('RATE_LIMITED', 'RPC rate limit exceeded');
@@ -306,7 +336,7 @@ export class RequestPath implements Requester {
   }
 
   #send(call: Call): Promise<Answer> {
-    const { datacenter, token } = call.options;
+    const { datacenter } = call.options;
     const isElsewhere = datacenter !== '' && datacenter !== this.#options.datacenter;
     const { role, byLink } = this.#options;
     if (
@@ -317,11 +347,11 @@ export class RequestPath implements Requester {
     ) {
       return this.#remoteReads.read(call, (tracked) => this.#send(tracked), this.#admitter(call));
     }
-    if (this.#ownCalls === undefined) return this.#forwarder.toAnyServer(call);
+    if (this.#ownCalls === undefined || this.#exit === undefined)
+      return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
-      const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
-      const sent = call.with({ token: shown, node: '' });
-      return byLink?.(call, datacenter) ?? this.#forwarder.toDatacenter(sent, datacenter);
+      const send: Send = (sent, recheck) => this.#forwarder.toDatacenter(sent, datacenter, recheck);
+      return byLink?.(call, datacenter) ?? this.#exit.send(call, send);
     }
     return this.#ownCalls.answer(call);
   }

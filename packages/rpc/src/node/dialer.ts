@@ -21,6 +21,7 @@ import {
 } from '../core/index.js';
 import { RpcError } from '../errors.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
+import { certifiedDatacenterOf, foreignCertificateProblem } from './certified-datacenter.js';
 import {
   busyRefusal,
   type DialPhase,
@@ -87,6 +88,8 @@ export interface DialledConnection {
   readonly identity: PeerIdentity;
   readonly version: number;
   readonly isEncrypted: boolean;
+  /** The datacenter to which the peer's certificate is bound by its authority, if there is one. */
+  readonly certifiedDatacenter?: string | undefined;
 }
 
 /**
@@ -242,11 +245,13 @@ class Dial {
     this.#endWaiting();
     stopReading(this.#socket, this.#onData, outcome.rest);
     const { type: _, version, ...identity } = ack;
+    const certifiedDatacenter = certifiedDatacenterOf(this.#socket);
     this.#settle.resolve({
       stream: streamOf(this.#socket, peer),
       identity,
       version,
       isEncrypted: this.#socket instanceof TLSSocket,
+      certifiedDatacenter,
     });
   }
 
@@ -263,11 +268,14 @@ class Dial {
     // certificate. A peer that we call must have one, so check it here.
     if (!isOwnHandshake && isUnauthenticated(this.#socket))
       return 'a certificate of our authorities is required';
+    const claimed = ack.datacenter || identity.datacenter;
+    const foreign = foreignCertificateProblem(certifiedDatacenterOf(this.#socket), claimed);
+    if (foreign !== undefined) return foreign;
     // If we made the TLS handshake and a datacenter was requested, the handshake has already
     // checked the certificate against that datacenter. Otherwise check the certificate against the
     // datacenter that the peer names, or against ours if it names none.
     if (isOwnHandshake && datacenter) return undefined;
-    return tls?.serverObjection?.(this.#socket, ack.datacenter || identity.datacenter);
+    return tls?.serverObjection?.(this.#socket, claimed);
   }
 
   #closedError(): RpcError {

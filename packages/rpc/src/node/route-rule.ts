@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import { TLSSocket } from 'node:tls';
 import {
   type AcceptRejectReason,
@@ -6,8 +7,14 @@ import {
   TLS_REFUSAL,
 } from '../core/index.js';
 import type { Greeting } from './arrival.js';
+import { foreignCertificateProblem } from './certified-datacenter.js';
+import type { ProtocolRoute } from './protocol-route.js';
 import type { TlsCredentials } from './tls-options.js';
-import { certificatesOf, isUnauthenticated } from './unauthenticated-peers.js';
+import {
+  certificatesOf,
+  isUnauthenticated,
+  trustedCertificateOf,
+} from './unauthenticated-peers.js';
 
 /**
  * The refusal of a well-formed hello: the reason to count in metrics, and the answer for the peer.
@@ -25,7 +32,8 @@ interface RouteRule {
   readonly fromDatacenters?: readonly string[];
   readonly isEncrypted?: boolean;
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
-  readonly peerObjection?: (hello: Hello) => string | undefined;
+  readonly certificateObjection?: (certificate: X509Certificate) => string | undefined;
+  readonly peerObjection?: ProtocolRoute['peerObjection'];
 }
 
 /** The identity and the settings of the listener. */
@@ -50,16 +58,22 @@ export function unknownProtocol(hello: Hello): Refusal {
   return refusal('unknown-protocol', 'UNKNOWN_PROTOCOL', message);
 }
 
+export function tooManyConnections({ datacenter }: Hello): Refusal {
+  const message = `datacenter "${datacenter}" has as many connections to this server as it may have`;
+  return refusal('too-many-connections', 'BUSY', message);
+}
+
 /**
  * Decides whether a route accepts a peer. The datacenter named in the hello is only a claim, and a
  * trusted certificate alone does not prove it, since one authority may serve all datacenters. So a
  * server with a certificate must present one for the datacenter that it names. A client of this
- * datacenter may have a certificate with any name, except that of another datacenter's server.
+ * datacenter may have a certificate with any name, except that of another datacenter's server. A
+ * certificate that belongs to a datacenter passes for no other, whatever its names.
  *
  * @returns the refusal; undefined when the peer is accepted.
  */
 export function refusalOf(
-  { hello, socket }: Greeting,
+  { hello, socket, certifiedDatacenter }: Greeting,
   route: RouteRule | undefined,
   own: OwnSide,
 ): Refusal | undefined {
@@ -68,16 +82,21 @@ export function refusalOf(
     const refusal = strangerObjection(secured, route);
     if (refusal !== undefined) return refusal;
   }
+  const { datacenter } = hello;
+  const foreign = foreignCertificateProblem(certifiedDatacenter, datacenter || own.datacenter);
+  if (foreign !== undefined) return refusal('wrong-certificate', 'WRONG_CERTIFICATE', foreign);
   if (route === undefined) return undefined;
   const { fromDatacenters, isEncrypted } = route;
-  const { datacenter } = hello;
+  const isUnlisted = fromDatacenters?.includes(datacenter) === false;
+  // Datacenters with authorities of their own may not trust each other, so none learns of others' areas.
+  if (isUnlisted && certifiedDatacenter !== undefined && hello.area) return unknownProtocol(hello);
   if (isEncrypted === true && secured === undefined)
     return { reason: 'plaintext-refused', ack: TLS_REFUSAL };
   if (isEncrypted === false && secured !== undefined) {
     const message = `${routeKey(hello)} is served without TLS only`;
     return refusal('tls-refused', 'TLS_REFUSED', message);
   }
-  if (fromDatacenters?.includes(datacenter) === false) {
+  if (isUnlisted) {
     const wanted = fromDatacenters.map((name) => name || 'no datacenter').join(' and ');
     const found =
       datacenter === '' ? 'and the caller has no identity.datacenter' : `not of "${datacenter}"`;
@@ -88,7 +107,13 @@ export function refusalOf(
     secured === undefined ? undefined : certificateProblem(secured, datacenter, route, own);
   if (wrongCertificate !== undefined)
     return refusal('wrong-certificate', 'WRONG_CERTIFICATE', wrongCertificate);
-  const reason = judged(() => route.peerObjection?.(hello), 'the peer cannot be judged');
+  const shown = route.certificateObjection && trustedCertificateOf(socket);
+  const ended = shown && judged(() => route.certificateObjection?.(shown), UNREADABLE);
+  if (ended !== undefined) return refusal('no-certificate', 'CERTIFICATE_REQUIRED', ended);
+  const reason = judged(
+    () => route.peerObjection?.(hello, certifiedDatacenter),
+    'the peer cannot be judged',
+  );
   return reason === undefined ? undefined : refusal('unexpected-peer', 'UNEXPECTED_PEER', reason);
 }
 

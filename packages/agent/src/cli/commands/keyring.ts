@@ -7,6 +7,7 @@ import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import { formatFlag, sayJson, wantsJson } from '../json-output.js';
 import { sortedEntries } from '../sorted-entries.js';
+import { refuseAbsentPool } from './secure/gossip-keys.js';
 
 const WORDS = 'error';
 
@@ -33,6 +34,7 @@ export const keyring: CliCommand = {
       install: 'Install a key on all members, which can then decrypt with it.',
       use: 'Encrypt with an installed key.',
       remove: 'Remove a key that is not in use.',
+      pool: 'Only one pool of this datacenter: "lan" with its segments, or "wan".',
       'relay-factor':
         'Number of other members that also relay each answer, in case packets are lost: 0 to 5.',
     }),
@@ -46,6 +48,7 @@ export const keyring: CliCommand = {
       const detail = 'One of -list, -list-primary, -install, -use and -remove must be given';
       throw new AgentError('INVALID_USAGE', detail);
     }
+    await checkPool(context);
     const [change] = changes;
     if (change === undefined)
       return await list(context, lists[0] === 'list' ? 'Keys' : 'PrimaryKeys');
@@ -60,6 +63,16 @@ export const keyring: CliCommand = {
     return 0;
   },
 };
+
+/** Refuses a `-pool` with which the operation would reach all pools, or none. */
+async function checkPool({ client, flags }: CommandContext): Promise<void> {
+  const pool = flags.text('pool');
+  if (pool === undefined) return;
+  if (pool !== 'lan' && pool !== 'wan') {
+    throw new AgentError('INVALID_USAGE', `-pool must be lan or wan, got ${JSON.stringify(pool)}`);
+  }
+  await refuseAbsentPool(client, pool);
+}
 
 async function list(context: CommandContext, field: 'Keys' | 'PrimaryKeys'): Promise<number> {
   const { client, flags, say } = context;
@@ -82,6 +95,7 @@ function queryOf({ flags }: CommandContext): CallOptions<'GET /v1/operator/keyri
   return {
     'relay-factor': unchecked(flags.text('relay-factor')),
     'local-only': flags.isOn('local-only'),
+    pool: unchecked(flags.text('pool')),
   };
 }
 

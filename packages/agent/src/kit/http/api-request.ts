@@ -10,6 +10,7 @@ import {
   unknownRights,
 } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
+import type { RequestError } from '../../request/request-error.js';
 import type {
   CacheOptions,
   Freshness,
@@ -53,6 +54,7 @@ export class ApiRequest {
   readonly query: URLSearchParams;
   readonly signal: CancelSignal;
   readonly #parts: ApiRequestParts;
+  #leftOut: Set<string> | undefined;
   #isPending = false;
   #isDurable = false;
   #rolloutId: string | undefined;
@@ -202,7 +204,8 @@ export class ApiRequest {
       this.#isPending = true;
     };
     const onRollout = (id: string): void => {
-      this.#rolloutId = id;
+      // The id ends up in a header, and another datacenter may send any text.
+      if (/^[\w.-]{1,128}$/.test(id)) this.#rolloutId = id;
     };
     const onTrimmed = (isByRegion: boolean): void => {
       this.#isTrimmed = true;
@@ -218,6 +221,9 @@ export class ApiRequest {
     return {
       datacenter,
       token,
+      // The agent's default token was not given for the named datacenter.
+      namedDatacenter: token === '' || this.ownToken !== '' ? datacenter : '',
+      isOverview: this.isOn('overview'),
       signal,
       isDurable,
       onDurable,
@@ -252,6 +258,14 @@ export class ApiRequest {
     return { ...this.options, consistency, onFreshness };
   }
 
+  /** Notes, for the header `X-Konsul-Left-Out`, that an overview has not asked a datacenter. */
+  leaveOut(datacenter: string, { code, reason }: RequestError): void {
+    this.#leftOut ??= new Set();
+    const link = code === 'DATACENTER_UNREACHABLE' ? ';unreachable' : '';
+    const role = reason === 'TENANT' ? ';tenant' : reason === 'CLOSED_TO_TENANTS' ? ';hub' : '';
+    this.#leftOut.add(`${datacenter}${role}${link}`);
+  }
+
   /** Headers that are added to any answer that the route returns, but not if it throws. */
   get answerHeaders(): HttpHeaders {
     return {
@@ -262,6 +276,7 @@ export class ApiRequest {
         : {}),
       ...(this.#rolloutId === undefined ? {} : { 'X-Konsul-Rollout': this.#rolloutId }),
       ...(this.#route.length > 0 ? { 'X-Konsul-Route': this.#route.join(' ') } : {}),
+      ...(this.#leftOut && { 'X-Konsul-Left-Out': [...this.#leftOut].sort().join(', ') }),
       ...(this.#isTrimmed ? { 'X-Consul-Results-Filtered-By-ACLs': 'true' } : {}),
       ...(this.#isByRegion ? { 'X-Konsul-Filtered-By-Region': 'true' } : {}),
     };

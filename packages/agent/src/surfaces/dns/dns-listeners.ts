@@ -12,12 +12,14 @@ import {
 } from '@konsul/runtime';
 import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
+import { foreignDnsTokenOf } from '../../config/own-tokens.js';
 import { listenHost, openListener } from '../../kit/open-listener.js';
 import type { Requester } from '../../request/requester.js';
 import { type Conditions, conditionOf } from '../../telemetry/conditions.js';
 import { type CatalogBackendOptions, catalogBackends } from './catalog-backend.js';
 import { DnsCache } from './dns-cache.js';
 import { DnsRecursor } from './recursor.js';
+import { refusalLog } from './refusal-log.js';
 import { DnsResolver } from './resolver.js';
 import { DnsServer } from './server.js';
 
@@ -55,9 +57,10 @@ export function createDnsListeners({
   const { clock, rng, network, logger, metrics } = context;
   const recursor = createRecursor(config, context);
   const backendOver = catalogBackends({ requester, clock, ...backendSettings(config) });
+  const logged = refusalLog({ datacenter: config.datacenter, clock, logger });
   const resolverOver = (through: Requester, onForeignHost?: () => void): DnsResolver =>
     new DnsResolver({
-      backend: backendOver(through),
+      backend: backendOver(logged(through)),
       settings: config.dns,
       domains: domainsOf(config),
       clock,
@@ -132,6 +135,7 @@ export function backendSettings(
     nodeName: config.nodeName,
     segment: config.segment,
     token: () => config.acl.tokens.dns || config.acl.tokens.default || '',
+    tokenFor: (datacenter) => foreignDnsTokenOf(config, datacenter),
     translatesWanAddresses: config.translateWanAddresses,
     allowStale: config.dns.allowStale,
     maxStaleMs: config.dns.maxStaleMs,

@@ -2,8 +2,9 @@ import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-lin
 import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
-import type { CliCommand } from '../../../command.js';
+import type { CliCommand, CommandContext } from '../../../command.js';
 import { namesOf } from './names-of.js';
+import { trustFlags, trustOf, warnOfUnboundTenant } from './trust.js';
 
 /** `operator area create`. Source: Consul's command of that name. */
 export const areaCreate: CliCommand = {
@@ -18,21 +19,41 @@ export const areaCreate: CliCommand = {
         'Datacenter that the other one may reach through this one; * for all. Default: none.',
     }),
     ...booleanFlags({ 'use-tls': 'Use TLS in this area. Default: on if the servers have TLS.' }),
+    ...trustFlags,
   ],
-  async run({ client, flags, positionals, say }) {
+  async run(context) {
+    const { client, flags, positionals, say } = context;
     refuseMore(positionals, 0);
     const peer = flags.text('peer-datacenter') ?? '';
     if (peer === '') throw new AgentError('INVALID_USAGE', 'Must specify -peer-datacenter');
+    const trust = trustOf(context);
     const call = client.call('POST /v1/operator/area', {
       body: {
         PeerDatacenter: peer,
         RetryJoin: flags.list('retry-join'),
         RelayTo: namesOf(flags.list('relay-to')),
         UseTLS: flags.text('use-tls') === undefined ? undefined : flags.isOn('use-tls'),
+        ...trust,
       },
     });
-    const answer = await attempt('Error creating area', call);
-    say(`Created area "${answer.ID}" with peer datacenter "${peer}"!`);
+    const answer = await attempt('Error creating area', call).catch(async (error: unknown) => {
+      if (trust.Tenant === true) await adviseUpdate(context, peer);
+      throw error;
+    });
+    const role = trust.Tenant === true ? 'tenant' : 'peer datacenter';
+    say(`Created area "${answer.ID}" with ${role} "${peer}"!`);
+    if (trust.Tenant === true) await warnOfUnboundTenant(context, peer);
     return 0;
   },
 };
+
+/** Says so if the area exists already, and is not that of a tenant. */
+async function adviseUpdate({ client, host }: CommandContext, peer: string): Promise<void> {
+  const areas = await client.call('GET /v1/operator/area').catch(() => []);
+  const area = areas.find((one) => one.PeerDatacenter === peer.toLowerCase());
+  if (area === undefined || area.Tenant === true) return;
+  const name = area.PeerDatacenter;
+  host.stderr(
+    `"${name}" has an area, and is no tenant. To make it one: konsul operator area update -peer-datacenter=${name} -tenant\n`,
+  );
+}

@@ -130,6 +130,14 @@ export class AreaPools {
     return new Map([...this.#running].map(([id, { pool }]) => [id, pool]));
   }
 
+  /** The running pools of tenants, or those of the other areas. */
+  where({ isTenant }: { readonly isTenant: boolean }): readonly Serf[] {
+    const running = [...this.#running.values()];
+    return running
+      .filter(({ area }) => (area.isTenant === true) === isTenant)
+      .map(({ pool }) => pool);
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#searches.abort();
@@ -247,6 +255,8 @@ export class AreaPools {
     const running = this.#running.get(id);
     if (running === undefined) return;
     running.settle();
+    // Leaving takes seconds, and without its area a former tenant would count as an ordinary peer.
+    running.detach();
     try {
       await running.pool.leave();
     } catch (error) {

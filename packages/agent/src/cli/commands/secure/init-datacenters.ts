@@ -1,0 +1,56 @@
+import type { SecurityFile } from '../../../config/security-file-fields.js';
+import type { CommandContext } from '../../command.js';
+import { readDomain } from '../tls/days.js';
+import { writeNewFiles } from '../tls/new-file.js';
+import { createDatacenterFile, createSecrets, secretsOf } from './datacenter-files.js';
+import { readDatacenters, readLife, readPrimary, readServices, refuse } from './file-options.js';
+import { sayFiles } from './file-report.js';
+import {
+  findOrCreateRoot,
+  newFilesOf,
+  openPrimaryFile,
+  ROOT_FILE,
+  trusts,
+} from './operator-files.js';
+
+/** `secure init -datacenter`. */
+export async function initDatacenters(context: CommandContext): Promise<number> {
+  const { host, flags, say } = context;
+  const datacenters = readDatacenters(flags);
+  const services = readServices(flags);
+  const primary = readPrimary(flags);
+  const life = readLife(context);
+  const hasDns = !flags.isOn('no-dns');
+  const domain = flags.all().has('domain') ? readDomain(flags).toLowerCase() : undefined;
+  const chosen = await findOrCreateRoot(host, { ...life, domain });
+  const isLater = primary !== undefined && !datacenters.includes(primary);
+  const former = isLater ? await openPrimaryFile(host, primary) : undefined;
+  if (former !== undefined && !trusts(former.file, chosen.root)) {
+    refuse(`${former.path} was written with another ${ROOT_FILE}; put that one into this folder`);
+  }
+  const shared = former ? secretsOf(former.file, { hasDns }) : createSecrets(host.rng, { hasDns });
+  const servers: SecurityFile[] = [];
+  for (const datacenter of datacenters) {
+    const secrets = primary === undefined ? createSecrets(host.rng, { hasDns }) : shared;
+    const form = { ...life, datacenter, services, primary, secrets };
+    servers.push(await createDatacenterFile(chosen.root, form, host.rng));
+  }
+  await writeNewFiles(host, newFilesOf(chosen, servers));
+  sayFiles(say, chosen, servers);
+  if (former !== undefined && former.file.primary_datacenter === undefined) {
+    const command = `konsul secure federate -primary=${primary} ${former.path}`;
+    say(`${former.path} names no federation yet. To found one in ${primary}, run: ${command}`);
+  }
+  sayTokens(say, servers);
+  return 0;
+}
+
+function sayTokens(say: CommandContext['say'], servers: readonly SecurityFile[]): void {
+  const isShared = servers[0]?.primary_datacenter !== undefined;
+  for (const { datacenter, management_token: token } of isShared ? servers.slice(0, 1) : servers) {
+    if (token === undefined) continue;
+    const place = isShared ? 'the federation' : datacenter;
+    say(`The first token of ${place}, which may do everything there:`);
+    say(`    export CONSUL_HTTP_TOKEN=${token}`);
+  }
+}

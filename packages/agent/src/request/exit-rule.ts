@@ -1,0 +1,218 @@
+import { Buffer } from 'node:buffer';
+import type { FederationRouter } from '@konsul/federation-router';
+import { type Clock, timeoutSignal } from '@konsul/runtime';
+import type { State } from '../store/state.js';
+import type { Authorizer } from './authorizer.js';
+import { type Answer, Call } from './call.js';
+import type { Endpoint } from './endpoint.js';
+import type { Recheck } from './far-calls.js';
+import type { Relays } from './relays.js';
+import { hasReason, RequestError } from './request-error.js';
+import {
+  type AreaTrust,
+  areaWithHook,
+  isTenant,
+  membersOf,
+  tenantCannotFederate,
+} from './tenants.js';
+
+export interface ExitRuleOptions {
+  readonly datacenter: string;
+  readonly state: () => State;
+  readonly authorizer: Authorizer;
+  readonly router: Pick<FederationRouter, 'datacenters'>;
+  readonly relays?: Relays | undefined;
+  readonly endpoints: ReadonlyMap<string, Endpoint>;
+  readonly clock: Clock;
+  /** Whether the state has every write that was acknowledged so far. */
+  readonly isCurrent: () => Promise<boolean>;
+}
+
+export type Send = (call: Call, recheck?: Recheck) => Promise<Answer>;
+
+/** Its requests hold gossip keys, and go to all datacenters, whichever the caller has named. */
+const KEYRING_ENDPOINT = 'Keyring.Operate';
+/** It needs no token, and is closed to tenants, so its answer shows whether the caller is one. */
+const OPEN_ENDPOINT = 'Status.Leader';
+/** The pages wait only a little longer for a part of their answer. */
+const HUB_TIMEOUT_MS = 2000;
+
+/**
+ * Decides whether a call leaves this datacenter, and with which token. Every call that a server
+ * passes to another datacenter of Konsul goes through {@link ExitRule.send}.
+ */
+export class ExitRule {
+  readonly #options: ExitRuleOptions;
+
+  constructor(options: ExitRuleOptions) {
+    this.#options = options;
+  }
+
+  /** Passes a call to `send` in the form in which it may leave. Rejects if it must stay. */
+  send(call: Call, send: Send): Promise<Answer> {
+    const { datacenter, route = [] } = call.options;
+    if (isTenant(this.#options.state(), datacenter)) return this.#toTenant(call, send);
+    const gap = this.#overviewGap(call);
+    const hasKeys = call.endpoint.name === KEYRING_ENDPOINT && route.length === 0;
+    if (gap === undefined && !hasKeys) return this.#toPeer(call, send);
+    return this.#isHub(datacenter, send).then((isHub) => {
+      if (isHub) {
+        const text = `"${datacenter}" is left out: "${this.#options.datacenter}" is a tenant there, and is not shown its state`;
+        throw new RequestError('INVALID', text, { reason: 'CLOSED_TO_TENANTS' });
+      }
+      // The state may have changed meanwhile.
+      if (isTenant(this.#options.state(), datacenter)) return this.#toTenant(call, send);
+      const lasting = this.#overviewGap(call);
+      if (lasting !== undefined) throw this.#leftOut(datacenter, lasting, 'LEFT_OUT');
+      return this.#toPeer(call, send);
+    });
+  }
+
+  /** Whether a datacenter says that this one is its tenant. Only the hub's side of an area records that. */
+  async #isHub(datacenter: string, send: Send): Promise<boolean> {
+    const { state, endpoints, clock } = this.#options;
+    const endpoint = endpoints.get(OPEN_ENDPOINT);
+    if (endpoint === undefined || this.#areaWith(datacenter) === undefined) return false;
+    if (membersOf(state()).includes(datacenter) || this.#isDown(datacenter)) return false;
+    const signal = timeoutSignal(clock, HUB_TIMEOUT_MS);
+    return await send(Call.ofRequest(endpoint, {}, { datacenter, signal })).then(
+      () => false,
+      (error: unknown) => hasReason(error, 'CLOSED_TO_TENANTS'),
+    );
+  }
+
+  /** Heartbeats need no token, so a datacenter that is left out still shows whether its link is down. */
+  #leftOut(datacenter: string, text: string, reason: 'LEFT_OUT' | 'TENANT'): RequestError {
+    if (!this.#isDown(datacenter)) return new RequestError('INVALID', text, { reason });
+    const down = `no server of "${datacenter}" answers; "konsul explain ${datacenter}" tells more`;
+    return new RequestError('DATACENTER_UNREACHABLE', down, { reason });
+  }
+
+  #isDown(datacenter: string): boolean {
+    const failures = this.#options.relays?.failuresOf(datacenter) ?? [];
+    return failures.length > 0 && this.#pathsTo(datacenter).length === 0;
+  }
+
+  #toPeer(call: Call, send: Send): Promise<Answer> {
+    const { state } = this.#options;
+    const { datacenter } = call.options;
+    const token = this.#tokenAbroad(call);
+    // A restarted server holds calls while it replays its log, so it learns of areas and tokens later.
+    const isOutdated = (): boolean =>
+      isTenant(state(), datacenter) ||
+      this.#overviewGap(call) !== undefined ||
+      this.#tokenAbroad(call) !== token;
+    const recheck: Recheck = () => (isOutdated() ? this.send(call, send) : undefined);
+    return send(call.with({ token, node: '' }), recheck);
+  }
+
+  /** Says why an overview must not take its token through a relay, which would see it. */
+  relayRefusal(call: Call, relay: string): string | undefined {
+    const { datacenter } = call.options;
+    if (relay === datacenter || !isGuardedOverview(call)) return undefined;
+    const path = this.#pathsTo(datacenter).find(([first]) => first === relay);
+    return path && this.#gapOf(path);
+  }
+
+  /**
+   * A tenant gets lookups without a token, and the requests whose caller has named it and has given
+   * a token that is worth nothing here. Everything else stays, also an endpoint that is added later.
+   */
+  async #toTenant(call: Call, send: Send): Promise<Answer> {
+    const { endpoint, options } = call;
+    const { datacenter, token, isNamed, isOverview } = options;
+    const { datacenter: own, authorizer, isCurrent } = this.#options;
+    const fact = `"${datacenter}" is a tenant of "${own}"`;
+    if (isOverview === true || endpoint.name === KEYRING_ENDPOINT) {
+      const text = `${fact}, so it is left out; ask it by name, with a token of the tenant: konsul explain -datacenter=${datacenter} -token=TOKEN`;
+      throw this.#leftOut(datacenter, text, 'TENANT');
+    }
+    const advice = `${fact}, and gets none of its tokens; a token of the tenant is needed`;
+    const refusal = (): RequestError =>
+      endpoint.name.startsWith('Federation.')
+        ? tenantCannotFederate(
+            datacenter,
+            own,
+            `; to ask it for its state, a token of the tenant is needed`,
+          )
+        : new RequestError('DENIED', `Permission denied: ${advice}`, { reason: 'TENANT' });
+    if (isNamed === true) {
+      // A follower that lags would take a new token of this datacenter for one of the tenant.
+      if (token !== '' && !(await isCurrent())) {
+        throw new RequestError(
+          'NOT_READY',
+          `this server cannot tell yet whose token it is, and ${fact}`,
+        );
+      }
+      if (token !== '' && authorizer.mayBeOwn?.(token) === true) throw refusal();
+      return await send(call.with({ node: '' }));
+    }
+    if (!isLookup(endpoint) || (token !== '' && Buffer.from(call.body).includes(token)))
+      throw refusal();
+    try {
+      return await send(call.with({ token: '', node: '' }));
+    } catch (error) {
+      if (token === '' || !(error instanceof RequestError) || error.code !== 'DENIED') throw error;
+      throw error.withDetail(`${error.detail}; ${advice}`);
+    }
+  }
+
+  #tokenAbroad({ options: { token } }: Call): string {
+    return this.#options.authorizer.tokenAbroad?.(token) ?? token;
+  }
+
+  #overviewGap(call: Call): string | undefined {
+    if (!isGuardedOverview(call)) return undefined;
+    const { datacenter } = call.options;
+    const isLinked =
+      this.#options.router.datacenters().some((one) => one.datacenter === datacenter) ||
+      this.#areaWith(datacenter);
+    // A call tries a direct link first, whichever route is the best.
+    const gaps = (isLinked ? [[datacenter]] : this.#pathsTo(datacenter)).map((path) =>
+      this.#gapOf(path),
+    );
+    return gaps.includes(undefined) ? undefined : gaps[0];
+  }
+
+  /** Says why an overview does not send its token along a path, which ends with its target. */
+  #gapOf(path: readonly string[]): string | undefined {
+    const [first = ''] = path;
+    const area = this.#areaWith(first);
+    if (area?.hasTokenInOverviews === true) return undefined;
+    const members = membersOf(this.#options.state());
+    const isInWanPool = this.#options.relays?.isInWanPool?.(first) === true;
+    const outsider = [...path]
+      .reverse()
+      .find((name) => !members.includes(name) && !(name === first && isInWanPool));
+    if (outsider === undefined) return undefined;
+    const target = path.at(-1);
+    const subject = outsider === target ? 'it' : `its relay "${outsider}"`;
+    const cure =
+      area === undefined
+        ? 'ask it by name'
+        : `to include it: konsul operator area update -peer-datacenter=${first} -token-in-overviews (if you do not trust "${first}", use -tenant instead)`;
+    return `"${target}" is left out: ${subject} is outside the federation, so overviews send it no token; ${cure}`;
+  }
+
+  #areaWith(datacenter: string): AreaTrust | undefined {
+    const state = this.#options.state();
+    return state.hooks.only(areaWithHook)?.(state, datacenter);
+  }
+
+  #pathsTo(datacenter: string): readonly (readonly string[])[] {
+    return this.#options.relays?.pathsTo?.(datacenter) ?? [];
+  }
+}
+
+/** Whether an endpoint only looks names up. Reads of access control name tokens by their secrets. */
+function isLookup({ kind, name }: Endpoint): boolean {
+  return kind === 'read' ? !name.startsWith('ACL.') : name === 'PreparedQuery.Execute';
+}
+
+/**
+ * An overview without a token has nothing to lose. One that is relayed was judged where it began,
+ * since only that datacenter knows its own federation.
+ */
+function isGuardedOverview({ options: { isOverview, token, route = [] } }: Call): boolean {
+  return isOverview === true && token !== '' && route.length === 0;
+}
