@@ -2,6 +2,8 @@ import { RouterError } from '@konsul/federation-router';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { kvGet } from '../features/data/kv/endpoints.js';
+import { keyringOperate } from '../features/operations/keyring/endpoints.js';
+import { statusLeader } from '../features/operations/operator/endpoints.js';
 import type { State } from '../store/state.js';
 import { openAuthorizer } from './authorizer.js';
 import { Answer, Call } from './call.js';
@@ -9,6 +11,7 @@ import type { Endpoint } from './endpoint.js';
 import { ExitRule } from './exit-rule.js';
 import { FarCalls } from './far-calls.js';
 import type { Relays } from './relays.js';
+import { RequestError } from './request-error.js';
 import type { ReadOptions } from './requester.js';
 import { type AreaTrust, areaWithHook } from './tenants.js';
 
@@ -88,4 +91,29 @@ describe('a call that waits for a restarted server to read its areas', () => {
   ])('is judged by them if it %s', async (_, area, options, expected) => {
     expect(await readDuringReplay(area, options)).toEqual(expected);
   });
+});
+
+test('a gossip key stays here if the peer of an area does not say whether it is a hub', async () => {
+  const only = (hook: unknown) => (hook === areaWithHook ? () => ({}) : undefined);
+  const rule = new ExitRule({
+    datacenter: 'acme',
+    state: () => ({ hooks: { only } }) as unknown as State,
+    authorizer: openAuthorizer,
+    router: { datacenters: () => [] },
+    endpoints: new Map([[statusLeader.name, statusLeader as Endpoint]]),
+    clock: new VirtualClock(),
+    isCurrent: async () => true,
+  });
+  const sent: string[][] = [];
+  const request = { operation: 'install', key: 'key', isWan: false, relayFactor: 0 };
+  const call = Call.ofRequest(keyringOperate as Endpoint, request, {
+    datacenter: 'hub',
+    token: 'secret',
+  });
+  const answer = rule.send(call, async ({ endpoint, options }) => {
+    sent.push([endpoint.name, options.token]);
+    throw new RequestError('DATACENTER_UNREACHABLE', 'no answer');
+  });
+  await expect(answer).rejects.toThrow('no answer');
+  expect(sent).toEqual([[statusLeader.name, '']]);
 });

@@ -55,7 +55,7 @@ export class ExitRule {
     const gap = this.#overviewGap(call);
     const hasKeys = call.endpoint.name === KEYRING_ENDPOINT && route.length === 0;
     if (gap === undefined && !hasKeys) return this.#toPeer(call, send);
-    return this.#isHub(datacenter, send).then((isHub) => {
+    return this.#isHub(call, send).then((isHub) => {
       if (isHub) {
         const text = `"${datacenter}" is left out: "${this.#options.datacenter}" is a tenant there, and is not shown its state`;
         throw new RequestError('INVALID', text, { reason: 'CLOSED_TO_TENANTS' });
@@ -68,16 +68,25 @@ export class ExitRule {
     });
   }
 
-  /** Whether a datacenter says that this one is its tenant. Only the hub's side of an area records that. */
-  async #isHub(datacenter: string, send: Send): Promise<boolean> {
+  /**
+   * Whether the target of a call says that this datacenter is its tenant. Only the hub's side of an
+   * area records that. An overview does without an answer; a gossip key must not leave without one.
+   */
+  async #isHub(call: Call, send: Send): Promise<boolean> {
+    const { datacenter, isOverview = false } = call.options;
     const { state, endpoints, clock } = this.#options;
     const endpoint = endpoints.get(OPEN_ENDPOINT);
     if (endpoint === undefined || this.#areaWith(datacenter) === undefined) return false;
-    if (membersOf(state()).includes(datacenter) || this.#isDown(datacenter)) return false;
-    const signal = timeoutSignal(clock, HUB_TIMEOUT_MS);
-    return await send(Call.ofRequest(endpoint, {}, { datacenter, signal })).then(
+    if (membersOf(state()).includes(datacenter)) return false;
+    if (isOverview && this.#isDown(datacenter)) return false;
+    const signal = isOverview ? timeoutSignal(clock, HUB_TIMEOUT_MS) : call.signal;
+    return await send(Call.ofRequest(endpoint, {}, { datacenter, ...(signal && { signal }) })).then(
       () => false,
-      (error: unknown) => hasReason(error, 'CLOSED_TO_TENANTS'),
+      (error: unknown) => {
+        const isHub = hasReason(error, 'CLOSED_TO_TENANTS');
+        if (!isHub && !isOverview) throw error;
+        return isHub;
+      },
     );
   }
 
