@@ -19,7 +19,10 @@ export const REPORTS_TAG = 'reports';
 /** Marks a client agent that enrols. The leader registers its node only once it has. */
 export const ENROLS_TAG = 'enrols';
 
-/** Marks an agent with a security file whose release reads the files of a datacenter. */
+/**
+ * Marks a client agent with a security file whose release reads the files of a datacenter. A server
+ * shows its release by its log format, since its segments may leave no room for another tag.
+ */
 export const READS_FILES_TAG = 'reads_files';
 
 /** Marks a server that has loaded the security file of its datacenter. */
@@ -31,7 +34,6 @@ export function lanTags(
   wanPort: number | undefined,
   clusterId: string | undefined,
 ): Record<string, string> {
-  const ofFiles = config.security && { [READS_FILES_TAG]: '1' };
   if (!config.isServer) {
     const tags = encodeClientTags({
       datacenter: config.datacenter,
@@ -42,14 +44,13 @@ export function lanTags(
     });
     return {
       ...tags,
-      ...ofFiles,
+      ...(config.security && { [READS_FILES_TAG]: '1' }),
       [REPORTS_TAG]: '1',
       ...(isEnrolling(config) && { [ENROLS_TAG]: '1' }),
     };
   }
   return {
     ...encodeServerTags({ ...serverTags(config, nodeId), wanJoinPort: wanPort, clusterId }),
-    ...ofFiles,
     ...(config.security?.format === 2 && { [OWN_FILE_TAG]: '1' }),
     ...(config.wanGateways.length > 0 ? BEHIND_GATEWAY_TAGS : {}),
     // The address of this server in each segment, for the segment's clients.

@@ -1,14 +1,19 @@
 // The gossip tags from which `secure move` learns whether the agents are ready for its next step.
 import { OWN_FILE_TAG, READS_FILES_TAG } from '../../../../cluster/gossip/agent-tags.js';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
+import { MACHINES_FORMAT } from '../commands.js';
 import type { ListedMachine } from '../messages.js';
 import { enrollingFile } from './machine-log.js';
 
 /** Sorts out the living members that could not take the security file of their datacenter. */
 export function outdatedOf(member: PoolMember): 'outdated' | undefined {
-  return isLiving(member) && member.tags[READS_FILES_TAG] === undefined ? 'outdated' : undefined;
+  const server = decodeServerTags(member.tags);
+  const readsFiles =
+    server === undefined ? READS_FILES_TAG in member.tags : server.logFormat >= MACHINES_FORMAT;
+  return isLiving(member) && !readsFiles ? 'outdated' : undefined;
 }
 
 /** The lines of `machine list` for those members. A cluster without security files has none. */
