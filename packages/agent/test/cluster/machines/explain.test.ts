@@ -19,7 +19,7 @@ test.concurrent('a refused machine explains itself by the text that every caller
   const twin = await fleet.start('twin', 3);
   await twin.logs('which is alive, so waiting will not help');
   const found = await fleet.call('GET /v1/internal/explain/', { at: 3, token: '' });
-  expect(found.Headline).toBe('twin does not work');
+  expect(found.Headline).toBe('this agent does not work');
   expect(causesOf(found)).toEqual(['node-not-enrolled']);
   const [reason] = found.Causes[0].Evidence;
   expect(reason).toContain('"twin" belongs to the machine at');
@@ -28,6 +28,8 @@ test.concurrent('a refused machine explains itself by the text that every caller
     expect(fleet.konsul('reload', 3)).rejects.toThrow('Send it SIGHUP, or restart it'),
   ]);
   expect(read.text).toContain(reason);
+  expect(JSON.stringify(found).replace(JSON.stringify(reason), '')).not.toContain('twin');
+  expect((await fleet.http('GET /v1/internal/explain/', { at: 2, token: '' })).status).toBe(403);
 });
 
 test.concurrent('a rebuilt machine is told when its name is free, and needs no force-leave', async () => {
@@ -40,7 +42,7 @@ test.concurrent('a rebuilt machine is told when its name is free, and needs no f
     expect(found.Verdicts[0].Title).toBe('This agent has not enrolled');
     expect(JSON.stringify(found)).toMatch(/its name is free in \d+m/);
     expect(JSON.stringify(found)).not.toContain('force-leave');
-  }, 30_000);
+  });
 });
 
 test.concurrent('a copied data directory is listed, and its original is not charged', async () => {
@@ -50,10 +52,12 @@ test.concurrent('a copied data directory is listed, and its original is not char
   const filter = (path: string) => !path.includes('.lock');
   await cp(fleet.path(data), fleet.path('copy'), { recursive: true, filter });
   const copy = await fleet.start('original', 6, { data: 'copy' });
-  await eventually(() => expect(copy.lines.join('')).toContain('condition=not-enrolled'), 40_000);
+  await eventually(() => expect(copy.lines.join('')).toContain('condition=not-enrolled'));
   expect(await fleet.konsul('machine list')).toMatch(/original +refused +127.0.163.6 .* a copy/);
   // A report would leave the copy about a second after its condition has begun.
   await new Promise((resolve) => setTimeout(resolve, 3000));
+  // On a busy machine, gossip may suspect the original for a moment.
+  await fleet.hasNode('original', 5);
   const found = await explain('original');
   expect(found.Working).toBe(true);
   expect(causesOf(found)).toEqual(['node-not-enrolled']);
