@@ -1,8 +1,6 @@
-import type { Clock, Logger } from '@konsul/runtime';
+import { type Clock, createOccasionalLog, type Logger } from '@konsul/runtime';
 import { RequestError } from '../../request/request-error.js';
 import type { Requester, RequestOptions } from '../../request/requester.js';
-
-const INTERVAL_MS = 60_000;
 
 export interface RefusalLogOptions {
   readonly datacenter: string;
@@ -19,12 +17,10 @@ export function refusalLog({
   clock,
   logger,
 }: RefusalLogOptions): (requester: Requester) => Requester {
-  const loggedAtMs = new Map<string, number>();
+  const log = createOccasionalLog({ clock, logger });
   const note = (error: unknown, datacenter: string): never => {
-    const isRefusal = error instanceof RequestError && error.code === 'DENIED';
-    if (isRefusal && clock.nowMs() - (loggedAtMs.get(datacenter) ?? -Infinity) >= INTERVAL_MS) {
-      loggedAtMs.set(datacenter, clock.nowMs());
-      logger.warn('another datacenter refuses the lookups of DNS', {
+    if (error instanceof RequestError && error.code === 'DENIED') {
+      log.warn(datacenter, 'another datacenter refuses the lookups of DNS', {
         datacenter,
         reason: error.detail,
         hint: `if it has tokens of its own, set a valid one as acl.tokens.dns_by_datacenter.${datacenter}`,
