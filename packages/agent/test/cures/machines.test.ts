@@ -5,7 +5,7 @@ import { fleetOfThisFile } from '../cluster/machines/fleet.js';
 
 const fleet = await fleetOfThisFile(164);
 
-test('a service that machines may not register is listed', { timeout: 120_000 }, async () => {
+test('a service that machines may not register is listed', async () => {
   const given = { cause: 'registration-refused', command: 'konsul machine services add NAME' };
   await fleet.init('-datacenter=dc1');
   await fleet.server();
@@ -15,11 +15,10 @@ test('a service that machines may not register is listed', { timeout: 120_000 },
     Cause: given.cause,
     Cure: expect.stringContaining(given.command),
   });
-  await eventually(async () => expect((await explain()).Causes).toContainEqual(cause), 40_000);
+  await eventually(async () => expect((await explain()).Causes).toContainEqual(cause));
   await fleet.konsul(given.command.replace('konsul ', '').replace('NAME', 'db'));
-  await eventually(
-    async () => expect(await explain()).toMatchObject({ Working: true, Causes: [] }),
-    40_000,
+  await eventually(async () =>
+    expect(await explain()).toMatchObject({ Working: true, Causes: [] }),
   );
 });
 

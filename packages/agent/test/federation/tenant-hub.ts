@@ -55,7 +55,7 @@ export async function startSite(
   });
   const token = file.management_token ?? '';
   const caller = new Caller(server, token);
-  await eventually(() => caller.ok('GET acl/token/self'), 20_000);
+  await eventually(() => caller.ok('GET acl/token/self'));
   return { name, file, token, settings, server, caller };
 }
 
@@ -97,7 +97,7 @@ export async function link(hub: Site, spoke: Site, hubFlags = '', spokeFlags = '
   await eventually(async () => {
     expect(await routesOf(hub)).toHaveProperty(spoke.name, [spoke.name]);
     expect(await routesOf(spoke)).toHaveProperty(hub.name, [hub.name]);
-  }, 20_000);
+  });
 }
 
 export async function routesOf({ caller }: Site): Promise<Record<string, string[]>> {

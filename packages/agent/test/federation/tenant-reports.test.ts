@@ -10,7 +10,6 @@ import { createRoot, konsul, link, type Site, spyOnTls, startSite } from './tena
 
 stopAgentsAfterEach();
 
-const SLOW = { timeout: 120_000 };
 const NEW_KEY = Buffer.alloc(32, 'k').toString('base64');
 
 const at = (site: Site, line: string) => konsul(site.server, site.token, line);
@@ -29,7 +28,7 @@ async function verdictOf({ caller }: Site, name: string): Promise<unknown> {
   return all.find(({ Datacenter }) => Datacenter === name)?.Verdict;
 }
 
-test('a tenant is told that the link works, and leaves the hub out', SLOW, async () => {
+test('a tenant is told that the link works, and leaves the hub out', async () => {
   const heardBy = spyOnTls();
   const [hub, acme] = await startPair();
   for (const line of ['explain hub', 'explain -datacenter=hub']) {
@@ -51,13 +50,19 @@ test('a tenant is told that the link works, and leaves the hub out', SLOW, async
       'keyring -list',
       'explain vault',
     ]) {
-      const said = await at(acme, line);
-      expect(said.stdout + said.stderr, line).toMatch(/is a tenant (there|of)/);
+      // An overview waits only 2 s for the hub to say that it is one.
+      const said = await eventually(async () => {
+        const result = await at(acme, line);
+        expect(result.stdout + result.stderr, line).toMatch(/is a tenant (there|of)/);
+        return result;
+      });
       expect(said.stdout + said.stderr, line).not.toContain('-token-in-overviews');
       expect(said.code, line).toBe(line === 'explain vault' ? 1 : 0);
     }
-    expect((await at(acme, 'datacenter list')).stdout).toMatch(/^hub +hub +left-out/m);
-    expect(await verdictOf(acme, 'hub')).toMatchObject({ Status: 'unknown' });
+    await eventually(async () => {
+      expect((await at(acme, 'datacenter list')).stdout).toMatch(/^hub +hub +left-out/m);
+      expect(await verdictOf(acme, 'hub')).toMatchObject({ Status: 'unknown' });
+    });
   }
   expect(await at(acme, `keyring -install=${NEW_KEY}`)).toMatchObject({
     code: 0,
@@ -77,7 +82,7 @@ test('a tenant is told that the link works, and leaves the hub out', SLOW, async
   expect(acme.server.log().match(/dns_by_datacenter\.hub/g)).toHaveLength(1);
 });
 
-test('a tenant locks no key, and puts no text into a header', SLOW, async () => {
+test('a tenant locks no key, and puts no text into a header', async () => {
   const [hub, acme] = await startPair();
   const { ID } = await hub.caller.ok<{ ID: string }>('PUT session/create', { NodeChecks: [] });
   await hub.caller.ok(`PUT kv/held?acquire=${ID}`);
@@ -104,7 +109,7 @@ test.each([
   ['its tenant', '-tenant', true],
   ['its hub', '-tenant', false],
   ['an ordinary peer', '', true],
-])('a datacenter reports that %s does not answer', SLOW, async (_, flags, isAtHub) => {
+])('a datacenter reports that %s does not answer', async (_, flags, isAtHub) => {
   const [hub, acme] = await startPair(flags);
   const [here, lost] = isAtHub ? [hub, acme] : [acme, hub];
   await lost.server.stop();
@@ -112,7 +117,8 @@ test.each([
     expect((await at(here, 'explain')).stdout).toMatch(
       new RegExp(`^${lost.name} .*link-down`, 'm'),
     );
-  }, 20_000);
+  });
+  expect((await at(here, 'explain')).stdout).toMatch(new RegExp(`^${here.name} works`));
   expect((await at(here, 'datacenter list')).stdout).toMatch(
     new RegExp(`^${lost.name} +\\w+ +unreachable`, 'm'),
   );
@@ -123,7 +129,7 @@ test.each([
   });
 });
 
-test('an operator who forgets -tenant is led to it', SLOW, async () => {
+test('an operator who forgets -tenant is led to it', async () => {
   const root = await createRoot();
   const [hub, acme] = await Promise.all([startSite(root, 'hub'), startSite(root, 'acme')]);
   await at(
@@ -133,7 +139,7 @@ test('an operator who forgets -tenant is led to it', SLOW, async () => {
   await eventually(async () => {
     expect((await at(acme, 'explain hub')).stdout).toContain('Add -tenant');
     expect(acme.server.log()).toContain('with -tenant if hub does not trust acme');
-  }, 20_000);
+  });
   await at(hub, 'operator area create -peer-datacenter=acme');
   const update = 'operator area update -peer-datacenter=acme -tenant';
   const again = 'operator area create -peer-datacenter=acme -tenant';
@@ -145,7 +151,7 @@ test('an operator who forgets -tenant is led to it', SLOW, async () => {
   expect((await at(hub, again)).stderr).not.toContain(update);
 });
 
-test('a tenant whose certificate comes straight from the root is reported', SLOW, async () => {
+test('a tenant whose certificate comes straight from the root is reported', async () => {
   const { certificate, key } = await createRoot();
   const signer = { certificatePem: certificate, privateKeyPem: key };
   const [hub, acme] = await Promise.all(
@@ -158,7 +164,7 @@ test('a tenant whose certificate comes straight from the root is reported', SLOW
         verify_server_hostname = true
         acl { enabled = true, default_policy = "deny", tokens { initial_management = "${ROOT}", agent = "${ROOT}" } }`;
       const server = await start({ datacenter, hcl });
-      await eventually(() => new Caller(server).ok('GET acl/token/self'), 20_000);
+      await eventually(() => new Caller(server).ok('GET acl/token/self'));
       return server;
     }),
   ).then(([first, second]) => [first ?? expect.fail(), second ?? expect.fail()] as const);
@@ -176,10 +182,10 @@ test('a tenant whose certificate comes straight from the root is reported', SLOW
   await eventually(async () => {
     const { stdout } = await konsul(hub, ROOT, 'explain acme');
     expect(stdout).toMatch(/tenant-unbound.*is not from an authority of acme alone/s);
-  }, 20_000);
+  });
 });
 
-test('a tenant whose area was deleted is not told that the hub has stopped', SLOW, async () => {
+test('a tenant whose area was deleted is not told that the hub has stopped', async () => {
   const root = await createRoot();
   const [hub, acme] = await Promise.all([startSite(root, 'hub'), startSite(root, 'acme')]);
   const create = 'operator area create -peer-datacenter=acme -tenant';
@@ -189,11 +195,11 @@ test('a tenant whose area was deleted is not told that the hub has stopped', SLO
   };
   await at(hub, create);
   await at(acme, 'operator area create -peer-datacenter=hub');
-  await eventually(join, 20_000);
+  await eventually(join);
   await at(hub, 'operator area delete -peer-datacenter=acme');
   await eventually(async () => {
     expect((await at(acme, 'explain hub')).stdout).toContain('their side of the area is deleted');
-  }, 20_000);
+  });
   await at(hub, create);
-  await eventually(join, 20_000);
+  await eventually(join);
 });

@@ -17,7 +17,6 @@ import {
 
 stopAgentsAfterEach();
 
-const TIMEOUT_MS = 120_000;
 const NEW_KEY = Buffer.alloc(32, 'k').toString('base64');
 const READ_ALL = 'node_prefix "" { policy = "read" }\nservice_prefix "" { policy = "read" }';
 
@@ -43,9 +42,7 @@ async function openCatalogue({ caller }: Site): Promise<void> {
   });
 }
 
-test('a tenant gets no secret of the hub, and no word of the others', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('a tenant gets no secret of the hub, and no word of the others', async () => {
   const heardBy = spyOnTls();
   const root = await createRoot();
   const [hub, acme, other, partner] = await Promise.all([
@@ -81,7 +78,7 @@ test('a tenant gets no secret of the hub, and no word of the others', {
   await eventually(async () => {
     const routes = await routesOf({ ...hub, caller: new Caller(follower, hub.token) });
     expect(Object.values(routes).flat()).toHaveLength(3);
-  }, 30_000);
+  });
   for (const agent of [hub.server, follower, client]) {
     const operator = new Caller(agent, hub.token);
     const run = (line: string, token = hub.token) => konsul(agent, token, line);
@@ -185,9 +182,7 @@ test('a tenant gets no secret of the hub, and no word of the others', {
   expect(hidden.filter((text) => heard.includes(text ?? ''))).toEqual([]);
 });
 
-test('overviews keep the token from a datacenter outside the federation', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('overviews keep the token from a datacenter outside the federation', async () => {
   const heardBy = spyOnTls();
   const root = await createRoot();
   const [home, near, far] = await Promise.all([
@@ -233,9 +228,7 @@ test('overviews keep the token from a datacenter outside the federation', {
   expect(heardBy('far')).toContain(SecretID);
 });
 
-test('DNS of a tenant asks the hub with the token that the hub has issued', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('DNS of a tenant asks the hub with the token that the hub has issued', async () => {
   const heardBy = spyOnTls();
   const root = await createRoot();
   const [hub, acme, partner] = await Promise.all([
@@ -272,9 +265,7 @@ test('DNS of a tenant asks the hub with the token that the hub has issued', {
   ).not.toContain(SecretID);
 });
 
-test('a tenant stays one in the WAN pool, and under updates of its area', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('a tenant stays one in the WAN pool, and under updates of its area', async () => {
   const heardBy = spyOnTls();
   const root = await createRoot();
   const [hub, acme] = await Promise.all([startSite(root, 'hub'), startSite(root, 'acme')]);

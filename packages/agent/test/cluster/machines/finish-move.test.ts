@@ -37,7 +37,7 @@ test('a move ends only when all servers have their files, and a client that was 
   await fleet.call('GET /v1/acl/token/self', { token });
 
   await reload(2, 'konsul-dc1-server.json');
-  const printed = await eventually(() => finish(), 60_000);
+  const printed = await eventually(() => finish());
   expect(printed).toContain('Deleted the join token');
   expect(printed).toContain('These failed client agents of dc1 have not enrolled: off.');
   expect(await finish()).toContain('does not know the join token');
@@ -45,6 +45,6 @@ test('a move ends only when all servers have their files, and a client that was 
 
   await hand('3.json', 'konsul-dc1-client.json');
   const returned = await fleet.start('off', 3, { ...fileAt(3), data: off.data });
-  await eventually(() => expect(returned.lines.join('')).toContain('agent has enrolled'), 60_000);
+  await eventually(() => expect(returned.lines.join('')).toContain('agent has enrolled'));
   await fleet.hasNode('off', 3);
 });
