@@ -44,7 +44,7 @@ export async function refuseOldFiles(
   const oldServers = servers.filter(isOld).map(({ Node }) => Node);
   if (oldServers.length > 0) {
     refuse(
-      `These servers of ${dc} are not known to have their new file: ${listOf(oldServers)}. Give every server ${fileNameOf(dc, 'server')} and reload it. Nothing was changed`,
+      `These servers of ${dc} are not known to have their new file: ${listOf(oldServers)}. Give every server ${fileNameOf(dc, 'server')} and reload it; remove one that is gone for good with "konsul force-leave -prune NAME". Nothing was changed`,
     );
   }
   const clients = checks.filter(isOld);

@@ -12,7 +12,7 @@ const stateCauses = {
   },
   'link-down': {
     text: 'has a network area with this datacenter, but none of its servers answers',
-    cure: 'Find the reason, and repair that datacenter or the link to it: konsul explain DATACENTER.',
+    cure: 'Find the reason, and repair that datacenter or the link to it: konsul explain DATACENTER. If it is gone for good, delete the area (konsul operator area delete).',
   },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
