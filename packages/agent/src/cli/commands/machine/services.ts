@@ -36,7 +36,7 @@ export const machineServicesAdd: CliCommand = {
 
 export const machineServicesRemove: CliCommand = {
   usage: '[options] SERVICE...',
-  help: "Stops machines from registering or changing these services with their own tokens, also if the servers' security file lists them. Instances that are registered stay until their agents remove them.",
+  help: "Stops machines from registering or changing these services with their own tokens, also if the servers' security file names them. Instances that are registered stay until their agents remove them.",
   flags: serverFlags,
   async run({ client, positionals, say }) {
     const names = namesOf(positionals);
