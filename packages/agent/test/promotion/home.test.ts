@@ -263,6 +263,8 @@ describe('the home', () => {
       expect((await status('dc1'))?.Home).toBe('dc2');
       await untilAll(elected, 'dc2', 'dc2');
       await elect(elected, 'dc1', 'dc2');
+      // The removal needs the vote of dc2, which has only just returned.
+      await elected.untilVoters(...ALL);
       await dc1.ok(`PUT operator/federation/remove?name=dc3&epoch=${(await status('dc1'))?.Epoch}`);
       await until(async () => (await status('dc2'))?.Election === undefined);
       crash('dc1', 'dc2')();
