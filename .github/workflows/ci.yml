@@ -4,7 +4,8 @@ on:
   pull_request:
   workflow_call:
     inputs:
-      nodes: { description: "The versions of Node, as a list in JSON.", type: string, required: true }
+      nodes:
+        { description: "The versions of Node, as a list in JSON.", type: string, required: true }
 permissions: { contents: read }
 jobs:
   check:
