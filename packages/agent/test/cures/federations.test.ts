@@ -139,3 +139,17 @@ test('two voters are linked', () =>
     const steps = [link(elected, 'dc2', 'dc3'), link(elected, 'dc3', 'dc2')];
     await cure(elected, { cause: 'voters-unlinked', at: 'dc1', name: 'dc1', steps });
   }));
+
+test('the area with a datacenter that is gone for good is deleted', () => {
+  const config = ({ datacenter }: { datacenter: string }) => `primary_datacenter = "${datacenter}"`;
+  return withoutFederation({ topology: 'areas', config }, async (scenario) => {
+    const { dc1, federation, until } = scenario;
+    await type(scenario, link(scenario, 'dc1', 'dc2'));
+    await type(scenario, link(scenario, 'dc2', 'dc1'));
+    await until(async () => (await dc1.ask('GET status/leader?dc=dc2')).status === 200);
+    for (const name of federation.namesIn('dc2')) federation.world.crash(name);
+    const more = ['-peer-datacenter=dc2'];
+    const steps = [{ command: 'konsul operator area delete', at: 'dc1', more }];
+    await cure(scenario, { cause: 'link-down', at: 'dc1', name: '', steps });
+  });
+});
