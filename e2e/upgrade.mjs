@@ -43,11 +43,11 @@ async function replace(agent, checkout, { cluster, loads }) {
   }
 }
 
-/** Asks for relay permissions, which need log format 3. @returns the refusal. */
-async function refusalOfRelays(leader) {
+/** Asks for an area with fields that need a newer log format. @returns the refusal. */
+async function refusalOfArea(leader, fields) {
   const { status, text } = await leader.http('/v1/operator/area', {
     method: 'POST',
-    body: { PeerDatacenter: 'dc3', RelayTo: ['dc2'] },
+    body: { PeerDatacenter: 'dc3', ...fields },
   });
   assert(status >= 400, `a new command was answered by ${status} ${text}`);
   return text;
@@ -87,11 +87,13 @@ async function refusalOfGlobalLock(leader) {
 async function isNewRefused({ cluster }) {
   const format = logFormatOf(release);
   if (format === logFormatOf(ownCheckout)) return log(`both releases read log format ${format}`);
+  const refusalOfRelays = (leader) => refusalOfArea(leader, { RelayTo: ['dc2'] });
   const refusalOf = {
     1: refusalOfRelays,
     2: refusalOfRelays,
     3: refusalOfExecution,
     4: refusalOfGlobalLock,
+    5: (leader) => refusalOfArea(leader, { TokenInOverviews: true }),
   }[format];
   assert(refusalOf, `this test lacks a request that needs a log format above ${format}`);
   const [upgraded, , old] = cluster.servers;
