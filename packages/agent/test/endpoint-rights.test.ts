@@ -284,7 +284,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Machine.ReplaceSecret': aclWrite,
   'Machine.Revoke': aclWrite,
   'Machine.Services': operatorRead,
-  'Machine.Standing': anybody,
+  'Machine.Status': anybody,
   'Operator.Segments': operatorRead,
   'Operator.Load': operatorRead,
   'Operator.Top': operatorRead,

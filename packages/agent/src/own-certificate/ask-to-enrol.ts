@@ -6,7 +6,7 @@ import { createRequest } from '../certificates/request.js';
 import type { AgentContext } from '../cluster/agent-context.js';
 import { reachedAddresses } from '../config/agent-addresses.js';
 import { nodeConfigHost } from '../config/config-host.js';
-import { askAsStranger } from '../features/mesh/authority/server/fetch-certificate.js';
+import { callUnauthenticated } from '../features/mesh/authority/server/fetch-certificate.js';
 import { ENROLMENT_PROTOCOL, machineEnrol } from '../features/operations/machines/endpoints.js';
 import type {
   EnrolmentAnswer,
@@ -51,15 +51,15 @@ export async function askToEnrol(
     formerSignature: '',
     formerToken: '',
   };
-  const way = { ...via, protocol: ENROLMENT_PROTOCOL, token: '', causeOf };
+  const options = { ...via, protocol: ENROLMENT_PROTOCOL, token: '', causeOf };
   if (file.token !== '') {
-    const answer = await askAsStranger(context, machineEnrol, renewal, way);
+    const answer = await callUnauthenticated(context, machineEnrol, renewal, options);
     if (answer.refusal !== 'secret') return answer;
   }
   const enrolmentSecret = config.security?.enrolment_secret ?? '';
   const seed = await storedSeed();
   const enrolment = { ...renewal, ...proofOf(current, seed), seed, enrolmentSecret, formerToken };
-  return await askAsStranger(context, machineEnrol, enrolment, way);
+  return await callUnauthenticated(context, machineEnrol, enrolment, options);
 }
 
 function proofOf(current: string | undefined, seed: string): Partial<EnrolmentRequest> {

@@ -19,7 +19,7 @@ import {
 } from './client-certificate.js';
 import { type CertifiedAgent, isDue, isNamed, isValid } from './closed-cluster-certificate.js';
 import { type MachineFile, newSeed, readMachineFile, writeMachineFile } from './machine-file.js';
-import { watchStanding } from './standing-watch.js';
+import { watchStatus } from './status-watch.js';
 
 const LOOK_INTERVAL_MS = 10_000;
 /** The least time between two requests. */
@@ -165,7 +165,7 @@ export class Enrolment implements ClientIdentity {
     const requester = this.#cluster?.requester;
     this.#watch =
       requester &&
-      watchStanding({
+      watchStatus({
         clock,
         rng,
         requester,

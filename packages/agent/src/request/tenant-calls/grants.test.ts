@@ -28,7 +28,7 @@ const CLOSED: Record<string, string> = {
   Internal: 'AnswerChanges EventFire Explain ExplainRelay FailedNodes NodeDump',
   KVS: 'DeleteUnlocked',
   Keyring: 'Operate',
-  Machine: 'Allow Enrol List ListServices ReplaceSecret Revoke Services Standing',
+  Machine: 'Allow Enrol List ListServices ReplaceSecret Revoke Services Status',
   Operator: `AutopilotApply AutopilotSettings AutopilotState Load RaftConfiguration RaftRemovePeer
     RaftTransferLeader Segments Top Usage`,
   PreparedQuery: 'Apply Explain Get List',

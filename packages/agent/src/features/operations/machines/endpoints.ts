@@ -20,9 +20,9 @@ import {
   enrolmentAnswerCodec,
   enrolmentRequestCodec,
   type ListedMachine,
+  type MachineStatus,
   machineListCodec,
-  type Standing,
-  standingCodec,
+  machineStatusCodec,
 } from './messages.js';
 import { listingTable, machineTable } from './table.js';
 
@@ -52,15 +52,15 @@ export const machineEnrol: ServerEndpoint<EnrolmentRequest, EnrolmentAnswer> = {
   isRepeatable: true,
 };
 
-/** The standing of the machine whose token is in the request. */
-export const machineStanding: ReadEndpoint<string, Standing> = {
-  name: 'Machine.Standing',
+/** The status of the machine whose token is in the request. */
+export const machineStatus: ReadEndpoint<string, MachineStatus> = {
+  name: 'Machine.Status',
   // A machine that misses the leader's question loses its name.
   isUrgent: true,
   kind: 'read',
   rule: demandAll(() => []),
   request: textCodec,
-  response: standingCodec,
+  response: machineStatusCodec,
   read(state, secretId, watch) {
     watch.addPrefix(listingTable.name, '');
     const listingIndex = tablesIndex(state, listingTable);

@@ -17,7 +17,7 @@ import {
   machineReplaceSecret,
   machineRevoke,
   machineServices,
-  machineStanding,
+  machineStatus,
 } from './endpoints.js';
 import { machineRoutes } from './routes.js';
 import { machineServer } from './server/machine-server.js';
@@ -38,7 +38,7 @@ export const machines: Feature = defineFeature({
   ],
   endpoints: [
     machineEnrol,
-    machineStanding,
+    machineStatus,
     machineList,
     machineRevoke,
     machineAllow,

@@ -66,14 +66,14 @@ export const enrolmentAnswerCodec: Codec<EnrolmentAnswer> = messageCodec<Enrolme
 });
 
 /** The part of the state that a machine watches. */
-export interface Standing {
+export interface MachineStatus {
   /** Whether the servers ask for a sign of life, or do not know the machine. */
   readonly mustRenew: boolean;
   /** Changes with the services that operators list. */
   readonly listingIndex: number;
 }
 
-export const standingCodec: Codec<Standing> = messageCodec<Standing>({
+export const machineStatusCodec: Codec<MachineStatus> = messageCodec<MachineStatus>({
   mustRenew: flag(1),
   listingIndex: count(2),
 });

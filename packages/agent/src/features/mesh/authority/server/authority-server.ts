@@ -18,7 +18,7 @@ import type { SigningRequest } from '../messages.js';
 import { rootTable } from '../table.js';
 import { rootPemsOf } from '../trusted-roots.js';
 import { Authority } from './authority.js';
-import { AUTO_ENCRYPT, serveStrangers } from './certificate-handler.js';
+import { AUTO_ENCRYPT, serveUnauthenticated } from './certificate-handler.js';
 
 /**
  * The part of the certificate authority that runs only on servers. It also gives certificates to
@@ -51,7 +51,8 @@ export function authorityServer(
       bind(agentCertify, (request) => certifyClient(server, request)),
     ],
     connect(requests) {
-      if (config.autoEncrypt.isIssuing) serveStrangers(AUTO_ENCRYPT, listener, requests, context);
+      if (config.autoEncrypt.isIssuing)
+        serveUnauthenticated(AUTO_ENCRYPT, listener, requests, context);
     },
     strangerObjection(shown) {
       const rootPems = rootPemsOf(holder.state);

@@ -6,7 +6,11 @@ import type { AgentConfig } from '../../../../config/agent-config.js';
 import { requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../../../request/forwarder.js';
 import { autoEncryptSign, caSign } from '../endpoints.js';
-import { AUTO_ENCRYPT, serveStrangers, unauthenticatedRefusal } from './certificate-handler.js';
+import {
+  AUTO_ENCRYPT,
+  serveUnauthenticated,
+  unauthenticatedRefusal,
+} from './certificate-handler.js';
 
 const own = { datacenter: 'dc1' };
 
@@ -50,6 +54,6 @@ test('a connection that asks for a certificate does not change the metric of all
     metrics: { gauge, increment: nothing, sample: nothing },
   };
   const requests = { answerEnvelope: () => Promise.reject(new Error('nobody asks')) };
-  serveStrangers(AUTO_ENCRYPT, { handle } as PortListener, requests, context);
+  serveUnauthenticated(AUTO_ENCRYPT, { handle } as PortListener, requests, context);
   expect(gauge).not.toHaveBeenCalled();
 });

@@ -20,12 +20,12 @@ import { autoEncryptSign } from '../endpoints.js';
 export const CERTIFICATE_PROTOCOL = 'certificate';
 
 /** A protocol of the server port that needs no certificate, and the one endpoint that it serves. */
-export interface StrangerOffer {
+export interface UnauthenticatedService {
   readonly protocol: string;
   readonly endpoint: string;
 }
 
-export const AUTO_ENCRYPT: StrangerOffer = {
+export const AUTO_ENCRYPT: UnauthenticatedService = {
   protocol: CERTIFICATE_PROTOCOL,
   endpoint: autoEncryptSign.name,
 };
@@ -39,8 +39,8 @@ const TIMEOUT_MS = 10_000;
  * Gives certificates to client agents that have none yet. Any client may connect and ask for a
  * certificate, once on each connection. Every other request is refused.
  */
-export function serveStrangers(
-  { protocol, endpoint }: StrangerOffer,
+export function serveUnauthenticated(
+  { protocol, endpoint }: UnauthenticatedService,
   listener: PortListener,
   requests: Pick<RequestPath, 'answerEnvelope'>,
   context: Pick<AgentContext, 'config' | 'clock' | 'logger'>,
@@ -53,7 +53,7 @@ function serveOnce(
   connection: AcceptedConnection,
   endpoint: string,
   requests: Pick<RequestPath, 'answerEnvelope'>,
-  { config, clock, logger }: Parameters<typeof serveStrangers>[3],
+  { config, clock, logger }: Parameters<typeof serveUnauthenticated>[3],
 ): void {
   const close = (): void => {
     cancel();

@@ -33,12 +33,12 @@ export function fetchCertificate(
 ): Promise<SignedClientCertificate> {
   const { datacenter, nodeName: name } = context.config;
   const token = agentTokenOf(context.config);
-  const way = { protocol: CERTIFICATE_PROTOCOL, token, servers, signal, causeOf };
-  return askAsStranger(context, autoEncryptSign, { requestPem, name, datacenter }, way);
+  const options = { protocol: CERTIFICATE_PROTOCOL, token, servers, signal, causeOf };
+  return callUnauthenticated(context, autoEncryptSign, { requestPem, name, datacenter }, options);
 }
 
 /** The way of a request that is sent without a certificate. */
-export interface StrangerWay {
+export interface UnauthenticatedCallOptions {
   readonly protocol: string;
   readonly token: string;
   readonly servers: readonly RouterServer[];
@@ -47,14 +47,14 @@ export interface StrangerWay {
 }
 
 /** Asks the servers one after the other. If all fail, rejects with the cause of the last one. */
-export async function askAsStranger<Request, Response>(
+export async function callUnauthenticated<Request, Response>(
   { config, clock, rng, logger, metrics, nodeId }: AgentContext,
   asked: ServerEndpoint<Request, Response>,
   request: Request,
-  way: StrangerWay,
+  options: UnauthenticatedCallOptions,
 ): Promise<Response> {
   const { datacenter, nodeName } = config;
-  const { protocol, token, servers, signal } = way;
+  const { protocol, token, servers, signal } = options;
   const connections = createConnectionPool({
     identity: { datacenter, nodeName, nodeId },
     localHost: config.bindAddress,
@@ -86,7 +86,7 @@ export async function askAsStranger<Request, Response>(
         const bytes = await connections.call(peer, REQUEST_METHOD, envelope, options);
         return responseOf(bytes, asked.response);
       } catch (error) {
-        failure = new Error(way.causeOf(error, endpoint), { cause: error });
+        failure = new Error(options.causeOf(error, endpoint), { cause: error });
       }
     }
     throw failure;

@@ -8,7 +8,7 @@ import {
 } from '../../../../cluster/server-module.js';
 import { fromByteString, tableKey } from '../../../../store/byte-string.js';
 import { catalogServer, type MemberRule } from '../../../data/catalog/server/catalog-server.js';
-import { serveStrangers } from '../../../mesh/authority/server/certificate-handler.js';
+import { serveUnauthenticated } from '../../../mesh/authority/server/certificate-handler.js';
 import { ENROLMENT_PROTOCOL, machineEnrol } from '../endpoints.js';
 import { enrolmentTable, machineNamed, machineTable } from '../table.js';
 import { ConnectionGuard } from './connection-guard.js';
@@ -77,8 +77,9 @@ export function machineServer(server: ServerParts): MachineServer {
       ...operatorAnswers(server, names, refused),
     ],
     connect(requests) {
-      const offer = { protocol: ENROLMENT_PROTOCOL, endpoint: machineEnrol.name };
-      if (context.config.security !== undefined) serveStrangers(offer, listener, requests, context);
+      const service = { protocol: ENROLMENT_PROTOCOL, endpoint: machineEnrol.name };
+      if (context.config.security !== undefined)
+        serveUnauthenticated(service, listener, requests, context);
     },
     reloaded() {
       announceFile(server).catch((error: unknown) =>

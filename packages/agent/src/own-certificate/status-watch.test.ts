@@ -2,7 +2,7 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Requester } from '../request/requester.js';
-import { watchStanding } from './standing-watch.js';
+import { watchStatus } from './status-watch.js';
 
 test('a question that stays open is reported again, long before the name is free', async () => {
   const clock = new VirtualClock();
@@ -13,7 +13,7 @@ test('a question that stays open is reported again, long before the name is free
       else clock.schedule(clock.nowMs() + waitMs, () => resolve(answer));
     });
   const onRenewalDue = vi.fn();
-  const watch = watchStanding({
+  const watch = watchStatus({
     clock,
     rng: seededRng(1),
     requester: { read } as unknown as Requester,

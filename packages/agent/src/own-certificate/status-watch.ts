@@ -1,12 +1,12 @@
 import type { Clock, Rng } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../cluster/repeater.js';
-import { machineStanding } from '../features/operations/machines/endpoints.js';
+import { machineStatus } from '../features/operations/machines/endpoints.js';
 import { RequestError } from '../request/request-error.js';
 import type { Requester } from '../request/requester.js';
 
 const RETRY_MS_MAX = 5000;
 
-export interface StandingWatchOptions {
+export interface StatusWatchOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly requester: Requester;
@@ -19,7 +19,7 @@ export interface StandingWatchOptions {
 }
 
 /** Watches the machine's own record with a blocking query, so that an idle machine writes nothing. */
-export function watchStanding(options: StandingWatchOptions): Repeater {
+export function watchStatus(options: StatusWatchOptions): Repeater {
   const { clock, rng, requester, signal, onRenewalDue } = options;
   let minIndex = 0;
   let mustRenew = false;
@@ -33,7 +33,7 @@ export function watchStanding(options: StandingWatchOptions): Repeater {
       if (token === '') return;
       // A server without a leader may grant a renewal and leave the question open. No change tells.
       const wanted = { token, minIndex, signal, ...(mustRenew && { waitMs: RETRY_MS_MAX }) };
-      const { value, index } = await requester.read(machineStanding, token, wanted);
+      const { value, index } = await requester.read(machineStatus, token, wanted);
       minIndex = index;
       if (value.listingIndex !== (listingIndex ?? value.listingIndex)) options.onListingChanged();
       listingIndex = value.listingIndex;
