@@ -137,6 +137,29 @@ const README_HEADINGS = [
   'Links',
 ];
 
+/** The README of a protocol has its specification below all that a user needs. */
+const PROTOCOLS = [
+  'swim',
+  'serf',
+  'raft',
+  'rpc',
+  'area-transport',
+  'federation-router',
+  'replicator',
+];
+const PROTOCOL_README_HEADINGS = [
+  'Install',
+  'Example',
+  'Configuration',
+  'Events',
+  'Errors',
+  'Guarantees and limits',
+  'Testing your own system with it',
+  'How it works',
+  'Deviations from the source',
+  'Links',
+];
+
 const SOURCE_LINES_MAX = 400;
 
 const files = listFiles();
@@ -437,8 +460,9 @@ describe('documents', () => {
   test.each(publishedPackageNames())('%s has a README with the house headings in order', (name) => {
     const text = readText(`packages/${name}/README.md`);
     const headings = [...text.matchAll(/^## (.+)$/gm)].map((match) => match[1]);
-    expect(headings.filter((heading) => README_HEADINGS.includes(heading ?? ''))).toEqual(
-      README_HEADINGS.filter((heading) => headings.includes(heading)),
+    const order = PROTOCOLS.includes(name) ? PROTOCOL_README_HEADINGS : README_HEADINGS;
+    expect(headings.filter((heading) => order.includes(heading ?? ''))).toEqual(
+      order.filter((heading) => headings.includes(heading)),
     );
     expect(headings).toEqual(
       expect.arrayContaining(['Install', 'Example', 'How it works', 'Guarantees and limits']),

@@ -1,4 +1,4 @@
-// Measures how soon a large server answers after a restart, and how long a command takes to start.
+// Measures how soon a large server answers after a restart.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,7 +6,6 @@ import { ownAgentCommand } from '../../test-support/load/agent-cluster.mjs';
 import { requestJson } from '../../test-support/load/http-connection.mjs';
 import { useOf } from '../../test-support/load/machine.mjs';
 import { withDirectory } from '../../test-support/load/paths.mjs';
-import { median } from '../../test-support/load/statistics.mjs';
 
 const HOST = '127.0.0.1';
 const INSTANCES_PER_NODE = 10;
@@ -119,34 +118,4 @@ export function measureRestart({ instanceCount = 100_000, port = 27_800 } = {}) 
     const afterStop = await withServer(directory, port, restart);
     return { afterKill, afterStop };
   });
-}
-
-/**
- * Runs `konsul kv get` and `node -e 0` in turns.
- *
- * @returns the median milliseconds of each from its start to its end, and their ratio.
- */
-export function measureCommand({ runCount = 30, port = 27_800 } = {}) {
-  // Remove this variable: it makes Node 20 read all certificates at each start, which would make
-  // the ratio look better than it is.
-  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  const time = async (args) => {
-    const atMs = performance.now();
-    const [code] = await once(spawn(node, args, { stdio: 'ignore', env }), 'exit');
-    if (code !== 0) throw new Error(`${args.join(' ')} ended with ${code}`);
-    return performance.now() - atMs;
-  };
-  return withDirectory((directory) =>
-    withServer(directory, port, async (server) => {
-      await server.writable();
-      const own = [];
-      const bare = [];
-      for (let run = 0; run < runCount; run += 1) {
-        own.push(await time([program, 'kv', 'get', `-http-addr=${HOST}:${port}`, 'greeting']));
-        bare.push(await time(['-e', '0']));
-      }
-      const [commandMs, nodeMs] = [median(own), median(bare)];
-      return { commandMs, nodeMs, ratio: commandMs / nodeMs };
-    }),
-  );
 }

@@ -30,7 +30,6 @@ export const FEDERATION_TESTS = [
   'packages/agent/test/{cures,federation,follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
   'packages/agent/test/campaign/minority/minority.test.ts',
-  'packages/agent/test/campaign/minority/minority.test.ts',
   'packages/agent/test/campaign/discovery/{discovery,scripts}.test.ts',
   'packages/agent/test/client/applications.property.test.ts',
   'packages/agent/src/cli/commands/snapshot/import*.test.ts',

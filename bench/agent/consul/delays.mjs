@@ -13,8 +13,8 @@ import { bySide, withClusters, withExecutable } from './clusters.mjs';
 const LIST_COUNT = 15;
 const COMMAND_COUNT = 30;
 
-/** Takes `count` samples of each side in turns, and resolves with their medians by side. */
-async function mediansInTurns(clusters, count, sample) {
+/** Takes `count` samples of each side in turns, and resolves with them by side. */
+async function samplesInTurns(clusters, count, sample) {
   const samples = await bySide(clusters, () => []);
   for (const round of range(count)) {
     const order = Object.entries(clusters);
@@ -22,7 +22,11 @@ async function mediansInTurns(clusters, count, sample) {
       samples[side].push(await sample(cluster, { side, round }));
     }
   }
-  return await bySide(samples, median);
+  return samples;
+}
+
+async function mediansInTurns(clusters, count, sample) {
+  return await bySide(await samplesInTurns(clusters, count, sample), median);
 }
 
 async function timed(work) {
@@ -70,11 +74,16 @@ export function measureServices(options) {
 export function measureFailover(options) {
   const settings = { performance: { raft_multiplier: 1 } };
   return withClusters(options, { size: 3, settings }, async (clusters) => {
-    const medians = await mediansInTurns(clusters, options.kills, async (cluster) => {
+    const pauses = await samplesInTurns(clusters, options.kills, async (cluster) => {
       const { pausesMs } = await killLeaders(cluster, { kills: 1, writers: 2 });
       return pausesMs[0];
     });
-    return [{ measure: 'no writes after the leader is killed', unit: 'ms', ...medians }];
+    const medians = await bySide(pauses, median);
+    const longest = await bySide(pauses, (samples) => Math.max(...samples));
+    return [
+      { measure: 'no writes after the leader is killed, median', unit: 'ms', ...medians },
+      { measure: 'no writes after the leader is killed, longest', unit: 'ms', ...longest },
+    ];
   });
 }
 

@@ -1,5 +1,4 @@
 import { moduleVersion } from '../../harness/go-module.mjs';
-import { measureCommand, measureRestart } from '../start.mjs';
 import { measureDns, unboundVersion } from './dns.mjs';
 import { measureBesideEtcd } from './etcd.mjs';
 import { measureClient, measureServer, measureToken } from './reads.mjs';
@@ -16,21 +15,4 @@ export const ROWS = {
   token: { peer: () => 'bare `node:http`', measure: measureToken },
   client: { peer: () => 'default read at the leader', measure: measureClient },
   watches: { peer: () => '', measure: measureWatches },
-  restart: {
-    peer: () => '',
-    async measure({ port }) {
-      const { afterStop, afterKill } = await measureRestart({ port });
-      return [
-        { measure: 'after a clean stop', unit: 's', ours: afterStop.rightReadS },
-        { measure: 'after SIGKILL', unit: 's', ours: afterKill.rightReadS },
-      ];
-    },
-  },
-  command: {
-    peer: () => '`node -e 0`',
-    async measure({ port }) {
-      const { commandMs: ours, nodeMs: peer } = await measureCommand({ port });
-      return [{ measure: '`konsul kv get`', unit: 'ms', ours, peer }];
-    },
-  },
 };
