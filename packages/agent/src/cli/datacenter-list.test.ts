@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { federationStatus } from './testing/fake-answers.js';
 import { FakeHost } from './testing/fake-host.js';
 
@@ -73,4 +73,64 @@ test('datacenter list shows a datacenter without a leader, but changes are refus
   const refused = await host.run('datacenter', 'promote', '-yes');
   expect(refused.code).toBe(1);
   expect(refused.stderr).toContain('No cluster leader');
+});
+
+describe('the note on the fallback write path', () => {
+  const EXECUTED = { Primary: 'dc1', PrimaryExecutes: true, FallbackReason: '' };
+  const fallback = (FallbackReason: string) => ({
+    Primary: 'dc1',
+    PrimaryExecutes: false,
+    FallbackReason,
+  });
+  const OFF = fallback('global_data.primary_executes is not "on" in the primary');
+
+  /** Runs the command at dc2, with the usage of dc1 and dc2, and changes of the status of dc1. */
+  function list(usages: unknown[], ofPrimary: object = {}) {
+    const primary = { ...own, Datacenter: 'dc1', Role: 'primary', State: 'open', ...ofPrimary };
+    return new FakeHost({
+      'GET /v1/catalog/datacenters': ['dc2', 'dc1'],
+      'GET /v1/operator/federation': own,
+      'GET /v1/operator/federation?dc=dc1&overview=true': primary,
+      'GET /v1/operator/federation?dc=dc2&overview=true': own,
+      'GET /v1/global/usage?dc=dc1&overview=true': usages[0],
+      'GET /v1/global/usage?dc=dc2&overview=true': usages[1],
+    }).run('datacenter', 'list');
+  }
+
+  test('names only datacenters that answered, and leaves the table and the exit code alone', async () => {
+    const plain = await list([EXECUTED, EXECUTED]);
+    expect(plain.stderr).toBe('');
+    const noted = await list([OFF, OFF]);
+    expect(noted).toMatchObject({ code: 0, stdout: plain.stdout });
+    expect(noted.stderr).toMatch(
+      /^Note: global writes in dc1, dc2 use .*not "on" in the primary\.\nTo end it, .* on those of dc1,/,
+    );
+  });
+
+  test('names only the secondary whose leader is older, and asks for no setting', async () => {
+    const older = fallback('the leader of "dc2" runs an older release');
+    const { stderr } = await list([EXECUTED, older]);
+    expect(stderr).toMatch(/^Note: global writes in dc2 use .*older release\.\nIt ends when/);
+    expect(stderr).not.toContain('primary_executes');
+  });
+
+  test('does not blame the setting of a primary that executes', async () => {
+    const { stderr } = await list([EXECUTED, OFF]);
+    expect(stderr).toMatch(/ in dc2 use .*setting has not arrived there/);
+  });
+
+  test.each([
+    ['an agent of 0.1', { Primary: 'dc1' }],
+    ['an agent without the route', { status: 404, text: '' }],
+    ['a refusal', { status: 403, text: 'Permission denied' }],
+    ['no answer', undefined],
+    ['an answer about another primary', { ...OFF, Primary: 'dc3' }],
+  ])('is left out after %s', async (_name, usage) => {
+    expect(await list([usage, usage])).toMatchObject({ code: 0, stderr: '' });
+  });
+
+  test('costs no request while the primary has no leader', async () => {
+    const { requests } = await list([OFF, OFF], { State: 'leaderless' });
+    expect(requests.filter((line) => line.includes('usage'))).toEqual([]);
+  });
 });

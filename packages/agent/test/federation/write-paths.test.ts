@@ -1,13 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { writtenFormat } from '../../src/store/log-format.js';
 import type { FederationOptions } from '../../src/testing/index.js';
 import { stateOfBackup } from '../support/backup-state.js';
-import {
-  type DatacenterCalls,
-  inFederation,
-  kvOperation,
-  type Scenario,
-} from './simulated-calls.js';
+import { DatacenterCalls, inFederation, kvOperation, type Scenario } from './simulated-calls.js';
 
 interface Usage {
   readonly PrimaryExecutes: boolean;
@@ -87,6 +83,32 @@ describe('global_data.primary_executes', () => {
       await expectPath('fallback', 4);
     });
   });
+
+  test('is named by "datacenter list" at a client of a secondary, until its advice is followed', () =>
+    inFederation({ path: 'fallback', clientCount: 1 }, async (scenario) => {
+      const { federation, until } = scenario;
+      const client = federation.agent(federation.namesIn('dc2').at(-1) ?? '');
+      expect(client.running?.config.isServer).toBe(false);
+      const list = (...flags: string[]) => {
+        const host = new FakeHost();
+        host.http = async ({ method, url }) => {
+          const { token } = federation;
+          const answer = await client.request(method, url.pathname + url.search, { token });
+          return { status: answer.status, headers: answer.headers, body: answer.bytes };
+        };
+        return host.run('datacenter', 'list', ...flags);
+      };
+      await scenario.inSync();
+      expect(await list()).toMatchObject({
+        code: 0,
+        stderr: expect.stringMatching(/in dc1, dc2 use the weaker fallback.*\n.*those of dc1/),
+      });
+      const noted = { FallbackReason: expect.stringContaining('primary_executes') };
+      expect(JSON.parse((await list('-format=json')).stdout)).toMatchObject([noted, noted]);
+      await reload(scenario, { primaryExecutes: 'on' });
+      await until(async () => (await list()).stderr === '');
+      expect(await pathOf(new DatacenterCalls(federation, 'dc2-server1'))).toEqual(['executed']);
+    }));
 
   test('that was turned off unseen sends the next request to the fallback, once', () =>
     inFederation({}, async (scenario) => {

@@ -1,17 +1,26 @@
-import type { Base64, Float64, ReadQuery, Timestamp, Uint64 } from './shared.js';
+import type { Base64, Float64, OverviewQuery, ReadQuery, Timestamp, Uint64 } from './shared.js';
 
 /** The size of global data, and the limits of the primary. A limit of 0 means none. */
 export interface GlobalUsage {
+  /** The datacenter whose sizes and limits these are. */
   readonly Primary: string;
+  /** The size that counts against `MaxBytes`. The history is counted apart. */
   readonly Bytes: number;
+  /** The primary's `global_data.max_bytes`. */
   readonly MaxBytes: number;
+  /** The number of global keys and other entries that count against `MaxItems`. */
   readonly Items: number;
+  /** The primary's `global_data.max_items`. */
   readonly MaxItems: number;
   /** The limit of writes for each datacenter. */
   readonly WritesPerSecond: Float64;
+  /** The former revisions that `konsul global undo` can restore. */
   readonly History: {
+    /** Whether the federation records changes. */
     readonly Recording: boolean;
+    /** The size of the kept revisions. */
     readonly Bytes: number;
+    /** The primary's `global_data.history_bytes`. */
     readonly MaxBytes: number;
   };
   /** Whether the primary executes global writes. Releases without this field never do. */
@@ -22,8 +31,11 @@ export interface GlobalUsage {
 
 /** A revision of a global entry. A key has `Flags` and `Value`, any other entry has `Entry`. */
 export interface GlobalRevision {
+  /** The global key, or the name of another entry with slashes between its parts. */
   readonly Key: string;
+  /** Rises by one with each recorded change of the entry. An undo takes it in `to` and `cas`. */
   readonly Revision: number;
+  /** Whether this is the entry's present state in the answering datacenter. */
   readonly Current: boolean;
   /** Whether the entry existed. `unknown`: the value was too large, or was not recorded. */
   readonly State: 'present' | 'absent' | 'unknown';
@@ -35,7 +47,9 @@ export interface GlobalRevision {
   readonly Datacenter: string | null;
   /** The rollout that wrote the revision. */
   readonly Rollout?: string;
+  /** The number that the writer stored with the key. Missing unless a key is `present`. */
   readonly Flags?: Uint64;
+  /** Missing unless a key is `present`. */
   readonly Value?: Base64;
   /** The object as its own routes show it, without indexes and secrets. */
   readonly Entry?: Readonly<Record<string, unknown>>;
@@ -63,18 +77,21 @@ export interface GlobalLockTerm {
 
 /** A global lock as the primary knows it. The texts are empty unless it is held. */
 export interface GlobalLock {
+  /** False if the lock is free, and also if a session has locked the key. */
   readonly Held: boolean;
+  /** Higher than that of every earlier holder, and below 2^53; 0 unless the lock is held. */
   readonly FencingToken: number;
   /** The id under which the lock was acquired. */
   readonly Holder: string;
   /** The datacenter of the holder. */
   readonly Datacenter: string;
+  /** The time that each renewal grants, such as `10s`; not the time that remains. */
   readonly TTL: string;
 }
 
 /** The routes of the size, the history and the locks of global data. */
 export interface GlobalDataRoutes {
-  'GET /v1/global/usage': { response: GlobalUsage };
+  'GET /v1/global/usage': { query: OverviewQuery; response: GlobalUsage };
   /** Answers 404 if neither the entry nor a change of it is known. */
   'GET /v1/global/history/*entry': { query: ReadQuery; response: readonly GlobalRevision[] };
   /** Answers 409 if the current revision is not that of `cas`. */

@@ -14,15 +14,16 @@ import { isLinkDown, leftOutState, leftOutText } from '../../left-out.js';
 import { memberOf } from '../cluster/member.js';
 import { type Union, unionsOf } from '../cluster/rival-federations.js';
 import { lastKnownStatusOf, silentState } from './federation-status.js';
+import { askFallbacks, fallbackNotes } from './write-path.js';
 
 const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last error'];
 
 /** `datacenter list`. */
 export const datacenterList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost.',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost. A note on standard error names the datacenters that use the fallback write path.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
-  async run({ client, flags, positionals, say }) {
+  async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);
     const names = await attempt(
       'Error listing datacenters',
@@ -40,12 +41,14 @@ export const datacenterList: CliCommand = {
         : undefined,
     );
     const { Home: home, Primary: primary } = homeStatusOf(statuses) ?? {};
+    const fallbacks = await askFallbacks(client, federation.primary, statuses);
     if (flags.text('format') === 'json') {
       const objects = rows.map((row, place) => ({
         ...Object.fromEntries(COLUMNS.map((column, at) => [column.replaceAll(' ', ''), row[at]])),
         ...(home && { Home: row[0] === home }),
         ...failoverFields(statuses, row[0] ?? ''),
         LeftOut: gaps[place],
+        FallbackReason: fallbacks.get(row[0] ?? ''),
       }));
       say(JSON.stringify(objects, undefined, 2));
     } else {
@@ -59,6 +62,8 @@ export const datacenterList: CliCommand = {
       say(
         [formatTable([COLUMNS, ...rows]), ...(lines.length === 0 ? [] : ['', ...lines])].join('\n'),
       );
+      // Scripts read the table from standard output.
+      for (const note of fallbackNotes(federation.primary, fallbacks)) complain(note);
     }
     return 0;
   },
