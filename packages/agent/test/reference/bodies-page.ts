@@ -30,6 +30,8 @@ export const TOPICS: Readonly<Record<string, string>> = {
   operator: 'Raft, autopilot and gossip keys',
   status: 'status and snapshots',
   internal: 'explain and the web interface',
+  explain: 'causes and verdicts',
+  'ui-cluster': 'servers and datacenters in the web interface',
   shared: 'basic types',
 };
 
@@ -48,7 +50,7 @@ const sources = Object.keys(TOPICS).map((topic) => ({
 }));
 
 /** The topic whose file declares a call or a type. */
-function topicOf(name: string): string {
+export function topicOf(name: string): string {
   const declarations = [
     `  '${name}':`,
     `interface ${name} `,

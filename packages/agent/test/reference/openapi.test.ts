@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { problemOfAnswer } from '../../../../test-support/openapi-check.mjs';
 import type { HttpMethod } from '../../src/kit/http/route.js';
-import { apiSchemas } from './api-schemas.js';
+import { apiSchemas, type Schema } from './api-schemas.js';
+import { topicOf } from './bodies-page.js';
 import { apiRoutes, callsOf, openApiDocument } from './openapi.js';
 import { clusterParameters } from './query-parameters.js';
 import { parametersOf } from './route-probe.js';
@@ -78,4 +79,44 @@ test('the check of answers finds a further, a missing and a wrong field', () => 
   expect(problemOf({ Key: undefined })).toContain("'Key'");
   expect(problemOf({ Key: 1 })).toContain('/0/Key must be string');
   expect(problemOf({}, 'GET /v1/nothing')).toContain('no such operation');
+});
+
+/** Konsul's own features and config entries. Consul's manual describes the other types. */
+const DESCRIBED_TOPICS = [
+  'areas',
+  'config-entries',
+  'explain',
+  'federation',
+  'global-data',
+  'intentions',
+  'internal',
+  'machines',
+  'rollouts',
+  'sidecars',
+  'ui-cluster',
+];
+/** Konsul's own types in topics that it shares with Consul. */
+const DESCRIBED_TYPES = /^(Import|Load|RaftRecovery|Restore|ServerLoad)/;
+
+/** The paths of the fields that have no description, or one that only repeats their name. */
+function undescribed(path: string, schema: Schema | undefined): string[] {
+  if (typeof schema !== 'object') return [];
+  const fields = Object.entries(schema.properties ?? {});
+  // The field that holds a `UiPart` describes its value.
+  const isPart = fields.some(([name]) => name === 'Denied');
+  const own = fields.flatMap(([name, field]) => {
+    const words = (field.description ?? '').replace(/^the |\W/gi, '').toLowerCase();
+    const isDescribed = ![name.toLowerCase(), ''].includes(words) || (isPart && name === 'Value');
+    return [...(isDescribed ? [] : [`${path}.${name}`]), ...undescribed(`${path}.${name}`, field)];
+  });
+  const inner = [schema.items, ...(schema.anyOf ?? [])];
+  return [...own, ...inner.flatMap((one) => undescribed(path, one))];
+}
+
+test("every field of Konsul's own features and of config entries is described", () => {
+  const types = Object.entries(apiSchemas().definitions).filter(
+    ([name]) => DESCRIBED_TOPICS.includes(topicOf(name)) || DESCRIBED_TYPES.test(name),
+  );
+  expect(types.length).toBeGreaterThan(90);
+  expect(types.flatMap(([name, schema]) => undescribed(name, schema))).toEqual([]);
 });

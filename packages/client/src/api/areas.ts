@@ -2,10 +2,16 @@ import type { ReadQuery, Timestamp } from './shared.js';
 
 /** A gossip pool of the servers of this datacenter and those of one other. */
 export interface Area {
+  /** Generated at the creation. The peer's side of the area has another one. */
   readonly ID: string;
+  /** The datacenter at the other end. It cannot be changed. */
   readonly PeerDatacenter: string;
   /** Addresses of the peer's servers, which are joined until one answers. */
   readonly RetryJoin: readonly string[] | null;
+  /**
+   * Whether the connections to the peer are encrypted. Default: true if the servers have
+   * certificates.
+   */
   readonly UseTLS: boolean;
   /** The datacenters to which the peer's calls are relayed. */
   readonly RelayTo?: readonly string[];
@@ -17,7 +23,9 @@ export interface Area {
 
 /** The result of joining one address. */
 export interface AreaJoinResponse {
+  /** One of the addresses in the request. */
   readonly Address: string;
+  /** Whether a server of the area answered there. If not, `Error` says why. */
   readonly Joined: boolean;
   /** Empty if the join succeeded. */
   readonly Error: string;
@@ -25,13 +33,21 @@ export interface AreaJoinResponse {
 
 /** A server in a network area. */
 export interface AreaMember {
+  /** The id of the server's node; empty if it announces none. */
   readonly ID: string;
+  /** The server's name in the area's gossip pool. */
   readonly Name: string;
+  /** The host that the server announces in the area. */
   readonly Addr: string;
+  /** The port that the server announces in the area. */
   readonly Port: number;
+  /** The server's own: this one or the peer. */
   readonly Datacenter: string;
+  /** Always `server`. */
   readonly Role: string;
+  /** The version of the server's program. */
   readonly Build: string;
+  /** The version of Consul's protocol that the server announces; 0 if it announces none. */
   readonly Protocol: number;
   /** `alive`, `leaving`, `left` or `failed`. */
   readonly Status: string;
@@ -45,17 +61,21 @@ export interface ReachFailure {
   readonly Type: string;
   /** Empty if the failure concerns the whole datacenter. */
   readonly Server: string;
+  /** When the failure began; null if that is unknown. */
   readonly Since: Timestamp | null;
+  /** The cause in words, for people. */
   readonly Reason: string;
 }
 
 /** Another datacenter, and the route to it. */
 export interface ReachedDatacenter {
+  /** The name of the target. */
   readonly Datacenter: string;
   /** The datacenters that calls pass through, ending with the target; empty if there is no route. */
   readonly Route: readonly string[];
   /** The estimated round trip, in nanoseconds; -1 if there is no route. */
   readonly RTT: number;
+  /** The reasons why direct calls fail. A route through a relay may work all the same. */
   readonly Failures: readonly ReachFailure[];
   /** Whether it is a tenant of the answering datacenter. Absent means false. */
   readonly Tenant?: boolean;

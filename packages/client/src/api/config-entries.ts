@@ -12,44 +12,72 @@ import type {
 
 /** The fields that config entries of all kinds have. */
 export interface ConfigEntryBase {
+  /**
+   * The service that the entry configures, or a name of its own, as for a region. `proxy-defaults`
+   * are named `global`.
+   */
   readonly Name: string;
+  /** Labels for your own use, which have no effect. */
   readonly Meta?: TextMap | null;
+  /** For Consul's clients. Konsul has only the namespace `default`. */
   readonly Namespace?: string;
+  /** For Consul's clients. Konsul has only the partition `default`. */
   readonly Partition?: string;
 }
 
 /** The intentions of one destination service, which `Name` names; `*` stands for all. */
 export interface ServiceIntentionsConfigEntry extends ConfigEntryBase {
+  /** Together with `Name`, it identifies the entry. */
   readonly Kind: 'service-intentions';
+  /** One intention for each calling service. A write replaces the whole list. */
   readonly Sources?: readonly ServiceIntentionSource[] | null;
+  /** A demand for a JSON Web Token. No proxy verifies one, so it denies all `Sources`. */
   readonly JWT?: StoredSettings;
 }
 
 /** The instances that receive the calls of a service. A missing field keeps that of the service. */
 export interface ServiceResolverTarget {
+  /** The service that gets the calls. Default: the one of this entry. */
   readonly Service?: string;
+  /**
+   * A subset in that service's resolver. Default: the called subset, or for another service its
+   * `DefaultSubset`.
+   */
   readonly ServiceSubset?: string;
+  /** The datacenter whose instances get the calls. Default: the one that was called. */
   readonly Datacenter?: string;
+  /** With any but `default`, the target has no instances. */
   readonly Namespace?: string;
+  /** With any but `default`, the target has no instances. */
   readonly Partition?: string;
+  /** Konsul has no peers, so with one the target has no instances. */
   readonly Peer?: string;
 }
 
 /** Sends all calls of a service elsewhere. */
 export interface ServiceResolverRedirect extends ServiceResolverTarget {
+  /** Konsul has no such groups, so with one the target has no instances. */
   readonly SamenessGroup?: string;
 }
 
 /** The instances that receive calls while a service has no healthy one. */
 export interface ServiceResolverFailover {
+  /** The service that takes over. Default: the same one. Ignored beside `Targets`. */
   readonly Service?: string;
+  /**
+   * The subset that takes over. Default: the same one, or for another service its `DefaultSubset`.
+   * Ignored beside `Targets`.
+   */
   readonly ServiceSubset?: string;
   /** Tried in this order. */
   readonly Datacenters?: readonly string[];
   /** Tried in this order. */
   readonly Targets?: readonly ServiceResolverTarget[];
+  /** With any but `default`, there is no failover. */
   readonly Namespace?: string;
+  /** Konsul has no such groups, so with one there is no failover. */
   readonly SamenessGroup?: string;
+  /** Stored for Consul's clients; it has no effect. */
   readonly Policy?: StoredSettings;
 }
 
@@ -63,16 +91,32 @@ export interface ServiceResolverSubset {
 
 /** Chooses the instances that receive the calls of a service. */
 export interface ServiceResolverConfigEntry extends ConfigEntryBase {
+  /** Together with `Name`, it identifies the entry. */
   readonly Kind: 'service-resolver';
   /** The subset for calls that name none. */
   readonly DefaultSubset?: string;
+  /** By name, which has 1 to 63 small letters, digits, `-` and `_`. */
   readonly Subsets?: Readonly<Record<string, ServiceResolverSubset>>;
+  /** Sends all calls elsewhere. One to another service is refused beside `Failover`. */
   readonly Redirect?: ServiceResolverRedirect;
   /** By the name of a subset; `*` applies to all others. */
   readonly Failover?: Readonly<Record<string, ServiceResolverFailover>>;
+  /**
+   * How long a proxy waits for the TCP connection to one instance before it tries the next. Default
+   * 3 s; an upstream's own setting wins.
+   */
   readonly ConnectTimeout?: Duration;
+  /**
+   * How long Envoy waits for the answer to an HTTP request, unless a router sets a time. Default:
+   * no limit. The built-in proxy ignores it.
+   */
   readonly RequestTimeout?: Duration;
+  /**
+   * How Envoy chooses an instance. Its `Policy` is `least_request` (the default), `round_robin`,
+   * `random`, `ring_hash` or `maglev`. The built-in proxy ignores it.
+   */
   readonly LoadBalancer?: StoredSettings;
+  /** Stored for Consul's clients; it has no effect. */
   readonly PrioritizeByLocality?: StoredSettings;
 }
 
@@ -80,31 +124,63 @@ export interface ServiceResolverConfigEntry extends ConfigEntryBase {
 export interface ServiceSplit {
   /** In percent. The weights of an entry add up to 100. */
   readonly Weight?: Float64;
+  /**
+   * The service that gets this share. Default: the one of this entry. Without a subset, another
+   * service's own splitter divides the share again.
+   */
   readonly Service?: string;
+  /** A subset that the service's resolver defines. Default: its `DefaultSubset`. */
   readonly ServiceSubset?: string;
+  /** With any but `default`, the share has no instances. */
   readonly Namespace?: string;
+  /** With any but `default`, the share has no instances. */
   readonly Partition?: string;
+  /**
+   * The headers that the caller's Envoy changes in requests: `Add`, `Set` and `Remove`. The
+   * built-in proxy ignores them.
+   */
   readonly RequestHeaders?: StoredSettings;
+  /** Like `RequestHeaders`, for the answers. */
   readonly ResponseHeaders?: StoredSettings;
 }
 
 /** Divides the connections to a service among subsets or other services. */
 export interface ServiceSplitterConfigEntry extends ConfigEntryBase {
+  /** Together with `Name`, it identifies the entry. */
   readonly Kind: 'service-splitter';
+  /**
+   * The shares of new connections, or with Envoy and HTTP of requests. DNS ignores them, and so
+   * does a call that names a subset.
+   */
   readonly Splits?: readonly ServiceSplit[];
 }
 
-/** Settings of the proxies of one service, or of all. Konsul acts only on `MeshGateway`. */
+/** Settings of the proxies of one service, or of all. The built-in proxy acts only on `MeshGateway`. */
 export interface DefaultsConfigEntry extends ConfigEntryBase {
+  /**
+   * `service-defaults` hold for the service in `Name`, and win over `proxy-defaults`, which hold
+   * for all.
+   */
   readonly Kind: 'service-defaults' | 'proxy-defaults';
-  /** `Mode` is `local`, `remote` or `none`: the gateway through which other datacenters are called. */
-  readonly MeshGateway?: { readonly Mode?: string };
+  /** The gateway through which other datacenters are called. */
+  readonly MeshGateway?: {
+    /**
+     * `local`: that of the caller's datacenter. `remote`: that of the called one. `none`: no
+     * gateway.
+     */
+    readonly Mode?: string;
+  };
+  /**
+   * `tcp` (the default), `http`, `http2` or `grpc`. Envoy applies routers and `Permissions` only
+   * with the last three.
+   */
   readonly Protocol?: string;
   readonly [field: string]: unknown;
 }
 
 /** Datacenters, and the keys and services that stay among them. */
 export interface RegionConfigEntry extends Pick<ConfigEntryBase, 'Name' | 'Meta'> {
+  /** Together with `Name`, it identifies the entry. */
   readonly Kind: 'region';
   /** Names, or patterns with one `*`, such as `eu-*`. */
   readonly Datacenters: readonly string[];
@@ -116,16 +192,21 @@ export interface RegionConfigEntry extends Pick<ConfigEntryBase, 'Name' | 'Meta'
 
 /** A region as one datacenter enforces it. */
 export interface EnforcedRegion {
+  /** The same as that of its config entry. */
   readonly Name: string;
+  /** The members, as names or as patterns with one `*`. */
   readonly Datacenters: readonly string[];
+  /** Keys that begin with one of these stay inside the region. */
   readonly KeyPrefixes: readonly string[];
+  /** The services that stay inside the region, as names or as patterns with one `*`. */
   readonly Services: readonly string[];
   /** False if the config entry was loosened or deleted, and no call from inside has confirmed that. */
   readonly MatchesEntry: boolean;
 }
 
-/** An entry of a kind that Konsul stores and returns, but does not act on. */
+/** An entry of another kind. Envoy acts on `service-router`; the others are only stored and returned. */
 export interface StoredConfigEntry extends ConfigEntryBase {
+  /** Together with `Name`, it identifies the entry. */
   Kind:
     | 'api-gateway'
     | 'bound-api-gateway'

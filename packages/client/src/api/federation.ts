@@ -10,12 +10,15 @@ import type {
 
 /** How far a secondary is behind, as its primary sees it. */
 export interface SecondaryLag {
+  /** The name of the secondary. */
   readonly Datacenter: string;
+  /** Null if the primary does not know it. */
   readonly Lag: Duration | null;
 }
 
 /** A datacenter that votes in the elections of the primary. */
 export interface FederationVoter {
+  /** The name of the voter. A datacenter has one vote, however many servers it has. */
   readonly Datacenter: string;
   /** A witness votes and holds the global data, but never becomes the primary. */
   readonly Witness: boolean;
@@ -29,6 +32,9 @@ export interface FederationElection {
   readonly Voters: readonly FederationVoter[];
   /** The datacenter that leads the group; empty if this one knows of none. */
   readonly Leader: string;
+  /**
+   * The Raft term of the group, which rises with each election. It is not the federation's `Epoch`.
+   */
   readonly Term: number;
   /** How many more datacenters may be lost before global writes stop. Only the leader reports it. */
   readonly FailureTolerance?: number;
@@ -64,7 +70,9 @@ export interface UnheldWrites {
 
 /** The role and the state of a datacenter in its federation. */
 export interface FederationStatus {
+  /** The one that answered. */
   readonly Datacenter: string;
+  /** `none` if the datacenter belongs to no federation. */
   readonly Role: 'none' | 'primary' | 'secondary';
   /** Empty if the datacenter belongs to no federation. */
   readonly Primary: string;
@@ -77,6 +85,7 @@ export interface FederationStatus {
   readonly IgnoresHome?: boolean;
   /** Rises with every change of the primary. */
   readonly Epoch: number;
+  /** The datacenters of the federation, with the primary and those that cannot be reached. */
   readonly Members: readonly string[];
   /**
    * `open` (a primary that accepts writes), `closed` (a primary that accepts none), `frozen` (the
@@ -94,7 +103,15 @@ export interface FederationStatus {
   readonly Secondaries?: readonly SecondaryLag[];
   /** The time since this datacenter last knew that it was in sync; null if it never was. */
   readonly ProofAge: Duration | null;
+  /**
+   * The present fault of replication, or outside a federation the reason why the datacenter has not
+   * joined. Empty if there is none.
+   */
   readonly LastError: string;
+  /**
+   * The number of other datacenters that have sent something within the last four heartbeats; 0
+   * without a leader.
+   */
   readonly ConnectedDatacenters: number;
   /** Other members that have not answered for some seconds. */
   readonly Silent?: readonly string[];
@@ -102,6 +119,9 @@ export interface FederationStatus {
   readonly SetAside: number;
   /** The number of global items that joining a federation would remove; 0 for a member. */
   readonly OwnGlobalItems: number;
+  /**
+   * The number of global keys, config entries, tokens and other items that this datacenter holds.
+   */
   readonly GlobalItems: number;
   /** Counts removed datacenters and promotions without a majority. Of two primaries, the higher wins. */
   readonly Removals: number;
@@ -117,7 +137,9 @@ export interface FederationStatus {
 
 /** A number of global items, and the keys of the first ones. */
 export interface FederationKeyList {
+  /** The number of all such items, which may exceed the length of `Keys`. */
   readonly Count: number;
+  /** The keys of the first items, as examples. */
   readonly Keys: readonly string[];
 }
 
@@ -133,6 +155,7 @@ export interface FederationPreview {
 
 /** Identifies a set-aside item. */
 export interface SetAsideName {
+  /** The global key, or the internal key of another item, exactly as the list gives it. */
   readonly Key: string;
   /** The index of this datacenter's log at which the item was set aside. */
   readonly Index: number;
@@ -140,6 +163,10 @@ export interface SetAsideName {
 
 /** A global item that replication removed or replaced, and saved for an operator to review. */
 export interface SetAsideItem extends SetAsideName {
+  /**
+   * `replaced`: the other side had another value. `missing`: it never had the item. `deleted-here`:
+   * it never learned of the deletion. `foreign`: the item was here before the join.
+   */
   readonly Reason: string;
   /** Whether the lost write was a deletion. */
   readonly IsDeletion: boolean;
@@ -147,7 +174,12 @@ export interface SetAsideItem extends SetAsideName {
   readonly Flags?: Uint64;
   /** Null for a deletion. */
   readonly Value: Base64 | null;
+  /**
+   * Identifies the lost write, as `RUN@INDEX`: the run of the primary that accepted it, and its
+   * index there.
+   */
   readonly Version: string;
+  /** Null if the time was not recorded. */
   readonly SetAsideAt?: Timestamp | null;
 }
 

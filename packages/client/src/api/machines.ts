@@ -1,5 +1,6 @@
 /** The holder of a node name, or a machine that asks for one. */
 export interface Machine {
+  /** The node name, which one machine holds at a time. */
   readonly Name: string;
   /**
    * `enrolled`; `silent`: enrolled, and has not answered the leader's question for a sign of life;
@@ -9,6 +10,7 @@ export interface Machine {
   readonly Status: string;
   /** Empty for a barred name, like `Address`. */
   readonly NodeID: string;
+  /** The machine's network address, as the servers know it; empty for a barred name. */
   readonly Address: string;
   /** The id of the machine's token; empty if it has none. */
   readonly AccessorID: string;

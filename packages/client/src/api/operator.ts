@@ -10,11 +10,17 @@ import type {
 
 /** A member of the Raft group. */
 export interface RaftServer {
+  /** The id of the server's node, by which Raft knows it. */
   readonly ID: string;
+  /** The name of the server's node. */
   readonly Node: string;
+  /** The server port, as `host:port`. */
   readonly Address: string;
+  /** Whether the answering server takes this one for the leader. */
   readonly Leader: boolean;
+  /** The version of Raft's protocol, for Consul's clients. */
   readonly ProtocolVersion: string;
+  /** Whether the server counts for the quorum. */
   readonly Voter: boolean;
   /** The end of the server's log; missing if it is unknown. */
   readonly LastIndex?: number;
@@ -22,6 +28,7 @@ export interface RaftServer {
 
 /** The members of the Raft group. */
 export interface RaftConfiguration {
+  /** Those with and those without a vote. */
   readonly Servers: readonly RaftServer[];
   /** Always 0. */
   readonly Index: number;
@@ -33,7 +40,9 @@ export interface RaftRecoveryPlan {
   readonly LastIndex: number;
   /** Entries of this server's log that are not known to be committed. Recovery commits them. */
   readonly UncertainEntries: number;
+  /** The other voters that are not alive. */
   readonly Lost: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
+  /** The other voters that are still alive. */
   readonly Alive: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
   /** Standbys and read replicas, whose logs may be longer. Older servers leave this field out. */
   readonly AliveWithoutVote?: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];

@@ -14,6 +14,7 @@ export interface SidecarState {
 
 /** The sidecar proxy of one instance of a service. */
 export interface InstanceSidecar extends SidecarState {
+  /** The node with whose agent the proxy is registered. */
   readonly Node: string;
   /** The id of the instance behind the proxy; empty if the proxy's registration names none. */
   readonly ServiceID: string;
@@ -22,7 +23,16 @@ export interface InstanceSidecar extends SidecarState {
 }
 
 /** The number of sidecar proxies in each state. A state without any is left out. */
-export type SidecarCounts = { readonly [State in SidecarState['State']]?: number };
+export type SidecarCounts = {
+  /** Those that are in touch with their agents. */
+  readonly connected?: number;
+  /** Those that their agents let admit nobody. */
+  readonly closed?: number;
+  /** Those that are registered, but not in touch with their agents. */
+  readonly absent?: number;
+  /** Those whose agents have not said, or cannot tell. */
+  readonly unknown?: number;
+};
 
 /** The routes for the states of sidecar proxies. Consul has none of them. */
 export interface SidecarRoutes {

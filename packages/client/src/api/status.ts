@@ -2,8 +2,11 @@ import type { ConsistencyQuery, ReadMetadata, ReadQuery } from './shared.js';
 
 /** The size of one datacenter's catalogue. */
 export interface ServiceUsage {
+  /** The number of nodes in the catalogue. */
   readonly Nodes: number;
+  /** The number of different service names. */
   readonly Services: number;
+  /** The number of instances of all services. */
   readonly ServiceInstances: number;
   /** The instances that take part in the service mesh, by kind. */
   readonly ConnectServiceInstances: Readonly<Record<string, number>>;
@@ -28,6 +31,7 @@ export interface LoadCost {
   readonly Datacenter: string;
   /** For a caller, its costliest endpoint. Empty for the sum of callers beyond the server's table. */
   readonly Endpoint: string;
+  /** The number of calls within `SpanMs`. */
   readonly Calls: number;
   /** The calls that were refused because of overload. */
   readonly Refused: number;
@@ -39,6 +43,7 @@ export interface LoadCost {
 
 /** The recent work of one server. */
 export interface ServerLoad {
+  /** The name of its node. */
   readonly Server: string;
   /** Why the server could not be asked; empty if it answered. */
   readonly Error: string;
@@ -58,7 +63,9 @@ export interface ServerLoad {
 export interface ImportRemark {
   /** The row's position in the import. */
   readonly Position: number;
+  /** True if the row was not stored; false if it was stored with a change. */
   readonly LeftOut: boolean;
+  /** The reason or the change, in words. */
   readonly Text: string;
 }
 
@@ -66,13 +73,17 @@ export interface ImportRemark {
 export interface RestoreDifference {
   /** A name in the plural, such as `keys` or `global tokens`. */
   readonly Kind: string;
+  /** The number of entries that the backup has and the present data lacks. */
   readonly OnlyInBackup: number;
+  /** The number of entries that both have, with different contents. */
   readonly Different: number;
+  /** The number of present entries that the backup lacks. */
   readonly NotInBackup: number;
 }
 
 /** The effects that a restore would have, by the data and the links of this moment. */
 export interface RestorePlan {
+  /** The one whose data would be replaced. */
   readonly Datacenter: string;
   /** The ID of the running cluster, to compare with that in the backup. Empty if it is unknown. */
   readonly ClusterID: string;
