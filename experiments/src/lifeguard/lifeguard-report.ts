@@ -92,7 +92,7 @@ function notes(): string {
 - When a member in trouble is unblocked for only some milliseconds, it leaves most of the waiting messages unread,
   refutations among them. How many it reads depends on the machine. The paper's machine had ${processorCount} cores for
   128 processes. Here the members also share 16 cores, and each message takes ${messageMs} ms of one core; memberlist
-  takes 0.03 to 0.08 ms today.
+  takes 0.03 to 0.08 ms on newer cores.
 - In all rows except *Konsul defaults*, Konsul's additions to the protocol are off where possible. The local health
   multiplier is at most S = 8, and K = 3 confirmations shorten a suspicion to its minimum, at every suspicion multiplier
   α. Probe timeouts grow with the probe interval (\`isProbeTimeoutScaled\`), as in the paper. memberlist waits for α - 2

@@ -133,8 +133,8 @@ export interface RolloutSchedule {
 /** The request that starts a rollout. */
 export interface RolloutDefinition extends RolloutSchedule {
   /**
-   * Up to 64 letters, digits, dots, dashes and underscores that no kept rollout has. Default: a
-   * generated one.
+   * Up to 64 letters, digits, dots, dashes and underscores, with a letter or digit first. No kept
+   * rollout may have it. Default: a generated one.
    */
   readonly ID?: string;
   /** A text for other operators, of up to 512 characters. */

@@ -26,7 +26,7 @@ export interface InstanceSidecar extends SidecarState {
 export type SidecarCounts = {
   /** Those that are in touch with their agents. */
   readonly connected?: number;
-  /** Those that their agents let admit nobody. */
+  /** Those that admit nobody, such as after their token has ended. */
   readonly closed?: number;
   /** Those that are registered, but not in touch with their agents. */
   readonly absent?: number;
