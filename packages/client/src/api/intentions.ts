@@ -84,7 +84,7 @@ export interface ServiceIntentionSource {
   readonly LegacyCreateTime?: Timestamp;
   /** Kept from an entry of Consul; Konsul does not set it. */
   readonly LegacyUpdateTime?: Timestamp;
-  /** With any but `default`, the source matches no caller. */
+  /** With any but `default` and `*`, the source matches no caller. */
   readonly Namespace?: string;
   /** With any but `default`, the source matches no caller. */
   readonly Partition?: string;
